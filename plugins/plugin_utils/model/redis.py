@@ -123,7 +123,9 @@ def build_uninstall_options(variables):
     if instance.host in leaving["sentinels"]:
         monitored = [*instance.deployments.values(), *leaving["instances"].values()]
         is_uninstalled = any(instance.host in hosts for hosts in leaving["deployments"].values())
-        shared = sentinel.upgrade_exclusion_files if instance.select_hosts_on_machine(instance.check["instances"]) else []
+        # An uninstall removes these files later, unless another server on the machine needs them.
+        keeps_shared = is_uninstalled or instance.select_hosts_on_machine(instance.check["instances"])
+        shared = sentinel.upgrade_exclusion_files if keeps_shared else []
         removal["sentinel"] = {
             "unit": SENTINEL_UNIT,
             "conf": SENTINEL_CONF,
