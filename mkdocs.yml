@@ -60,9 +60,11 @@ nav:
       - Operate Redis:
           - redis-failover.md
           - redis-restart.md
+          - redis-upgrade.md
           - redis-rotate.md
           - redis-audit.md
           - redis-remove.md
+          - redis-uninstall.md
       - Citus:
           - citus.md
           - citus-ha.md
@@ -95,6 +97,7 @@ nav:
       - Integration:
           - own-project.md
           - awx-ci.md
+          - redis-adopt.md
           - migrating.md
       - Diagnosis:
           - doctor.md

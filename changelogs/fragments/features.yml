@@ -6,6 +6,15 @@ added:
   - >-
     Redis in standalone, replication, Sentinel and Cluster mode, with live configuration changes, rolling restarts, planned switchover,
     online resharding and instance removal.
+  - >-
+    ``playbooks/redis_adopt.yml`` inspects existing Redis servers and Sentinels, and writes an inventory that describes them, with the
+    secrets in a Vault file.
+  - >-
+    ``redis_upgrade.yml`` upgrades one Redis deployment. Before any change of ``redis_version``, Cistern checks the directives, changed
+    defaults, replica versions and disk space, and takes a backup if one is configured.
+  - >-
+    With a deployment as its target, ``redis_remove.yml`` also removes the cache jobs, certificates, firewall rules, exporters and
+    monitoring targets. ``redis_remove_data`` then deletes the configuration files too.
   - Citus clusters with workers and distributed tables declared in the inventory, shard rebalancing and upgrades.
   - The Molecule scenario ``citus_ha``, and a drill that measures lost commits and write outages during Citus failovers.
   - The Molecule scenarios record the recovery times of a manual Redis promotion, a Redis restore and a Citus node recovery.

@@ -7,7 +7,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model import firewall
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_backup import Backup
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import RedisHost, RedisInstance
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_sentinel import Sentinel
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories, upgrade
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import SENTINEL_CONF, SENTINEL_UNIT
 
 DEFAULT_GRACE_SECONDS = 300
@@ -78,12 +78,29 @@ def describe_switchover(variables):
     return {"host": name, "password": password, "sentinel_password": host.get_sentinel_password(deployment)}
 
 
+def has_failed_upgrade(variables):
+    """Whether this run upgrades the deployment of this host's instance, and another of its hosts has failed."""
+    instance = RedisInstance(variables)
+    return instance.has_instance and instance.deployment_name in instance.plan["upgrades"] and instance.is_halted
+
+
+def describe_upgrade_progress(variables):
+    """Return the versions that this host's deployment runs, and whether its upgrade can be rolled back."""
+    instance = RedisInstance(variables)
+    name, results = instance.deployment_name, instance.collect_registered_results("__redis_observed")
+    # A failed host may have restarted since it was inspected.
+    current = {host: result for host, result in results.items() if host not in instance.failed_hosts}
+    hosts = instance.check["members"][name]["instances"]
+    return upgrade.describe_progress_and_rollback(instance.plan["upgrades"][name], hosts, current)
+
+
 def build_uninstall_options(variables):
     """Return the task conditions and module options for removing this host's Redis, backup jobs and Sentinel."""
     instance, sentinel = Backup(variables), Sentinel(variables)
     leaving, deployment = instance.check["leaving"], instance.deployments.get(instance.deployment_name)
     affected = {node["deployment"] for node in leaving["instances"].values()}
     stays = instance.has_instance and instance.deployment_name in affected
+    purges = instance.is_enabled("redis_remove_data")
     removal: dict = {
         "instance": {},
         "backup": {},
@@ -97,6 +114,7 @@ def build_uninstall_options(variables):
         removal["instance"] = {
             "unit": instance.unit,
             "conf": instance.conf_path,
+            "delete_conf": purges and not deployment,
             "files": [file["path"] for file in instance.list_service_files()],
             "deployment": {**deployment, "me": node["endpoint"]} if deployment and instance.mode.linked else {},
             "sentinel_password": instance.sentinel_password if deployment and instance.mode.replicated else "",
@@ -104,11 +122,16 @@ def build_uninstall_options(variables):
         removal["backup"] = instance.describe_systemd_units(is_removed=True) if instance.is_backed_up else {}
     if instance.host in leaving["sentinels"]:
         monitored = [*instance.deployments.values(), *leaving["instances"].values()]
+        is_uninstalled = any(instance.host in hosts for hosts in leaving["deployments"].values())
+        # An uninstall removes these files later, unless another server on the machine needs them.
+        keeps_shared = is_uninstalled or instance.select_hosts_on_machine(instance.check["instances"])
+        shared = sentinel.upgrade_exclusion_files if keeps_shared else []
         removal["sentinel"] = {
             "unit": SENTINEL_UNIT,
             "conf": SENTINEL_CONF,
+            "delete_conf": purges and is_uninstalled,
             "monitors": list(dict.fromkeys(each["monitor"] for each in monitored)),
-            "files": [file["path"] for file in sentinel.service_files],
+            "files": [file["path"] for file in sentinel.service_files if file not in shared],
         }
     return removal
 
@@ -168,6 +191,8 @@ SPECS = {
     "restore_errors": _wrap_model_method_as_function(Backup, Backup.validate_restore_request),
     "drill_errors": _wrap_model_method_as_function(Backup, Backup.validate_restore_test_request),
     "switchover": describe_switchover,
+    "upgrade_failed": has_failed_upgrade,
+    "upgrade_progress": describe_upgrade_progress,
     "removal": build_uninstall_options,
     "rotation": describe_password_rotation_progress,
 }

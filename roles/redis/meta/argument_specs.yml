@@ -410,6 +410,16 @@ argument_specs:
         description: The deployment to restart.
         type: str
         required: true
+  upgrade:
+    short_description: Upgrade a deployment to another Redis version
+    description:
+      - Checks the deployment against C(redis_version), takes a backup if C(redis_backup) is set, installs the packages and performs a rolling restart.
+      - Used by C(playbooks/redis_upgrade.yml).
+    options:
+      cistern_target:
+        description: The deployment to upgrade. Set the new C(redis_version) in the inventory first.
+        type: str
+        required: true
   backup:
     short_description: Configure backups, or take one now
     description:
@@ -487,6 +497,20 @@ argument_specs:
         description: The inventory host to promote. Empty selects the best replica. Required for a cluster.
         type: str
         default: ''
+  adopt:
+    short_description: Write an inventory for existing servers
+    description:
+      - Inspects the servers and Sentinels of one deployment without changing them, and writes an inventory that describes them.
+      - Used by C(playbooks/redis_adopt.yml).
+    options:
+      cistern_target:
+        description: The name of the deployment in the new inventory.
+        type: str
+        required: true
+      redis_adopt_dir:
+        description: Directory on the controller for the new inventory. It must not exist.
+        type: path
+        required: true
   audit:
     short_description: Audit ACL users and their permissions
     description:
@@ -545,6 +569,7 @@ argument_specs:
     short_description: Remove an instance or a deployment
     description:
       - Stops the instance and its Sentinel, and makes the remaining Sentinels forget both. In a cluster, its slots are moved first.
+      - With a whole deployment, also removes its cache jobs, certificates, firewall rules and monitoring targets.
       - Used by C(playbooks/redis_remove.yml).
     options:
       cistern_target:
@@ -554,6 +579,6 @@ argument_specs:
         type: str
         required: true
       redis_remove_data:
-        description: Whether to delete its data too.
+        description: Whether to delete its data too. With a whole deployment, the archived configuration files are also deleted.
         type: bool
         default: false
