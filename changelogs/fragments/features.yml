@@ -50,6 +50,7 @@ added:
     ``app_env_doctor_libraries`` is false. The doctor reports a missing library as ``redis-py-missing``, ``env-not-inspected`` or
     ``env-database-not-inspected``.
 fixed:
+  - A certificate and its key are replaced without a disk flush between them, during which new connections between Citus nodes could fail.
   - The doctor no longer reports a missing Redis host in the ``.env`` file of a project that has only Citus.
   - A Redis data directory or log file directly in a shared directory, such as ``/var/log``, is refused instead of changing that directory's owner.
   - A Redis Cluster node with its own ``cluster-config-file`` is refused instead of being restarted without its node ID.

@@ -104,4 +104,4 @@ def assert_uninterrupted_writes(connection_options):
     with Load(connection_options, rate=20) as load:
         yield
         load.wait_steady(10)
-    assert (load.errors, load.missing()) == ([], []), load.summary()
+    assert (load.errors, load.missing()) == ([], []), f"{load.summary()}: {load.errors[:3]}"

@@ -260,6 +260,9 @@ def install_certificate_and_key(tls: Certificate, user):
     with open(f"{tls['key']}.new", encoding="utf-8") as file:
         key = {"path": tls["key"], "content": file.read(), "mode": "0600", **attributes}
     certificate = {"path": tls["certificate"], "content": tls["certificate_content"], "mode": "0644", **attributes}
-    files.write_managed_file(key)
-    files.write_managed_file(certificate)
+    # libpq reads both files for each connection, so both are flushed to disk before the first one is replaced.
+    for each in (key, certificate):
+        files.write_managed_file({**each, "path": f"{each['path']}.next"})
+    for each in (key, certificate):
+        os.replace(f"{each['path']}.next", each["path"])
     os.unlink(f"{tls['key']}.new")

@@ -2,6 +2,7 @@
 
 import os
 import pwd
+import ssl
 from pathlib import Path
 
 import certificates
@@ -46,6 +47,17 @@ def test_certificate_and_key_are_replaced_together(authority, tmp_path):
     certificate.install_certificate_and_key({**pair, "certificate_content": text}, pwd.getpwuid(os.geteuid()).pw_name)
     assert renewal_reason(current, authority, name="") == Message("TLS_CERT_EXPIRING", 30)
     assert Path(pair["certificate"]).read_text() == text and not (tmp_path / "has/client.key.new").exists()
+
+
+def test_certificate_matches_its_key_whenever_the_installation_waits_for_the_disk(authority, tmp_path, monkeypatch):
+    current, renewed = (authority.certificate_for(tmp_path / name, "chat") for name in ("has", "gets"))
+    pair = {"certificate": current["sslcert"], "key": current["sslkey"]}
+    Path(f"{pair['key']}.new").write_text(Path(renewed["sslkey"]).read_text())
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    monkeypatch.setattr(os, "fsync", lambda _file: context.load_cert_chain(pair["certificate"], pair["key"]))
+    text = Path(renewed["sslcert"]).read_text()
+    certificate.install_certificate_and_key({**pair, "certificate_content": text}, pwd.getpwuid(os.geteuid()).pw_name)
+    assert Path(pair["key"]).read_text() == Path(renewed["sslkey"]).read_text()
 
 
 def test_client_certificate_is_reissued_by_a_new_ca_only_after_the_servers_trust_that_ca(authority, tmp_path):
