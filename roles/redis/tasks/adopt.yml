@@ -13,6 +13,7 @@
   ansible.builtin.ping:
   tags: [redis, redis_adopt]
 
+# The module's raw output contains the servers' passwords, so no_log is not optional. The next task reports inspection errors.
 - name: Inspect the Redis server and the Sentinel
   cistern.core.redis_inspect:
     instance: "{{ redis_instance }}"

@@ -8,14 +8,14 @@
 
 - name: Validate the firewall variables before removing a whole deployment
   ansible.builtin.include_role: {name: firewall, tasks_from: validate, rolespec_validate: false, apply: {tags: [always]}}
-  vars: {__cistern_operation: redis_remove, __cistern_leaving: "{{ __redis_leaving_groups }}"}  # noqa: var-naming[no-role-prefix]
+  vars: {__cistern_operation: redis_remove, __cistern_leaving: "{{ __redis_leaving_groups }}"}  # noqa: var-naming[no-role-prefix] - shared by roles
   when: __redis_check.leaving.deployments != {} and lookup('cistern.core.spec', 'firewall.is_enabled')
   run_once: true
   tags: [always]
 
 - name: Validate the monitoring variables before removing a whole deployment
   ansible.builtin.include_role: {name: monitoring, tasks_from: validate, rolespec_validate: false, apply: {tags: [always]}}
-  vars: {__cistern_operation: redis_remove, __cistern_leaving: "{{ __redis_leaving_groups }}"}  # noqa: var-naming[no-role-prefix]
+  vars: {__cistern_operation: redis_remove, __cistern_leaving: "{{ __redis_leaving_groups }}"}  # noqa: var-naming[no-role-prefix] - shared by roles
   when: __redis_check.leaving.deployments != {} and lookup('cistern.core.spec', 'monitoring.is_enabled')
   run_once: true
   tags: [always]

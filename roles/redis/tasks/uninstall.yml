@@ -29,5 +29,5 @@
     - name: Apply the monitoring role without the removed servers
       ansible.builtin.include_role: {name: monitoring, rolespec_validate: false, apply: {tags: [redis, redis_remove]}}
       # As in site.yml, the firewall has already been applied.
-      vars: {__cistern_in_site: true}  # noqa: var-naming[no-role-prefix]
+      vars: {__cistern_in_site: true}  # noqa: var-naming[no-role-prefix] - shared by roles
       when: __redis_uninstall.updates_monitoring

@@ -29,6 +29,7 @@ def read_servers(cache):
 
 
 def snapshot(cache):
+    # grep exits with 1 while the APT directories are empty.
     command = "dpkg-query --show 'redis*'; grep -rs '' /etc/apt/preferences.d /etc/apt/sources.list.d || true"
     return read_servers(cache), [each.run(command) for each in cache.values()]
 

@@ -70,6 +70,7 @@ def read_states(machine, *units):
 
 
 def list_existing(machine, *patterns):
+    # ls fails for each pattern without a match, which is an expected result.
     return machine.run(f"ls -d {' '.join(patterns)} 2> /dev/null || true").split()
 
 

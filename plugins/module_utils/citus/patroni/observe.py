@@ -38,7 +38,7 @@ def format_unit_name(version, cluster) -> str:
 def read_patroni_state(want, unit: UnitState) -> FoundPatroni:
     """Return the state of the node's Patroni service.
 
-    `is_moving_shards` is a placeholder that is always false here, because determining it needs a database connection.
+    `is_moving_shards` is false here. The caller sets it with is_moving_shards() after it connects to PostgreSQL.
     """
     is_running = unit["active"] in ("active", "reloading")
     return {

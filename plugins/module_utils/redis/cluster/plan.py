@@ -143,7 +143,7 @@ def _find_best_replica_to_promote(have: Have, now: Topology, name: str, among: l
 def _plan_slot_assignment(have: Have, now: Topology, chosen: list[str]) -> list[Step]:
     """Return the steps that assign the hash slots which have no owner.
 
-    A slot goes to a node that already has keys in it. The other slots are used to even out the primaries' slot counts.
+    A slot goes to a node that already has keys in it. The other slots are used to balance the primaries' slot counts.
     """
     missing = [slot for slot, owner in enumerate(now.owner) if owner is None]
     if not missing:
