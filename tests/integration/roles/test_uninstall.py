@@ -21,7 +21,8 @@ VARIABLES = {
 }
 INVENTORY = {
     "all": {"vars": {**VARIABLES, "cistern_firewall": True, "cistern_monitoring": True}},
-    "redis": {"hosts": HOSTS},
+    # The uninstall fails on all unreachable HOSTS. spare1 is not involved, so it can save the results.
+    "redis": {"hosts": {**HOSTS, "spare1": {"ansible_host": "127.0.9.4", "redis_deployment": "spare"}}},
     "monitoring": {"hosts": {"watch1": {"ansible_host": "127.0.9.3"}}},
 }
 
@@ -35,7 +36,7 @@ def uninstall(tmp_path):
         save = {"copy": {"content": show, "dest": f"{tmp_path}/result.json"}, "delegate_to": "localhost"}
         playbook = [
             {"import_playbook": f"{ROOT}/playbooks/redis_remove.yml"},
-            {"hosts": "cache1", "gather_facts": False, "tasks": [save]},
+            {"hosts": "spare1", "gather_facts": False, "tasks": [save]},
         ]
         (tmp_path / "play.json").write_text(json.dumps(playbook))
         (tmp_path / "hosts.json").write_text(json.dumps(INVENTORY))
@@ -52,8 +53,9 @@ def test_firewall_rules_and_scrape_targets_omit_the_uninstalled_deployment(unins
     ports = {host: [rule["port"] for rule in each["protected_ports"]] for host, each in result["firewall"].items()}
     assert ports["cache1"] == ports["other1"] == [6390, 7390, 9100, 9121] and ports["cache2"] == []
     targets = {job: [each["labels"]["instance"] for each in entries] for job, entries in result["targets"].items()}
-    assert targets == {"node": ["other1", "watch1"], "redis": ["other1"]}
+    assert targets == {"node": ["other1", "spare1", "watch1"], "redis": ["other1", "spare1"]}
     assert set(re.findall(r"\[REDIS_REMOVAL_INCOMPLETE\] (\w+)", output)) == set(HOSTS), output
+    assert set(re.findall(r"^(\w+) +: ok=.* failed=1", output, re.MULTILINE)) == set(HOSTS), output
 
 
 @pytest.mark.parametrize(
