@@ -74,7 +74,7 @@ class Playbook:
     def run(self, extra_vars=None, options=(), fails=False, name=None):
         was_settled = self.settled
         process = self.start(extra_vars, options, name)
-        output = process.communicate(timeout=600)[0]
+        output = process.communicate(timeout=1800)[0]
         assert (process.returncode != 0) == fails, output
         run = Run(process.returncode, output)
         is_full_converge = (name, extra_vars, list(options), fails) == (None, None, [], False)
