@@ -61,6 +61,7 @@ nav:
           - redis-failover.md
           - redis-restart.md
           - redis-upgrade.md
+          - valkey.md
           - redis-rotate.md
           - redis-audit.md
           - redis-remove.md

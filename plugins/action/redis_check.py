@@ -13,9 +13,9 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import candidat
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates as redis_certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import clusters as redis_clusters
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments as redis_deployments
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import flavor_checks, rollout, stopped_members, upgrade
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance as redis_instance
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import inventory as redis_inventory
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import rollout, stopped_members, upgrade
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import users as redis_users
@@ -103,6 +103,9 @@ class ActionModule(InventoryCheck):
                 claims, self.vars["hostvars"], self._get_observation_variable_name()
             )
             host_errors, risks = host_checks.check_redis_host_conflicts_and_dns(claims, observed, *reached)
+            if any(map(flavor_checks.has_other_flavor_installed, servers)):
+                # The run is refused anyway, and these errors would advise stopping the deployment's own servers.
+                host_errors = []
             errors, warnings = [*errors, *host_errors], [*warnings, *risks]
             self._clusters, cluster_errors, risks = redis_clusters.compare_clusters_with_inventory(
                 staying["deployments"], self._collect_observed_host_states()

@@ -117,7 +117,7 @@ def main():
     actions = {step["what"]: step["do"] for step in steps}
     kept = [path + ".removed" if path in actions else path for path in have["data"] if actions.get(path) != "delete"]
     kept = [path for path in kept if module.check_mode or os.path.exists(path)]
-    recovery = "To recover the keys, start redis-server on a copy of these files with their original names."
+    recovery = f"To recover the keys, start {redis_server.BINARY} on a copy of these files with their original names."
     notes = [f"[REDIS_DATA_KEPT] The data remains in {', '.join(kept)}. {recovery}"] if kept else []
     module.exit_json(changed=bool(steps), steps=[describe_step(step) for step in steps], notes=notes)
 

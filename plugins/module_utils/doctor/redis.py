@@ -13,6 +13,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.errors import Co
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
+from ansible_collections.cistern.core.plugins.module_utils.redis import flavors
 from ansible_collections.cistern.core.plugins.module_utils.redis import include as redis_include
 from ansible_collections.cistern.core.plugins.module_utils.redis import temporary_server as redis_shadow
 
@@ -20,7 +21,7 @@ SAMPLE_SECONDS = 1
 HOUR = 3600
 # The INFO fields and the settings that the findings use.
 INFO = re.compile(
-    r"(redis_version|process_id|uptime_in_seconds|used_cpu_(sys|user)|loading|role|used_memory|used_memory_rss"
+    r"((redis|valkey)_version|process_id|uptime_in_seconds|used_cpu_(sys|user)|loading|role|used_memory(_rss)?"
     r"|maxmemory|maxmemory_policy|mem_fragmentation_(ratio|bytes)|evicted_keys|expired_keys|keyspace_(hits|misses)"
     r"|mem_not_counted_for_evict"
     r"|connected_clients|blocked_clients|maxclients|rejected_connections|total_commands_processed"
@@ -78,7 +79,7 @@ def collect_instance_state(want, sockets):
         "sockets": [each for each in sockets if each["port"] == want["port"] or each["pid"] == unit["pid"] > 0],
         "endpoints": {},
         "installed": redis_server.read_installed_version(),
-        "package": doctor_unit.read_package_versions_and_fixed_cves("redis-server"),
+        "package": doctor_unit.read_package_versions_and_fixed_cves(flavors.LOCAL.server),
         "certificates": {path: doctor_unit.read_certificate_expiry(path) for path in want["certificates"]},
         "may_write": doctor_machine.is_writable_by(want["directory"], redis_server.USER),
         "swapped": doctor_machine.read_swap_usage(unit["pid"]),

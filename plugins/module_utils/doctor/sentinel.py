@@ -3,6 +3,7 @@
 from ansible_collections.cistern.core.plugins.module_utils.doctor import redis_queries
 from ansible_collections.cistern.core.plugins.module_utils.doctor import service as doctor_unit
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
+from ansible_collections.cistern.core.plugins.module_utils.redis import flavors
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import observe as redis_sentinel_state
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import normalize_endpoint
 
@@ -21,7 +22,7 @@ def collect_sentinel_state(want, sockets):
         "sockets": [each for each in sockets if each["port"] == want["port"] or each["pid"] == unit["pid"] > 0],
         "endpoints": {},
         "installed": redis_sentinel_state.read_installed_version(),
-        "package": doctor_unit.read_package_versions_and_fixed_cves("redis-sentinel"),
+        "package": doctor_unit.read_package_versions_and_fixed_cves(flavors.LOCAL.sentinel),
         "login": "",
         "answers": False,
         "why": "",
@@ -54,7 +55,7 @@ def _query_running_sentinel_state(connection: redis_queries.Connection):
             "replicas": _parse_flags_by_endpoint(connection.call("SENTINEL", "REPLICAS", name)),
             "sentinels": _parse_flags_by_endpoint(connection.call("SENTINEL", "SENTINELS", name)),
         }
-    return {"version": read.get("redis_version", ""), "tilt": read.get("sentinel_tilt") == "1", "monitors": monitors}
+    return {"version": flavors.get_server_version(read), "tilt": read.get("sentinel_tilt") == "1", "monitors": monitors}
 
 
 def _parse_flags_by_endpoint(entries):

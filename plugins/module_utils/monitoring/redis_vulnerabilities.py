@@ -12,7 +12,7 @@ import sys
 import time
 
 from ..host import atomic, changelog, packages, textfile
-from ..redis import vulnerabilities
+from ..redis import flavors, vulnerabilities
 
 METRIC = "cistern_redis_vulnerability"
 
@@ -32,7 +32,8 @@ def main():
     }
     if is_process_older_than_binary():
         found |= read_advisory_ids_from_metrics_file(target)
-    atomic.write_atomically(target, format_metrics(known, found))
+    # The advisories do not cover Valkey, for which zeros would be misleading.
+    atomic.write_atomically(target, format_metrics(known, found) if flavors.LOCAL.has_advisories else "")
 
 
 def format_metrics(known, found):

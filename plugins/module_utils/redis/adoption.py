@@ -6,7 +6,13 @@ from ansible_collections.cistern.core.plugins.module_utils.host import files, sy
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import include, temporary_server, topology, users
+from ansible_collections.cistern.core.plugins.module_utils.redis import (
+    flavors,
+    include,
+    temporary_server,
+    topology,
+    users,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.nodes import parse_cluster_nodes
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import parse_pairs
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import required_commands
@@ -93,7 +99,7 @@ def inspect_sentinel(unit, path, password):
         **found,
         "monitors": monitors,
         "password": password,
-        "version": info["redis_version"],
+        "version": flavors.get_server_version(info),
         "run_id": info["run_id"],
     }
 

@@ -10,13 +10,15 @@ import time
 import typing
 
 from ..host.endpoint import convert_to_connect_address
+from . import flavors
 from .connection import Client, RedisError, parse_pairs
 
 # Error prefixes that show a successful login to a server that is temporarily unable to serve requests.
-LOGGED_IN_ERRORS = ("MISCONF", "MASTERDOWN", "BUSY", "LOADING", "Redis is loading")
+LOGGED_IN_ERRORS = ("MISCONF", "MASTERDOWN", "BUSY", "LOADING", "Redis is loading", "Valkey is loading")
 # A Sentinel's password always belongs to `default`, even if that user is disabled on its servers.
 SENTINEL_USER = ""
-BINARY, SENTINEL, USER = "/usr/bin/redis-server", "/usr/bin/redis-sentinel", "redis"
+BINARY, SENTINEL = map(flavors.LOCAL.format_program_path, ("server", "sentinel"))
+USER = flavors.LOCAL.name
 
 # CONFIG GET patterns do not match this directive (HIDDEN_CONFIG in the server's src/config.c).
 _HIDDEN_DIRECTIVE = "cluster-ping-interval"

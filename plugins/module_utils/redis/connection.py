@@ -20,7 +20,7 @@ import typing
 
 from ..host import libraries
 from ..host.endpoint import convert_to_connect_address
-from . import trust
+from . import flavors, trust
 
 # A command may have to wait for a fork or a slow disk.
 COMMAND_TIMEOUT_SECONDS = 120
@@ -30,7 +30,7 @@ IDLE_SECONDS = 5
 SNAPSHOT_BLOCK_BYTES = 1 << 18
 # The ACL user that has redis_password if `default` is disabled.
 ADMIN_USER = "cistern-admin"
-CONFIG_FILES = "/etc/redis/*.conf"
+CONFIG_FILES = f"{flavors.LOCAL.config_directory}/*.conf"
 # Client repeats these commands once if the connection is lost before the reply arrives.
 READ_ONLY_COMMANDS = {
     *("INFO", "PING", "ROLE", "COMMAND", "COMMAND LIST", "CONFIG GET", "ACL LIST", "ACL GETUSER", "MODULE LIST"),

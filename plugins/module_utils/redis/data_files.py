@@ -261,9 +261,9 @@ def format_safety_copy_message(settings, directory, is_aof=False) -> str:
     names = ("appendonly", "appendfilename", "appenddirname") if is_aof else ("dbfilename",)
     options = "".join(f" --{name} {settings[name]}" for name in names if settings.get(name))
     return (
-        f"[REDIS_DATA_KEPT] A copy of the previous data is in {directory}. To recover keys, run `redis-server --port 0 "
-        f"--unixsocket {directory}/s --dir {directory}{options}` as {redis_server.USER} and MIGRATE them from that "
-        "server. Delete the directory when it is no longer needed."
+        f"[REDIS_DATA_KEPT] A copy of the previous data is in {directory}. To recover keys, run `{redis_server.BINARY} "
+        f"--port 0 --unixsocket {directory}/s --dir {directory}{options}` as {redis_server.USER} and MIGRATE them from "
+        "that server. Delete the directory when it is no longer needed."
     )
 
 

@@ -14,6 +14,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.errors import Co
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
+from ansible_collections.cistern.core.plugins.module_utils.redis import flavors
 from ansible_collections.cistern.core.plugins.module_utils.redis import include as redis_include
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 
@@ -123,7 +124,7 @@ def _read_settings(client, users):
 
 def _read_version(client):
     try:
-        return client.info("server")["redis_version"]
+        return flavors.get_server_version(client.info("server"))
     except redis_server.RedisError:  # An existing configuration may have renamed INFO.
         return redis_server.read_version(redis_server.BINARY)
 

@@ -9,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import Endpoint
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import data_sets
+from ansible_collections.cistern.core.plugins.module_utils.redis import data_sets, flavors
 from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import parse_pairs
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import (
@@ -116,7 +116,7 @@ def parse_node_state(info) -> NodeState:
         "replicas": [
             normalize_endpoint(each["ip"], each["port"]) for each in attached if each.get("state") == "online"
         ],
-        "version": info["redis_version"],
+        "version": flavors.get_server_version(info),
         "run_id": info["run_id"],
     }
 

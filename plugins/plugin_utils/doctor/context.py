@@ -12,7 +12,7 @@ import pathlib
 import shlex
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
+from ansible_collections.cistern.core.plugins.module_utils.redis import flavors, modes
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 
 DATA = pathlib.Path(__file__).parent / "data/findings.yml"
@@ -134,6 +134,11 @@ def split_endpoint(endpoint):
     return address.strip("[]"), port
 
 
+def get_flavor(server):
+    """Return the Flavor of an expected Redis instance or Sentinel."""
+    return flavors.get_flavor_by_name(server.get("flavor"))
+
+
 def format_redis_cli(server, *words):
     """Return a redis-cli command to run on a server's host. `server` is {addresses, port, options}.
 
@@ -142,7 +147,7 @@ def format_redis_cli(server, *words):
     options = server.get("options", [])
     address_args = [] if "127.0.0.1" in server["addresses"] else [f"-h {quote_shell_argument(server['addresses'][0])}"]
     port_args = [f"-p {server['port']}"] if server["port"] != 6379 else []
-    return " ".join(["redis-cli", *options, *address_args, *port_args, *words])
+    return " ".join([f"{get_flavor(server).name}-cli", *options, *address_args, *port_args, *words])
 
 
 def format_percent(part, whole):

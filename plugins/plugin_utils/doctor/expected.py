@@ -4,7 +4,7 @@ from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.observe import format_unit_name
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import convert_to_connect_address
-from ansible_collections.cistern.core.plugins.module_utils.redis import trust
+from ansible_collections.cistern.core.plugins.module_utils.redis import flavors, trust
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import env_file as app_env
@@ -24,7 +24,7 @@ def build_probe_options(variables, topology):
     host, groups, parts, directories = variables.name, variables["groups"], {}, []
     if host in groups["redis"]:
         parts["redis"] = describe_expected_redis_instance(variables, _uses_tls(host, "nodes", topology))
-        directories += [parts["redis"]["directory"], "/var/log/redis"]
+        directories += [parts["redis"]["directory"], _get_flavor(variables).log_directory]
     if host in topology["sentinels"]:
         parts["sentinel"] = describe_expected_sentinel(variables, _uses_tls(host, "sentinels", topology))
     if host in groups["app"]:
@@ -33,6 +33,10 @@ def build_probe_options(variables, topology):
         parts["citus"] = describe_expected_citus_node(variables)
         directories.append(parts["citus"]["data_dir"])
     return {**parts, "directories": list(dict.fromkeys(directories or ["/"]))}
+
+
+def _get_flavor(variables):
+    return flavors.get_flavor_by_name(variables["redis_flavor"])
 
 
 def _uses_tls(host, part, topology):
@@ -48,8 +52,8 @@ def describe_expected_redis_instance(variables, uses_tls):
     directory = f"{trust.DIRECTORY}/{variables['redis_deployment']}"
     has_tls = variables["redis_tls"] not in (False, tls.OFF)
     return {
-        "unit": instance.format_unit_name(variables["redis_instance"]),
-        "conf": f"/etc/redis/{name}.conf",
+        "unit": _get_flavor(variables).format_unit_name(variables["redis_instance"]),
+        "conf": _get_flavor(variables).format_conf_path(variables["redis_instance"]),
         "log": variables["redis_log_file"],
         "directory": variables["redis_data_dir"],
         "addresses": list_connect_addresses(variables["redis_bind"]),
@@ -61,8 +65,8 @@ def describe_expected_redis_instance(variables, uses_tls):
 
 def describe_expected_sentinel(variables, uses_tls):
     return {
-        "unit": instance.SENTINEL_UNIT,
-        "conf": instance.SENTINEL_CONF,
+        "unit": _get_flavor(variables).sentinel_unit,
+        "conf": _get_flavor(variables).sentinel_conf,
         "log": variables["redis_sentinel_log_file"],
         "addresses": list_connect_addresses(variables["redis_sentinel_bind"]),
         "port": int(variables["redis_sentinel_tls_port" if uses_tls else "redis_sentinel_port"]),

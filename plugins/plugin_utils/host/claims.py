@@ -11,7 +11,6 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.validation imp
 )
 
 EMPTY: dict = {"ports": [], "directories": [], "units": [], "binds": [], "clusters": None, "names": [], "needs": []}
-SENTINEL = "redis-sentinel.service"
 # The variable that replaces each command-line option of a server. The key "" covers all other options.
 OPTIONS = {
     "bind": "redis_bind",
@@ -33,7 +32,7 @@ SENTINEL_OPTIONS = {
     "port": "redis_sentinel_port",
     "requirepass": "redis_sentinel_password",
     "logfile": "redis_sentinel_log_file",
-    "": "{} in /etc/redis/sentinel.conf",
+    "": "{} in sentinel.conf",
 }
 
 
@@ -51,7 +50,7 @@ def list_required_redis_resources(instances, sentinel_hosts, deployments, option
     for each in instances:
         managed_units.setdefault(each.machine, []).append(format_redis_unit_name(each, options))
     for name in sentinels:
-        managed_units.setdefault(hosts[name].machine, []).append(SENTINEL)
+        managed_units.setdefault(hosts[name].machine, []).append(hosts[name].flavor.sentinel_unit)
     # A Sentinel uses TLS if its deployments do, regardless of its own host's variables.
     with_tls = {
         each["host"]
@@ -76,8 +75,7 @@ def list_required_redis_resources(instances, sentinel_hosts, deployments, option
 
 
 def format_redis_unit_name(instance, options):
-    name = instance.get("redis_instance", options)
-    return f"redis-server{f'@{name}' if name else ''}.service"
+    return instance.flavor.format_unit_name(instance.get("redis_instance", options))
 
 
 def _add_required_instance_resources(claims, each, options):
@@ -112,22 +110,20 @@ def _add_required_instance_resources(claims, each, options):
                 each, "cluster-port", each.get_cluster_bus_port(options), each.list_bind_addresses()
             )
         )
-    name = each.get("redis_instance", options)
-    directory = each.values.get("redis_data_dir") or f"/var/lib/redis{f'/{name}' if name else ''}"
     claims["directories"].append(
         {
             "label": format_variable_with_location(each, "redis_data_dir"),
             "variable": "redis_data_dir",
-            "path": str(directory),
+            "path": str(each.get_data_dir()),
         }
     )
     claims["units"].append(
         {
             "label": format_variable_with_location(each, "redis_instance"),
             "unit": format_redis_unit_name(each, options),
-            "program": "/usr/bin/redis-server",
-            "conf": f"/etc/redis/redis{f'-{name}' if name else ''}.conf",
-            "user": "redis",
+            "program": each.flavor.format_program_path("server"),
+            "conf": each.flavor.format_conf_path(each.get("redis_instance", options)),
+            "user": each.flavor.name,
             "variables": OPTIONS,
         }
     )
@@ -150,10 +146,10 @@ def _add_required_sentinel_resources(claims, each, options, uses_tls):
     claims["units"].append(
         {
             "label": "redis_sentinel",
-            "unit": SENTINEL,
-            "program": "/usr/bin/redis-sentinel",
-            "conf": "/etc/redis/sentinel.conf",
-            "user": "redis",
+            "unit": each.flavor.sentinel_unit,
+            "program": each.flavor.format_program_path("sentinel"),
+            "conf": each.flavor.sentinel_conf,
+            "user": each.flavor.name,
             "variables": SENTINEL_OPTIONS,
         }
     )

@@ -13,7 +13,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 PROGRAMS = Path(__file__).resolve().parents[2] / "module_utils"
 _ELECTION_MODULES = (
-    *(f"redis/{name}.py" for name in ("__init__", "connection", "contract", "election", "trust")),
+    *(f"redis/{name}.py" for name in ("__init__", "connection", "contract", "election", "flavors", "trust")),
     *(f"redis/cluster/{name}.py" for name in ("__init__", "contract", "nodes", "slots")),
 )
 _HOST_MODULES = tuple(
@@ -25,13 +25,13 @@ PROGRAM_IMPORTS = {
     "backup": (*_HOST_MODULES, *_ELECTION_MODULES, "redis/value.py", "citus/__init__.py", "citus/client.py"),
     "redis/start_guard": (
         *(f"host/{name}.py" for name in ("atomic", "endpoint", "directories", "libraries", "secrets")),
-        *(f"redis/{name}.py" for name in ("client", "connection", "trust")),
+        *(f"redis/{name}.py" for name in ("client", "connection", "flavors", "trust")),
         *(f"redis/{name}.py" for name in ("conf", "contract", "data_files", "data_sets", "include", "modes")),
         *(f"redis/cluster/{name}.py" for name in ("contract", "nodes", "slots")),
     ),
     "monitoring": (
         *("host/__init__.py", "host/atomic.py", "host/changelog.py", "host/packages.py", "host/textfile.py"),
-        *("redis/__init__.py", "redis/vulnerabilities.py"),
+        *("redis/__init__.py", "redis/flavors.py", "redis/vulnerabilities.py"),
     ),
 }
 

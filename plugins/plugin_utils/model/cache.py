@@ -5,6 +5,7 @@ import os
 import re
 
 from ansible.errors import AnsibleError
+from ansible_collections.cistern.core.plugins.module_utils.redis import flavors
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployments, shards
 from ansible_collections.cistern.core.plugins.plugin_utils.cache.policy import select_key_families_with_warming
@@ -19,7 +20,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model.base import (
     list_installed_python_module_globs,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import format_service_name, format_unit_name
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import format_service_name
 
 PROGRAM_DIRECTORY = get_python_package_install_directory("cache")
 UNIT_DIRECTORY = "/etc/systemd/system"
@@ -256,7 +257,7 @@ class Services(Cache):
         uses_mtls = self["redis_tls_clients"] != "password" and self["redis_tls"] in ("both", "required")
         own.update(
             deployment=self.deployment,
-            server_unit=format_unit_name(self.instance["name"]),
+            server_unit=flavors.get_flavor_by_name(self["redis_flavor"]).format_unit_name(self.instance["name"]),
             client_key=certificates.get_client_certificate_paths(self.deployment)["key"] if uses_mtls else "",
         )
         template = f"etc/systemd/system/{template}.j2"

@@ -28,6 +28,7 @@ class Doctor(Client):
                 if any(member["host"] == host for member in deployment[members]):
                     default_user = boolean(self.inventory[host]["redis_default_user"], strict=False)
                     parts[part]["options"] = expected.build_redis_cli_options(deployment, part, default_user)
+                    parts[part]["flavor"] = self.inventory[host]["redis_flavor"]
                     if part == "redis":
                         parts[part].update(deployment=name, mode=deployment["mode"])
         for options in parts.values():

@@ -8,7 +8,6 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_backup im
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import RedisHost, RedisInstance
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_sentinel import Sentinel
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories, upgrade
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import SENTINEL_CONF, SENTINEL_UNIT
 
 DEFAULT_GRACE_SECONDS = 300
 
@@ -127,8 +126,8 @@ def build_uninstall_options(variables):
         keeps_shared = is_uninstalled or instance.select_hosts_on_machine(instance.check["instances"])
         shared = sentinel.upgrade_exclusion_files if keeps_shared else []
         removal["sentinel"] = {
-            "unit": SENTINEL_UNIT,
-            "conf": SENTINEL_CONF,
+            "unit": sentinel.flavor.sentinel_unit,
+            "conf": sentinel.flavor.sentinel_conf,
             "delete_conf": purges and is_uninstalled,
             "monitors": list(dict.fromkeys(each["monitor"] for each in monitored)),
             "files": [file["path"] for file in sentinel.service_files if file not in shared],

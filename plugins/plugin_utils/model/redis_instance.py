@@ -5,7 +5,7 @@ import hashlib
 import os.path
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes, trust
+from ansible_collections.cistern.core.plugins.module_utils.redis import flavors, modes, trust
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import acl_rules as cache_rights
 from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import read_ca_settings
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import (
@@ -29,8 +29,6 @@ VENDOR_REPOSITORY = {
     "components": ["main"],
     "key": "https://packages.redis.io/gpg",
 }
-# CONFIG REWRITE, which every failover runs, creates a temporary file here. These are the package's permissions.
-CONFIG_DIRECTORY = build_file_spec("/etc/redis", "2770", "redis")
 DROP_IN_TEMPLATES = "etc/systemd/system/redis-server.service.d"
 TLS_PROTOCOLS = "TLSv1.2 TLSv1.3"
 WILDCARD_ADDRESSES = ("*", "::*", "0.0.0.0", "::")
@@ -57,6 +55,19 @@ class RedisHost(Model):
         """The result of comparing the inventory with the hosts' current state (redis_check), or {} before that task."""
         result = self.get_registered_result("__redis_plan")
         return result if result.get("id") == self.check.get("id") else {}
+
+    @property
+    def flavor(self):
+        return flavors.get_flavor_by_name(self["redis_flavor"])
+
+    @property
+    def config_directory(self):
+        # CONFIG REWRITE, which every failover runs, creates a temporary file here. These are the package's permissions.
+        return build_file_spec(self.flavor.config_directory, "2770", self.flavor.name)
+
+    def is_custom_log(self, path, program):
+        """Whether a log file is not covered by the logrotate rule in the package of `program`."""
+        return path != "" and not re.match(rf"{self.flavor.log_directory}/{program}[^/]*\.log$", path)
 
     @property
     def selected(self):
@@ -177,7 +188,7 @@ class RedisHost(Model):
                 for each in deployments
                 for file in certificates.list_ca_bundle_and_tls_endpoint_files(each, authority)
             ],
-            "server": {**server, "owner": "redis", "common_name": self.host[:64], "days": days},
+            "server": {**server, "owner": self.flavor.name, "common_name": self.host[:64], "days": days},
             "client": {**(server["client"] or {}), **client},
         }
 
@@ -244,13 +255,14 @@ class RedisHost(Model):
             "missing": missing,
             "wrongly_held": wrongly_held,
             "is_pinned": is_pinned,
-            "installed_version": installed.get("redis-server", {}).get("version", "nothing"),
+            "installed_version": installed.get(self.flavor.server, {}).get("version", "nothing"),
             "unknown_reason": facts["versions_unknown_reason"],
             "has_current_lists": facts["versions_unknown_reason"] == "" and not self.repository,
             "key": {"url": self.key_url, "path": APT_KEY},
             "files": self.apt_files,
             "tasks": "packages_source.yml" if facts["differing_files"] else "packages.yml",
-            "disables_default_instance": "redis-server" in {*missing} - {*installed} and not self.machine["unnamed"],
+            "disables_default_instance": self.flavor.server in {*missing} - {*installed}
+            and not self.machine["unnamed"],
             "needs_more_tasks": bool(
                 self["ansible_check_mode"] or is_pinned or wrongly_held or not self.machine["unnamed"]
             ),
@@ -289,11 +301,11 @@ class RedisInstance(RedisHost):
 
     @property
     def unit(self):
-        return instance.format_unit_name(self["redis_instance"])
+        return self.flavor.format_unit_name(self["redis_instance"])
 
     @property
     def conf_path(self):
-        return f"/etc/redis/{self.name}.conf"
+        return self.flavor.format_conf_path(self["redis_instance"])
 
     @property
     def has_tls(self):
@@ -348,7 +360,7 @@ class RedisInstance(RedisHost):
             "masterauth": self.replication_password,
             "dir": self["redis_data_dir"],
             "logfile": self["redis_log_file"],
-            "pidfile": f"/run/{self.name}/redis-server.pid",
+            "pidfile": f"/run/{self.flavor.format_instance_name(self['redis_instance'])}/{self.flavor.server}.pid",
             **self._build_tls_settings(),
         }
         if not self.is_enabled("redis_default_user"):
@@ -506,9 +518,7 @@ class RedisInstance(RedisHost):
 
     @property
     def has_custom_log(self):
-        """Whether Redis logs to a file that the package's logrotate rule does not cover."""
-        path = self["redis_log_file"]
-        return path != "" and not re.match(r"/var/log/redis/redis-server[^/]*\.log$", path)
+        return self.is_custom_log(self["redis_log_file"], self.flavor.server)
 
     def _build_systemd_drop_in_spec(self, name, **options):
         path = f"/etc/systemd/system/{self.unit}.d/{name}"
@@ -549,13 +559,13 @@ class RedisInstance(RedisHost):
         files = []
         if self.mode.linked:
             # The guard has its own copy of the shared modules, so another role cannot prevent Redis from starting.
-            files += [build_file_spec("/var/lib/cistern-start-guard", "0750", "redis")]
+            files += [build_file_spec("/var/lib/cistern-start-guard", "0750", self.flavor.name)]
             files += build_python_package_file_specs("/usr/local/lib/cistern_start_guard", "redis/start_guard")
-        files += [CONFIG_DIRECTORY, build_file_spec(self["redis_data_dir"], "0750", "redis")]
+        files += [self.config_directory, build_file_spec(self["redis_data_dir"], "0750", self.flavor.name)]
         files += self.list_service_files(int(self.settings.get("maxclients") or 10000), self.restart_seconds)
         files += self.tls_files
         if self.has_custom_log:
-            files += [build_file_spec(os.path.dirname(self["redis_log_file"]), "2750", "redis", "adm")]
+            files += [build_file_spec(os.path.dirname(self["redis_log_file"]), "2750", self.flavor.name, "adm")]
         if self.machine["is_owner"]:
             kernel = {"vars": {"kernel": self.kernel_settings}, "absent": not self.is_enabled("redis_tune_kernel")}
             files += [
@@ -572,8 +582,8 @@ class RedisInstance(RedisHost):
     @property
     def package_names(self):
         # redis-server requires redis-tools of the same version.
-        optional = {"redis-sentinel": self.has_sentinel, "python3-cryptography": self.has_tls}
-        return ["redis-server", "redis-tools", "python3-redis", *filter(optional.get, optional)]
+        optional = {self.flavor.sentinel: self.has_sentinel, "python3-cryptography": self.has_tls}
+        return [self.flavor.server, f"{self.flavor.name}-tools", "python3-redis", *filter(optional.get, optional)]
 
     def plan_instance_packages(self):
         is_needed = self.machine["is_owner"] and self.observed["needs_changes"]["packages"] and not self.is_halted
@@ -590,7 +600,7 @@ class RedisInstance(RedisHost):
             "deployment_name": self.deployment_name,
             "confirm": self.confirmations,
             "unit": self.unit,
-            "conf": build_file_spec(self.conf_path, "0640", "redis", **conf),
+            "conf": build_file_spec(self.conf_path, "0640", self.flavor.name, **conf),
             "conf_template": self["redis_conf_template"],
             "baseline": self.baseline,
             "files": self.files,

@@ -2,12 +2,10 @@
 
 import functools
 import os.path
-import re
 
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import build_file_spec
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import (
-    CONFIG_DIRECTORY,
     DROP_IN_TEMPLATES,
     TLS_PROTOCOLS,
     RedisHost,
@@ -15,7 +13,6 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance 
     is_ip_address,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, packages, schema, tls, users
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import SENTINEL_CONF, SENTINEL_UNIT
 
 HOOK_DIRECTORY = "/usr/local/lib/cistern"
 # {directive: (variable, installed script)}
@@ -96,9 +93,9 @@ class Sentinel(RedisHost):
             "port": 0 if self.uses_tls else self["redis_sentinel_port"],
             "protected-mode": True,
             "requirepass": self["redis_sentinel_password"],
-            "dir": "/var/lib/redis",
+            "dir": self.flavor.data_directory,
             "logfile": self["redis_sentinel_log_file"],
-            "pidfile": "/run/sentinel/redis-sentinel.pid",
+            "pidfile": f"/run/sentinel/{self.flavor.sentinel}.pid",
         }
         if not self.uses_tls:
             return settings
@@ -166,19 +163,18 @@ class Sentinel(RedisHost):
 
     @property
     def has_custom_log(self):
-        """Whether Sentinel logs to a file that the package's logrotate rule does not cover."""
-        path = self["redis_sentinel_log_file"]
-        return path != "" and not re.match(r"/var/log/redis/redis-sentinel[^/]*\.log$", path)
+        return self.is_custom_log(self["redis_sentinel_log_file"], self.flavor.sentinel)
 
     @property
     def service_files(self):
         """The specifications of the files to install and remove with the Sentinel, such as its systemd drop-ins."""
-        drop_ins = f"etc/systemd/system/{SENTINEL_UNIT}.d"
+        drop_ins = f"/etc/systemd/system/{self.flavor.sentinel_unit}.d"
+        additions = "etc/systemd/system/redis-sentinel.service.d/cistern.conf.j2"
         sandbox = f"{DROP_IN_TEMPLATES}/cistern-sandbox.conf.j2"
         logrotate = {"template": "etc/logrotate.d/redis-sentinel.j2", "absent": not self.has_custom_log}
         return [
-            build_file_spec(f"/{drop_ins}/cistern.conf", template=f"{drop_ins}/cistern.conf.j2", unit=True),
-            build_file_spec(f"/{drop_ins}/cistern-sandbox.conf", template=sandbox, manager=True),
+            build_file_spec(f"{drop_ins}/cistern.conf", template=additions, unit=True),
+            build_file_spec(f"{drop_ins}/cistern-sandbox.conf", template=sandbox, manager=True),
             build_file_spec("/etc/logrotate.d/redis-sentinel-cistern", **logrotate),
             *([] if self.has_instance else self.upgrade_exclusion_files),
         ]
@@ -189,20 +185,22 @@ class Sentinel(RedisHost):
         if any(self[variable] for variable, _path in HOOKS.values()):
             files += [build_file_spec(HOOK_DIRECTORY, "0755")]
         if self.has_custom_log:
-            files += [build_file_spec(os.path.dirname(self["redis_sentinel_log_file"]), "2750", "redis", "adm")]
+            files += [
+                build_file_spec(os.path.dirname(self["redis_sentinel_log_file"]), "2750", self.flavor.name, "adm")
+            ]
         files += [
             build_file_spec(path, "0755", source=self[name], absent=not self[name]) for name, path in HOOKS.values()
         ]
         for deployment in self.tls_deployments:
             files += certificates.list_ca_bundle_and_tls_endpoint_files(deployment, self.authority, self.uses_tls)
-        return files + ([] if self.has_instance else [CONFIG_DIRECTORY])
+        return files + ([] if self.has_instance else [self.config_directory])
 
     # Module arguments
 
     @property
     def package_names(self):
         optional = ["python3-cryptography"] if self.tls_deployments else []
-        return ["redis-sentinel", "redis-tools", "python3-redis", *optional]
+        return [self.flavor.sentinel, f"{self.flavor.name}-tools", "python3-redis", *optional]
 
     def plan_sentinel_packages(self):
         return self.plan_package_installation(self.package_names, self.report["facts"])
@@ -215,8 +213,10 @@ class Sentinel(RedisHost):
         values = {"settings": self.settings, "options": self.global_options}
         has_exporter = self.is_monitored and self.is_enabled("monitoring_scrape_sentinels")
         return {
-            "unit": SENTINEL_UNIT,
-            "conf": build_file_spec(SENTINEL_CONF, "0640", "redis", template="etc/redis/sentinel.conf.j2", vars=values),
+            "unit": self.flavor.sentinel_unit,
+            "conf": build_file_spec(
+                self.flavor.sentinel_conf, "0640", self.flavor.name, template="etc/redis/sentinel.conf.j2", vars=values
+            ),
             "files": self.files,
             "password": self["redis_sentinel_password"],
             "users": [describe_local_service_acl_user("cistern-exporter", EXPORTER_RULES)] if has_exporter else [],

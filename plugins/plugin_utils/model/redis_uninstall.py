@@ -13,7 +13,6 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance 
     describe_local_service_acl_user,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_sentinel import HOOKS
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import format_unit_name
 
 # The files that the instances of a machine share.
 INSTANCE_FILES = (
@@ -83,7 +82,8 @@ class Uninstall(RedisInstance):
         if self.is_enabled("redis_remove_data"):
             # These files describe the data as the server left it.
             names = [self.inventory[host]["redis_instance"] for host in members if host in leaving["instances"]]
-            patterns += [f"/var/lib/cistern-start-guard/{glob.escape(format_unit_name(name))}.*" for name in names]
+            units = map(self.flavor.format_unit_name, names)
+            patterns += [f"/var/lib/cistern-start-guard/{glob.escape(unit)}.*" for unit in units]
         return {"files": [build_file_spec(path, absent=True) for path in paths], "remove_unlisted": patterns}
 
 

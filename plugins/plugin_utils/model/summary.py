@@ -3,7 +3,7 @@
 import re
 
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import convert_to_connect_address
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes, trust, users
+from ansible_collections.cistern.core.plugins.module_utils.redis import flavors, modes, trust, users
 from ansible_collections.cistern.core.plugins.plugin_utils.citus.groups import select_primaries
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, tls
 
@@ -39,6 +39,10 @@ def _format_version(facts, package):
     return match[1] if match else ""
 
 
+def _get_flavor(inventory, host):
+    return flavors.get_flavor_by_name(inventory[host]["redis_flavor"])
+
+
 def _format_redis_summary(inventory, deployment, problems):
     mode, hosts = modes.get_deployment_mode(deployment), [node["host"] for node in deployment["nodes"]]
     members, results = (
@@ -46,7 +50,7 @@ def _format_redis_summary(inventory, deployment, problems):
         [_find_observed_host_state(inventory, host, "__redis_observed", "instance") for host in hosts],
     )
     for host, result in zip(hosts, results):
-        if version := _format_version(result.get("facts", {}), "redis-server"):
+        if version := _format_version(result.get("facts", {}), _get_flavor(inventory, host).server):
             members[host] = {"role": result["instance"].get("role") if mode.linked else "primary", "version": version}
     # The final health check has seen the deployment after the changes.
     for host in hosts:
@@ -58,6 +62,11 @@ def _format_redis_summary(inventory, deployment, problems):
     roles = {
         role: [host for host in hosts if members.get(host, {}).get("role") == role] for role in ("primary", "replica")
     }
+    versions = {
+        f"{_get_flavor(inventory, host).title} {each['version']}".removeprefix(f"{flavors.REDIS.title} ")
+        for host, each in members.items()
+        if each["version"]
+    }
     unknown = [host for host in hosts if host not in {*roles["primary"], *roles["replica"]}]
     fields = {
         "Primary": ", ".join(roles["primary"]) or "unknown",
@@ -65,7 +74,7 @@ def _format_redis_summary(inventory, deployment, problems):
         "Not inspected": ", ".join(unknown),
         "Sentinels": ", ".join(f"{each['address']}:{each['port']}" for each in deployment["sentinels"]),
         "Master name": deployment["monitor"] if mode.has_sentinels else "",
-        "Version": ", ".join(sorted({each["version"] for each in members.values() if each["version"]})),
+        "Version": ", ".join(sorted(versions)),
         "Connect": _format_redis_cli(inventory, deployment, [*roles["primary"], *hosts][0]),
     }
     changes = ("__redis_configured", "__redis_restarted")
@@ -84,7 +93,7 @@ def _format_redis_cli(inventory, deployment, host):
     )
     is_reachable = mode.linked or {node["address"], "*", "0.0.0.0", "::", "::*"} & {*bound}
     words = [
-        "redis-cli",
+        f"{_get_flavor(inventory, host).name}-cli",
         "-h",
         node["address"] if is_reachable else convert_to_connect_address(bound[-1]),
         "-p",

@@ -74,6 +74,9 @@ def describe_deployment(name, hosts) -> Adopted:
             found[host] |= _describe_instance(host, instances[host], shared["redis_mode"], notes)
         if host in sentinels:
             found[host] |= _describe_sentinel(host, hosts[host]["sentinel"], notes)
+        found[host] = {
+            key: value for key, value in found[host].items() if (key, value) not in _list_default_paths(given)
+        }
         notes += _find_custom_log_directories(host, found[host])
         if hosts[host]["is_held"]:
             found[host]["redis_package_hold"] = True
@@ -331,6 +334,16 @@ def _describe_bind(host, addresses, version, notes):
         "0.0.0.0. Add :: if clients use IPv6"
     )
     return ["0.0.0.0"]
+
+
+def _list_default_paths(given):
+    """Return the (variable, value) pairs to leave out of the inventory, so that these paths follow redis_flavor."""
+    suffix = given.get("redis_instance", "")
+    return [
+        ("redis_data_dir", f"/var/lib/redis/{suffix}".rstrip("/")),
+        ("redis_log_file", f"/var/log/redis/redis-server{'-' if suffix else ''}{suffix}.log"),
+        ("redis_sentinel_log_file", "/var/log/redis/redis-sentinel.log"),
+    ]
 
 
 def _find_custom_log_directories(host, variables):

@@ -47,6 +47,8 @@ def find_vulnerabilities(host, buses=()):
     It is an error if this run would expose a vulnerability by enabling TLS. Otherwise it is a warning. `host` is the
     Instance of a Redis or Sentinel host. `buses` lists the names of the hosts whose cluster bus is unprotected.
     """
+    if not host.flavor.has_advisories:
+        return
     facts = host.facts or {}
     name, version = get_installed_package(facts)
     upgrade = f"upgrade it ({UPGRADE_COMMAND.format(name)})"
@@ -75,7 +77,8 @@ def needs_vulnerability_check_after_install(host):
     The check must wait if TLS is enabled and the version or changelog of APT's candidate package is unknown.
     """
     facts = host.facts
-    if facts is None or host.get_tls_setting() == "off" or get_installed_package(facts)[1]:
+    is_assessed = facts is not None and host.flavor.has_advisories
+    if not is_assessed or host.get_tls_setting() == "off" or get_installed_package(facts)[1]:
         return False
     return not _get_installed_or_candidate_version(facts)[0] or facts.get("closed") is None
 

@@ -2,7 +2,7 @@
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
+from ansible_collections.cistern.core.plugins.module_utils.redis import flavors, modes
 from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import get_default_ca_dir
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
     format_variable_with_location,
@@ -16,16 +16,11 @@ BUS_PORT_OFFSET = 10000
 # The default offset of the TLS port from the plain port.
 TLS_PORT_OFFSET = 1000
 LAYERS = ("redis_config", "redis_group_config", "redis_host_config")
-SENTINEL_UNIT, SENTINEL_CONF = "redis-sentinel.service", "/etc/redis/sentinel.conf"
 
 
 def format_service_name(instance):
-    """Return the name that Debian's Redis package uses for an instance's configuration file and runtime directory."""
-    return f"redis-{instance}" if instance else "redis"
-
-
-def format_unit_name(instance):
-    return f"redis-server@{instance}.service" if instance else "redis-server.service"
+    """Return an instance's name in Cistern's own files and units, such as certificates. It is the same for Valkey."""
+    return flavors.REDIS.format_instance_name(instance)
 
 
 def read_instance_from_inventory(inventory, name, facts=None, observed=None):
@@ -98,6 +93,10 @@ class Instance(typing.NamedTuple):
     # Reported by the host: the values with which included files or a custom template replace the baseline.
     baseline_overrides: dict = {}
 
+    @property
+    def flavor(self):
+        return flavors.get_flavor_by_name(self.values.get("redis_flavor"))
+
     def get(self, variable, options):
         value = self.values.get(variable)
         return options[variable].get("default") if value is None else value
@@ -120,12 +119,12 @@ class Instance(typing.NamedTuple):
 
     def get_data_dir(self):
         """Return redis_data_dir, or its default."""
-        return self.values.get("redis_data_dir") or "/".join(["/var/lib/redis", *self._list_instance_names()])
+        return self.values.get("redis_data_dir") or "/".join([self.flavor.data_directory, *self._list_instance_names()])
 
     def get_log_file_path(self):
         """Return the path of the log file, or "" for the journal."""
-        default = "-".join(["/var/log/redis/redis-server", *self._list_instance_names()]) + ".log"
-        return self.values.get("redis_log_file", default)
+        default = "-".join([self.flavor.server, *self._list_instance_names()])
+        return self.values.get("redis_log_file", f"{self.flavor.log_directory}/{default}.log")
 
     def _list_instance_names(self):
         return [str(self.values["redis_instance"])] if self.values.get("redis_instance") else []

@@ -8,6 +8,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import backup a
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates as redis_certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployment_checks as redis_deployment_checks
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments as redis_deployments
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import flavor_checks
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import resource_conflicts as redis_sharing
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import users as redis_users
@@ -68,6 +69,7 @@ def validate_inventory(instances, options, schema, sentinel_hosts=(), deployment
     ]
     certificate_warnings = redis_certificates.find_certificate_warnings([*instances, *sentinel_only])
     for is_error, text, names in [
+        *flavor_checks.check_flavors(instances, sentinel_hosts),
         *deployment_problems,
         *vulnerabilities,
         *certificate_warnings,

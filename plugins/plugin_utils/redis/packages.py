@@ -2,20 +2,22 @@
 
 import re
 
+from ansible_collections.cistern.core.plugins.module_utils.redis.flavors import PACKAGE_PREFIXES
+
 
 def list_packages_to_install(names, installed, version):
     """Return the packages to install: missing ones, and Redis packages that differ from the pinned version."""
-    pinned = re.compile(rf"\d+:{re.escape(version)}(\D|$)" if version else "")
+    pinned = re.compile(rf"(\d+:)?{re.escape(version)}(\D|$)" if version else "")
     return [
         name
         for name in names
-        if name not in installed or (name.startswith("redis-") and not pinned.match(installed[name]["version"]))
+        if name not in installed or (name.startswith(PACKAGE_PREFIXES) and not pinned.match(installed[name]["version"]))
     ]
 
 
 def find_apt_hold_mismatches(installed, hold):
     """Return the Redis packages whose apt hold state differs from `hold`."""
-    return [name for name, each in installed.items() if name.startswith("redis-") and each["hold"] != hold]
+    return [name for name, each in installed.items() if name.startswith(PACKAGE_PREFIXES) and each["hold"] != hold]
 
 
 def needs_package_changes(observed, args):

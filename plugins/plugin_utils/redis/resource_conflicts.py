@@ -14,8 +14,6 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normalize_path
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import parse_integer_or_default
 
-SENTINEL_LOG = "/var/log/redis/redis-sentinel.log"
-
 
 class ResourceUse(typing.NamedTuple):
     """A path or port that a server uses. `where` labels its variable, and `written` is false for a default."""
@@ -131,8 +129,9 @@ def _list_sentinel_ports_and_paths(instance, options, uses_tls):
     if uses_tls:
         where, written = instance.locate_setting_in_inventory("redis_sentinel_tls_port")
         yield ResourceUse(instance.name, where, written, instance.get_sentinel_tls_port(options), addresses)
+    default = f"{instance.flavor.log_directory}/{instance.flavor.sentinel}.log"
     yield _describe_path_usage(
-        instance, "redis_sentinel_log_file", instance.values.get("redis_sentinel_log_file", SENTINEL_LOG)
+        instance, "redis_sentinel_log_file", instance.values.get("redis_sentinel_log_file", default)
     )
 
 

@@ -5,7 +5,7 @@ the Sentinels as they were observed. `observed` maps each host of the run to the
 """
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
+from ansible_collections.cistern.core.plugins.module_utils.redis import flavors, modes
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import normalize_endpoint
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import parse_integer_or_default
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import candidates, packages, tls
@@ -145,7 +145,10 @@ class _Rollout:
         installed = self.results[self.primary].get("facts", {}).get("packages", {})
         version = str(own.get("redis_version") or "")
         is_pending = state["restarts"] or (
-            version and packages.list_packages_to_install(["redis-server"], installed, version)
+            version
+            and packages.list_packages_to_install(
+                [flavors.get_flavor_by_name(own.get("redis_flavor")).server], installed, version
+            )
         )
         is_rolling = own.get("redis_restart_policy", "rolling") == "rolling" and not restarted
         if is_forced or (is_pending and is_rolling):

@@ -12,7 +12,11 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import parse_major_minor_version
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives, packages, schema
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import group_by_deployment
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables import MANAGED_DIRECTIVES, get_pinned_version
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables import (
+    MANAGED_DIRECTIVES,
+    get_pinned_version,
+    qualify_version,
+)
 
 
 def validate_upgrade_request(instances, target):
@@ -105,7 +109,7 @@ def _changes_series(instance, observed):
 
 def _needs_backup(instance, observed):
     installed = observed[instance.name]["facts"]["packages"]
-    missing = packages.list_packages_to_install(["redis-server"], installed, get_pinned_version(instance))
+    missing = packages.list_packages_to_install([instance.flavor.server], installed, get_pinned_version(instance))
     return bool(missing and instance.values.get("redis_backup"))
 
 
@@ -132,7 +136,8 @@ def _find_members_left_behind(members, outdated, observed):
 def _find_changed_defaults(instance, observed):
     """Yield a warning for each directive that the inventory leaves unset and whose default the upgrade changes."""
     known = schema.load_directives()
-    versions = _get_state(instance.name, observed)["version"], get_pinned_version(instance)
+    numbers = _get_state(instance.name, observed)["version"], get_pinned_version(instance)
+    versions = [qualify_version(instance, number) for number in numbers]
     explicit = {
         directives.get_canonical_name(name, known)
         for name, value in instance.get_merged_directives().items()

@@ -10,7 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import users as
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_variable_with_location
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis_directives
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables import get_redis_version
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables import get_redis_version, qualify_version
 
 VARIABLE = "redis_users"
 # ub-common-name of RFC 5280.
@@ -210,7 +210,11 @@ def _validate_acl_rules(instance, user, schema):
     depends_on = {name: value for name, value in instance.get_merged_directives().items() if name in _DEPENDS_ON}
     line = f"{user['name']} {rules}".strip()
     found = redis_directives.find_invalid_settings(
-        {**depends_on, "user": [line]}, schema, get_redis_version(instance), vendor=True, together=False
+        {**depends_on, "user": [line]},
+        schema,
+        qualify_version(instance, get_redis_version(instance)),
+        vendor=True,
+        together=False,
     )
     message = next((each.message for each in found if each.key == "user"), "")
     # The caller adds the user name, so keep only the text after it.

@@ -7,6 +7,7 @@ import posixpath
 import re
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
+from ansible_collections.cistern.core.plugins.module_utils.redis import flavors
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import parse_major_minor_version
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
 from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import (
@@ -108,10 +109,10 @@ def _validate_variable_formats_and_ranges(instance, options):
 def validate_redis_conf_settings(instance, schema):
     """Yield the errors in an instance's directives. Before an upgrade, they must be valid in both versions."""
     current, pinned = get_redis_version(instance), get_pinned_version(instance)
-    errors = list(_validate_directives(instance, schema, current))
+    errors = list(_validate_directives(instance, schema, qualify_version(instance, current)))
     yield from errors
     if pinned and not errors and parse_major_minor_version(current) < parse_major_minor_version(pinned):
-        for text in _validate_directives(instance, schema, pinned):
+        for text in _validate_directives(instance, schema, qualify_version(instance, pinned)):
             yield add_context_to_message(f"after the upgrade to {pinned}", text)
 
 
@@ -168,7 +169,8 @@ def _validate_directives(instance, schema, version):
 
 def reject_redis_downgrade(instance):
     """Yield an error if redis_version is older than the installed Redis, which may have written newer data files."""
-    pinned, installed = get_pinned_version(instance), instance.facts and instance.facts["packages"].get("redis-server")
+    pinned = get_pinned_version(instance)
+    installed = instance.facts and instance.facts["packages"].get(instance.flavor.server)
     if not pinned or not installed:
         return
     current = re.findall(r"^(?:\d+:)?([\d.]+)", installed["version"])[0]
@@ -185,7 +187,12 @@ def get_redis_version(instance):
 
     The sources are, in order of preference: the installed package, APT's candidate package, and redis_version.
     """
-    return (instance.facts and _get_package_version(instance.facts)) or get_pinned_version(instance)
+    return (instance.facts and _get_package_version(instance)) or get_pinned_version(instance)
+
+
+def qualify_version(instance, version):
+    """Return a version number, or None if it is unknown, as the schema of directives names it for the flavor."""
+    return version if instance.flavor == flavors.REDIS else f"{instance.flavor.name} {version or '8.0'}"
 
 
 def get_pinned_version(instance):
@@ -194,14 +201,15 @@ def get_pinned_version(instance):
     return version if isinstance(version, str) and re.fullmatch(VERSION, version) else None
 
 
-def _get_package_version(facts):
+def _get_package_version(instance):
     """Return the Redis version of the installed package, or else of APT's candidate package, or None.
 
     Debian's prefix and suffix are removed from the package version, which leaves a value such as "7.0.15".
     """
+    facts = instance.facts
     # The candidate is unknown if the run will change the repository or the version pin.
     offered = "" if facts.get("differing_files") else facts.get("offered", "")
-    text = (facts["packages"].get("redis-server") or {}).get("version") or offered
+    text = (facts["packages"].get(instance.flavor.server) or {}).get("version") or offered
     found = re.match(r"(?:\d+:)?(\d+\.\d+\.\d+)", text)
     return found.group(1) if found else None
 

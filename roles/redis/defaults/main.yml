@@ -13,10 +13,11 @@ redis_bind: "{{ ['127.0.0.1'] + ([redis_address] if redis_mode != 'standalone' e
 redis_initial_primary: ''
 
 # -- Paths
-redis_data_dir: "/var/lib/redis{{ '/' ~ redis_instance if redis_instance else '' }}"
-redis_log_file: "/var/log/redis/redis-server{{ '-' ~ redis_instance if redis_instance else '' }}.log"
+redis_data_dir: "/var/lib/{{ redis_flavor }}{{ '/' ~ redis_instance if redis_instance else '' }}"
+redis_log_file: "/var/log/{{ redis_flavor }}/{{ redis_flavor }}-server{{ '-' ~ redis_instance if redis_instance else '' }}.log"
 
 # -- Packages
+redis_flavor: redis
 redis_package_source: distribution
 redis_apt_repository: {}
 redis_version: ''
@@ -55,7 +56,7 @@ redis_sentinel_port: 26379
 redis_sentinel_announce_port: 0
 redis_sentinel_bind: "{{ ['127.0.0.1', redis_address] }}"
 redis_sentinel_password: "{{ redis_password }}"
-redis_sentinel_log_file: /var/log/redis/redis-sentinel.log
+redis_sentinel_log_file: "/var/log/{{ redis_flavor }}/{{ redis_flavor }}-sentinel.log"
 redis_sentinel_notification_script: ''
 redis_sentinel_reconfig_script: ''
 

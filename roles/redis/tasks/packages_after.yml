@@ -8,7 +8,7 @@
 
 - name: Disable the package's default instance, which the inventory does not use
   ansible.builtin.systemd_service:
-    name: redis-server.service
+    name: "{{ redis_flavor }}-server.service"
     enabled: false
   when: __redis_apt.disables_default_instance and not ansible_check_mode
 

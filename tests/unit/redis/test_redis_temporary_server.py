@@ -18,8 +18,8 @@ class Server:
 @pytest.mark.parametrize(
     ("answer", "version"),
     [
-        # Valkey's binary prints 8.1.1, but INFO reports this redis_version.
-        ({"redis_version": "7.2.4", "valkey_version": "8.1.1"}, "7.2.4"),
+        # All Valkey releases report this redis_version, which would hide an upgrade.
+        ({"redis_version": "7.2.4", "valkey_version": "8.1.3"}, "8.1.3"),
         # The configuration renames INFO.
         (redis_server.RedisError("ERR unknown command 'INFO'"), "8.1.1"),
     ],

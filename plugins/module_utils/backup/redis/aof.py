@@ -10,10 +10,11 @@ import re
 import shutil
 import subprocess
 
+from ...redis import flavors
 from ..errors import BackupFailed, Damaged
 from . import rdb
 
-CHECK = "/usr/bin/redis-check-aof"
+CHECK = flavors.LOCAL.format_program_path("check-aof")
 DIRECTORY = "aof"
 TRIES = 5
 _TIME = re.compile(rb"^#TS:(\d+)\r$", re.MULTILINE)

@@ -6,10 +6,10 @@ import shutil
 import subprocess
 import time
 
-from ...redis import trust
+from ...redis import flavors, trust
 from ..errors import BackupFailed, Damaged
 
-CLI, CHECK = "/usr/bin/redis-cli", "/usr/bin/redis-check-rdb"
+CLI, CHECK = map(flavors.LOCAL.format_program_path, ("cli", "check-rdb"))
 # Assume a dead server after this long without data. It first forks and waits for other replicas.
 STALLED_SECONDS = 300
 PING_SECONDS = 0.05

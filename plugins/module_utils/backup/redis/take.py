@@ -7,7 +7,7 @@ import time
 
 from ...host import atomic
 from ...host.codes import strip_error_code
-from ...redis import connection
+from ...redis import connection, flavors
 from ...redis.cluster import slots as redis_slots
 from ...redis.connection import redis
 from ...redis.election import elect_instance_to_scan, is_reachable
@@ -170,7 +170,7 @@ def _collect_server_metadata(client):
     return {
         "role": "primary" if state["role"] == "master" else "replica",
         "offset": state.get("slave_repl_offset", state["master_repl_offset"]),
-        "redis": server["redis_version"],
+        "redis": flavors.get_server_version(server),
         "memory": memory["used_memory"],
     }
 

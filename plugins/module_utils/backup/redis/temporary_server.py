@@ -6,11 +6,12 @@ import subprocess
 import time
 import typing
 
+from ...redis import flavors
 from ...redis.connection import build_resp2_option, redis
 from ..errors import BackupFailed, Damaged
 from .take import DUMP
 
-BINARY = "/usr/bin/redis-server"
+BINARY = flavors.LOCAL.format_program_path("server")
 # Bytes allowed for the process itself, its buffers and fragmentation.
 OVERHEAD_BYTES = 64 << 20
 LOAD_SECONDS = 3600
@@ -82,7 +83,7 @@ class TemporaryServer:
                 )
             try:
                 if os.path.exists(self._socket_path) and not self.client(0).info("persistence")["loading"]:
-                    self.version = self.client(0).info("server")["redis_version"]
+                    self.version = flavors.get_server_version(self.client(0).info("server"))
                     return
             except redis.RedisError:
                 pass

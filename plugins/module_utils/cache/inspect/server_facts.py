@@ -6,6 +6,7 @@ Command arguments can contain application data, so only the name and key of a sl
 import statistics
 import time
 
+from ...redis import flavors
 from ...redis.connection import redis
 from ..key_names import format_key
 from .key_scan import SHA
@@ -22,7 +23,6 @@ COUNTERS = {
     "commands": "total_commands_processed",
 }
 GAUGES = {
-    "version": "redis_version",
     "uptime": "uptime_in_seconds",
     "used_memory": "used_memory",
     "rss": "used_memory_rss",
@@ -69,6 +69,7 @@ def compute_stats_from_info_samples(before, after):
     cpu = sum(info.get(name, 0) - before["info"].get(name, 0) for name in ("used_cpu_user", "used_cpu_sys"))
     return {
         **gauges,
+        "version": flavors.get_server_version(info),
         "at": int(after["at"]),
         "role": "primary" if info["role"] == "master" else "replica",
         "keys": sum(db["keys"] for db in _get_keyspace_entries(info)),

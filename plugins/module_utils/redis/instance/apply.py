@@ -198,7 +198,7 @@ def _run_acl_save(client, path):
     except redis_server.RedisError as error:
         raise RuntimeError(
             f"[ACL_FILE_UNWRITABLE] the server cannot write {path} ({error}). The file's directory must be writable "
-            f"for {redis_server.USER} and listed in ReadWritePaths of the systemd unit; /etc/redis meets both "
+            f"for {redis_server.USER} and listed in ReadWritePaths of the unit; /etc/{redis_server.USER} meets both "
             "conditions"
         ) from error
 

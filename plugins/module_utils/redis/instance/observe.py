@@ -6,7 +6,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host import certifica
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected, LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import client_list, data_files, modes
+from ansible_collections.cistern.core.plugins.module_utils.redis import client_list, data_files, flavors, modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis import include as redis_include
 from ansible_collections.cistern.core.plugins.module_utils.redis import temporary_server as redis_shadow
@@ -239,7 +239,7 @@ def _read_running_server_state(want: Want, have: Have, text, link: Link):
     link.client = client
     have["descriptors"] = systemd.read_open_files_limit(have["unit"]["pid"])
     have["running"] = redis_server.read_running_settings(client)
-    have["running_version"] = info["redis_version"]
+    have["running_version"] = flavors.get_server_version(info)
     have["keys"] = sum(databases.values())
     have["databases"] = list(databases)
     have["memory_bytes"] = info["used_memory"] - info.get("mem_not_counted_for_evict", 0)

@@ -10,7 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host import files, sy
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import data_files, modes
+from ansible_collections.cistern.core.plugins.module_utils.redis import data_files, flavors, modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import select_reachable_nodes
@@ -24,6 +24,7 @@ NO_PRIMARY: NodeState = {"answers": False, "why": "no primary responds"}
 
 def read_state_before_removal(want: Want) -> Have:
     """Return the server's unit, files and data, and the state of its primary."""
+    _refuse_other_flavor(want["unit"])
     conf = _read_conf(want)
     unit = systemd.read_service_state(want["unit"])
     if want["deployment"] and unit["active"] == "active":
@@ -66,6 +67,13 @@ def read_state_before_removal(want: Want) -> Have:
         primary = seen["nodes"].get(decision.primary or "", NO_PRIMARY)
         have["primary"] = primary if primary.get("role") == "primary" else NO_PRIMARY
     return have
+
+
+def _refuse_other_flavor(unit):
+    """Raise Refused if the unit belongs to a flavor that is not the installed one, which would keep running."""
+    wanted, installed = flavors.get_flavor_by_name(unit.partition("-")[0]), flavors.find_installed_flavor()
+    if installed and installed != wanted:
+        raise Refused(flavors.describe_flavor_mismatch(wanted, installed))
 
 
 def _read_conf(want: Want) -> str:

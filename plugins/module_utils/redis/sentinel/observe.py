@@ -7,6 +7,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host import names as 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
+from ansible_collections.cistern.core.plugins.module_utils.redis import flavors
 from ansible_collections.cistern.core.plugins.module_utils.redis import temporary_server as redis_shadow
 from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
@@ -174,7 +175,7 @@ def _read_running_sentinel_state(want: Want, have: Have, reported, link: Link):
             f"belong to the unit {want['unit']}"
         )
     link.client = client
-    have["running_version"] = info["redis_version"]
+    have["running_version"] = flavors.get_server_version(info)
     addresses = conf.parse_config(want["conf"]["content"])["settings"]["bind"]
     own_ports = redis_server.list_ports({name: words[0] for name, words in reported["settings"].items() if words})
     have["open"] = redis_server.find_addresses_without_authentication(addresses, own_ports)

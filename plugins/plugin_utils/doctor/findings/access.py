@@ -2,9 +2,10 @@
 
 import calendar
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
+from ansible_collections.cistern.core.plugins.module_utils.redis import flavors, modes
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
     format_redis_cli,
+    get_flavor,
     join_names,
     quote_shell_argument,
 )
@@ -12,7 +13,6 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.membe
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.services import NAMES
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories as redis_advisories
 
-PACKAGES = {"redis": "redis-server", "sentinel": "redis-sentinel"}
 PASSWORD_VARIABLES = {"redis": "redis_password", "sentinel": "redis_sentinel_password"}
 
 
@@ -88,7 +88,7 @@ def _check_server_authentication(case, part, host, want, state):
 
 
 def _get_running_version(part, state):
-    return str(state.get("info", {}).get("redis_version", "") if part == "redis" else state.get("version", ""))
+    return flavors.get_server_version(state.get("info", {})) if part == "redis" else str(state.get("version", ""))
 
 
 def _check_pending_restart(case, part, host, want, state):
@@ -123,10 +123,11 @@ def _check_package_vulnerabilities_and_upgrades(case):
     for host, _machine in machines:
         part = "redis" if case.get_observed_state(host, "redis") else "sentinel"
         package = (case.get_observed_state(host, part) or {}).get("package") or {"version": ""}
-        vulnerabilities = redis_advisories.find_unfixed_vulnerabilities(
+        flavor = get_flavor(hosts[host].get(part, {}))
+        vulnerabilities = flavor.has_advisories and redis_advisories.find_unfixed_vulnerabilities(
             package["version"], package.get("closed"), hosts[host]["machine"] in open_bus_machines
         )
-        fix = redis_advisories.UPGRADE_COMMAND.format(PACKAGES[part])
+        fix = redis_advisories.UPGRADE_COMMAND.format(flavor.server if part == "redis" else flavor.sentinel)
         if vulnerabilities:
             evidence = {"package": package["version"], **{each["id"]: each["what"] for each in vulnerabilities}}
             evidence["advisories as of"] = str(advisory_date)

@@ -13,6 +13,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import 
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
     format_port_test_command,
     format_redis_cli,
+    get_flavor,
     join_names,
 )
 
@@ -132,8 +133,11 @@ def _check_nodes_missing_from_inventory(case, cluster):
         }
         # All nodes must forget it within a minute, or gossip adds it again. `redis-cli --cluster` would send the
         # password to the unknown node.
-        options = case.want["hosts"].get(cluster.hosts[first], {}).get("redis", {}).get("options", [])
-        command = " ".join(["redis-cli", *options, f"-u redis{'s' * ('--tls' in options)}://$node"])
+        server = case.want["hosts"].get(cluster.hosts[first], {}).get("redis", {})
+        options = server.get("options", [])
+        command = " ".join(
+            [f"{get_flavor(server).name}-cli", *options, f"-u redis{'s' * ('--tls' in options)}://$node"]
+        )
         fix = f"for node in {nodes}; do {command} cluster forget {each.id}; done"
         if each.lost:
             message = f"{cluster.name} still lists a failed node that is not in the inventory."

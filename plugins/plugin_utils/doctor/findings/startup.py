@@ -1,7 +1,7 @@
 """Findings for a Redis server that `systemctl start` cannot start. Pure."""
 
 from ansible_collections.cistern.core.plugins.module_utils.redis import data_files, modes
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import quote_shell_argument
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import get_flavor, quote_shell_argument
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings import members, memory, replication
 
 
@@ -35,7 +35,8 @@ def describe_corrupt_data_file(case, host, want, corruption):
     unit, entries = quote_shell_argument(want["unit"]), " ".join(map(quote_shell_argument, corruption["entries"]))
     template = quote_shell_argument(f"{want['directory']}/{data_files.COPY_PREFIX}corrupt-XXXXXX")
     prepare, start = f"systemctl stop {unit} && kept=$(mktemp -d {template})", f"systemctl start {unit}"
-    check = f"redis-check-{corruption['format']} {quote_shell_argument(corruption['file'])}"
+    program = f"{get_flavor(want).name}-check-{corruption['format']}"
+    check = f"{program} {quote_shell_argument(corruption['file'])}"
     is_redundant = host in replication.find_replica_hosts(case)
     if modes.get_mode_by_name(want.get("mode")).linked and not is_redundant and not corruption["has_guard"]:
         fix = check
@@ -45,7 +46,7 @@ def describe_corrupt_data_file(case, host, want, corruption):
         recovery = "The command moves the files aside. The server then copies the data from a running member."
     elif corruption["format"] == "aof":
         aof = quote_shell_argument(corruption["file"])
-        fix = f'{prepare} && cp -a {entries} "$kept" && redis-check-aof --fix {aof} && {start}'
+        fix = f'{prepare} && cp -a {entries} "$kept" && {program} --fix {aof} && {start}'
         recovery = (
             "The command keeps a copy and, after a prompt, truncates the AOF. All writes after the damaged position "
             "are lost. If a stopped member has the data, start it instead and rerun the doctor."

@@ -1,0 +1,100 @@
+"""The servers that redis_flavor selects, and the names that their Debian and Ubuntu packages use.
+
+The Valkey packages have the layout of the Redis packages, with "valkey" in place of "redis" in every name. Cistern's
+own files and units have the same names for both.
+"""
+
+import os
+import typing
+
+
+class Flavor(typing.NamedTuple):
+    """A server implementation. `name` is also the name of its OS user and group."""
+
+    name: str
+    title: str
+    # Whether Cistern's list of vulnerabilities covers it. Valkey has its own CVE IDs and release numbers.
+    has_advisories: bool
+
+    @property
+    def server(self):
+        """The name of the server's package and program."""
+        return f"{self.name}-server"
+
+    @property
+    def sentinel(self):
+        """The name of the Sentinel's package and program."""
+        return f"{self.name}-sentinel"
+
+    @property
+    def config_directory(self):
+        return f"/etc/{self.name}"
+
+    @property
+    def data_directory(self):
+        return f"/var/lib/{self.name}"
+
+    @property
+    def log_directory(self):
+        return f"/var/log/{self.name}"
+
+    @property
+    def sentinel_unit(self):
+        return f"{self.sentinel}.service"
+
+    @property
+    def sentinel_conf(self):
+        return f"{self.config_directory}/sentinel.conf"
+
+    def format_program_path(self, suffix):
+        """Return the path of a program, such as /usr/bin/valkey-cli for "cli"."""
+        return f"/usr/bin/{self.name}-{suffix}"
+
+    def format_instance_name(self, instance):
+        """Return the name of an instance's configuration file and runtime directory. `instance` is redis_instance."""
+        return f"{self.name}-{instance}" if instance else self.name
+
+    def format_unit_name(self, instance):
+        return f"{self.server}@{instance}.service" if instance else f"{self.server}.service"
+
+    def format_conf_path(self, instance):
+        return f"{self.config_directory}/{self.format_instance_name(instance)}.conf"
+
+
+REDIS = Flavor("redis", "Redis", has_advisories=True)
+VALKEY = Flavor("valkey", "Valkey", has_advisories=False)
+FLAVORS = {each.name: each for each in (REDIS, VALKEY)}
+PACKAGE_PREFIXES = tuple(f"{name}-" for name in FLAVORS)
+
+
+def get_flavor_by_name(name):
+    """Return the Flavor for a value of redis_flavor. Validation reports an invalid value, which gives REDIS here."""
+    return FLAVORS.get(str(name), REDIS)
+
+
+def find_installed_flavor(root=""):
+    """Return the Flavor whose server or Sentinel is installed on this machine, or None. Redis takes precedence."""
+    for flavor in FLAVORS.values():
+        for path in (root + flavor.format_program_path(suffix) for suffix in ("server", "sentinel")):
+            # Ubuntu's valkey-redis-compat installs links to Valkey under the names of Redis.
+            if os.path.exists(path) and os.path.basename(os.path.realpath(path)).startswith(flavor.name):
+                return flavor
+    return None
+
+
+def describe_flavor_mismatch(wanted, installed):
+    """Return the error for a machine on which another Flavor is installed than the inventory selects."""
+    return (
+        f"[REDIS_FLAVOR_MISMATCH] redis_flavor is {wanted.name}, but {installed.title} is installed, and "
+        f"{wanted.title} would not have its data. Set redis_flavor: {installed.name} for this machine. To migrate, see "
+        "docs/valkey.md"
+    )
+
+
+def get_server_version(info):
+    """Return the version in a parsed INFO reply, or "". Valkey's redis_version is always 7.2.4 (src/version.h)."""
+    return str(info.get("valkey_version") or info.get("redis_version", ""))
+
+
+# For code that runs on hosts. A machine has one flavor, which the validation enforces.
+LOCAL = find_installed_flavor() or REDIS

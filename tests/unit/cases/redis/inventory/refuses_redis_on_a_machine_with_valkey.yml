@@ -1,0 +1,3 @@
+hosts: {a: {facts: {flavor: valkey}}}
+errors:
+  - [REDIS_FLAVOR_MISMATCH, '[a]']
