@@ -119,6 +119,9 @@ class BackupJobs:
             (self.credentials / name).write_text(content)
         defaults = {
             "backup.redis.temporary_server.BINARY": find_program("redis-server"),
+            "backup.redis.rdb.CLI": find_program("redis-cli"),
+            "backup.redis.rdb.CHECK": find_program("redis-check-rdb"),
+            "backup.redis.aof.CHECK": find_program("redis-check-aof"),
             # A job waits for the other processes in its cgroup, which here include pytest.
             "backup.job.CHILD_EXIT_TIMEOUT_SECONDS": 0,
             "redis.trust.DIRECTORY": self.host.overrides["module_utils.redis.trust.DIRECTORY"],

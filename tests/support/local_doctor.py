@@ -5,6 +5,7 @@ Machine and package evidence is replaced with healthy values, so that findings d
 
 import json
 import os
+import re
 import subprocess
 from unittest import mock
 
@@ -12,6 +13,7 @@ import doctor_evidence
 import local_role
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import checks, expected, report
 from doctor_run import RELAXED_THRESHOLDS, DoctorReport
+from local_services import find_program
 
 OVERRIDES = {
     "module_utils.doctor.machine.collect_machine_state": doctor_evidence.make_machine_state,
@@ -61,6 +63,7 @@ def run_suggested_command(command, server, answer="", check=True):
     """
     calls = server.host.path("/run/systemctl-calls")
     calls.write_text("")
+    command = re.sub(r"\bredis-(cli|check-aof|check-rdb)\b", lambda found: find_program(found[0]), command)
     script = f'systemctl() {{ echo "$@" >> {calls}; }}; {command}'
     environment = {**os.environ, "REDISCLI_AUTH": server.password}
     done = subprocess.run(["sh", "-c", script], input=answer, env=environment, capture_output=True, errors="replace")

@@ -35,7 +35,8 @@ def install(network):
 
 
 def read_version(server):
-    return server.call("INFO", "server")["redis_version"]
+    info = server.call("INFO", "server")
+    return info.get("valkey_version", info["redis_version"])
 
 
 def restart_replicas_first(deployment):
