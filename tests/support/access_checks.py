@@ -23,10 +23,12 @@ from inventory import connect_over_ssh, read_host_vars
 PROBE = Path(__file__).with_name("access_probe.py")
 APP_DEFAULTS = {"app_env_path": "/srv/app/.env", "app_env_owner": "root"}
 WRONG_PASSWORD = "not the password"
+SERVER_USERS = ("redis", "valkey")
 # The system users whose access is tested, in addition to the SSH user and the application's owner.
 USERS = (
     "nobody",
     "redis",
+    "valkey",
     "postgres",
     "prometheus",
     "cistern-exporter",
@@ -302,8 +304,7 @@ class Machine:
     def units(self):
         """{unit: additional writable paths} for the units that must be sandboxed."""
         found = {each.unit: [] for each in self.instances}
-        if self.sentinels:
-            found[sentinels.UNIT] = []
+        found |= {each.unit: [] for each in self.sentinels}
         return {**found, **dict.fromkeys(self.monitored.units if self.monitored else (), ())}
 
     @property
@@ -329,13 +330,16 @@ class Machine:
             rules.append((host_vars["app_env_path"], (host_vars["app_env_owner"],), (host_vars["app_env_owner"],)))
         for each in self.instances:
             directory, log = each.vars["redis_data_dir"], each.vars["redis_log_file"]
-            rules += [(path, ("redis",), ("redis",)) for path in (directory, f"{directory}/**")]
-            rules += [(path, ("redis",), ("redis",)) for path in ([log, f"{log}.*"] if log else [])]
-            rules += [(path, ("redis",), ("redis",)) for path in list_acl_files(each)]
+            rules += [(path, SERVER_USERS, SERVER_USERS) for path in (directory, f"{directory}/**")]
+            rules += [(path, SERVER_USERS, SERVER_USERS) for path in ([log, f"{log}.*"] if log else [])]
+            rules += [(path, SERVER_USERS, SERVER_USERS) for path in list_acl_files(each)]
         for each in self.sentinels:
             log = each.vars["redis_sentinel_log_file"]
-            rules += [(path, ("redis",), ("redis",)) for path in ([log, f"{log}.*"] if log else [])]
-        rules += [(path, ("redis",), ("redis",)) for path in ("/etc/redis", "/etc/redis/**")]
+            rules += [(path, SERVER_USERS, SERVER_USERS) for path in ([log, f"{log}.*"] if log else [])]
+        rules += [
+            (path, SERVER_USERS, SERVER_USERS)
+            for path in ("/etc/redis", "/etc/redis/**", "/etc/valkey", "/etc/valkey/**")
+        ]
         postgres = ("postgres",)
         for node in self.nodes:
             data = node.vars["citus_data_dir"]
@@ -351,8 +355,8 @@ class Machine:
                 ("/var/lib/cistern/citus-backup/*/**", postgres, postgres),
             ]
             rules += [("/var/lib/cistern/citus-backup/*", postgres, postgres)]
-        rules += [("/etc/ssl/cistern-redis/**/*.key*", ("redis",), ("redis",))]
-        rules += [("/etc/ssl/cistern-redis/**/*.crt", None, ("redis",)), ("/etc/ssl/cistern-redis/**", None, ())]
+        rules += [("/etc/ssl/cistern-redis/**/*.key*", SERVER_USERS, SERVER_USERS)]
+        rules += [("/etc/ssl/cistern-redis/**/*.crt", None, SERVER_USERS), ("/etc/ssl/cistern-redis/**", None, ())]
         rules += [("/etc/ssl/cistern-citus/*.key*", ("postgres",), ("postgres",))]
         rules += [("/etc/ssl/cistern-citus/node.crt", None, ("postgres",)), ("/etc/ssl/cistern-citus/**", None, ())]
         rules += [

@@ -47,8 +47,9 @@ class Instance:
         self.name = name
         self.vars = host_vars
         suffix = host_vars["redis_instance"]
-        self.unit = f"redis-server@{suffix}.service" if suffix else "redis-server.service"
-        self.conf = f"/etc/redis/redis-{suffix}.conf" if suffix else "/etc/redis/redis.conf"
+        self.flavor = flavor = host_vars.get("redis_flavor", "redis")
+        self.unit = f"{flavor}-server@{suffix}.service" if suffix else f"{flavor}-server.service"
+        self.conf = f"/etc/{flavor}/{flavor}-{suffix}.conf" if suffix else f"/etc/{flavor}/{flavor}.conf"
         self.address = host_vars.get("ansible_host", name)
         self._tunnel = None
 

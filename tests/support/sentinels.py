@@ -6,8 +6,6 @@ Expected values are derived from the inventory and the role's defaults, independ
 import instances
 import redis
 
-UNIT = "redis-sentinel.service"
-CONF = "/etc/redis/sentinel.conf"
 INHERITED_VARIABLES = ("redis_tls", "redis_tls_clients", "redis_ca_dir")
 BASELINE = {"down-after-milliseconds": 5000, "failover-timeout": 60000, "parallel-syncs": 1}
 
@@ -79,6 +77,7 @@ class Sentinel:
         self.name = host.name
         self.host = host
         self.vars = host.vars
+        self.unit, self.conf = f"{host.flavor}-sentinel.service", f"/etc/{host.flavor}/sentinel.conf"
         self.place = get_announced_endpoint(host, "redis_sentinel_announce_port", host.sentinel_port)
         self.monitors = {}
         self._tunnel_instances = {}
@@ -101,7 +100,7 @@ class Sentinel:
         return self._tunnel_instances[port].redis(password=password, socket_timeout=5)
 
     def pid(self):
-        return int(self.run(f"systemctl show --property MainPID --value {UNIT}"))
+        return int(self.run(f"systemctl show --property MainPID --value {self.unit}"))
 
     def master(self, name, **options):
         """Return the SENTINEL MASTER reply as a dict."""

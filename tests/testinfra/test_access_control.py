@@ -148,6 +148,7 @@ USERS = {
     "cistern-certificates": "cistern-exporter",
     "cistern-redis-backup": "cistern-backup",
     "redis": "redis",
+    "valkey": "valkey",
 }
 # The restrictions that systemd-analyze must report for each of the collection's units.
 SANDBOX_OPTIONS = {
@@ -183,7 +184,7 @@ def test_services_have_expected_users_and_sandbox_options(machine):
         # The longest matching prefix determines the user.
         [*_others, prefix] = sorted((name for name in USERS if unit.startswith(name)), key=len)
         assert status["properties"]["User"] == USERS[prefix], unit
-        if not unit.startswith("redis"):  # Redis uses the packaged sandbox; test_redis.py checks its score.
+        if not unit.startswith(("redis", "valkey")):  # Redis uses the packaged sandbox; test_redis.py checks its score.
             exceptions = NODE_EXPORTER_EXCEPTIONS if unit == NODE_EXPORTER else set()
             assert SANDBOX_OPTIONS - exceptions - set(status["closed"]) == set(), unit
 
@@ -195,7 +196,7 @@ def test_running_services_are_unprivileged_and_cannot_write_system_directories(m
             continue  # A periodic job that is not running.
         assert status.get("user", "root") != "root", f"{unit} is not running, or runs as root"
         assert not status["gains"], unit
-        if unit.startswith("redis"):
+        if unit.startswith(("redis", "valkey")):
             # Packaged sandboxes differ, but none allows writes to system directories.
             assert status["sees_all"] or status["writes"] == [], (unit, status)
             continue

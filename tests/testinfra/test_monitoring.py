@@ -142,7 +142,8 @@ def test_exports_known_redis_vulnerabilities(machine, prometheus_host):
         "$(dpkg-query --show --showformat '${Package} ' redis-server redis-sentinel 2> /dev/null | cut -d ' ' -f 1)"
     )
     changelog = machine.host.run(f"zcat /usr/share/doc/{package}/changelog.Debian.gz").stdout
-    assert bool(samples) == bool({"redis", "redis_sentinel"} & set(machine.groups))
+    has_valkey = machine.host.package("valkey-tools").is_installed
+    assert bool(samples) == (bool({"redis", "redis_sentinel"} & set(machine.groups)) and not has_valkey)
     fixed = {labels["id"] for labels, value in samples if value == 0}
     assert {labels["id"] for labels, _value in samples if labels["id"] in changelog} <= fixed
 

@@ -85,8 +85,8 @@ def test_config_file_matches_running_configuration(instance):
 
 def test_redis_files_have_expected_owners_and_modes(instance):
     expected = {
-        instance.conf: ("redis", "redis", 0o640),
-        instance.vars["redis_data_dir"]: ("redis", "redis", 0o750),
+        instance.conf: (instance.flavor, instance.flavor, 0o640),
+        instance.vars["redis_data_dir"]: (instance.flavor, instance.flavor, 0o750),
         f"/etc/systemd/system/{instance.unit}.d/cistern.conf": ("root", "root", 0o644),
     }
     found = {path: instance.host.file(path) for path in expected}
@@ -99,7 +99,7 @@ def test_redis_unit_is_running_and_enabled(instance):
 
 
 def test_server_runs_as_redis_user(instance):
-    assert instance.run(f"stat --format %U /proc/{instance.pid()}") == "redis"
+    assert instance.run(f"stat --format %U /proc/{instance.pid()}") == instance.flavor
 
 
 def test_open_file_limit_covers_maxclients(instance):
@@ -116,7 +116,7 @@ def test_redis_unit_is_sandboxed_more_strictly_than_the_packaged_unit(instance):
 def list_listen_addresses(run, pid):
     """Return a process's listening addresses. In a container, only the socket's owner may see its process."""
     command = "ss --listening --tcp --numeric --processes --no-header"
-    rows = [line.split() for line in run(f"{command}; runuser -u redis -- {command}").splitlines()]
+    rows = [line.split() for line in run(f"{command}; runuser -u $(stat -c %U /proc/{pid}) -- {command}").splitlines()]
     return {row[3] for row in rows if f"pid={pid}," in row[-1]}
 
 
@@ -185,8 +185,8 @@ def count_log_rotations(run, log):
 LEAK_SOURCES = {
     "arguments and environments": "cat /proc/[0-9]*/cmdline /proc/[0-9]*/environ 2>/dev/null | tr '\\0' '\\n'",
     "the journal": "journalctl --no-pager --quiet",
-    "units": "systemctl cat 'redis*' --no-pager",
-    "logs": "cat /var/log/redis/*.log",
+    "units": "systemctl cat 'redis*' 'valkey*' --no-pager",
+    "logs": "find /var/log -path '*/redis/*.log' -exec cat {} + -o -path '*/valkey/*.log' -exec cat {} +",
     "files that others can read": (
         "find /etc /var /run /tmp /opt /srv /home -xdev -type f -perm /o+r -size -2M -exec cat {} + 2>/dev/null"
     ),
@@ -208,4 +208,4 @@ def test_redis_user_can_write_data_directory_and_log(instance):
     """Test as the redis user, because a parent directory may deny access."""
     paths = [instance.vars["redis_data_dir"], instance.vars["redis_log_file"]]
     for path in filter(None, paths):
-        instance.run(f"runuser -u redis -- test -w {path}")
+        instance.run(f"runuser -u {instance.flavor} -- test -w {path}")

@@ -83,20 +83,23 @@ def test_sentinel_has_quorum_for_failover(sentinel):
 
 
 def test_sentinel_conf_has_mode_0640_and_a_monitor_line_for_each_deployment(sentinel):
-    assert sentinel.run(f"stat --format '%U:%G %a' {suite.CONF}") == "redis:redis 640"
-    lines = sentinel.run(f"cat {suite.CONF}").splitlines()
+    assert (
+        sentinel.run(f"stat --format '%U:%G %a' {sentinel.conf}")
+        == f"{sentinel.host.flavor}:{sentinel.host.flavor} 640"
+    )
+    lines = sentinel.run(f"cat {sentinel.conf}").splitlines()
     monitors = {line.split()[2]: line.split()[5] for line in lines if line.startswith("sentinel monitor ")}
     assert monitors.items() >= {name: str(deployment.quorum) for name, deployment in sentinel.monitors.items()}.items()
 
 
 def test_sentinel_unit_is_running_and_enabled(sentinel):
-    service = sentinel.host.host.service(suite.UNIT)
+    service = sentinel.host.host.service(sentinel.unit)
     assert service.is_running and service.is_enabled
-    assert sentinel.run(f"stat --format %U /proc/{sentinel.pid()}") == "redis"
+    assert sentinel.run(f"stat --format %U /proc/{sentinel.pid()}") == sentinel.host.flavor
 
 
 def test_sentinel_unit_is_sandboxed_more_strictly_than_the_packaged_unit(sentinel):
-    assert exposure.is_lower_than_packaged(sentinel.run, suite.UNIT)
+    assert exposure.is_lower_than_packaged(sentinel.run, sentinel.unit)
 
 
 def test_sentinel_hook_scripts_are_installed_only_when_declared(sentinel):
@@ -113,7 +116,7 @@ def test_sentinel_hook_scripts_are_installed_only_when_declared(sentinel):
 
 
 def test_sentinel_unit_always_restarts_without_a_start_limit(sentinel):
-    properties = read_unit_properties(sentinel.run, suite.UNIT, "StartLimitIntervalUSec", "Restart", "RestartUSec")
+    properties = read_unit_properties(sentinel.run, sentinel.unit, "StartLimitIntervalUSec", "Restart", "RestartUSec")
     assert properties == {"StartLimitIntervalUSec": "0", "Restart": "always", "RestartUSec": "1s"}
 
 

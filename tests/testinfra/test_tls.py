@@ -92,4 +92,6 @@ def test_private_keys_have_expected_owners_and_modes(tls_instance):
     found = {name.rpartition("/")[2]: (user, mode) for name, user, mode in map(str.split, lines)}
     # Client keys belong to the users that run the clients.
     server_keys = {name: each for name, each in found.items() if name not in ("client.key", "application.key")}
-    assert {*server_keys.values()} == {("redis", "600")} and {mode for _user, mode in found.values()} == {"600"}
+    assert {*server_keys.values()} == {(tls_instance.flavor, "600")} and {mode for _user, mode in found.values()} == {
+        "600"
+    }

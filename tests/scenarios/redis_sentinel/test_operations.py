@@ -12,9 +12,9 @@ from contents import dump_keys, write_mixed_keys
 from keys import describe_data_size
 from messages import Message, extract_codes
 from sentinel_health import QuorumProbe, has_quorum, is_healthy, read_monitors
-from sentinels import UNIT
 from waiting import wait_for
 
+UNIT = faults.SENTINEL
 JOINED = ["--inventory", str(instances.ROOT / "molecule/redis_sentinel/joined.yml")]
 MONITORS = ("cache", "Sessions.Prod")
 BLOCK_SENTINEL_PORT = """
