@@ -88,7 +88,8 @@ class Deployment:
             faults.clear_all_faults(node)
 
     def versions(self):
-        return ", ".join(sorted({each.direct().info("server")["redis_version"] for each in self.nodes.values()}))
+        servers = [each.direct().info("server") for each in self.nodes.values()]
+        return ", ".join(sorted({each.get("valkey_version", each["redis_version"]) for each in servers}))
 
 
 class SentinelDeployment(Deployment):
@@ -97,8 +98,11 @@ class SentinelDeployment(Deployment):
     name = "cache"
     timeout = "down-after-milliseconds"
 
+    def list_sentinel_endpoints(self):
+        return [(node.address, node.sentinel_port) for node in self.nodes.values()]
+
     def new_load(self):
-        sentinels = [(node.address, node.sentinel_port) for node in self.nodes.values()]
+        sentinels = self.list_sentinel_endpoints()
         first_node = next(iter(self.nodes.values()))
         passwords = {key: first_node.vars[f"redis_{key}"] for key in ("password", "sentinel_password")}
         self.load = Load(sentinels, self.name, ca=first_node.ca, user=first_node.user, **passwords)
@@ -170,4 +174,4 @@ class SentinelDeployment(Deployment):
         server_settings = {name: node.direct().config_get(name)[name] for name in names}
         seen = node.sentinel().sentinel_master(self.name)
         sentinel_settings = {name: seen[name] for name in ("down-after-milliseconds", "failover-timeout", "quorum")}
-        return {"redis": self.versions(), **sentinel_settings, **server_settings}
+        return {"redis": self.versions(), "flavor": node.flavor, **sentinel_settings, **server_settings}

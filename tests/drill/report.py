@@ -120,14 +120,14 @@ def format_markdown(results, settings):
     lines = ["| " + " | ".join(row) + " |" for row in (head, *(each.row() for each in results))]
     lines.insert(1, "|" + "|".join("---" if name in TEXT_COLUMNS else "---:" for name in head) + "|")
     notes = [f"* {each.event.title}: {each.note()}." for each in results if each.note()]
-    redis_version = settings["redis"]
-    in_effect = ", ".join(f"`{name} {value}`" for name, value in settings.items() if name != "redis")
+    server = f"{settings.get('flavor', 'redis').title()} {settings['redis']}"
+    in_effect = ", ".join(f"`{name} {value}`" for name, value in settings.items() if name not in ("redis", "flavor"))
     date = datetime.datetime.now(datetime.UTC).strftime("%Y-%m-%d")
     lines += [
         "",
         *([*notes, ""] if notes else []),
         f"Measured on {date}, with the controller, clients and hosts on one machine ({os.cpu_count()} cores, "
-        f"{memory:.0f} GB); Redis {redis_version}, redis-py {importlib.metadata.version('redis')}, "
+        f"{memory:.0f} GB); {server}, redis-py {importlib.metadata.version('redis')}, "
         f"ansible-core {importlib.metadata.version('ansible-core')}.",
         f"Settings: {in_effect}.",
     ]

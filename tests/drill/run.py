@@ -7,7 +7,7 @@
     tests/drill/run.py --keep                   keep the hosts after the run
     tests/drill/run.py --list                   list the drills and their events
 
-Recreates and provisions the hosts of the Molecule scenarios redis_sentinel, redis_cluster and app. After each event,
+Recreates and provisions the hosts of several Molecule scenarios, which must not be in use. After each event,
 redis.yml runs with and without --check, and must report no changes. Exits with status 1 if an event fails.
 """
 
@@ -25,6 +25,7 @@ sys.path.append(str(Path(__file__).resolve().parents[2] / "examples/chat/tests")
 
 import application_events
 import cluster_events
+import lifecycle_events
 import redis
 import report
 import security_events
@@ -48,6 +49,7 @@ class Drill:
     scenario: str
     events: Events
     result_class: type = report.EventResult
+    inventory: str = "inventory.yml"
 
 
 DRILLS = {
@@ -60,6 +62,8 @@ DRILLS = {
     "security-cluster": Drill(
         security_events.SecuredCluster, "redis_cluster", security_events.EVENTS, result_class=report.TransitionResult
     ),
+    "lifecycle": Drill(lifecycle_events.HandBuilt, "lifecycle", lifecycle_events.LIFECYCLE),
+    "migration": Drill(lifecycle_events.Migrating, "valkey", lifecycle_events.MIGRATION, inventory="migration.yml"),
 }
 
 
@@ -188,7 +192,7 @@ def main():
     began = time.monotonic()
     results = []
     for name, names in chosen.items():
-        inventory = args.inventory or ROOT / "molecule" / DRILLS[name].scenario / "inventory.yml"
+        inventory = args.inventory or ROOT / "molecule" / DRILLS[name].scenario / DRILLS[name].inventory
         results += run_drill(name, names, inventory, args.keep)
     failed = [each for each in results if each.failures()]
     count = sum(map(len, chosen.values()))
