@@ -60,14 +60,14 @@ argument_specs:
       redis_data_dir:
         description: Directory of the RDB snapshot and the append-only files.
         type: path
-        default: /var/lib/<redis_flavor>, or /var/lib/<redis_flavor>/NAME for a named instance
+        default: /var/lib/redis, or /var/lib/redis/NAME for a named instance; redis_flavor replaces redis
       redis_log_file:
         description:
           - File the server logs to, rotated by logrotate. Empty logs to the journal.
           - The redis user becomes the owner of the file's directory, so a shared directory such as C(/var/log) is refused.
           - For syslog, set V(syslog-enabled) in O(redis_config).
         type: str
-        default: /var/log/<redis_flavor>/<redis_flavor>-server.log, or <redis_flavor>-server-NAME.log there for a named instance
+        default: /var/log/redis/redis-server.log, or /var/log/redis/redis-server-NAME.log for a named instance; redis_flavor replaces redis
       redis_flavor:
         description:
           - The server to install. With V(valkey), the packages, units, user and default paths have C(valkey) in place of C(redis).
@@ -292,7 +292,7 @@ argument_specs:
       redis_sentinel_log_file:
         description: File the Sentinel logs to, rotated by logrotate. Empty logs to the journal.
         type: str
-        default: /var/log/<redis_flavor>/<redis_flavor>-sentinel.log
+        default: /var/log/redis/redis-sentinel.log; redis_flavor replaces redis
       redis_sentinel_notification_script:
         description:
           - Path on the controller of a script that is installed as Sentinel's C(notification-script). Sentinel runs it for each
