@@ -23,7 +23,7 @@ import chat_tables  # noqa: E402
 import citus_groups  # noqa: E402
 import citus_transfers  # noqa: E402
 import faults  # noqa: E402
-from citus_groups import COORDINATORS, ETCD_UNIT, INVENTORY, JOINED, WORKERS  # noqa: E402
+from citus_groups import COORDINATORS, ETCD_UNIT, INVENTORY, WORKERS  # noqa: E402
 from conftest import Playbook  # noqa: E402
 
 PAGE = ROOT / "docs/citus-ha.md"
@@ -35,8 +35,9 @@ ETCD_HOSTS = ("coord1", "coord2", "worker1a")  # the group citus_etcd
 KILL, PARTITION = (faults.power_off, faults.power_on), (faults.partition_host, faults.heal_partition)
 
 
-def run_playbook(name, target=None):
-    Playbook(INVENTORY).run(target and {"cistern_target": target}, JOINED, name=name)
+def run_playbook(cluster, name, target=None):
+    first, *others = cluster.inventories
+    Playbook(first).run(target and {"cistern_target": target}, [f"--inventory={each}" for each in others], name=name)
 
 
 def convert(cluster):
@@ -49,14 +50,14 @@ def convert(cluster):
 def switch_over(group, cluster):
     primary, standby = cluster.find_roles(group)
     with cluster.create_load() as load:
-        run_playbook("citus_switchover", primary.name)
+        run_playbook(cluster, "citus_switchover", primary.name)
         assert cluster.wait_until_redundant()[group] is standby
     return load
 
 
 def restart_all(cluster):
     with cluster.create_load() as load:
-        run_playbook("citus_restart", cluster.connection_options["dbname"])
+        run_playbook(cluster, "citus_restart", cluster.connection_options["dbname"])
     return load
 
 
@@ -100,8 +101,8 @@ def restart_former_primary(cluster):
 def reinstall_standby(cluster):
     primary, standby = cluster.find_roles(COORDINATORS)
     with cluster.create_load() as load:
-        citus_groups.reinstall_machine(standby, primary)
-        run_playbook("site")
+        citus_groups.reinstall_machine(standby, primary, cluster.inventories[0])
+        run_playbook(cluster, "site")
         assert cluster.wait_until_redundant()[COORDINATORS] is primary
     return load
 
@@ -202,7 +203,7 @@ def run_events(names):
     others = [event for name, event in EVENTS.items() if name in names and name != "conversion"]
     if others:
         print("Adding the second worker group ...", flush=True)
-        run_playbook("site")
+        run_playbook(cluster, "site")
     for event in others:
         cluster.wait_until_redundant()
         results.append(measure(event, cluster))

@@ -50,10 +50,13 @@ def wait_until_promoted(node):
     retry(check)
 
 
-def reinstall_machine(node, peer):
+def reinstall_machine(node, peer, inventory=INVENTORY):
     """Replace the node's machine with an empty one of the same name and address. It trusts `peer`'s object store."""
     faults.run_podman("rm", "--force", "--time", "0", node.vars["lab_container"])
-    subprocess.run([sys.executable, instances.ROOT / "lab/hosts.py", "up", "--inventory", INVENTORY], check=True)
+    subprocess.run([sys.executable, instances.ROOT / "lab/hosts.py", "up", "--inventory", inventory], check=True)
+    if not peer.vars["citus_backup"]:
+        retry(lambda: node.run("true"))
+        return
     certificate = shlex.quote(peer.run(f"cat {STORE_CERTIFICATE}"))
     retry(lambda: node.run(f"echo {certificate} > {STORE_CERTIFICATE}; chmod 644 {STORE_CERTIFICATE}"))
 
@@ -61,8 +64,9 @@ def reinstall_machine(node, peer):
 class Cluster:
     """The scenario's nodes. `nodes` is {name: Node}, and `groups` is {citus_group: [two Nodes]}."""
 
-    def __init__(self, has_spare_workers=False):
-        self.nodes = nodes.read_nodes([INVENTORY, JOINED[1]] if has_spare_workers else INVENTORY)
+    def __init__(self, has_spare_workers=False, inventories=(INVENTORY,)):
+        self.inventories = [*inventories, *(JOINED[1:] if has_spare_workers else [])]
+        self.nodes = nodes.read_nodes(self.inventories)
         self.groups = {}
         for node in self.nodes.values():
             self.groups.setdefault(node.vars.get("citus_group", COORDINATORS), []).append(node)
