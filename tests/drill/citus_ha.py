@@ -220,14 +220,20 @@ def run_molecule(command):
     subprocess.run([sys.executable, "-m", "molecule", command, "--scenario-name", "citus_ha"], cwd=ROOT, check=True)
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("events", nargs="*", metavar="EVENT", help=f"default: all of {', '.join(EVENTS)}")
+def parse_arguments(description, events):
+    """Parse the command line of a drill that offers these events. Exits if an event is unknown."""
+    parser = argparse.ArgumentParser(description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("events", nargs="*", metavar="EVENT", help=f"default: all of {', '.join(events)}")
     parser.add_argument("--keep", action="store_true", help="keep the hosts afterwards")
-    parser.add_argument("--provisioned", action="store_true", help="use and keep hosts that Molecule has prepared")
+    parser.add_argument("--provisioned", action="store_true", help="use and keep hosts that already exist")
     args = parser.parse_args()
-    if unknown := set(args.events) - set(EVENTS):
-        parser.error(f"unknown event {', '.join(sorted(unknown))}; choose from {', '.join(EVENTS)}")
+    if unknown := set(args.events) - set(events):
+        parser.error(f"unknown event {', '.join(sorted(unknown))}; choose from {', '.join(events)}")
+    return args
+
+
+def main():
+    args = parse_arguments(__doc__, EVENTS)
     try:
         for command in () if args.provisioned else ("destroy", "create", "prepare"):
             run_molecule(command)

@@ -4,7 +4,6 @@
 Runs on the hosts of molecule/citus_ha/application.yml. Exits with status 1 if the application does not recover.
 """
 
-import argparse
 import subprocess
 import sys
 import uuid
@@ -92,13 +91,7 @@ def run_events(names):
 
 
 def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("events", nargs="*", metavar="EVENT", help=f"default: all of {', '.join(EVENTS)}")
-    parser.add_argument("--keep", action="store_true", help="keep the hosts afterwards")
-    parser.add_argument("--provisioned", action="store_true", help="use and keep the hosts of an earlier run")
-    args = parser.parse_args()
-    if unknown := set(args.events) - set(EVENTS):
-        parser.error(f"unknown event {', '.join(sorted(unknown))}; choose from {', '.join(EVENTS)}")
+    args = citus_ha.parse_arguments(__doc__, EVENTS)
     try:
         if not args.provisioned:
             provision()
