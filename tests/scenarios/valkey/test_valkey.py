@@ -1,10 +1,12 @@
-"""Operations on Valkey servers. The tests run in file order, and the last one uninstalls the deployments."""
+"""Operations on Valkey servers. The tests run in file order, and the last two uninstall servers."""
 
 import instances
 import pytest
 from backups import Backups
 from doctor_run import run_doctor
 from messages import Message
+
+AS_REDIS = {"redis_flavor": "redis", "redis_version": "", "redis_group_config": {"appendonly": True}}
 
 
 @pytest.fixture(scope="module")
@@ -50,8 +52,7 @@ def test_refuses_another_flavor_on_a_machine_with_a_server(all_instances, playbo
     server = all_instances["sessions1"]
     pid = server.pid()
     removal = {"cistern_target": "sessions", "cistern_confirm": "sessions"} if name == "redis_remove" else {}
-    as_redis = {"redis_flavor": "redis", "redis_version": "", "redis_group_config": {"appendonly": True}}
-    run = playbook.run({**as_redis, **removal}, fails=True, name=name)
+    run = playbook.run({**AS_REDIS, **removal}, fails=True, name=name)
     assert Message("REDIS_FLAVOR_MISMATCH") in run.messages, run.output
     assert Message("HOST_PORT_IN_USE") not in run.messages, run.output
     assert server.pid() == pid and not server.host.package("redis-server").is_installed
@@ -67,3 +68,11 @@ def test_killed_uninstall_resumes_and_removes_the_exporters(all_instances, cache
     targets = all_instances["sessions1"].run("grep -rh 10.213.42. /etc/prometheus")
     assert "10.213.42.21" in targets and "10.213.42.11" not in targets
     assert playbook.run(request, name="redis_remove").changed == 0
+
+
+def test_refuses_another_flavor_while_the_data_of_a_removed_server_remains(all_instances, cache, playbook):
+    for each in [*cache.values(), all_instances["sessions1"]]:
+        each.run("apt-get --yes remove valkey-server valkey-sentinel")
+    run = playbook.run(AS_REDIS, fails=True)
+    assert Message("REDIS_FLAVOR_DATA_LEFT", "/var/lib/valkey") in run.messages, run.output
+    assert not any(each.host.package("redis-server").is_installed for each in cache.values())

@@ -1,8 +1,13 @@
-"""Detection of the installed flavor, and version pins for packages without an epoch."""
+"""Detection of the installed flavor and of another flavor's data, and version pins for packages without an epoch."""
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis import flavors
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import persistence
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import packages
+from messages import Message
+
+EMPTY_RDB = b"REDIS0010\xff" + bytes(8)
+RDB_WITH_A_KEY = b"REDIS0010\xfe\x00\xfb\x01\x00\x00\x01a\x01b\xff" + bytes(8)
 
 
 @pytest.mark.parametrize(
@@ -23,6 +28,31 @@ def test_detects_the_flavor_of_the_installed_server_or_sentinel(links, expected,
         (directory / target).touch()
         (directory / name).symlink_to(target)
     assert flavors.find_installed_flavor(str(tmp_path)) == expected
+
+
+@pytest.mark.parametrize(
+    ("conf", "files", "reported"),
+    [
+        ("dir {}/valkey", {}, None),
+        ("dir {}/valkey", {"redis/dump.rdb": RDB_WITH_A_KEY}, "redis"),
+        ("dir {}/redis", {"valkey/dump.rdb": RDB_WITH_A_KEY}, "valkey"),
+        ("dir {}/valkey", {"redis/appendonlydir/appendonly.aof.1.incr.aof": b"*1\r\n"}, "redis"),
+        ("dir {}/valkey\ndbfilename a.rdb", {"redis/a.rdb": RDB_WITH_A_KEY}, "redis"),
+        ("dir {}/valkey/feed", {"redis/feed/dump.rdb": RDB_WITH_A_KEY}, "redis/feed"),
+        ("dir {}/valkey/feed", {"redis/dump.rdb": RDB_WITH_A_KEY}, None),
+        ("dir {}/valkey", {"redis/dump.rdb": EMPTY_RDB}, None),
+        ("dir {}/valkey", {"redis/dump.rdb": RDB_WITH_A_KEY, "valkey/dump.rdb": RDB_WITH_A_KEY}, None),
+        ("dir {}/redis", {"redis/dump.rdb": RDB_WITH_A_KEY}, None),
+        ("dir {}/valkey2", {"redis2/dump.rdb": RDB_WITH_A_KEY}, None),
+    ],
+)
+def test_refuses_an_empty_start_if_another_flavor_has_left_data(conf, files, reported, tmp_path, monkeypatch):
+    monkeypatch.setattr(flavors.Flavor, "data_directory", property(lambda flavor: f"{tmp_path}/{flavor.name}"))
+    for name, content in files.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_bytes(content)
+    expected = [Message("REDIS_FLAVOR_DATA_LEFT", f"{tmp_path}/{reported}")] if reported else []
+    assert persistence.check_data_left_by_other_flavor(conf.format(tmp_path)) == expected
 
 
 @pytest.mark.parametrize(("pinned", "missing"), [("8.1", []), ("8.1.1", []), ("8.1.10", ["valkey-server"])])

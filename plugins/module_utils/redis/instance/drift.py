@@ -27,6 +27,9 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance.observ
     get_immutable_directives,
     read_instance_state,
 )
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.persistence import (
+    check_data_left_by_other_flavor,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import plan_instance_changes
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.required_commands import Unmanageable
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.setting_risks import find_risks_of_restart
@@ -45,6 +48,8 @@ def detect_instance_drift(want: Want) -> dict:
     errors that a restart would cause, for example after an upgrade.
     """
     errors = want["template_errors"] + check_path_access(want)
+    if not redis_server.is_redis_installed():
+        errors += check_data_left_by_other_flavor(want["conf"]["content"] or "")
     found = {"differs": True, "notes": [], "paths": redis_conf.resolve_paths_redis_writes_to(want["conf"]["content"])}
     if overrides := baseline.find_overridden_defaults(want["conf"]["content"] or "", want["baseline"], want["aliases"]):
         found["baseline_overrides"] = overrides

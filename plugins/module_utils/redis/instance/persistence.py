@@ -1,6 +1,7 @@
 """Save an instance's data before a restart or a risky change, and locate the data files of a stopped instance."""
 
 import contextlib
+import itertools
 import os
 
 from ansible_collections.cistern.core.plugins.module_utils.host import logs, systemd
@@ -8,7 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import str
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import data_files
+from ansible_collections.cistern.core.plugins.module_utils.redis import data_files, flavors
 from ansible_collections.cistern.core.plugins.module_utils.redis import include as redis_include
 from ansible_collections.cistern.core.plugins.module_utils.redis import temporary_server as redis_shadow
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Settings
@@ -39,6 +40,31 @@ def has_data_at_new_data_path(have: Have) -> bool:
         return False
     moved = _override_data_paths(have["running"], have["wanted"])
     return bool(moved and data_files.inspect_rdb_and_aof_files(moved, count_keys=True)["has_data"])
+
+
+def check_data_left_by_other_flavor(text) -> list[str]:
+    """Return an error if a new server would start empty although a removed server of another flavor has left data.
+
+    `text` is the new redis.conf. The default data directory depends on the flavor, so the server would not load it.
+    """
+    settings = {name: redis_conf.get_directive_value(text, name, value) for name, value in data_files.DEFAULTS.items()}
+    directory = settings["dir"]
+    for own, other in itertools.permutations(flavors.FLAVORS.values(), 2):
+        if f"{directory}/".startswith(f"{own.data_directory}/"):
+            previous = directory.replace(own.data_directory, other.data_directory, 1)
+            if _has_data_files({**settings, "dir": previous}) and not _has_data_files(settings):
+                return [
+                    f"[REDIS_FLAVOR_DATA_LEFT] {own.title} would start empty in {directory}, but {previous} contains "
+                    f"the data of a previous {other.title} server. To keep the data, set redis_flavor: {other.name} "
+                    f"and then migrate (docs/valkey.md). To start empty, move {previous} to another path"
+                ]
+    return []
+
+
+def _has_data_files(settings):
+    return any(
+        data_files.inspect_rdb_and_aof_files({**settings, "appendonly": value})["has_data"] for value in ("yes", "no")
+    )
 
 
 def _override_data_paths(settings, wanted):
