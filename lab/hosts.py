@@ -30,6 +30,7 @@ from pathlib import Path
 
 LAB = Path(__file__).resolve().parent
 READY_SECONDS = 60
+REMOVE_ATTEMPTS = 3
 BYTECODE = "/var/cache/lab-bytecode"  # as in lab/bytecode.py
 INOTIFY_INSTANCES = 1024  # each host uses five or six; the kernel default is 128
 
@@ -48,6 +49,17 @@ def run(*command, check=True):
 
 def run_podman(*command, check=True):
     return run(LAB / "podman", *command, check=check)
+
+
+def remove_containers(*names):
+    """Kill and remove containers. Retry, because on a busy machine podman gives up before a killed one has exited."""
+    for attempts_left in reversed(range(REMOVE_ATTEMPTS)):
+        try:
+            run_podman("rm", "--force", "--ignore", "--time", "0", *names)
+            return
+        except LabError:
+            if not attempts_left:
+                raise
 
 
 def select_suite(host_vars):
@@ -109,7 +121,7 @@ def start_container(machine, network, existing):
             run_podman(command, machine["name"])
             return "started"
     if container["state"]:
-        run_podman("rm", "--force", "--time", "0", machine["name"])
+        remove_containers(machine["name"])
     options = ["--systemd=always", "--name", machine["name"], "--hostname", machine["names"][0]]
     # Use a fixed MAC address. With a new one, a rebooted host would be unreachable until ARP entries expire.
     mac_address = "02:00:" + ":".join(f"{int(part):02x}" for part in machine["address"].split("."))
@@ -182,7 +194,7 @@ def start_hosts(path):
     existing = list_containers(network)
     obsolete = set(existing) - {machine["name"] for machine in machines}
     if obsolete:
-        run_podman("rm", "--force", "--time", "0", *obsolete)
+        remove_containers(*obsolete)
     if subprocess.run([LAB / "podman", "network", "exists", f"cistern-{network}"]).returncode:
         run_podman("network", "create", "--subnet", subnet, "--label", "cistern.lab=network", f"cistern-{network}")
     with ThreadPoolExecutor() as pool:
@@ -214,7 +226,7 @@ def remove_hosts(path, images):
     network = read_inventory(path)[0] if path else None
     names = list(list_containers(network))
     if names:
-        run_podman("rm", "--force", "--time", "0", *names)
+        remove_containers(*names)
     networks = run_podman("network", "ls", "--quiet", "--filter", "label=cistern.lab=network").split()
     for name in networks:
         if network in (None, name.removeprefix("cistern-")):
