@@ -52,7 +52,7 @@ def wait_until_promoted(node):
 
 def reinstall_machine(node, peer, inventory=INVENTORY):
     """Replace the node's machine with an empty one of the same name and address. It trusts `peer`'s object store."""
-    faults.run_podman("rm", "--force", "--time", "0", node.vars["lab_container"])
+    faults.remove_machine(node)
     subprocess.run([sys.executable, instances.ROOT / "lab/hosts.py", "up", "--inventory", inventory], check=True)
     if not peer.vars["citus_backup"]:
         retry(lambda: node.run("true"))

@@ -24,6 +24,17 @@ def run_podman(*words, check=True):
     return done.stdout.strip()
 
 
+def remove_machine(instance):
+    """Kill and delete the instance's container. Retry, because podman gives up if it exits slowly."""
+    name = instance.vars["lab_container"]
+
+    def remove():
+        run_podman("rm", "--force", "--time", "0", name, check=False)
+        return name not in run_podman("ps", "--all", "--format", "{{.Names}}").split()
+
+    wait_for(remove, 60)
+
+
 def run_on_host(instance, command):
     """Run a shell command as root on the host, without SSH."""
     return run_podman("exec", instance.vars["lab_container"], "sh", "-c", command)

@@ -17,7 +17,7 @@ def reinstall(node, inventory):
     certificate = faults.run_on_host(node, f"cat {path}")
     # Shared SSH connections would otherwise outlive the machine.
     faults.run_on_host(node, "pkill sshd")
-    faults.run_podman("rm", "--force", "--time", "0", node.vars["lab_container"])
+    faults.remove_machine(node)
     subprocess.run([sys.executable, instances.ROOT / "lab/hosts.py", "up", "-i", inventory], check=True)
     faults.run_on_host(node, f"echo '{certificate}' > {path}")
 
