@@ -32,7 +32,7 @@ COORDINATOR = {"group": 0, "active": True, "synced": True, "takes": True}
 
 
 def make_converged_state():
-    node = {"port": 5432, "state": "present", "shards": True}
+    node = {"port": 5432, "state": "present", "shards": True, "members": []}
     want = {
         "coordinator": {"host": "c", "address": "10.0.0.10", "port": 5432},
         "nodes": {f"w{number}": {**node, "host": f"w{number}", "address": f"10.0.0.1{number}"} for number in (1, 2, 3)},

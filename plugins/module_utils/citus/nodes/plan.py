@@ -137,8 +137,20 @@ def _find_problems_blocking_plan(want: Want, have: Have, steps: list[Step], drai
     if any(step["do"] == "move" for step in steps) and not problems:
         problems += find_shard_move_blockers(have, want["shard_transfer_mode"], map_endpoints_to_hosts(want))
     if drained:
-        problems += _check_disk_space(want, have, drained)
+        problems += _check_disk_space(want, have, drained) + _check_drain_onto_new_groups(want, steps, drained)
     return problems
+
+
+def _check_drain_onto_new_groups(want: Want, steps: list[Step], drained) -> list[str]:
+    """Return a message for each new Patroni group that would receive shards. Its standbys start after the drain."""
+    added = [step["endpoint"] for step in steps if step["do"] == "add"]
+    leaving = ", ".join(map_endpoints_to_hosts(want)[endpoint] for endpoint in drained)
+    return [
+        f"[CITUS_DRAIN_TARGET_HAS_NO_STANDBY] shards would move from {leaving} to {node['host']}, whose new group has "
+        "no standby yet; add the new group first, and drain in a separate run"
+        for node in want["nodes"]
+        if node["members"] and node["shards"] and format_endpoint(node) in added
+    ]
 
 
 def _check_node_reachability_and_version(want: Want, have: Have, drained, forgotten):

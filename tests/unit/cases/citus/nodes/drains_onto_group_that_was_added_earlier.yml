@@ -1,0 +1,5 @@
+want: {nodes: {w1: {shards: false}, w3: {members: [{host: w3}, {host: w4}]}}}
+steps:
+  - [CITUS_NODE_DISALLOW_SHARDS, w1]
+  - [CITUS_NODE_DRAIN, w1, 80 MB]
+  - CITUS_MOVE_WAIT
