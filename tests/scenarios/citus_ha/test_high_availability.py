@@ -173,6 +173,13 @@ def test_password_rotation_reaches_all_members_after_a_failover(playbook, invent
     assert citus_transfers.read_totals(cluster.connection_options) == EXPECTED_TOTALS
 
 
+def test_rejects_replacing_a_worker_group_in_one_run(playbook, cluster):
+    replaced = {"citus_node_state": "{{ 'absent' if citus_group | default(0) == 1 else 'present' }}"}
+    run = playbook.run(replaced, JOINED, fails=True)
+    assert Message("CITUS_DRAIN_TARGET_HAS_NO_STANDBY") in run.messages, run.output
+    assert count_shards(cluster.wait_until_redundant()[COORDINATORS], WORKERS) == 4
+
+
 def test_added_worker_group_gets_shards_and_stays_removed_after_a_drain(playbook, cluster, joined):
     spares = [node.name for node in joined.groups[SPARE_WORKERS]]
     with cluster.create_load() as load:
