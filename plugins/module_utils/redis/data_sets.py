@@ -14,6 +14,9 @@ DOWNLOAD_ADDRESS = "cistern-start-guard"
 BACKLOG_TTL_SECONDS = 3600
 # Without a replication ID, a smaller difference is no sign of data loss: a queue may simply have been drained.
 SIGNIFICANT_KEYS = 100
+# The fewest bytes that a key occupies in the replication stream: one RESP bulk string, as in DEL with many keys.
+MIN_BYTES_PER_KEY = 7
+RESYNC_REMEDY = "Stop that replica, move its RDB and AOF files away and start it, so that it copies the data again."
 
 
 class DataSet(typing.NamedTuple):
@@ -119,6 +122,24 @@ def has_less_than_half_the_keys(source: DataSet, copy: DataSet) -> bool:
     if not source.exact and not source.keys:
         return False
     return copy.has_data and 2 * (source.keys + source.expired) < max(copy.keys, 1)
+
+
+def lacks_most_keys_of(server, peer) -> bool:
+    """Whether a running server has under half the keys of its primary or replica `peer`, and lag cannot explain that.
+
+    Both arguments have `keys` and `offset`. Writes to a replica, such as FLUSHALL, change neither its replication ID
+    nor its offset, so the replica appears to be in sync.
+    """
+    lag_bytes = abs(peer["offset"] - server["offset"])
+    return peer["keys"] - server["keys"] > max(peer["keys"] // 2, lag_bytes // MIN_BYTES_PER_KEY)
+
+
+def describe_missing_keys(host: str, replica, primary) -> str:
+    """Return the coded reason for not promoting the replica `host`. See lacks_most_keys_of()."""
+    return (
+        f"[REDIS_REPLICA_LACKS_KEYS] {host} reports that it is in sync, but it has {replica['keys']} keys and its "
+        f"primary has {primary['keys']}. Promoting it would lose the other keys."
+    )
 
 
 def has_fewer_keys(source: DataSet, copy: DataSet) -> bool:

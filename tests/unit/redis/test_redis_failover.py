@@ -45,6 +45,7 @@ def usual():
         "link": True,
         "syncs": False,
         "loading": False,
+        "keys": 1000,
         "offset": 100,
         "shared": 101,
         "history": ["a", "0" * 40],
@@ -97,6 +98,17 @@ def test_switchover_plan_has_the_expected_steps_or_refusals(path):
         # The steps must not involve any other host.
         assert sorted(re.findall(r"redis\d", str(steps))) == sorted(re.findall(r"redis\d", str(case["steps"])))
     assert (want, have) == untouched
+
+
+@pytest.mark.parametrize(
+    ("target", "replica"),
+    [(R3, {"keys": 500}), (R3, {"keys": 0, "offset": 7100}), (R2, {"keys": 0})],
+    ids=["half_of_the_keys", "explained_by_the_offset", "not_a_candidate"],
+)
+def test_switchover_accepts_a_replica_with_fewer_keys(target, replica):
+    want, have = usual()
+    have["nodes"][R3].update(replica)
+    assert plan_and_check_data_safety({**want, "target": target}, have)
 
 
 def test_switchover_waits_until_sentinel_knows_the_priorities_of_all_candidates():

@@ -57,9 +57,10 @@ def plan_takeover(have: Have, replica: str, primary: str) -> list[dict]:
     )
 
 
-def _find_risks_of_forced_failover(step, want, _have):
+def _find_risks_of_failover(step, want, have):
+    replica, primary = want["hosts"][step["at"]], want["hosts"].get(step["of"])
+    yield from hazards.find_risk_of_promoting_incomplete_replica(step, have, replica)
     if step["how"]:
-        replica, primary = want["hosts"][step["at"]], want["hosts"].get(step["of"])
         yield Risk(
             f"[CLUSTER_PRIMARY_UNREACHABLE] the primary of {replica} ({primary or 'address unknown'}) does not "
             f"respond. A forced failover loses the writes that have not reached {replica}.",
@@ -68,7 +69,7 @@ def _find_risks_of_forced_failover(step, want, _have):
         )
 
 
-STEP_HAZARDS = {"fail over": Hazard(Effect.DESTROYS_DATA, _find_risks_of_forced_failover)}
+STEP_HAZARDS = {"fail over": Hazard(Effect.DESTROYS_DATA, _find_risks_of_failover)}
 
 
 def warn_if_primaries_share_machine(have: Have, members: list[Member], replica: str, primary: str) -> list[str]:
@@ -129,12 +130,13 @@ def fail_over_to_best_replica(deployment, passwords) -> None:
         if view["knows"][view["id"]]["of"] == views[me]["id"]
         and view["linked"]
         and not view["syncs"]
+        and not hazards.lacks_keys_of_primary(view, views[me])
         and not hazards.would_exceed_maxmemory_if_promoted(view, views[me])
     ]
     if not replicas:
         raise Failed(
-            f"[CLUSTER_NO_FAILOVER_CANDIDATE] cannot fail over: {nodes.hosts[me]} has no synchronized replica with "
-            "enough maxmemory for its data"
+            f"[CLUSTER_NO_FAILOVER_CANDIDATE] cannot fail over: {nodes.hosts[me]} has no synchronized replica that "
+            "has its keys and enough maxmemory for them"
         )
     promote_replica(nodes, max(replicas, key=lambda endpoint: views[endpoint]["offset"]), me)
 

@@ -7,6 +7,7 @@ import typing
 from ansible_collections.cistern.core.plugins.module_utils.host import safety
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_size
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, Risk
+from ansible_collections.cistern.core.plugins.module_utils.redis import data_sets
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
     get_cluster_state_seen_by_primary,
@@ -37,6 +38,18 @@ def would_exceed_maxmemory_if_promoted(replica: NodeView, primary: NodeView) -> 
     limit = replica.get("maxmemory", 0)
     is_lower = 0 < limit < (primary.get("maxmemory") or float("inf"))
     return is_lower and replica["memory"] + replica.get("overhead", 0) > limit
+
+
+def lacks_keys_of_primary(replica: NodeView, primary: NodeView) -> bool:
+    """Whether `replica` has a working link to `primary`, but lacks most of its keys."""
+    is_linked = replica["linked"] and primary["answers"] and replica["knows"][replica["id"]]["of"] == primary["id"]
+    return is_linked and data_sets.lacks_most_keys_of(replica, primary)
+
+
+def find_risk_of_promoting_incomplete_replica(step: Step, have: Have, host: str) -> Risks:
+    replica, primary = have["nodes"][step["at"]], have["nodes"].get(step["of"])
+    if primary and lacks_keys_of_primary(replica, primary):
+        yield Risk(data_sets.describe_missing_keys(host, replica, primary), data_sets.RESYNC_REMEDY)
 
 
 def _get_host_for_endpoint(want: Want, endpoint: str) -> str:
@@ -117,6 +130,7 @@ def _find_risks_of_copying_functions(step: Step, want: Want, _have: Have) -> Ris
 
 def _find_risks_of_failover(step: Step, want: Want, have: Have) -> Risks:
     replica, host = have["nodes"][step["at"]], _get_host_for_endpoint(want, step["at"])
+    yield from find_risk_of_promoting_incomplete_replica(step, have, host)
     if would_exceed_maxmemory_if_promoted(replica, have["nodes"].get(step["of"], replica)):
         yield Risk(
             f"[CLUSTER_INSUFFICIENT_MEMORY] {host} uses "

@@ -7,7 +7,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.safety import (
     Risk,
     refuse_unconfirmed_risks,
 )
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes, topology
+from ansible_collections.cistern.core.plugins.module_utils.redis import data_sets, modes, topology
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import NodeState
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import plan_switchover
@@ -53,7 +53,15 @@ def _has_diverged_writes(state: NodeState, source: NodeState) -> bool:
     return state["offset"] >= min(forks, default=0)
 
 
-_PROMOTES = Hazard(Effect.DESTROYS_DATA, safeguard="Writes are stopped, and every candidate has caught up.")
+def _find_risks_of_promotion(step: Step, want: Want, have: Have):
+    primary, hosts = have["nodes"][str(have["primary"])], topology.map_endpoints_to_hosts(want["deployment"])
+    for endpoint in step.get("among") or [step["endpoint"]]:
+        state = have["nodes"][endpoint]
+        if state["of"] == have["primary"] and state["link"] and data_sets.lacks_most_keys_of(state, primary):
+            yield Risk(data_sets.describe_missing_keys(hosts[endpoint], state, primary), data_sets.RESYNC_REMEDY)
+
+
+_PROMOTES = Hazard(Effect.DESTROYS_DATA, _find_risks_of_promotion, "Writes stop until every candidate has caught up.")
 
 STEP_HAZARDS = {
     "follow": Hazard(Effect.DESTROYS_DATA, _find_risks_of_attaching_replica),
