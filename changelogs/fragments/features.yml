@@ -59,3 +59,5 @@ fixed:
     Installing a missing library or pgBackRest no longer upgrades the PostgreSQL and Citus packages.
   - >-
     A backup job no longer fails if it cannot write its metrics. It logs ``BACKUP_METRICS_NOT_WRITTEN``.
+  - A switchover no longer promotes a replica that reports being in sync but has less than half of the primary's keys.
+  - Removing a Redis replica requires confirmation if too few connected replicas would remain for ``min-replicas-to-write``.

@@ -100,14 +100,16 @@ def build_uninstall_options(variables):
     affected = {node["deployment"] for node in leaving["instances"].values()}
     stays = instance.has_instance and instance.deployment_name in affected
     purges = instance.is_enabled("redis_remove_data")
+    has_failed = not {*instance.failed_hosts}.isdisjoint(leaving["instances"])
     removal: dict = {
         "instance": {},
         "backup": {},
         "sentinel": {},
         "start_guard_files": [instance.start_guard_file] if stays and instance.mode.linked else [],
         "changes_cluster": bool(instance.has_instance and deployment.get("leaving") and instance.is_leader),
-        "verifies": stays and instance.is_leader,
-        "has_failed": not {*instance.failed_hosts}.isdisjoint(leaving["instances"]),
+        # An instance that refused to stop is still a member, but the health check would not include it.
+        "verifies": stays and instance.is_leader and not has_failed,
+        "has_failed": has_failed,
     }
     if node := leaving["instances"].get(instance.host):
         removal["instance"] = {

@@ -55,6 +55,29 @@ def test_refuses_to_remove_a_stopped_server_that_has_newer_data(network):
     assert has_snapshot_with_key(replica)
 
 
+def test_refuses_to_remove_a_replica_that_the_primary_needs_to_accept_writes(network):
+    primary, replica = start_pair(network)
+    spare = start_replica(network, primary)
+    primary.call("CONFIG", "SET", "min-replicas-to-write", 1)
+    assert remove(replica, [primary, spare], check=True)["changed"]
+    spare.service.kill()
+    for check in (True, False):
+        with raises(ModuleFailed, "REDIS_REMOVAL_BLOCKS_WRITES"):
+            remove(replica, [primary, spare], check=check)
+    assert remove(spare, [primary, replica])["changed"]
+    assert primary.call("SET", "accepted", 1)
+    remove(replica, [primary], host=replica.name, confirm=replica.name)
+    assert not replica.service.pid
+
+
+def test_refuses_to_remove_a_replica_together_with_its_primary(network):
+    primary, replica = start_pair(network)
+    remaining = start_replica(network, primary)
+    with raises(ModuleFailed, "REDIS_REMOVAL_PRIMARY_LEAVES", primary.address):
+        remove(replica, [remaining])
+    assert replica.service.pid
+
+
 def test_removal_saves_the_data_of_a_server_without_persistence(network):
     server = start_server(network)
     server.call("SET", "precious", 1)

@@ -41,6 +41,9 @@ class Have(typing.TypedDict):
     stored: DataFiles | None
     # the primary that must have this instance's data; None if no data has to remain in the deployment
     primary: NodeState | None
+    # the primary's min-replicas-to-write, and the number of its connected replicas that are not being removed
+    required_replicas: int
+    remaining_replicas: int
 
 
 class Step(typing.TypedDict):

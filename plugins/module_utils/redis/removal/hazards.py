@@ -5,7 +5,7 @@ from __future__ import annotations
 import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, Risk
-from ansible_collections.cistern.core.plugins.module_utils.redis import data_files
+from ansible_collections.cistern.core.plugins.module_utils.redis import data_files, data_sets
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import NodeState
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.contract import Have, Step, Want
 
@@ -18,7 +18,8 @@ def describe_data_missing_on_primary(have: Have) -> str:
     state, stored, primary = have["state"], have["stored"], have["primary"]
     if primary and state and (state["keys"] or state["loading"]):
         is_copy = _is_data_on_primary(primary, state["history"][0], state["offset"], state["keys"])
-        return "" if is_copy else f"{state['keys']} keys"
+        is_primary_incomplete = primary["answers"] and state["link"] and data_sets.lacks_most_keys_of(primary, state)
+        return "" if is_copy and not is_primary_incomplete else f"{state['keys']} keys"
     if primary and stored and stored["has_data"]:
         is_copy = _is_data_on_primary(primary, stored["replication_id"], stored["offset"], stored["keys"])
         return "" if is_copy else data_files.describe_data_size(stored)
@@ -40,8 +41,18 @@ def _is_data_on_primary(primary: NodeState, replication_id: str | None, offset: 
 
 def _find_risk_of_removing_last_data_copy(_step: Step, want: Want, have: Have) -> typing.Iterator[Risk]:
     primary, amount = have["primary"], describe_data_missing_on_primary(have)
-    if primary and amount:
-        name = want["deployment"]["name"]
+    if not primary or not amount:
+        return
+    name, state = want["deployment"]["name"], have["state"]
+    upstream = str(state["of"]).split()[0] if state and state["link"] and not primary["answers"] else ""
+    if upstream and upstream not in [node["address"] for node in want["deployment"]["nodes"]]:
+        yield Risk(
+            f"[REDIS_REMOVAL_PRIMARY_LEAVES] {want['host'] or want['unit']} is a replica of {upstream}, which is being "
+            f"removed too or is not a member of {name}.",
+            "Switch over to a remaining member with playbooks/redis_failover.yml first.",
+            want["host"] or name,
+        )
+    else:
         others = f"its primary has only {primary['keys']} keys" if primary["answers"] else "no primary responds"
         yield Risk(
             f"[REDIS_REMOVAL_LAST_COPY] {want['host'] or want['unit']} may hold data that no other instance of the "
@@ -51,8 +62,21 @@ def _find_risk_of_removing_last_data_copy(_step: Step, want: Want, have: Have) -
         )
 
 
+def _find_risk_of_removing_required_replica(want: Want, have: Have) -> typing.Iterator[Risk]:
+    if have["state"] and have["state"]["link"] and have["remaining_replicas"] < have["required_replicas"]:
+        name = want["deployment"]["name"]
+        yield Risk(
+            f"[REDIS_REMOVAL_BLOCKS_WRITES] Without {want['host'] or want['unit']}, the primary of {name} would reject "
+            f"writes: min-replicas-to-write is {have['required_replicas']}, and {have['remaining_replicas']} of the "
+            "remaining replicas are connected.",
+            "Repair the remaining replicas, or lower that setting, with playbooks/redis.yml first.",
+            want["host"] or name,
+        )
+
+
 def _find_risks_of_removal(step: Step, want: Want, have: Have) -> typing.Iterator[Risk]:
     yield from _find_risk_of_removing_last_data_copy(step, want, have)
+    yield from _find_risk_of_removing_required_replica(want, have)
     for name in have.get("monitors", []):
         if name not in want["monitors"]:
             yield Risk(
@@ -62,7 +86,7 @@ def _find_risks_of_removal(step: Step, want: Want, have: Have) -> typing.Iterato
             )
 
 
-_REMOVES_COPY = Hazard(Effect.DESTROYS_DATA | Effect.REDUCES_DURABILITY, _find_risks_of_removal)
+_REMOVES_COPY = Hazard(Effect.DESTROYS_DATA | Effect.REDUCES_DURABILITY | Effect.BLOCKS_WRITES, _find_risks_of_removal)
 STEP_HAZARDS = {
     "save": HARMLESS,
     "stop": _REMOVES_COPY,

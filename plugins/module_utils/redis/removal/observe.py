@@ -15,6 +15,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import tls as r
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import select_reachable_nodes
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import ERRORS, Nodes
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import parse_pairs
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment, Node, NodeState
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.contract import Have, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf as sentinel_conf
@@ -44,6 +45,8 @@ def read_state_before_removal(want: Want) -> Have:
         "state": state,
         "stored": None,
         "primary": None,
+        "required_replicas": 0,
+        "remaining_replicas": 0,
     }
     if want["deployment"] and want["data_dir"] and not state:
         settings = {name: redis_conf.get_directive_value(conf, name) for name in (*data_files.DEFAULTS, "appendonly")}
@@ -66,7 +69,18 @@ def read_state_before_removal(want: Want) -> Have:
         have["decision"] = decision
         primary = seen["nodes"].get(decision.primary or "", NO_PRIMARY)
         have["primary"] = primary if primary.get("role") == "primary" else NO_PRIMARY
+        if have["primary"]["answers"]:
+            others = [each for endpoint, each in seen["nodes"].items() if endpoint != want["deployment"]["me"]]
+            have["remaining_replicas"] = sum(each.get("of") == decision.primary and each["link"] for each in others)
+            have["required_replicas"] = _query_min_replicas_to_write(str(decision.primary), passwords)
     return have
+
+
+def _query_min_replicas_to_write(endpoint: str, passwords) -> int:
+    """Return the setting, or 0 if min-replicas-max-lag is 0, which disables it (redis.conf)."""
+    client = redis_server.connect_remote(*endpoint.rsplit(" ", 1), passwords, redis_topology.TIMEOUT)
+    settings = parse_pairs(client.execute_command("CONFIG", "GET", "min-replicas-*"))
+    return int(settings["min-replicas-to-write"]) if int(settings["min-replicas-max-lag"]) else 0
 
 
 def _refuse_other_flavor(unit):
