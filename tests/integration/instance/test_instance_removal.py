@@ -91,6 +91,7 @@ def test_purge_deletes_the_data_and_then_the_configuration(network, was_removed)
     server.call("SET", "precious", 1)
     server.call("SAVE")
     if was_removed:
+        server.config_file.with_name(f"{server.config_file.name}.removed").write_text("# of an earlier removal")
         remove(server)
     steps = remove(server, check=True, data=True, delete_conf=True)["steps"]
     assert steps[-1] == Message("FILE_REMOVE", server.config_file) and has_snapshot_with_key(server)

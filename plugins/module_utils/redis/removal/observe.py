@@ -31,7 +31,8 @@ def read_state_before_removal(want: Want) -> Have:
     if want["deployment"] and unit["active"] == "active":
         _refuse_during_tls_migration(want["deployment"], conf)
     state = _query_local_instance_state(want) if want["data_dir"] and unit["active"] == "active" else None
-    confs = [want["conf"], want["conf"] + ".removed"] if want["delete_conf"] else [want["conf"]]
+    archives = [*sorted(glob.glob(glob.escape(want["conf"]) + ".removed-before-*")), want["conf"] + ".removed"]
+    confs = [want["conf"], *archives] if want["delete_conf"] else [want["conf"]]
     # The configuration is deleted after the data. Without it, files with the default names belong to another server.
     has_data = want["data_dir"] and (conf or not want["delete_conf"])
     have: Have = {
@@ -69,7 +70,7 @@ def read_state_before_removal(want: Want) -> Have:
         have["decision"] = decision
         primary = seen["nodes"].get(decision.primary or "", NO_PRIMARY)
         have["primary"] = primary if primary.get("role") == "primary" else NO_PRIMARY
-        if have["primary"]["answers"]:
+        if primary.get("role") == "primary":
             others = [each for endpoint, each in seen["nodes"].items() if endpoint != want["deployment"]["me"]]
             have["remaining_replicas"] = sum(each.get("of") == decision.primary and each["link"] for each in others)
             have["required_replicas"] = _query_min_replicas_to_write(str(decision.primary), passwords)
@@ -78,7 +79,8 @@ def read_state_before_removal(want: Want) -> Have:
 
 def _query_min_replicas_to_write(endpoint: str, passwords) -> int:
     """Return the setting, or 0 if min-replicas-max-lag is 0, which disables it (redis.conf)."""
-    client = redis_server.connect_remote(*endpoint.rsplit(" ", 1), passwords, redis_topology.TIMEOUT)
+    address, port = endpoint.rsplit(" ", 1)
+    client = redis_server.connect_remote(address, port, passwords, redis_topology.TIMEOUT)
     settings = parse_pairs(client.execute_command("CONFIG", "GET", "min-replicas-*"))
     return int(settings["min-replicas-to-write"]) if int(settings["min-replicas-max-lag"]) else 0
 
