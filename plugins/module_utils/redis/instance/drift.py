@@ -49,7 +49,7 @@ def detect_instance_drift(want: Want) -> dict:
     """
     errors = want["template_errors"] + check_path_access(want)
     if not redis_server.is_redis_installed():
-        errors += check_data_left_by_other_flavor(want["conf"]["content"] or "")
+        errors += check_data_left_by_other_flavor(want["conf"]["content"] or "", want["unit"])
     found = {"differs": True, "notes": [], "paths": redis_conf.resolve_paths_redis_writes_to(want["conf"]["content"])}
     if overrides := baseline.find_overridden_defaults(want["conf"]["content"] or "", want["baseline"], want["aliases"]):
         found["baseline_overrides"] = overrides

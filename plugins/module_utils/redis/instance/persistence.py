@@ -1,12 +1,13 @@
 """Save an instance's data before a restart or a risky change, and locate the data files of a stopped instance."""
 
 import contextlib
-import itertools
 import os
+import pwd
 
 from ansible_collections.cistern.core.plugins.module_utils.host import logs, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected
+from ansible_collections.cistern.core.plugins.module_utils.host.files import read_file_states
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis import data_files, flavors
@@ -42,23 +43,42 @@ def has_data_at_new_data_path(have: Have) -> bool:
     return bool(moved and data_files.inspect_rdb_and_aof_files(moved, count_keys=True)["has_data"])
 
 
-def check_data_left_by_other_flavor(text) -> list[str]:
-    """Return an error if a new server would start empty although a removed server of another flavor has left data.
+def check_data_left_by_other_flavor(text, unit) -> list[str]:
+    """Return an error if a removed server of another flavor has left data that a new server would not load.
 
-    `text` is the new redis.conf. The default data directory depends on the flavor, so the server would not load it.
+    `text` and `unit` are the new server's redis.conf and systemd unit. The new server either uses another directory,
+    or cannot read the files, which belong to the previous flavor's user.
     """
-    settings = {name: redis_conf.get_directive_value(text, name, value) for name, value in data_files.DEFAULTS.items()}
-    directory = settings["dir"]
-    for own, other in itertools.permutations(flavors.FLAVORS.values(), 2):
-        if f"{directory}/".startswith(f"{own.data_directory}/"):
-            previous = directory.replace(own.data_directory, other.data_directory, 1)
-            if _has_data_files({**settings, "dir": previous}) and not _has_data_files(settings):
+    own, settings = flavors.get_flavor_by_name(unit.partition("-")[0]), _parse_data_paths(text)
+    instance = unit.removesuffix(".service").partition("@")[2]
+    for other in set(flavors.FLAVORS.values()) - {own}:
+        conf = other.format_conf_path(instance)
+        candidates = [
+            _parse_data_paths(each["text"]) for each in read_file_states([conf, f"{conf}.removed"]).values() if each
+        ]
+        default = f"{settings['dir']}/".replace(f"{own.data_directory}/", f"{other.data_directory}/", 1).rstrip("/")
+        for previous in filter(_has_data_files, [*candidates, {**settings, "dir": default}]):
+            directory = previous["dir"]
+            is_shared = directory == settings["dir"]
+            if (is_shared and _read_owner(directory) == other.name) or not _has_data_files(settings):
                 return [
-                    f"[REDIS_FLAVOR_DATA_LEFT] {own.title} would start empty in {directory}, but {previous} contains "
-                    f"the data of a previous {other.title} server. To keep the data, set redis_flavor: {other.name} "
-                    f"and then migrate (docs/valkey.md). To start empty, move {previous} to another path"
+                    f"[REDIS_FLAVOR_DATA_LEFT] {directory} contains the data of a previous {other.title} server, which "
+                    f"{own.title} would not load. To keep the data, set redis_flavor: {other.name} and then migrate "
+                    f"(docs/valkey.md). To start empty, move {directory} to another path"
                 ]
     return []
+
+
+def _parse_data_paths(text):
+    return {name: redis_conf.get_directive_value(text, name, value) for name, value in data_files.DEFAULTS.items()}
+
+
+def _read_owner(path):
+    """Return the name of the user that owns `path`, or "" if the path or the user does not exist."""
+    try:
+        return pwd.getpwuid(os.stat(path).st_uid).pw_name
+    except (OSError, KeyError):
+        return ""
 
 
 def _has_data_files(settings):
