@@ -170,8 +170,18 @@ def is_unmodified_package_conffile(path, text):
     return f" {path} {digest}" in conffiles
 
 
+def _summarize_code(text):
+    digest = hashlib.sha256(text.encode(errors="surrogateescape")).hexdigest()
+    return f"Cistern's Python code, SHA-256 {digest}\n" if text else ""
+
+
 def build_file_diff(want, have, show=lambda text: text):
-    """Return an entry for Ansible's --diff output. `show` masks secrets in the content."""
+    """Return an entry for Ansible's --diff output. `show` masks secrets in the content.
+
+    Cistern's own Python code appears as a checksum, because its thousands of lines would hide the configuration.
+    """
+    if want["path"].startswith("/usr/local/lib/cistern") and want["path"].endswith(".py"):
+        show = _summarize_code
     before = show((have or {}).get("text") or "")
     after = "" if want.get("absent") else show(want.get("content") or "")
     marks = {key: (have or {}).get(key) for key in ("owner", "group", "mode")}

@@ -135,3 +135,12 @@ def test_temporary_files_are_created_only_by_the_atomic_write_module():
     root = Path(files.__file__).resolve().parents[2]
     observe_file = [path.name for path in root.rglob("*.py") if "mkstemp(" in path.read_text(encoding="utf-8")]
     assert observe_file == ["atomic.py"]
+
+
+def test_diff_shows_that_cisterns_own_code_changes_without_printing_it():
+    owner = {"owner": "root", "group": "root", "mode": "0644"}
+    want = {**owner, "path": "/usr/local/lib/cistern_start_guard/client.py", "content": "import new\n" * 100}
+    shown = files.build_file_diff(want, {**owner, "text": "import old\n" * 100})
+    assert shown["before"] != shown["after"] and "import" not in shown["before"] + shown["after"]
+    assert files.build_file_diff(want, None)["before"] == ""
+    assert files.build_file_diff({**want, "path": "/etc/redis/notify.py"}, None)["after"] == want["content"]
