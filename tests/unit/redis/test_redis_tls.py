@@ -184,12 +184,13 @@ def test_reports_certificate_drift_even_if_the_server_is_unreachable(monkeypatch
         raise Refused("nothing answers")
 
     monkeypatch.setattr(drift, "check_path_access", lambda want: [])
+    monkeypatch.setattr(drift, "check_data_left_by_other_flavor", lambda text, unit: [])
     monkeypatch.setattr(drift, "read_instance_state", refuses)
     monkeypatch.setattr(sentinel_drift.redis_sentinel_state, "read_sentinel_state", refuses)
     pair = {"certificate": str(tmp_path / "none.crt"), "key": str(tmp_path / "none.key")}
     trusts = {"ca": str(tmp_path / "none.crt"), "ca_content": "another", "authority": ""}
     want = {"conf": {"content": ""}, "certificate": {**pair, **trusts, "client": pair, "names": []}}
-    want |= {"baseline": [], "aliases": {}, "template_errors": []}
+    want |= {"unit": "redis-server.service", "baseline": [], "aliases": {}, "template_errors": []}
     for found in (drift.detect_instance_drift(want), sentinel_drift.detect_sentinel_drift(want)):
         assert found["certificate"] == found["client_certificate"] == Message("TLS_CERT_MISSING")
         assert found["trusts"] is False
