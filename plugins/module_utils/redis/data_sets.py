@@ -125,7 +125,7 @@ def has_less_than_half_the_keys(source: DataSet, copy: DataSet) -> bool:
 
 
 def lacks_most_keys_of(server, peer) -> bool:
-    """Whether a running server has under half the keys of its primary or replica `peer`, and lag cannot explain that.
+    """Whether a server has under half the keys of its primary or replica `peer`, and lag cannot explain that.
 
     Both arguments have `keys` and `offset`. Writes to a replica, such as FLUSHALL, change neither its replication ID
     nor its offset, so the replica appears to be in sync.

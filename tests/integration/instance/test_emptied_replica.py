@@ -59,12 +59,16 @@ def test_rolling_restart_of_a_cluster_does_not_promote_the_replica(network):
     assert primary.is_primary()
 
 
-def test_removal_keeps_the_full_copy_after_the_empty_replica_was_promoted(network):
+@pytest.mark.parametrize("is_stopped", [False, True])
+def test_removal_keeps_the_full_copy_after_the_empty_replica_was_promoted(network, is_stopped):
     full, empty, deployment = start_pair_with_emptied_replica(network, "replication")
     full.call("FAILOVER")
     wait_for(lambda: empty.is_primary() and full.is_replica_of(empty), 60)
+    full.call("SAVE")
+    if is_stopped:
+        full.service.stop()
     arguments = {"unit": full.unit, "conf": str(full.config_file), "data_dir": str(full.data_directory), "data": True}
     remaining = {**deployment, "nodes": [empty.member], "initial": empty.endpoint, "me": full.endpoint}
     with raises(ModuleFailed, "REDIS_REMOVAL_LAST_COPY"):
         full.host.run("redis_remove", {**arguments, "deployment": remaining, "password": PASSWORD})
-    assert full.call("DBSIZE") == KEYS
+    assert (full.data_directory / "dump.rdb").exists() and (is_stopped or full.call("DBSIZE") == KEYS)

@@ -18,8 +18,7 @@ def describe_data_missing_on_primary(have: Have) -> str:
     state, stored, primary = have["state"], have["stored"], have["primary"]
     if primary and state and (state["keys"] or state["loading"]):
         is_copy = _is_data_on_primary(primary, state["history"][0], state["offset"], state["keys"])
-        is_primary_incomplete = primary["answers"] and state["link"] and data_sets.lacks_most_keys_of(primary, state)
-        return "" if is_copy and not is_primary_incomplete else f"{state['keys']} keys"
+        return "" if is_copy else f"{state['keys']} keys"
     if primary and stored and stored["has_data"]:
         is_copy = _is_data_on_primary(primary, stored["replication_id"], stored["offset"], stored["keys"])
         return "" if is_copy else data_files.describe_data_size(stored)
@@ -35,7 +34,7 @@ def _is_data_on_primary(primary: NodeState, replication_id: str | None, offset: 
         return False
     current, previous = primary["history"]
     if replication_id == current or (replication_id == previous and offset < primary["shared"]):
-        return True
+        return not data_sets.lacks_most_keys_of(primary, {"keys": keys, "offset": offset})
     return primary["keys"] >= max(1, keys)
 
 
