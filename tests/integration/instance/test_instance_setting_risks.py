@@ -73,6 +73,8 @@ def test_refuses_to_discard_an_aof_enabled_only_by_config_set(instance, reconfig
     instance.call("CONFIG SET", "appendonly", "yes")
     wait_for(lambda: not instance.call("INFO")["aof_rewrite_in_progress"])
     fill(instance)
+    # With `appendfsync everysec`, Redis holds acknowledged writes in memory for up to 2 s while an fsync is running.
+    wait_for(lambda: instance.call("INFO")["aof_buffer_length"] == 0)
     instance.service.kill()
     instance.config_file.write_text(instance.config_file.read_text() + line)
     assert instance.observe()["wrong"] == [Message("REDIS_SETTING_REDUCES_DURABILITY", "appendonly")]
