@@ -35,9 +35,9 @@ def is_lower_than_packaged(run, unit):
 
 
 def measure_packaged(run, unit):
-    """Return the score of the packaged unit. Before systemd 250, return the documented score."""
+    """Return the score of the packaged unit. Before systemd 250, return the documented score for Redis 6.0."""
     if "--offline" not in run("systemd-analyze --help"):
-        return read_documented_scores()[read_release(run)][0]
+        return read_documented_scores()["Debian 11"][0]  # Ubuntu 22.04 has the same Redis release.
     name = "packaged@x.service" if "@" in unit else "packaged.service"
     return _parse_score(run(OFFLINE_SCRIPT.replace("UNIT", unit).replace("NAME", name)))
 

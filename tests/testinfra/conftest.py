@@ -1,4 +1,9 @@
-"""Parametrize the tests with the Redis instances and Citus nodes of --ansible-inventory."""
+"""Parametrize the tests with the Redis instances and Citus nodes of --ansible-inventory.
+
+Tests of components that the inventory does not declare are deselected. A skip means that a test applies but cannot run.
+"""
+
+import inspect
 
 import instances
 import nodes
@@ -37,6 +42,29 @@ def pytest_generate_tests(metafunc):
             metafunc.parametrize(name, found.values(), ids=list(found), scope="session")
 
 
+def pytest_collection_modifyitems(config, items):
+    deselected = [item for item in items if not _is_applicable(item)]
+    config.hook.pytest_deselected(items=deselected)
+    items[:] = [item for item in items if item not in deselected]
+
+
+def _is_applicable(item):
+    """Whether the inventory provides a test's parameters and satisfies its `only_if` conditions.
+
+    A condition receives the test's parameters, or `inventory` for the inventory's path, by name.
+    """
+    if any(mark.kwargs.get("reason", "").startswith("got empty parameter set") for mark in item.iter_markers("skip")):
+        return False
+    if "coordinator" in item.fixturenames and not _read_citus_nodes(item.config):
+        return False
+    values = {"inventory": _get_inventory(item.config), **(item.callspec.params if hasattr(item, "callspec") else {})}
+    return all(
+        condition(*(values[name] for name in inspect.signature(condition).parameters))
+        for mark in item.iter_markers("only_if")
+        for condition in mark.args
+    )
+
+
 def _get_inventory(config):
     inventory = config.getoption("ansible_inventory")
     if not inventory:
@@ -64,8 +92,6 @@ def cluster(pytestconfig):
 
 @pytest.fixture(scope="session")
 def coordinator(cluster):
-    if not cluster:
-        pytest.skip("the inventory has no Citus")
     return nodes.get_coordinator(cluster)
 
 

@@ -56,9 +56,8 @@ def test_services_listen_only_on_declared_addresses(machine):
     assert {address for _program, address in listeners} <= machine.listen_addresses, listeners
 
 
+@pytest.mark.only_if(lambda machine: machine.untrusted_machine)
 def test_remote_commands_require_the_password(machine):
-    if machine.untrusted_machine is None:
-        pytest.skip("the inventory has one machine")
     results = machine.untrusted_machine.probe_results["asked"]
     for name, (_address, _port, commands) in machine.remote_probes.items():
         if commands:
@@ -67,27 +66,28 @@ def test_remote_commands_require_the_password(machine):
             assert [each for each in replies if not re.match(REJECTION_PATTERN, each)] == [], name
 
 
+@pytest.mark.only_if(lambda machine: firewall_peers.list_protected_ports(machine))
 def test_firewall_has_an_intact_rule_for_each_protected_port(machine):
     ports = firewall_peers.list_protected_ports(machine)
-    if not ports:
-        pytest.skip("the firewall is disabled")
     machine.host.check_output("python3 /usr/local/lib/cistern/firewall.py intact")
     rules = machine.host.check_output("nft list table inet cistern")
     assert [port for port in ports if f"tcp dport {port} counter" not in rules] == []
 
 
+@pytest.mark.only_if(
+    lambda machine: machine.untrusted_machine and firewall_peers.find_blocked_ports(machine, machine.untrusted_machine)
+)
 def test_firewall_blocks_untrusted_machine(machine):
-    closed = firewall_peers.find_blocked_ports(machine, machine.untrusted_machine) if machine.untrusted_machine else {}
-    if not closed:
-        pytest.skip("the firewall is disabled, or all machines are allowed")
+    closed = firewall_peers.find_blocked_ports(machine, machine.untrusted_machine)
     results = machine.untrusted_machine.probe_results["asked"]
     assert {name: results[name] for name in closed if not results[name][0].startswith("closed: ")} == {}
 
 
+@pytest.mark.only_if(
+    lambda machine: machine.monitored and machine.untrusted_machine and not machine.untrusted_machine.runs_prometheus
+)
 def test_exporters_reject_machines_other_than_prometheus(machine):
     """IPAddressDeny= needs kernel support that containers may lack."""
-    if machine.untrusted_machine is None or machine.untrusted_machine.runs_prometheus or machine.monitored is None:
-        pytest.skip("no exporter, or no untrusted machine to connect from")
     if machine.is_container:
         pytest.skip("systemd cannot filter packets in a container")
     results = machine.untrusted_machine.probe_results["asked"]
@@ -242,9 +242,8 @@ LOGIN_ERRORS = {
 }
 
 
+@pytest.mark.only_if(lambda machine: machine.nodes)
 def test_postgresql_socket_rejects_other_system_users(machine):
-    if not machine.nodes:
-        pytest.skip("no node")
     custom_rule_users = {
         rule["user"] for node in machine.nodes for rule in node.vars["citus_hba"] if rule.get("type") == "local"
     }

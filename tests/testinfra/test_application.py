@@ -6,13 +6,18 @@ import urllib.request
 import pytest
 from inventory import connect_over_ssh, read_host_vars
 
+pytestmark = pytest.mark.only_if(lambda inventory: read_app_hosts(inventory))
+
+
+def read_app_hosts(inventory):
+    """Return {name: variables} for the hosts that run the example application."""
+    app_hosts = read_host_vars(inventory, "app", "app_example", ["app_"])
+    return {name: host_vars for name, host_vars in app_hosts.items() if host_vars["app_example"]}
+
 
 @pytest.fixture(scope="module")
 def hosts(pytestconfig):
-    """Return {name: variables} for the hosts that run the example application."""
-    app_hosts = read_host_vars(pytestconfig.getoption("ansible_inventory"), "app", "app_example", ["app_"])
-    enabled = {name: host_vars for name, host_vars in app_hosts.items() if host_vars["app_example"]}
-    return enabled or pytest.skip("no host runs the example")
+    return read_app_hosts(pytestconfig.getoption("ansible_inventory"))
 
 
 def test_app_health_endpoint_reports_cache_and_database_ok(hosts):

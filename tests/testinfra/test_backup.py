@@ -8,13 +8,6 @@ import timers
 STATE = "/var/lib/cistern/redis-backup"
 
 
-@pytest.fixture
-def backed_up(instance):
-    if not instance.vars.get("redis_backup"):
-        pytest.skip("no backup is declared")
-    return instance
-
-
 def get_unit_name(instance):
     return f"cistern-redis-backup-{get_job_name(instance)}"
 
@@ -24,26 +17,27 @@ def get_job_name(instance):
     return f"redis-{named}" if named else "redis"
 
 
-def test_backup_and_verification_timers_match_the_schedule(backed_up):
-    declared = backed_up.vars["redis_backup"]
+@pytest.mark.only_if(lambda instance: instance.vars.get("redis_backup"))
+def test_backup_and_verification_timers_match_the_schedule(instance):
+    declared = instance.vars["redis_backup"]
     for operation, calendar in (
         ("take", declared.get("schedule", "hourly")),
         ("verify", declared.get("verify", "weekly")),
     ):
-        timers.assert_schedule(backed_up.host, f"{get_unit_name(backed_up)}@{operation}.timer", calendar)
+        timers.assert_schedule(instance.host, f"{get_unit_name(instance)}@{operation}.timer", calendar)
 
 
-def test_backup_repository_is_initialized_and_accessible(backed_up):
-    host, unit = backed_up.host, get_unit_name(backed_up)
+@pytest.mark.only_if(lambda instance: instance.vars.get("redis_backup"))
+def test_backup_repository_is_initialized_and_accessible(instance):
+    host, unit = instance.host, get_unit_name(instance)
     assert host.run(f"systemctl is-active {unit}-repository.service").stdout.strip() == "active"
     done = host.run(f"systemctl start {unit}@list.service")
     assert done.rc == 0, host.run(f"journalctl --no-pager --output cat --lines 5 --unit {unit}@list.service").stdout
-    assert json.loads(host.check_output(f"cat {STATE}/{get_job_name(backed_up)}/list.json"))["ok"]
+    assert json.loads(host.check_output(f"cat {STATE}/{get_job_name(instance)}/list.json"))["ok"]
 
 
+@pytest.mark.only_if(lambda instance: not instance.vars.get("redis_backup"))
 def test_no_backup_files_remain_when_backups_are_disabled(instance):
-    if instance.vars.get("redis_backup"):
-        pytest.skip("a backup is declared")
     leftovers = instance.host.run(
         f"ls -d /etc/systemd/system/{get_unit_name(instance)}@* /etc/cistern/redis-backup-{get_job_name(instance)}.*"
     )

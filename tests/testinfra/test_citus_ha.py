@@ -19,13 +19,7 @@ except (ssl.SSLError, ConnectionError) as error:
     print("rejected")
     print(error, file=sys.stderr)
 """
-
-
-@pytest.fixture
-def member(node):
-    if not node.has_ha:
-        pytest.skip("citus_ha is not set")
-    return node
+pytestmark = pytest.mark.only_if(lambda node: node.has_ha)
 
 
 @pytest.fixture(scope="session")
@@ -38,39 +32,39 @@ def format_endpoint(address, port):
     return f"[{address}]:{port}" if ":" in address else f"{address}:{port}"
 
 
-def assert_requires_certificate(member, url):
-    results = [member.host.run("python3 -c %s %s %s", REQUEST_SCRIPT, url, sends) for sends in ("yes", "no")]
+def assert_requires_certificate(node, url):
+    results = [node.host.run("python3 -c %s %s %s", REQUEST_SCRIPT, url, sends) for sends in ("yes", "no")]
     assert [each.stdout.strip() for each in results] == ["200", "rejected"], (url, [each.stderr for each in results])
 
 
-def test_each_citus_group_has_exactly_one_primary(member, primaries):
-    assert len([each for each in primaries if each.group == member.group]) == 1
+def test_each_citus_group_has_exactly_one_primary(node, primaries):
+    assert len([each for each in primaries if each.group == node.group]) == 1
 
 
-def test_standbys_stream_from_the_primary_and_one_is_synchronous(member, cluster, primaries):
-    if member not in primaries:
-        assert member.rows("SELECT status FROM pg_stat_wal_receiver") == [{"status": "streaming"}]
+def test_standbys_stream_from_the_primary_and_one_is_synchronous(node, cluster, primaries):
+    if node not in primaries:
+        assert node.rows("SELECT status FROM pg_stat_wal_receiver") == [{"status": "streaming"}]
         return
-    standbys = {name for name, each in cluster.items() if each.group == member.group and each is not member}
-    rows = member.rows("SELECT application_name, sync_state FROM pg_stat_replication WHERE state = 'streaming'")
+    standbys = {name for name, each in cluster.items() if each.group == node.group and each is not node}
+    rows = node.rows("SELECT application_name, sync_state FROM pg_stat_replication WHERE state = 'streaming'")
     modes = {row["application_name"]: row["sync_state"] for row in rows}
     assert standbys and standbys <= set(modes)
-    is_synchronous = member.vars["citus_patroni_config"].get("synchronous_mode", True)
+    is_synchronous = node.vars["citus_patroni_config"].get("synchronous_mode", True)
     assert any(modes[name] == "sync" for name in standbys) == is_synchronous, modes
 
 
-def test_patroni_api_requires_a_client_certificate(member):
-    endpoint = format_endpoint(member.vars["citus_address"], member.vars["citus_patroni_port"])
-    assert_requires_certificate(member, f"https://{endpoint}/cluster")
+def test_patroni_api_requires_a_client_certificate(node):
+    endpoint = format_endpoint(node.vars["citus_address"], node.vars["citus_patroni_port"])
+    assert_requires_certificate(node, f"https://{endpoint}/cluster")
 
 
-def test_etcd_requires_a_client_certificate(member, etcd_endpoints):
-    endpoints = member.vars["citus_etcd_endpoints"] or etcd_endpoints
+def test_etcd_requires_a_client_certificate(node, etcd_endpoints):
+    endpoints = node.vars["citus_etcd_endpoints"] or etcd_endpoints
     assert endpoints
     for endpoint in endpoints:
-        assert_requires_certificate(member, f"https://{endpoint}/version")
+        assert_requires_certificate(node, f"https://{endpoint}/version")
 
 
-def test_only_patroni_can_start_postgresql(member):
-    units = [member.unit, member.unit.replace("patroni@", "postgresql@")]
-    assert member.host.run(f"systemctl is-enabled {' '.join(units)}").stdout.split() == ["enabled", "masked"]
+def test_only_patroni_can_start_postgresql(node):
+    units = [node.unit, node.unit.replace("patroni@", "postgresql@")]
+    assert node.host.run(f"systemctl is-enabled {' '.join(units)}").stdout.split() == ["enabled", "masked"]

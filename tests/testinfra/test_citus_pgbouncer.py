@@ -3,9 +3,7 @@
 import psycopg
 import pytest
 
-
-def is_enabled(node):
-    return node.coordinates and node.vars["citus_pgbouncer"]
+pytestmark = pytest.mark.only_if(lambda node: node.coordinates and node.vars["citus_pgbouncer"])
 
 
 def is_primary(node):
@@ -13,17 +11,10 @@ def is_primary(node):
 
 
 @pytest.fixture
-def pooled(node):
-    if not is_enabled(node):
-        pytest.skip("the node has no PgBouncer")
-    return node
-
-
-@pytest.fixture
-def serving(pooled):
-    if not is_primary(pooled):
+def serving(node):
+    if not is_primary(node):
         pytest.skip("the node is a standby")
-    return pooled
+    return node
 
 
 def connect(node, **overrides):
@@ -33,15 +24,15 @@ def connect(node, **overrides):
     return node.connect(**{"port": node.vars["citus_pgbouncer_port"], "user": user, **overrides})
 
 
-def test_cistern_pgbouncer_unit_is_enabled_and_the_packaged_unit_is_disabled(pooled):
-    own, default = f"cistern-pgbouncer-{pooled.vars['citus_cluster']}.service", "pgbouncer.service"
-    assert pooled.host.run(f"systemctl is-active {own} {default}").stdout.split() == ["active", "inactive"]
-    assert pooled.host.run(f"systemctl is-enabled {own}").succeeded
-    assert pooled.host.run(f"systemctl is-enabled {default}").failed
+def test_cistern_pgbouncer_unit_is_enabled_and_the_packaged_unit_is_disabled(node):
+    own, default = f"cistern-pgbouncer-{node.vars['citus_cluster']}.service", "pgbouncer.service"
+    assert node.host.run(f"systemctl is-active {own} {default}").stdout.split() == ["active", "inactive"]
+    assert node.host.run(f"systemctl is-enabled {own}").succeeded
+    assert node.host.run(f"systemctl is-enabled {default}").failed
 
 
-def test_pgbouncer_listens_only_on_the_primary_coordinator(pooled):
-    assert bool(pooled.run(f"ss -Hltn 'sport = {pooled.vars['citus_pgbouncer_port']}'")) == is_primary(pooled)
+def test_pgbouncer_listens_only_on_the_primary_coordinator(node):
+    assert bool(node.run(f"ss -Hltn 'sport = {node.vars['citus_pgbouncer_port']}'")) == is_primary(node)
 
 
 def test_pgbouncer_connects_the_application_to_postgresql_on_the_same_host(serving):

@@ -13,13 +13,7 @@ import pytest
 from cryptography import x509
 
 WRONG_HOST_NAME = "other.example.org"
-
-
-@pytest.fixture
-def tls_instance(instance):
-    if not instance.requires_tls:
-        pytest.skip("the deployment does not require TLS")
-    return instance
+pytestmark = pytest.mark.only_if(lambda instance: instance.requires_tls)
 
 
 def handshake(
@@ -41,26 +35,23 @@ def handshake(
         return stream.getpeercert(binary_form=True)
 
 
-def test_certificate_matches_the_host_and_is_not_expiring(tls_instance):
-    certificate = x509.load_der_x509_certificate(handshake(tls_instance, tls_instance.port))
+def test_certificate_matches_the_host_and_is_not_expiring(instance):
+    certificate = x509.load_der_x509_certificate(handshake(instance, instance.port))
     remaining = certificate.not_valid_after_utc - datetime.datetime.now(datetime.timezone.utc)
     assert remaining > datetime.timedelta(days=29)
     with pytest.raises(ssl.SSLCertVerificationError):
-        handshake(tls_instance, tls_instance.port, name=WRONG_HOST_NAME)
+        handshake(instance, instance.port, name=WRONG_HOST_NAME)
 
 
-def test_certificate_is_not_trusted_by_system_cas(tls_instance):
+def test_certificate_is_not_trusted_by_system_cas(instance):
     with pytest.raises(ssl.SSLCertVerificationError):
-        handshake(tls_instance, tls_instance.port, ca=ssl.get_default_verify_paths().openssl_cafile)
+        handshake(instance, instance.port, ca=ssl.get_default_verify_paths().openssl_cafile)
 
 
-def test_redis_rejects_plain_text_connections(tls_instance):
-    for port in {int(tls_instance.vars["redis_port"]), tls_instance.port}:
+def test_redis_rejects_plain_text_connections(instance):
+    for port in {int(instance.vars["redis_port"]), instance.port}:
         reply = b""
-        with (
-            contextlib.suppress(OSError),
-            socket.create_connection((tls_instance.address, port), timeout=2) as connection,
-        ):
+        with contextlib.suppress(OSError), socket.create_connection((instance.address, port), timeout=2) as connection:
             connection.sendall(b"PING\r\n")
             reply = connection.recv(100)
         # A plain text listener would reply, at least with an authentication error.
@@ -68,30 +59,25 @@ def test_redis_rejects_plain_text_connections(tls_instance):
 
 
 @pytest.mark.filterwarnings("ignore:ssl.TLSVersion:DeprecationWarning")
-def test_redis_rejects_tls_1_1(tls_instance):
+def test_redis_rejects_tls_1_1(instance):
     old = ssl.TLSVersion.TLSv1_1
     # Security level 0 lets the client offer TLS 1.1, so the rejection comes from the server.
     with pytest.raises(ssl.SSLError, match="alert protocol version"):
-        handshake(
-            tls_instance, tls_instance.port, ciphers="DEFAULT@SECLEVEL=0", minimum_version=old, maximum_version=old
-        )
+        handshake(instance, instance.port, ciphers="DEFAULT@SECLEVEL=0", minimum_version=old, maximum_version=old)
 
 
-def test_cluster_bus_requires_client_certificate(tls_instance):
-    if tls_instance.vars["redis_mode"] != "cluster":
-        pytest.skip("the instance is not a cluster node")
+@pytest.mark.only_if(lambda instance: instance.vars["redis_mode"] == "cluster")
+def test_cluster_bus_requires_client_certificate(instance):
     # Connect from the node's own machine, which the firewall allows.
-    tunnel = access_checks.Tunnel(tls_instance, tls_instance.address, tls_instance.ports()[1])
+    tunnel = access_checks.Tunnel(instance, instance.address, instance.ports()[1])
     with contextlib.closing(tunnel), pytest.raises(ssl.SSLError, match="certificate required"):
-        handshake(tls_instance, tunnel.port, address="127.0.0.1", present_certificate=False)
+        handshake(instance, tunnel.port, address="127.0.0.1", present_certificate=False)
 
 
-def test_private_keys_have_expected_owners_and_modes(tls_instance):
-    directory = f"/etc/ssl/cistern-redis/{tls_instance.vars['redis_deployment']}"
-    lines = tls_instance.run(f"stat --format '%n %U %a' {directory}/*.key").splitlines()
+def test_private_keys_have_expected_owners_and_modes(instance):
+    directory = f"/etc/ssl/cistern-redis/{instance.vars['redis_deployment']}"
+    lines = instance.run(f"stat --format '%n %U %a' {directory}/*.key").splitlines()
     found = {name.rpartition("/")[2]: (user, mode) for name, user, mode in map(str.split, lines)}
     # Client keys belong to the users that run the clients.
     server_keys = {name: each for name, each in found.items() if name not in ("client.key", "application.key")}
-    assert {*server_keys.values()} == {(tls_instance.flavor, "600")} and {mode for _user, mode in found.values()} == {
-        "600"
-    }
+    assert {*server_keys.values()} == {(instance.flavor, "600")} and {mode for _user, mode in found.values()} == {"600"}
