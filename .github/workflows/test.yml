@@ -17,8 +17,32 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - run: make test
-      - name: Run the remaining stages of test-all, except for the scenarios
-        run: tests/run collection example conformance
+
+  # The stages of `make test-all` other than the scenarios.
+  remaining-stages:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+      - name: Install micromamba, which provides newer servers
+        uses: mamba-org/setup-micromamba@v2
+      - run: make setup-test
+      - run: tests/run --all --skip molecule
+
+  molecule:
+    name: molecule test on ${{ matrix.image }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    strategy:
+      fail-fast: false
+      matrix:
+        image: ['ubuntu:22.04', 'ubuntu:24.04', 'ubuntu:26.04']
+    env:
+      MOLECULE_IMAGE: ${{ matrix.image }}
+    steps:
+      - uses: actions/checkout@v4
+      - run: make setup
+      - run: . .venv/bin/activate && molecule test
 
   list-scenarios:
     runs-on: ubuntu-24.04
@@ -41,13 +65,14 @@ jobs:
       matrix:
         scenario: ${{ fromJSON(needs.list-scenarios.outputs.names) }}
         suite: [noble]  # Ubuntu 24.04
-        # These scenarios test the Redis versions of specific Debian releases.
         exclude:
+          # The job `molecule` runs this one.
+          - {scenario: default}
+          # These scenarios test the Redis versions of specific Debian releases.
           - {scenario: redis_cluster}
           - {scenario: redis_oldest}
         # Ubuntu 22.04 has Redis 6.0. The other scenarios use features of Redis 7.
         include:
-          - {scenario: default, suite: jammy}
           - {scenario: citus, suite: jammy}
           - {scenario: citus_backup, suite: jammy}
           - {scenario: redis_cluster, suite: trixie}

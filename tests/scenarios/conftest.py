@@ -119,7 +119,7 @@ def inventory(pytestconfig):
 def all_instances(inventory):
     """All instances, by name."""
     found = instances.read_instances(inventory)
-    assert all("lab_network" in instance.vars for instance in found.values()), (
+    assert all("lab_container" in instance.vars for instance in found.values()), (
         "these tests are destructive: use lab hosts"
     )
     yield found

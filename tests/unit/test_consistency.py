@@ -372,11 +372,13 @@ def test_playbook_header_shows_its_command_and_tags(path):
 def test_molecule_scenario_has_configuration_and_inventory(path):
     assert (path / "molecule.yml").is_file()
     hosts = load(path / "inventory.yml")["all"]
-    assert hosts["children"] and {"lab_network", "lab_subnet"} <= set(hosts["vars"])
+    required = {"lab_container"} if path.name == "default" else {"lab_network", "lab_subnet"}
+    assert hosts["children"] and required <= set(hosts["vars"])
 
 
 def test_molecule_scenarios_use_distinct_networks():
-    inventories = [load(path / "inventory.yml") for path in SCENARIOS] + [load(ROOT / "inventories/lab/hosts.yml")]
+    inventories = [load(path / "inventory.yml") for path in SCENARIOS if path.name != "default"]
+    inventories.append(load(ROOT / "inventories/lab/hosts.yml"))
     for name in ("lab_network", "lab_subnet"):
         values = [inventory["all"]["vars"][name] for inventory in inventories]
         assert len(set(values)) == len(values)
