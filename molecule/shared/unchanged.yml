@@ -1,6 +1,11 @@
 - name: Verify that the hosts still match the inventory
   hosts: localhost
+  gather_facts: false
   tasks:
+    - name: Leave this check to `make test-all`, because smoke scenarios have run Molecule's idempotence step
+      ansible.builtin.meta: end_play
+      when: lookup('env', 'CISTERN_TEST_SMOKE') != ''
+
     - name: Run the collection's playbook in check mode
       ansible.builtin.command:
         argv:

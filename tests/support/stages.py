@@ -1,10 +1,12 @@
 """Run test stages in parallel and summarize their results. tests/run defines the stages."""
 
 import dataclasses
+import hashlib
 import re
 import subprocess
 import time
 from concurrent.futures import FIRST_COMPLETED, ThreadPoolExecutor, wait
+from pathlib import Path
 
 PROGRESS_INTERVAL = 30
 # Failure lines of pytest, Ansible and Molecule.
@@ -18,16 +20,23 @@ def format_duration(seconds):
 
 @dataclasses.dataclass
 class Stage:
-    """A named command. `exit_code` is None until the command has finished."""
+    """A named command. `exit_code` is None until the command has finished.
+
+    `settings` describes whatever else influences the result. An earlier pass counts only with the same settings.
+    """
 
     name: str
     command: list
     exit_code: object = None
     seconds: float = 0
     lines: list = dataclasses.field(default_factory=list)
+    settings: str = ""
+    has_passed_earlier: bool = False
 
     @property
     def result(self):
+        if self.has_passed_earlier:
+            return "passed earlier on this commit"
         return {None: "NOT RUN", 0: "passed"}.get(self.exit_code, f"FAILED, exit {self.exit_code}")
 
     def run(self, stream):
@@ -52,8 +61,42 @@ class Stage:
         return matches[:MAX_FAILURE_LINES] or list(filter(None, lines))[-MAX_FAILURE_LINES:]
 
 
-def run_stages(stages, jobs):
-    """Run `jobs` stages at a time, in order. A failure does not stop the others; an interrupt does."""
+class History:
+    """The stages that have passed on a repository's current commit, stored as files in `directory`.
+
+    Nothing is read or recorded while the working tree has uncommitted changes.
+    """
+
+    def __init__(self, repository: Path, directory: Path) -> None:
+        self.repository, self.commit = repository, read_clean_commit(repository)
+        self.directory = directory / self.commit
+
+    def _path(self, stage: Stage) -> Path:
+        return self.directory / f"{stage.name}-{hashlib.sha256(stage.settings.encode()).hexdigest()[:12]}"
+
+    def restore(self, stage: Stage) -> None:
+        """Mark a stage as passed if it has passed before."""
+        if self.commit and self._path(stage).exists():
+            stage.exit_code, stage.has_passed_earlier = 0, True
+
+    def record(self, stage: Stage) -> None:
+        """Store the result of a finished stage. A failure cancels an earlier pass."""
+        if stage.exit_code != 0:
+            self._path(stage).unlink(missing_ok=True)
+        elif self.commit and self.commit == read_clean_commit(self.repository):
+            self.directory.mkdir(parents=True, exist_ok=True)
+            self._path(stage).touch()
+
+
+def read_clean_commit(repository: Path) -> str:
+    """Return the checked-out commit, or "" if there are uncommitted changes or the directory is not a Git checkout."""
+    script = 'changes=$(git status --porcelain) && [ -z "$changes" ] && git rev-parse HEAD'
+    return subprocess.run(["sh", "-c", script], cwd=repository, capture_output=True, text=True).stdout.strip()
+
+
+def run_stages(stages, jobs, on_finish=lambda _stage: None):
+    """Run the unfinished stages in order, `jobs` at a time. A failure does not stop the others; an interrupt does."""
+    stages = [stage for stage in stages if stage.exit_code is None]
     started, stream = time.monotonic(), len(stages) == 1
     with ThreadPoolExecutor(jobs) as pool:
         pending = {pool.submit(stage.run, stream): stage for stage in stages}
@@ -61,6 +104,7 @@ def run_stages(stages, jobs):
             while pending:
                 finished = wait(pending, PROGRESS_INTERVAL, FIRST_COMPLETED).done
                 for stage in map(pending.pop, finished):
+                    on_finish(stage)
                     print(f"\n=== {stage.name}: {stage.result} ({format_duration(stage.seconds)})")
                     print("" if stream else "".join(stage.lines), flush=True)
                 if not finished:

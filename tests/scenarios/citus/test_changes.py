@@ -33,7 +33,6 @@ def test_postgresql_settings_change_without_restart_and_manual_file_edits_are_re
     assert chat_tables.list_distributed_tables(coordinator) == set(coordinator.vars["citus_tables"])
 
 
-@pytest.mark.smoke
 def test_citus_restore_returns_backed_up_rows_and_reapplies_the_inventory(playbook, cluster, coordinator, tables):
     insert = "INSERT INTO messages (conversation_id, sender_id, body) SELECT n, n, 'a' FROM generate_series(1, 64) n"
     coordinator.execute(insert)

@@ -12,8 +12,6 @@ import yaml
 from messages import Message, extract_messages
 from redis.sentinel import Sentinel
 
-pytestmark = pytest.mark.smoke
-
 ROOT = Path(__file__).resolve().parents[3]
 ADDRESSES = [f"10.213.19.{number}" for number in (11, 12, 13)]
 PASSWORD = "a-{secret}-of-the-project"

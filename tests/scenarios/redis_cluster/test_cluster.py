@@ -21,7 +21,6 @@ def server_info(cluster, field):
     return {cluster.call(node, "INFO", "server")[field] for node in cluster.nodes}
 
 
-@pytest.mark.smoke
 def test_runtime_config_change_and_switchover_lose_no_writes(playbook, cluster):
     run_ids = server_info(cluster, "run_id")
     replica = cluster.replica_of(cluster.primaries()[0])
@@ -39,7 +38,6 @@ def test_runtime_config_change_and_switchover_lose_no_writes(playbook, cluster):
     assert len({node.address for node in cluster.primaries()}) == 3
 
 
-@pytest.mark.smoke
 def test_backup_restores_all_shards(playbook, cluster, spare):
     data, rules = cluster.populate(600), cluster.acl_rules()
     repository = Backups(cluster.nodes[0], spare)

@@ -52,7 +52,6 @@ def test_switchover_loses_no_writes(playbook, cache, load):
     assert find_primary(cache) is target
 
 
-@pytest.mark.smoke
 def test_restores_backup_without_failover(playbook, cache, record_recovery):
     primary = find_primary(cache)
     client = primary.redis()
