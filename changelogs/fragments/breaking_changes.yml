@@ -100,13 +100,13 @@ changed:
     ``CertificateExpiring``, ``NodeTextfileBroken`` -> ``NodeTextfileScrapeError``, ``PostgresqlExporterBlind`` ->
     ``PostgresqlScrapeFailed``, ``PostgresqlSlotKeepsWal`` -> ``PostgresqlReplicationSlotLag``, ``RedisBackupOld`` -> ``RedisBackupStale``,
     ``RedisClusterNodeCutOff`` -> ``RedisClusterNodeIsolated``, ``RedisClusterStranger`` -> ``RedisClusterUnknownNode``,
-    ``RedisExporterBlind`` -> ``RedisScrapeFailed``, ``RedisHoles`` -> ``RedisKnownVulnerabilities``, ``RedisSnapshotOld`` ->
+    ``RedisExporterBlind`` -> ``RedisScrapeFailed``, ``RedisSnapshotOld`` ->
     ``RedisSnapshotStale``, ``RedisTwoPrimaries`` -> ``RedisMultiplePrimaries``.
   - >-
     **Breaking:** Renamed metrics: ``cistern_cache_walk_keys`` -> ``cistern_cache_scan_keys``, ``cistern_cache_walk_seconds`` ->
     ``cistern_cache_scan_duration_seconds``, ``cistern_cache_walk_timestamp_seconds`` -> ``cistern_cache_scan_timestamp_seconds``,
-    ``cistern_certificate_end_seconds`` -> ``cistern_certificate_expiry_timestamp_seconds``, ``cistern_redis_hole`` ->
-    ``cistern_redis_vulnerability``, ``cistern_citus_backup_point_*`` -> ``cistern_citus_backup_restore_point_*``. Their history continues
+    ``cistern_certificate_end_seconds`` -> ``cistern_certificate_expiry_timestamp_seconds``,
+    ``cistern_citus_backup_point_*`` -> ``cistern_citus_backup_restore_point_*``. Their history continues
     under the new names; earlier samples keep the old names.
   - >-
     **Breaking:** Renamed recording rules: ``deployment:cache_walk_age:seconds`` -> ``deployment:cache_scan_age:seconds``,
@@ -117,15 +117,15 @@ changed:
     ``instance:redis_memory_usage:ratio``.
   - >-
     **Breaking:** The doctor's messages are reworded, and its text report labels remedies ``fix``. The JSON document has version 2:
-    ``says`` -> ``message``, ``mend`` -> ``fix``, and the host status ``told`` -> ``inspected``. Renamed finding IDs: ``redis-holes`` ->
-    ``redis-vulnerable``, ``host-silent`` -> ``host-not-inspected``, ``disk-files`` -> ``disk-inodes``, ``*certificate-ends`` ->
+    ``says`` -> ``message``, ``mend`` -> ``fix``, and the host status ``told`` -> ``inspected``. Renamed finding IDs:
+    ``host-silent`` -> ``host-not-inspected``, ``disk-files`` -> ``disk-inodes``, ``*certificate-ends`` ->
     ``*certificate-expiring``, ``certificate-ended`` -> ``certificate-expired``, ``replication-stranger`` -> ``replication-unknown-replica``,
     ``sentinel-stranger-primary`` -> ``sentinel-unknown-primary``, ``sentinel-not-watching`` -> ``sentinel-not-monitoring``,
     ``cluster-stranger`` -> ``cluster-unknown-node``, ``cluster-apart`` -> ``cluster-not-joined``, ``cluster-replica-beside`` ->
     ``cluster-replica-colocated``, ``*-security-offered`` -> ``*-security-update-available``, ``*-upgrade-offered`` -> ``*-upgrade-available``.
     Renamed evidence labels, also in the JSON: ``afterwards`` -> ``after the fix, run``, ``answer`` ->
     ``responding``, ``behind`` -> ``lag``, ``ended`` -> ``expired``, ``ends`` -> ``expires``, ``folder`` -> ``directory``, ``follows`` ->
-    ``replica of``, ``known on`` -> ``advisories as of``, ``last lines`` -> ``log``, ``last word of its primary`` -> ``last contact``,
+    ``replica of``, ``last lines`` -> ``log``, ``last word of its primary`` -> ``last contact``,
     ``most likely`` -> ``likely cause``, ``not reached by`` -> ``unreachable from``, ``offered`` -> ``available``, ``runs`` -> ``running``,
     ``says`` -> ``reply``, ``serve`` -> ``still serving``, ``serves`` -> ``slots``, ``the other slots`` -> ``other slots``, ``to be reached
     by`` -> ``restrict to``, ``were served by`` -> ``last owner``, ``where`` -> ``run the fix on``, ``why`` -> ``error``, ``without`` ->
@@ -164,7 +164,7 @@ changed:
     The doctor reads the ``.env`` file with python-dotenv and connects to the database with psycopg2. The codes
     ``DOCTOR_DATABASE_AUTH_UNSUPPORTED`` and ``DOCTOR_DATABASE_NONCE_MISMATCH`` no longer occur.
   - >-
-    Backup, cache, certificate and vulnerability metrics are written with ``python3-prometheus-client``, which the roles install on
+    Backup, cache and certificate metrics are written with ``python3-prometheus-client``, which the roles install on
     monitored hosts.
 removed:
   - "**Breaking:** The playbook ``health.yml``. The roles and playbooks end with the health check."

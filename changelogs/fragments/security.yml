@@ -17,9 +17,6 @@ security:
     CA keys can be stored in Ansible Vault, and are not written to temporary files on the controller during signing. A new CA directory has
     a ``.gitignore`` that excludes private keys.
   - >-
-    Runs, the doctor and the alert ``RedisKnownVulnerabilities`` report known vulnerabilities of the installed Redis package. Cistern refuses to enable
-    TLS if that would expose one.
-  - >-
     ``unattended-upgrades`` and ``needrestart`` do not restart Redis unless ``redis_unattended_upgrades`` is true, and ``needrestart`` does not
     restart Citus unless ``citus_package_hold`` is false. You must apply security updates yourself; the doctor reports pending ones.
   - The Redis and Sentinel units have a stricter systemd sandbox than the packaged ones. It takes effect at the next restart.

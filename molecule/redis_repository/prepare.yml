@@ -9,7 +9,5 @@
           - tests/support/redis_archive.py
           - "{{ lookup('env', 'MOLECULE_SCENARIO_DIRECTORY') }}/inventory.yml"
           - 7.0.15
-          # The package appears vulnerable to this CVE, and the tests check that it is reported.
-          - CVE-2026-81934
         chdir: "{{ lookup('env', 'MOLECULE_PROJECT_DIRECTORY') }}"
       changed_when: true

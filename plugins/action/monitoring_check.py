@@ -16,7 +16,6 @@ from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as
 from ansible_collections.cistern.core.plugins.plugin_utils.model.monitoring import THRESHOLDS
 from ansible_collections.cistern.core.plugins.plugin_utils.monitoring import host as monitoring_host
 from ansible_collections.cistern.core.plugins.plugin_utils.monitoring import inventory as monitoring_inventory
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories as redis_advisories
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates as redis_certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments as redis_deployments
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis_directives
@@ -28,7 +27,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as r
 class ActionModule(InventoryCheck):
     """Validates the monitoring variables, and returns the exporters, scrape targets and data for the alert rules.
 
-    The data lists the deployments, instances, cache key families and known Redis vulnerabilities.
+    The data lists the deployments, instances and cache key families.
     """
 
     ROLE = "monitoring"
@@ -74,11 +73,6 @@ class ActionModule(InventoryCheck):
                 "deployments": [self._describe_deployment(name, each, instances) for name, each in deployments.items()],
                 "instances": [{"host": host.name, **host.instance} for host in hosts if host.instance],
                 "families": self._list_cache_key_families(groups.get("redis", [])),
-                "advisories": {
-                    **redis_advisories.load_advisories(),
-                    "date": str(redis_advisories.load_advisories()["date"]),
-                },
-                "open_buses": self._list_hosts_with_exposed_cluster_bus(names, deployments),
                 "backs_up_citus": any(host.node and host.node["backup"] for host in hosts),
             },
         )
@@ -96,14 +90,6 @@ class ActionModule(InventoryCheck):
                 "the host that will run Prometheus to that group, or select another group with cistern_groups"
             ]
         return []
-
-    def _list_hosts_with_exposed_cluster_bus(self, names, deployments):
-        """Return the hosts in `names` whose machine has a Redis Cluster bus that no firewall or TLS protects."""
-        machines = {
-            self.inventory.get_ssh_address_and_port(name)
-            for name in redis_advisories.list_hosts_with_exposed_cluster_bus(deployments)
-        }
-        return [name for name in names if self.inventory.get_ssh_address_and_port(name) in machines]
 
     def _read_redis_instance(self, name):
         """Return the Redis variables of host `name` as an Instance, with the host's current TLS state if known."""

@@ -8,7 +8,6 @@ from ansible_collections.cistern.core.plugins.plugin_utils.host import checks as
 from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
 from ansible_collections.cistern.core.plugins.plugin_utils.host import opt_in
 from ansible_collections.cistern.core.plugins.plugin_utils.model import redis  # noqa: F401 - compiled before forking
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories as redis_advisories
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import candidates as redis_candidates
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates as redis_certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import clusters as redis_clusters
@@ -152,9 +151,6 @@ class ActionModule(InventoryCheck):
                 "leaving": left,
                 "claims": claims,
                 "instances": [each.name for each in staying["instances"]],
-                "unjudged": [
-                    each.name for each in servers if redis_advisories.needs_vulnerability_check_after_install(each)
-                ],
                 "upgrades": upgrades,
                 "selected": self._select_hosts_to_change_and_verify(*remaining, scope)
                 if self._task.args.get("machines")

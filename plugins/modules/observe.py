@@ -9,7 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.options import 
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.options import NODE
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.options import TABLES
 from ansible_collections.cistern.core.plugins.module_utils.etcd.options import MEMBER
-from ansible_collections.cistern.core.plugins.module_utils.host import changelog, facts
+from ansible_collections.cistern.core.plugins.module_utils.host import facts
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
 from ansible_collections.cistern.core.plugins.module_utils.redis import flavors
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
@@ -222,11 +222,6 @@ def main():
     except RuntimeError as error:
         module.fail_json(msg=add_default_error_code("[HOST_OBSERVATION_FAILED]", error), needs_redis_py=False)
     host_facts = facts.gather_host_facts(params["packages"], params["files"], params["claims"])
-    server = "redis-server" if params["instance"] else "redis-sentinel"
-    is_missing = server in params["packages"] and server not in host_facts["packages"]
-    if is_missing and (params["instance"] or params["sentinel"] or {}).get("certificate"):
-        # The controller checks the version that apt would install for TLS vulnerabilities.
-        host_facts["closed"] = changelog.read_cves_fixed_by_apt_candidate(server) if host_facts["offered"] else None
     host_facts["flavor"] = installed.name if (installed := flavors.find_installed_flavor()) else ""
     host_facts["paths"] = reports.get("instance", {}).pop("paths", {})
     host_facts["wrong"] = reports.get("instance", {}).pop("wrong", [])

@@ -458,25 +458,6 @@ tests:
             exp_annotations: {values: '<cache><rdb>'}
           - exp_labels: {deployment: cache, instance: aof, job: redis, severity: warning}
             exp_annotations: {values: '<cache><aof>'}
-  - name: 'RedisKnownVulnerabilities: counts only unfixed vulnerabilities'
-    interval: 1m
-    input_series:
-      - {series: 'cistern_redis_vulnerability{job="node", instance="a", id="CVE-1", needs="nobody"}', values: '0 1x30'}
-      - {series: 'cistern_redis_vulnerability{job="node", instance="a", id="CVE-2", needs="user"}', values: '0 1x18 0x20'}
-      - {series: 'cistern_redis_vulnerability{job="node", instance="a", id="CVE-3", needs="user"}', values: '0x30'}
-      - {series: 'cistern_redis_vulnerability{job="node", instance="b", id="CVE-1", needs="nobody"}', values: '0x30'}
-    alert_rule_test:
-      - {eval_time: 15m, alertname: RedisKnownVulnerabilities, exp_alerts: []}
-      - eval_time: 16m
-        alertname: RedisKnownVulnerabilities
-        exp_alerts:
-          - exp_labels: {instance: a, severity: warning}
-            exp_annotations: {values: '<a><2>'}
-      - eval_time: 25m
-        alertname: RedisKnownVulnerabilities
-        exp_alerts:
-          - exp_labels: {instance: a, severity: warning}
-            exp_annotations: {values: '<a><1>'}
   - name: 'recording rules: the commands of the key scan do not count as hits'
     interval: 1m
     input_series:

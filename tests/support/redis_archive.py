@@ -1,9 +1,8 @@
 """Build a signed APT repository on a lab host from the distribution's Redis packages, with custom version numbers.
 
-Usage: tests/support/redis_archive.py INVENTORY VERSION [CVE]
+Usage: tests/support/redis_archive.py INVENTORY VERSION
 
-The public key is saved as lab/.state/archive.asc. The CVE ID, if given, is removed from the changelog so that the
-package appears unpatched.
+The public key is saved as lab/.state/archive.asc.
 """
 
 import sys
@@ -24,8 +23,6 @@ for package in redis-server redis-tools; do
     dpkg-deb --raw-extract /srv/$package.deb $package
     version=5:VERSION-1archive
     sed -i "s/^Version: .*/Version: $version/; s/\\(redis-tools (= \\)[^)]*/\\1$version/" $package/DEBIAN/control
-    log=$package/usr/share/doc/$package/changelog.Debian.gz
-    [ -z "CVE_ID" ] || { zcat $log | sed 's/CVE_ID/a bug/' > changelog; gzip -nc changelog > $log; }
     # Append a few bytes so that the executable differs, as it would in another build.
     [ $package != redis-tools ] || echo VERSION >> $package/usr/bin/redis-check-rdb
     dpkg-deb --root-owner-group -Znone --build $package /srv/archive/pool/${package}_VERSION-1archive.deb > /dev/null
@@ -34,18 +31,18 @@ rm -r "$work"
 """
 
 
-def publish_version(instance, version, cve=""):
-    """Add a version to the host's repository. `cve` is removed from its changelog."""
-    instance.run(REPACK_SCRIPT.replace("VERSION", version).replace("CVE_ID", cve))
+def publish_version(instance, version):
+    """Add a version to the host's repository."""
+    instance.run(REPACK_SCRIPT.replace("VERSION", version))
     apt_archive.publish_index(instance, "stable")
 
 
-def main(inventory, version, cve=""):
+def main(inventory, version):
     machines = {instance.address: instance for instance in instances.read_instances(inventory).values()}
     for instance in machines.values():
         apt_archive.prepare_repository(instance)
         apt_archive.serve_repository(instance)
-        publish_version(instance, version, cve)
+        publish_version(instance, version)
         apt_archive.fetch_key(instance, "archive.asc")
 
 

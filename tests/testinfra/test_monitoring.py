@@ -135,19 +135,6 @@ def test_exports_expiry_time_of_each_certificate(machine, prometheus_host):
     }
 
 
-def test_exports_known_redis_vulnerabilities(machine, prometheus_host):
-    """Every CVE in the package's changelog must be reported as fixed."""
-    samples = prometheus_host.query(f"cistern_redis_vulnerability{{instance='{machine.name}'}}")
-    package = (
-        "$(dpkg-query --show --showformat '${Package} ' redis-server redis-sentinel 2> /dev/null | cut -d ' ' -f 1)"
-    )
-    changelog = machine.host.run(f"zcat /usr/share/doc/{package}/changelog.Debian.gz").stdout
-    has_valkey = machine.host.package("valkey-tools").is_installed
-    assert bool(samples) == (bool({"redis", "redis_sentinel"} & set(machine.groups)) and not has_valkey)
-    fixed = {labels["id"] for labels, value in samples if value == 0}
-    assert {labels["id"] for labels, _value in samples if labels["id"] in changelog} <= fixed
-
-
 def test_secret_files_are_readable_only_by_their_owners(machine):
     modes = {"/etc/cistern/cistern-exporter.password": "root:root 600", "/etc/prometheus/alertmanager.yml": None}
     if machine.runs_prometheus:

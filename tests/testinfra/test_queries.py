@@ -31,8 +31,6 @@ EXPECTED_EMPTY = {
 OPTIONAL_COMPONENTS = {
     "Citus": (r"\bpg_|citus_|postgresql", 'up{job="postgresql"}'),
     "Citus standby": (r"citus_ha_|citus_group!=|patroni@", 'up{job="postgresql", citus_group!=""}'),
-    # Valkey always reports this redis_version.
-    "server other than Valkey": (r"redis_vulnerability", 'redis_instance_info{redis_version!="7.2.4"}'),
     "Sentinel": (r"sentinel", 'up{job="sentinel"}'),
     "Redis Cluster": (r"redis_(cluster|nodes|slots|shard)_|redis_nodes", "cistern:redis_nodes"),
     "replica": (r"slave|master_link_up|redis_lag|good_replicas", "cistern:redis_replicas > 0"),

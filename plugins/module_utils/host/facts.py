@@ -5,7 +5,7 @@ import os
 import re
 import subprocess
 
-from ansible_collections.cistern.core.plugins.module_utils.host import changelog, files, kernel, libraries, packages
+from ansible_collections.cistern.core.plugins.module_utils.host import files, kernel, libraries, packages
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import observe as host_claims
 
 FIREWALL = "/etc/systemd/system/cistern-firewall.service"
@@ -32,7 +32,6 @@ def gather_host_facts(names, paths, claims=None):
     * packages: {name: {version, hold}} of the installed packages.
     * files: {path: {owner, group, mode, sha256}} of the existing files.
     * programs: the paths of files that Cistern has installed for its services, such as backup units.
-    * closed: the CVE IDs that the Redis package's changelog lists as fixed, or None.
     * offered: the version that apt would install for the first missing package.
     * versions_unknown_reason: why check mode cannot determine the versions of missing packages, or "".
     * host: what currently uses the ports, directories and units that `claims` lists as required.
@@ -51,7 +50,6 @@ def gather_host_facts(names, paths, claims=None):
             path: files.compute_fingerprint(found) for path, found in files.read_file_states(paths).items() if found
         },
         "programs": [path for pattern in PROGRAMS for path in glob.glob(pattern)],
-        "closed": changelog.read_fixed_cves([name for name in installed if name.startswith("redis-")]),
         **_query_apt_candidates(missing),
         "host": host_claims.inspect_required_host_resources(claims),
     }

@@ -1,4 +1,4 @@
-"""Query installed packages. This module is also installed on hosts, so it must not import from the collection."""
+"""Query installed packages."""
 
 import subprocess
 

@@ -13,8 +13,6 @@ class Flavor(typing.NamedTuple):
 
     name: str
     title: str
-    # Whether Cistern's list of vulnerabilities covers it. Valkey has its own CVE IDs and release numbers.
-    has_advisories: bool
 
     @property
     def server(self):
@@ -61,8 +59,8 @@ class Flavor(typing.NamedTuple):
         return f"{self.config_directory}/{self.format_instance_name(instance)}.conf"
 
 
-REDIS = Flavor("redis", "Redis", has_advisories=True)
-VALKEY = Flavor("valkey", "Valkey", has_advisories=False)
+REDIS = Flavor("redis", "Redis")
+VALKEY = Flavor("valkey", "Valkey")
 FLAVORS = {each.name: each for each in (REDIS, VALKEY)}
 PACKAGE_PREFIXES = tuple(f"{name}-" for name in FLAVORS)
 

@@ -29,10 +29,7 @@ PROGRAM_IMPORTS = {
         *(f"redis/{name}.py" for name in ("conf", "contract", "data_files", "data_sets", "include", "modes")),
         *(f"redis/cluster/{name}.py" for name in ("contract", "nodes", "slots")),
     ),
-    "monitoring": (
-        *("host/__init__.py", "host/atomic.py", "host/changelog.py", "host/packages.py", "host/textfile.py"),
-        *("redis/__init__.py", "redis/flavors.py", "redis/vulnerabilities.py"),
-    ),
+    "monitoring": ("host/__init__.py", "host/atomic.py", "host/textfile.py"),
 }
 
 

@@ -26,7 +26,6 @@ PROGRAM_DIRECTORY = get_python_package_install_directory("monitoring")
 RULES = "/etc/prometheus/rules"
 TARGETS = "/etc/prometheus/targets"
 DASHBOARDS = "/usr/local/share/cistern/dashboards"
-ADVISORIES = f"{LIBRARY}/monitoring/redis-advisories.json"
 CERTIFICATES = f"{UNITS}/cistern-certificates"
 SYSUSERS = "/etc/sysusers.d/cistern-exporter.conf"
 REDIS_PASSWORD = "/etc/cistern/cistern-exporter.password"
@@ -85,9 +84,9 @@ REDIS_EXPORTER_REMOVAL = _build_unit_removal_options(
 )
 CERTIFICATE_METRICS_REMOVAL = _build_unit_removal_options(
     ["cistern-certificates.timer"],
-    *(f"/var/lib/prometheus/node-exporter/cistern-{name}.prom" for name in ("certificates", "redis-holes")),
+    "/var/lib/prometheus/node-exporter/cistern-certificates.prom",
     *list_installed_python_module_globs(PROGRAM_DIRECTORY),
-    *(f"{LIBRARY}/monitoring/*", f"{LIBRARY}/certificates", f"{CERTIFICATES}.service", f"{CERTIFICATES}.timer"),
+    *(f"{LIBRARY}/certificates", f"{CERTIFICATES}.service", f"{CERTIFICATES}.timer"),
 )
 NODE_EXPORTER_REMOVAL = _build_unit_removal_options([NODE_EXPORTER], SYSUSERS, _format_drop_in_path(NODE_EXPORTER))
 REMOVALS = [
@@ -196,28 +195,23 @@ class Monitoring(Model):
         return [drop_in], [unit]
 
     def _describe_certificate_metrics_service(self):
-        values = {"has_redis": self.has_redis, "advisories_path": ADVISORIES}
         files = [
             _build_static_file_spec(SYSUSERS),
             _build_template_file_spec("/etc/tmpfiles.d/cistern-report.conf"),
             build_file_spec(LIBRARY, "0755"),
             *build_python_package_file_specs(PROGRAM_DIRECTORY, "monitoring"),
-            _build_template_file_spec(f"{UNITS}/cistern-certificates.service", values),
-            _build_template_file_spec(f"{CERTIFICATES}.timer", values),
+            _build_template_file_spec(f"{UNITS}/cistern-certificates.service"),
+            _build_template_file_spec(f"{CERTIFICATES}.timer"),
             # Earlier versions installed a shell script.
             build_file_spec(f"{LIBRARY}/certificates", absent=True),
         ]
-        # Restarting the timer reports new advisories immediately.
-        return files, [{"name": "cistern-certificates.timer", "files": [f"{CERTIFICATES}.timer", ADVISORIES]}]
+        return files, [{"name": "cistern-certificates.timer", "files": [f"{CERTIFICATES}.timer"]}]
 
     def _describe_redis_exporter(self):
         drop_in, unit = self._describe_exporter(REDIS_EXPORTER, "redis", [REDIS_WRAPPER], self.machine["redis_hosts"])
         # The exporter reads its credentials only at startup.
         unit["files"] += [REDIS_PASSWORD, "/etc/ssl/cistern-redis/*/ca.crt", "/etc/ssl/cistern-redis/*/client.crt"]
-        known, is_bus_open = self.check["advisories"], self.host in self.check["open_buses"]
-        relevant = [each for each in known["advisories"] if is_bus_open or each["needs"] != "peer"]
-        advisories = build_file_spec(ADVISORIES, content=json.dumps({**known, "advisories": relevant}))
-        return [_build_static_file_spec(REDIS_WRAPPER, "0755"), drop_in, advisories], [unit]
+        return [_build_static_file_spec(REDIS_WRAPPER, "0755"), drop_in], [unit]
 
     def _describe_postgres_exporter(self):
         drop_in, unit = self._describe_exporter(POSTGRES_EXPORTER, "postgresql", [CITUS_QUERIES])

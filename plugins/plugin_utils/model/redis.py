@@ -7,7 +7,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model import firewall
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_backup import Backup
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import RedisHost, RedisInstance
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_sentinel import Sentinel
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories, upgrade
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import upgrade
 
 DEFAULT_GRACE_SECONDS = 300
 
@@ -169,9 +169,6 @@ SPECS = {
     "observation": build_host_inspection_options,
     "firewall_observation": build_firewall_inspection_options,
     "locks": list_required_deployment_locks,
-    "tls_vulnerability": lambda variables: advisories.describe_tls_vulnerability(
-        RedisHost(variables).observed["facts"]
-    ),
     "server": _wrap_model_method_as_function(RedisInstance, RedisInstance.build_connection_args),
     "instance": _wrap_model_method_as_function(RedisInstance, RedisInstance.describe_desired_instance_state),
     "packages": _wrap_model_method_as_function(RedisInstance, RedisInstance.plan_instance_packages),

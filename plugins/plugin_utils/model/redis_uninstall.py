@@ -58,15 +58,11 @@ class Uninstall(RedisInstance):
         """Return {name: systemd_units options} for the monitoring services that this machine no longer needs."""
         if not self.is_monitored or self.has_remaining_redis:
             return {}
-        removals = {
-            "Redis exporter": monitoring.REDIS_EXPORTER_REMOVAL,
-            "certificate metrics": monitoring.CERTIFICATE_METRICS_REMOVAL,
-        }
+        removals = {"Redis exporter": monitoring.REDIS_EXPORTER_REMOVAL}
         if self.select_hosts_on_machine(self.groups["citus"]):
-            # The shared service stays. The monitoring role removes its Redis part, except for this file.
-            metrics = f"{cache.METRICS_DIRECTORY}/cistern-redis-holes.prom"
-            removals["certificate metrics"] = {"remove_unlisted": [metrics]}
-        elif not self.select_hosts_on_machine(self.groups["monitoring"]):
+            return removals
+        removals["certificate metrics"] = monitoring.CERTIFICATE_METRICS_REMOVAL
+        if not self.select_hosts_on_machine(self.groups["monitoring"]):
             removals["node exporter"] = monitoring.NODE_EXPORTER_REMOVAL
         return removals
 

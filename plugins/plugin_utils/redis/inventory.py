@@ -3,7 +3,6 @@
 import itertools
 
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import parse_integer_or_default
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories as redis_advisories
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import backup as redis_backup
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates as redis_certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployment_checks as redis_deployment_checks
@@ -63,15 +62,10 @@ def validate_inventory(instances, options, schema, sentinel_hosts=(), deployment
     for is_error, text, names in _check_instances_fit_in_memory(instances, options):
         (errors if is_error else warnings).setdefault(text, []).extend(names)
     deployment_problems = redis_deployment_checks.validate_deployments(instances, sentinel_hosts, declared, options)
-    buses = redis_advisories.list_hosts_with_exposed_cluster_bus(declared)
-    vulnerabilities = [
-        found for host in [*instances, *sentinel_only] for found in redis_advisories.find_vulnerabilities(host, buses)
-    ]
     certificate_warnings = redis_certificates.find_certificate_warnings([*instances, *sentinel_only])
     for is_error, text, names in [
         *flavor_checks.check_flavors(instances, sentinel_hosts),
         *deployment_problems,
-        *vulnerabilities,
         *certificate_warnings,
         *redis_backup.check_repositories(instances),
     ]:

@@ -40,5 +40,3 @@ __doctor_thresholds:
   clock_skew_seconds: 1
   # Time until a certificate expires
   certificate_days: 30
-  # Age of the collection's list of Redis vulnerabilities
-  advisories_days: 90

@@ -15,11 +15,6 @@
   when: __redis_packages.is_needed
   tags: [redis, redis_install]
 
-- name: Check the new package for vulnerabilities
-  ansible.builtin.include_tasks: {file: packages_vulnerabilities.yml, apply: {tags: [redis, redis_install]}}
-  when: inventory_hostname in __redis_plan.unjudged and not ansible_check_mode
-  tags: [redis, redis_install]
-
 - name: Issue the certificates of the instance
   ansible.builtin.include_tasks: {file: certificates.yml, apply: {tags: [redis, redis_configure]}}
   vars: {__redis_tls: "{{ __redis_certificates }}"}

@@ -13,11 +13,6 @@
   when: __redis_sentinel_packages.missing != []
   tags: [redis, redis_install, redis_sentinel]
 
-- name: Check the new Sentinel package for vulnerabilities
-  ansible.builtin.include_tasks: {file: packages_vulnerabilities.yml, apply: {tags: [redis, redis_install, redis_sentinel]}}
-  when: inventory_hostname in __redis_plan.unjudged and inventory_hostname not in __redis_check.instances and not ansible_check_mode
-  tags: [redis, redis_install, redis_sentinel]
-
 - name: Configure and verify the Sentinel
   ansible.builtin.include_tasks: {file: sentinel_configure.yml, apply: {tags: [redis, redis_sentinel]}}
   when: __redis_sentinel_rollout.differs or __redis_sentinel_rollout.has_changed_instances

@@ -11,7 +11,6 @@ FACTS = {
     "memory_mb": 4096,
     "container": True,
     "offered": "",
-    "closed": None,
     "programs": [],
     "host": {},
     "packages": {"redis-server": {"version": "5:7.0.15-1", "hold": False}},

@@ -62,18 +62,3 @@ def test_primary_failure_sends_alerts_and_warms_the_cache_on_the_new_primary(
     wait_for(lambda: promoted.redis().set("written-after-recovery", 1, ex=60), 60)
     assert prometheus_host.query("sum(deployment:redis_commands:rate5m{deployment='cache'}) > 1")
     wait_for_targets()
-
-
-def test_unpatched_redis_vulnerability_is_exported_as_a_metric(machines, prometheus_host):
-    """Removing the CVE from the changelog simulates an unpatched package. tests/alerts covers the alert."""
-    machine = machines["redis1"]
-    logs, cve = "/usr/share/doc/redis-*/changelog.Debian.gz", "CVE-2026-81934"
-    query = f"cistern_redis_vulnerability{{instance='{machine.name}',id='{cve}'}} == 1"
-    is_patched = cve in machine.run(f"zcat {logs}")
-    machine.run(f"for log in {logs}; do mv $log $log.own; zcat $log.own | sed 's/{cve}//' | gzip > $log; done")
-    try:
-        machine.run("systemctl start cistern-certificates")
-        wait_for(lambda: prometheus_host.query(query), 60)
-    finally:
-        machine.run(f"for log in {logs}; do mv $log.own $log; done; systemctl start cistern-certificates")
-    wait_for(lambda: bool(prometheus_host.query(query)) != is_patched, 60)

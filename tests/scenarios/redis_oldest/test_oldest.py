@@ -26,11 +26,10 @@ def app_env(playbook):
     playbook.run(name="app_env")
 
 
-def test_doctor_reports_nothing_except_known_vulnerabilities(playbook, inventory, all_instances, app_env, tmp_path):
-    """Debian 11 no longer patches its Redis package."""
+def test_doctor_reports_no_problem(playbook, inventory, app_env, tmp_path):
     found = doctor_run.run_doctor(playbook, inventory, tmp_path / "doctor.json")
     assert found.code == 0 and found.critical == set(), found.output
-    assert found.of("warning") == {("redis-vulnerable", name) for name in all_instances}, found.output
+    assert found.of("warning") == set(), found.output
 
 
 def test_changes_passwords_and_settings_without_restart(inventory, all_instances, playbook, app_env):

@@ -1,19 +1,16 @@
-"""Redis from a custom APT repository: pinning, holds, known vulnerabilities and upgrades.
+"""Redis from a custom APT repository: pinning, holds and upgrades.
 
 The tests run in file order, because the upgrade from 7.0.15 to 7.0.16 cannot be undone.
 """
 
 import re
 
-import doctor_run
 import pytest
 import redis_archive
 from messages import Message
 
 KEYS = 1000
 OLD, NEW = "5:7.0.15-1archive", "5:7.0.16-1archive"
-# Exploitable through a TLS port. molecule/redis_repository/prepare.yml removes it from the old package's changelog.
-CVE = "CVE-2026-81934"
 # Upgrade all packages, using only the test repository.
 UPGRADE = """
 mkdir -p /root/sources && cp /etc/apt/sources.list.d/cistern-redis.sources /root/sources
@@ -85,21 +82,11 @@ def test_second_run_changes_nothing_and_only_inspects_the_host(repeated_run):
     assert {*re.findall(r"Using module file \S+/(\w+)\.py", repeated_run.output)} == {"observe"}
 
 
-def test_run_and_doctor_report_a_known_redis_vulnerability(repeated_run, playbook, inventory, tmp_path):
-    assert Message("REDIS_KNOWN_VULNERABILITIES", "redis-server", OLD, CVE) in repeated_run.messages
-    assert ("redis-vulnerable", "pinned") in doctor_run.run_doctor(playbook, inventory, tmp_path / "doctor.json").of(
-        "warning"
-    )
-
-
-def test_playbook_refuses_to_downgrade_redis_or_to_enable_tls_on_a_vulnerable_version(all_instances, playbook):
+def test_playbook_refuses_to_downgrade_redis(all_instances, playbook):
     before = snapshot(all_instances)
-    run = playbook.run({"redis_tls": "both", "redis_version": "6.2"}, fails=True)
-    assert Message("TLS_VULNERABLE_REDIS", "redis_tls", OLD, CVE, "--only-upgrade") in run.messages, run.output
+    run = playbook.run({"redis_version": "6.2"}, fails=True)
     assert Message("REDIS_DOWNGRADE_REFUSED", ["6.2", "7.0.15"]) in run.messages, run.output
     assert snapshot(all_instances) == before
-    for instance in all_instances.values():
-        assert instance.redis().config_get("tls-port") == {"tls-port": "0"}
 
 
 def test_unattended_upgrades_neither_upgrade_nor_restart_redis(all_instances, machine, playbook):
@@ -125,8 +112,7 @@ def test_upgrade_restarts_instances_and_keeps_keys(all_instances, machine, playb
         assert instance.pid() != pids[name]
         assert instance.redis().dbsize() == KEYS
     run = playbook.run({"redis_version": "7.0.16"})
-    assert run.changed == 0 and CVE not in run.output
-    assert playbook.check({"redis_version": "7.0.16", "redis_tls": "both"}).changed
+    assert run.changed == 0
 
 
 def test_rejects_redis_version_that_apt_does_not_offer(all_instances, playbook):

@@ -1,7 +1,6 @@
 """Findings for combined faults in a Redis Cluster. Single faults have case files."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories
 from doctor_cluster import HOSTS, PORTS, format_endpoint, make_healthy_cluster
 from doctor_evidence import STOPPED, assert_finding, evaluate_changes
 from messages import Message
@@ -113,15 +112,3 @@ def test_doctor_reports_broken_replication_link_in_a_cluster():
     assert set(diagnose({"feed4": {"redis": {"later": {"master_link_status": "down"}}}})) == {
         "feed4 replication-link-down"
     }
-
-
-def test_doctor_reports_a_cluster_bus_vulnerability_only_if_the_bus_is_exposed():
-    """The distribution has fixed all other vulnerabilities, so an upgrade would not help."""
-    closed = [each["id"] for each in advisories.load_advisories()["advisories"] if each["id"] != "CVE-2026-92925"]
-    package = {"version": "5:8.0.2-3+deb13u3", "offered": "", "closed": closed}
-    have = {HOSTS[0]: {"redis": {"package": package}}}
-    assert diagnose(have) == {}
-    have[HOSTS[0]]["redis"]["config"] = {"tls-cluster": "no"}
-    assert diagnose(have)[f"{HOSTS[0]} redis-vulnerable"].fix == "nft list ruleset"
-    have[HOSTS[0]]["machine"] = {"guarded": [16379]}
-    assert diagnose(have) == {}

@@ -24,8 +24,7 @@ CHECK = {
     "machines": {"a": MACHINE, "b": {**MACHINE, "is_owner": False}},
     "claims": {"a": {"needs": ["password"]}},
     "targets": {"node": TARGETS},
-    "advisories": {"advisories": [{"needs": "peer"}, {"needs": "login"}]},
-    **{key: [] for key in ("prometheus_addresses", "deployments", "instances", "families", "open_buses")},
+    **{key: [] for key in ("prometheus_addresses", "deployments", "instances", "families")},
     "backs_up_citus": False,
 }
 
@@ -58,11 +57,6 @@ def test_prometheus_connects_over_loopback_if_alertmanager_listens_on_all_addres
 
 def test_alertmanager_sends_no_notifications_by_default(contents):
     assert yaml.safe_load(contents["/etc/prometheus/alertmanager.yml"])["route"]["receiver"] == "nobody"
-
-
-def test_vulnerability_metrics_exclude_advisories_that_apply_only_to_an_exposed_cluster_bus(contents):
-    advisories = json.loads(contents["/usr/local/lib/cistern/monitoring/redis-advisories.json"])
-    assert advisories == {"advisories": [{"needs": "login"}]}
 
 
 def test_check_mode_does_not_require_the_exporter_password_file_to_exist():

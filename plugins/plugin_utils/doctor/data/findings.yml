@@ -37,9 +37,7 @@ __doctor_findings:
   redis-drift: {severity: note, part: Connection refused, means: the running configuration differs from redis.conf}
   redis-restart-pending: {severity: warning, part: Connection refused, means: the server has not been restarted since an upgrade}
   redis-versions-differ: {severity: warning, part: Connection refused, means: the instances of a deployment run different versions}
-  redis-vulnerable: {severity: warning, part: Connection refused, means: the installed package has known vulnerabilities}
   redis-security-update-available: {severity: warning, part: Connection refused, means: a security update is available}
-  advisories-old: {severity: note, part: Connection refused, means: the collection's list of Redis vulnerabilities is outdated}
   redis-upgrade-available: {severity: note, part: Connection refused, means: a newer package is available}
 
   # Authentication

@@ -215,12 +215,3 @@ groups:
           summary: Persistence is failing on {{ $labels.instance }} ({{ $labels.deployment }}).
           description: An AOF rewrite failed, or a replica cannot save its data. This does not block writes to the primary.
           runbook_url: docs/alerts/RedisPersistenceDegraded.md
-      # One alert per machine, because its instances and Sentinel share the executable.
-      - alert: RedisKnownVulnerabilities
-        expr: count by (instance) (cistern_redis_vulnerability{job="node"} == 1)
-        for: 15m
-        labels: {severity: warning}
-        annotations:
-          summary: Redis on {{ $labels.instance }} has {{ $value }} known vulnerabilities.
-          description: Upgrade the package and restart the servers.
-          runbook_url: docs/alerts/RedisKnownVulnerabilities.md
