@@ -18,7 +18,7 @@ from local_services import find_program
 OVERRIDES = {
     "module_utils.doctor.machine.collect_machine_state": doctor_evidence.make_machine_state,
     "module_utils.doctor.redis.SAMPLE_SECONDS": 0,
-    "module_utils.doctor.service.read_package_versions_and_fixed_cves": lambda _name: {"version": "", "offered": ""},
+    "module_utils.doctor.service.query_redis_updates": dict,
 }
 # CPU usage is meaningless without a sampling interval.
 THRESHOLDS = {**doctor_evidence.LIMITS, **RELAXED_THRESHOLDS, "cpu_ratio": float("inf")}

@@ -48,7 +48,7 @@ def collect_citus_node_state(want, sockets):
             f"{address} {want['port']}": {"connects": bool(bound & {"*", "0.0.0.0", "::", *_resolve_address(address)})}
             for address in want["addresses"]
         },
-        "packages": facts.query_package_versions(want["packages"]),
+        "updates": facts.query_package_updates(want["packages"]),
         "certificates": {path: doctor_unit.read_certificate_expiry(path) for path in want["certificates"]},
     }
 

@@ -13,7 +13,6 @@ from ansible_collections.cistern.core.plugins.module_utils.host.errors import Co
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import flavors
 from ansible_collections.cistern.core.plugins.module_utils.redis import include as redis_include
 from ansible_collections.cistern.core.plugins.module_utils.redis import temporary_server as redis_shadow
 
@@ -79,7 +78,7 @@ def collect_instance_state(want, sockets):
         "sockets": [each for each in sockets if each["port"] == want["port"] or each["pid"] == unit["pid"] > 0],
         "endpoints": {},
         "installed": redis_server.read_installed_version(),
-        "package": doctor_unit.read_package_versions_and_fixed_cves(flavors.LOCAL.server),
+        "updates": doctor_unit.query_redis_updates(),
         "certificates": {path: doctor_unit.read_certificate_expiry(path) for path in want["certificates"]},
         "may_write": doctor_machine.is_writable_by(want["directory"], redis_server.USER),
         "swapped": doctor_machine.read_swap_usage(unit["pid"]),

@@ -22,7 +22,7 @@ def collect_sentinel_state(want, sockets):
         "sockets": [each for each in sockets if each["port"] == want["port"] or each["pid"] == unit["pid"] > 0],
         "endpoints": {},
         "installed": redis_sentinel_state.read_installed_version(),
-        "package": doctor_unit.read_package_versions_and_fixed_cves(flavors.LOCAL.sentinel),
+        "updates": doctor_unit.query_redis_updates(),
         "login": "",
         "answers": False,
         "why": "",

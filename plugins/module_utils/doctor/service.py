@@ -5,7 +5,8 @@ import os
 import re
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import changelog, facts, logs, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import facts, logs, systemd
+from ansible_collections.cistern.core.plugins.module_utils.redis import flavors
 
 UNIT_PROPERTIES = ("SubState", "Result", "NRestarts", "ExecMainStatus")
 
@@ -36,13 +37,10 @@ def collect_unit_state_and_logs(unit, log=""):
     return state
 
 
-def read_package_versions_and_fixed_cves(name):
-    """Return a package's installed and available versions, and the CVEs that the installed version fixes.
-
-    The result has the installed `version`, the apt candidate (`offered`), whether a `security` update exists, and the
-    CVE IDs in the package's changelog (`closed`).
-    """
-    return {**facts.query_package_versions([name])[name], "closed": changelog.read_fixed_cves([name])}
+def query_redis_updates() -> dict[str, dict]:
+    """Return the pending updates of this machine's Redis or Valkey packages, as facts.query_package_updates() does."""
+    flavor = flavors.LOCAL
+    return facts.query_package_updates([flavor.server, flavor.sentinel, f"{flavor.name}-tools"])
 
 
 def list_listening_sockets():

@@ -85,23 +85,23 @@ def explain_unknown_package_versions(names):
     return _query_apt_candidates(names)["versions_unknown_reason"]
 
 
-def query_package_versions(names):
-    """Return the installed version and apt candidate of each package, and whether a security update exists.
+def query_package_updates(names: list[str]) -> dict[str, dict]:
+    """Return the installed packages whose apt candidate is newer, according to the current package lists.
 
-    The result is {name: {version, offered, security}}.
+    The result is {name: {version, hold, offered, security}}. `offered` is the candidate, which follows pins but ignores
+    holds. `security` is true if the update includes a version from a suite named *-security.
     """
-    installed, found = packages.query_installed_packages(names), {}
-    known = dict(re.findall(r"^(\S+):\n((?: .*\n)+)", _run_apt_policy(names), re.MULTILINE))
-    for name in names:
-        text = known.get(name, "")
-        # Versions are listed newest first, and *** marks the installed one.
-        newer = text.partition("Version table:")[2].partition("\n *** ")[0]
-        found[name] = {
-            "version": installed.get(name, {"version": ""})["version"],
-            "offered": "".join(re.findall(r"^ +Candidate: (\d\S*)", text, re.MULTILINE)),
-            "security": name in installed and bool(re.search(r"^ +-?\d+ \S+ \S+-security/", newer, re.MULTILINE)),
-        }
-    return found
+    policies = dict(re.findall(r"^(\S+):\n((?: .*\n)+)", _run_apt_policy(names), re.MULTILINE))
+    updates = {}
+    for name, installed in packages.query_installed_packages(names).items():
+        summary, _sep, table = policies.get(name, "").partition("Version table:")
+        offered = "".join(re.findall(r"Candidate: (\S+)", summary))
+        # apt lists the versions newest first, each followed by its sources, and marks the installed one with ***.
+        _excluded, is_newer, sources = table.partition("\n *** ")[0].partition(f"\n     {offered} ")
+        if offered and is_newer:
+            is_security = bool(re.search(r"^ +-?\d+ \S+ \S+-security/", sources, re.MULTILINE))
+            updates[name] = {**installed, "offered": offered, "security": is_security}
+    return updates
 
 
 def _query_apt_candidates(names):

@@ -19,12 +19,14 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings impor
     sentinel,
     services,
     shards,
+    updates,
 )
 
 CHECKS = (
     hosts,
     services,
     access,
+    updates,
     replication,
     sentinel,
     members,

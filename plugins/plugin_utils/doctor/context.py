@@ -107,12 +107,16 @@ class Diagnosis:
         """
         if part == "citus":
             return self.format_playbook_command("citus", *more)
-        hosts = [host]
+        return self.format_playbook_command("redis", *more, limit=",".join(self.list_linked_hosts([host])))
+
+    def list_linked_hosts(self, hosts: list[str]) -> list[str]:
+        """Return `hosts` and the other instances and Sentinels of their replicated or clustered deployments, sorted."""
+        linked = set(hosts)
         for deployment in self.want["deployments"].values():
-            members = [each["host"] for each in deployment["nodes"] + deployment["sentinels"]]
-            if host in members and modes.get_deployment_mode(deployment).linked:
-                hosts += members
-        return self.format_playbook_command("redis", *more, limit=",".join(sorted(set(hosts))))
+            members = {each["host"] for each in deployment["nodes"] + deployment["sentinels"]}
+            if members.intersection(hosts) and modes.get_deployment_mode(deployment).linked:
+                linked |= members
+        return sorted(linked)
 
     def format_check_mode_command(self, host):
         return self.format_playbook_command("site", "--check --diff", limit=host)

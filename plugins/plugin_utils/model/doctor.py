@@ -29,8 +29,11 @@ class Doctor(Client):
                     default_user = boolean(self.inventory[host]["redis_default_user"], strict=False)
                     parts[part]["options"] = expected.build_redis_cli_options(deployment, part, default_user)
                     parts[part]["flavor"] = self.inventory[host]["redis_flavor"]
+                    parts[part]["pin"] = str(self.inventory[host]["redis_version"])
                     if part == "redis":
                         parts[part].update(deployment=name, mode=deployment["mode"])
+        if "citus" in parts:
+            parts["citus"]["pin"] = str(self.inventory[host]["citus_version"])
         for options in parts.values():
             if isinstance(options, dict):
                 options.pop("password", None)

@@ -93,8 +93,7 @@ def list_sentinel_only_hosts(instances, sentinel_hosts, declared):
                 # The key is validated on the instances.
                 authority, certificate = first.get_ca_directory_and_certificate()
                 values.update(redis_ca_certificate=certificate, redis_ca_key="")
-            found = None if not host.sentinel else redis_tls.REQUIRED if host.sentinel["tls"] else redis_tls.OFF
-            yield host._replace(authority=authority, values=values, observed_tls=found)
+            yield host._replace(authority=authority, values=values)
 
 
 def describe_machine_wide_settings(instances, playing):

@@ -5,13 +5,18 @@ import re
 from ansible_collections.cistern.core.plugins.module_utils.redis.flavors import PACKAGE_PREFIXES
 
 
+def matches_pin(version: str, pin: str) -> bool:
+    """Whether a package version, such as 5:7.0.15-1, belongs to a series or release. An empty pin matches all."""
+    return not pin or bool(re.match(rf"(\d+:)?{re.escape(pin)}(\D|$)", version))
+
+
 def list_packages_to_install(names, installed, version):
     """Return the packages to install: missing ones, and Redis packages that differ from the pinned version."""
-    pinned = re.compile(rf"(\d+:)?{re.escape(version)}(\D|$)" if version else "")
     return [
         name
         for name in names
-        if name not in installed or (name.startswith(PACKAGE_PREFIXES) and not pinned.match(installed[name]["version"]))
+        if name not in installed
+        or (name.startswith(PACKAGE_PREFIXES) and not matches_pin(installed[name]["version"], version))
     ]
 
 

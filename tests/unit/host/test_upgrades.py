@@ -9,32 +9,42 @@ import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host import facts, systemd
 
 POLICY = """redis-server:
-  Installed: {installed}
-  Candidate: 5:7.0.15-1~deb12u10
+  Installed: 5:7.0.15-2
+  Candidate: {candidate}
   Version table:
-     5:7.0.15-1~deb12u10 500
-        500 http://deb.debian.org/debian-security {suite}/main amd64 Packages
- *** {installed} 500
-        500 http://deb.debian.org/debian bookworm-security/main amd64 Packages
+     5:7.2.1-1 -1
+        500 http://deb.debian.org/debian-security bookworm-security/main amd64 Packages
+     5:7.0.15-30 500
+        500 http://deb.debian.org/debian bookworm-updates/main amd64 Packages
+     5:7.0.15-3 500
+        500 http://deb.debian.org/debian {suite}/main amd64 Packages
+ *** 5:7.0.15-2 500
+        500 http://deb.debian.org/debian-security bookworm-security/main amd64 Packages
         100 /var/lib/dpkg/status
+     5:7.0.15-1 500
+        500 http://deb.debian.org/debian bookworm/main amd64 Packages
 """
+INSTALLED = {"version": "5:7.0.15-2", "hold": True}
 
 
+def query_updates(monkeypatch, candidate, suite="bookworm-security"):
+    monkeypatch.setattr(facts, "_run_apt_policy", lambda names: POLICY.format(candidate=candidate, suite=suite))
+    monkeypatch.setattr(facts.packages, "query_installed_packages", lambda names: {"redis-server": INSTALLED})
+    return facts.query_package_updates(["redis-server", "unknown"])
+
+
+@pytest.mark.parametrize("candidate", ["5:7.0.15-3", "5:7.0.15-30"])
 @pytest.mark.parametrize(
     ("suite", "security"), [("bookworm-security", True), ("jammy-security", True), ("bookworm-updates", False)]
 )
-def test_distinguishes_security_updates_from_other_updates(monkeypatch, suite, security):
-    installed = "5:7.0.15-1~deb12u7"
-    monkeypatch.setattr(facts, "_run_apt_policy", lambda names: POLICY.format(installed=installed, suite=suite))
-    monkeypatch.setattr(
-        facts.packages, "query_installed_packages", lambda names: {"redis-server": {"version": installed}}
-    )
-    found = {"version": installed, "offered": "5:7.0.15-1~deb12u10", "security": security}
-    not_installed = {"version": "", "offered": "", "security": False}
-    assert facts.query_package_versions(["redis-server", "unknown"]) == {
-        "redis-server": found,
-        "unknown": not_installed,
-    }
+def test_only_versions_up_to_the_candidate_make_a_security_update(monkeypatch, candidate, suite, security):
+    update = {**INSTALLED, "offered": candidate, "security": security}
+    assert query_updates(monkeypatch, candidate, suite) == {"redis-server": update}
+
+
+@pytest.mark.parametrize("candidate", ["5:7.0.15-2", "5:7.0.15-1", "(none)"])
+def test_candidate_that_is_not_newer_is_no_update(monkeypatch, candidate):
+    assert query_updates(monkeypatch, candidate) == {}
 
 
 # A process that has loaded a library, and waits.

@@ -1,17 +1,12 @@
 """Check the authentication, responsiveness and versions of Redis and Sentinel. Pure."""
 
-import calendar
-
 from ansible_collections.cistern.core.plugins.module_utils.redis import flavors, modes
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
     format_redis_cli,
-    get_flavor,
     join_names,
     quote_shell_argument,
 )
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.members import has_unprotected_cluster_bus
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.services import NAMES
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import advisories as redis_advisories
 
 PASSWORD_VARIABLES = {"redis": "redis_password", "sentinel": "redis_sentinel_password"}
 
@@ -36,7 +31,6 @@ def collect_findings(case):
             yield case.make_finding(
                 "redis-loading", host, "The server rejects clients while it loads its data.", {}, fix
             )
-    yield from _check_package_vulnerabilities_and_upgrades(case)
     yield from _check_mixed_versions(case)
 
 
@@ -110,58 +104,6 @@ def _check_pending_restart(case, part, host, want, state):
             {"running": running, "installed": state["installed"]},
             fix,
         )
-
-
-def _check_package_vulnerabilities_and_upgrades(case):
-    """Report known Redis vulnerabilities and available package upgrades, once per Redis or Sentinel machine."""
-    hosts, advisory_date = case.want["hosts"], redis_advisories.load_advisories()["date"]
-    clusters = [each for each in case.want["deployments"].values() if modes.get_deployment_mode(each).has_slots]
-    open_bus_machines = {
-        node["machine"] for each in clusters for node in each["nodes"] if has_unprotected_cluster_bus(case, node)
-    }
-    machines = list(case.iter_machines("redis", "sentinel"))
-    for host, _machine in machines:
-        part = "redis" if case.get_observed_state(host, "redis") else "sentinel"
-        package = (case.get_observed_state(host, part) or {}).get("package") or {"version": ""}
-        flavor = get_flavor(hosts[host].get(part, {}))
-        vulnerabilities = flavor.has_advisories and redis_advisories.find_unfixed_vulnerabilities(
-            package["version"], package.get("closed"), hosts[host]["machine"] in open_bus_machines
-        )
-        fix = redis_advisories.UPGRADE_COMMAND.format(flavor.server if part == "redis" else flavor.sentinel)
-        if vulnerabilities:
-            evidence = {"package": package["version"], **{each["id"]: each["what"] for each in vulnerabilities}}
-            evidence["advisories as of"] = str(advisory_date)
-            # If only the cluster bus is vulnerable, there may be no fixed package, but a firewall can restrict access.
-            fix = fix if {each["needs"] for each in vulnerabilities} != {redis_advisories.PEER} else "nft list ruleset"
-            yield case.make_finding(
-                "redis-vulnerable", host, "The installed Redis has known vulnerabilities.", evidence, fix
-            )
-        else:
-            yield from check_package_upgrade_available(case, "redis", host, package, fix)
-    for host, machine in machines[:1]:
-        days = int(machine["clock"]["now"] - calendar.timegm(advisory_date.timetuple())) // 86400
-        if days >= case.limits["advisories_days"]:
-            message = "The list of Redis vulnerabilities is outdated. Update the collection on the controller."
-            fix = "git pull"
-            yield case.make_finding(
-                "advisories-old", host, message, {"advisories as of": str(advisory_date), "age": f"{days} days"}, fix
-            )
-
-
-def check_package_upgrade_available(case, part, host, package, fix):
-    """Yield a finding if APT has a newer version of a package.
-
-    `package` is {version: installed version, offered: available version, security: whether it is a security update}.
-    """
-    if package["version"] and package["offered"] not in ("", package["version"]):
-        evidence = {"installed": package["version"], "available": package["offered"]}
-        if package.get("security"):
-            message = f"A security update for {NAMES[part]} is available."
-            yield case.make_finding(f"{part}-security-update-available", host, message, evidence, fix)
-        else:
-            yield case.make_finding(
-                f"{part}-upgrade-available", host, f"A newer {NAMES[part]} package is available.", evidence, fix
-            )
 
 
 def _check_mixed_versions(case):

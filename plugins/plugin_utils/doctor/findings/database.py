@@ -7,7 +7,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import
     format_port_test_command,
     quote_shell_argument,
 )
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings import access, citus_ha
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings import citus_ha
 
 DAY = 86400
 
@@ -17,7 +17,7 @@ def collect_findings(case):
         if state.get("database"):
             yield from _check_application_database_connection(case, host, state["database"])
     for host, want, state in case.iter_hosts_with_component("citus"):
-        yield from _check_package_upgrades(case, host, want, state)
+        yield from _check_pending_restart(case, host, want, state)
     yield from _check_citus_data_loss(case)
     yield from _check_citus_node_health(case)
     for part in ("citus", "redis"):
@@ -109,18 +109,7 @@ def _is_citus_node_down(case, host):
     return host in case.evidence and (not state or state["unit"]["active"] != "active")
 
 
-def _check_package_upgrades(case, host, want, state):
-    """Report available package upgrades, and a server that has not been restarted since an upgrade."""
-    database = case.want["cluster"].get("database") or "citus"
-    fix = case.format_playbook_command("citus_upgrade", f"-e {quote_shell_argument(f'cistern_target={database}')}")
-    offered = [{**each, "name": name} for name, each in state.get("packages", {}).items()]
-    # Report one upgrade per node, preferring a security update.
-    found = [
-        each
-        for package in offered
-        for each in access.check_package_upgrade_available(case, "citus", host, package, fix)
-    ]
-    yield from sorted(found, key=lambda each: each.severity, reverse=True)[:1]
+def _check_pending_restart(case, host, want, state):
     if state["unit"]["active"] == "active" and state["unit"]["replaced"]:
         message = f"PostgreSQL needs a restart because an upgrade replaced {state['unit']['replaced']}."
         restart = f"systemctl restart {quote_shell_argument(want['unit'])}"

@@ -2,14 +2,15 @@ fires:
   have:
     redis2:
       redis:
-        package: {version: '5:8.0.2-3+deb13u3', offered: '5:8.0.2-3+deb13u4', closed: null}
+        updates:
+          redis-server: {version: '5:7.0.15-1', offered: '6:8.10.1-1rl1', security: false, hold: false}
   findings:
     - redis2 redis-upgrade-available
   finding:
-    evidence: ['5:8.0.2-3+deb13u3', '5:8.0.2-3+deb13u4']
-    fix: apt-get install --only-upgrade redis-server
+    evidence: [[redis-server, '5:7.0.15-1', '6:8.10.1-1rl1']]
+    fix: ansible-playbook -i inventories/staging cistern.core.redis_upgrade -e cistern_target=cache -e redis_version=8.10
 quiet:
   have:
     redis2:
       redis:
-        package: {version: '5:8.0.2-3+deb13u3', offered: '5:8.0.2-3+deb13u3', closed: null}
+        updates: {}
