@@ -1,16 +1,33 @@
 #!/usr/bin/env python3
-"""Measure the CPU time of the host preflight check on this machine. Exit with an error above the limit."""
+"""Measure the CPU time of the checks that precede a change. Exit with an error above a limit."""
 
+import os
 import socket
+import subprocess
 import sys
 import time
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "collections"))
+ROOT = Path(__file__).resolve().parents[1]
+sys.path.insert(0, str(ROOT / "collections"))
 
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import observe  # noqa: E402 - needs sys.path
 
 CPU_LIMIT_SECONDS = 0.2
+REJECTION_LIMIT_SECONDS = 3
+
+
+def is_rejection_fast(playbook: str, variable: str) -> bool:
+    """Measure how long a playbook takes to reject a misspelled variable."""
+    command = ["ansible-playbook", "-i", "inventories/lab", f"playbooks/{playbook}.yml", "-e", f"{variable}=1"]
+    before = os.times()
+    output = subprocess.run(command, cwd=ROOT, capture_output=True, text=True).stdout
+    after = os.times()
+    if "[VAR_UNKNOWN]" not in output:
+        sys.exit(f"{playbook}.yml did not reject {variable}:\n{output}")
+    seconds = after.children_user + after.children_system - before.children_user - before.children_system
+    print(f"{playbook}.yml rejects {variable}: {seconds:.1f} s of CPU (limit: {REJECTION_LIMIT_SECONDS} s)")
+    return seconds < REJECTION_LIMIT_SECONDS
 
 
 def main():
@@ -28,7 +45,12 @@ def main():
         observe.inspect_required_host_resources(resources)
         seconds = time.process_time() - started
     print(f"Preflight check: {seconds:.3f} s of CPU (limit: {CPU_LIMIT_SECONDS} s)")
-    return int(seconds > CPU_LIMIT_SECONDS)
+    rejections = [
+        is_rejection_fast(playbook, f"{role}_prot")
+        for role in ("redis", "citus")
+        for playbook in (f"{role}_validate", "site")
+    ]
+    return int(seconds > CPU_LIMIT_SECONDS or not all(rejections))
 
 
 if __name__ == "__main__":

@@ -12,6 +12,9 @@ from messages import Message, extract_messages
 
 ROOT = Path(__file__).resolve().parents[2]
 ENVIRONMENTS = sorted(path.name for path in ROOT.glob("inventories/*") if path.is_dir())
+# The production inventory uses the most features, and `make up` tests the lab's.
+SPEED = {name: [] if name == "production" else [pytest.mark.slow] for name in ENVIRONMENTS}
+EACH_ENVIRONMENT = [pytest.param(name, marks=SPEED[name]) for name in ENVIRONMENTS]
 PLAYBOOKS = sorted(f"playbooks/{path.name}" for path in ROOT.glob("playbooks/*.yml"))
 OWN_PASSWORDS = json.dumps({"redis_password": "not-published-anywhere", "citus_password": "not-published-anywhere"})
 
@@ -63,14 +66,14 @@ def test_production_inventory_has_a_standby_in_every_citus_group():
     assert sorted(host.get("citus_group", 0) for host in members) == [0, 0, 1, 1, 2, 2]
 
 
-@pytest.mark.parametrize("environment", ENVIRONMENTS)
+@pytest.mark.parametrize("environment", EACH_ENVIRONMENT)
 def test_playbooks_pass_the_syntax_check(play, environment):
     done = play(environment, "--syntax-check", *PLAYBOOKS)
     assert done.returncode == 0, done.stderr
     assert [name for name in PLAYBOOKS if f"playbook: {name}" not in done.stdout] == []
 
 
-@pytest.mark.parametrize("environment", ENVIRONMENTS)
+@pytest.mark.parametrize("environment", EACH_ENVIRONMENT)
 @pytest.mark.parametrize("playbook", ["redis_validate.yml", "citus_validate.yml", "monitoring_validate.yml"])
 def test_example_inventory_passes_validation(play, environment, playbook):
     if (environment, playbook) == ("dev", "monitoring_validate.yml"):
@@ -81,7 +84,7 @@ def test_example_inventory_passes_validation(play, environment, playbook):
     assert not done.contacted
 
 
-@pytest.mark.parametrize("environment", ["dev", "production", "staging"])
+@pytest.mark.parametrize("environment", [each for each in EACH_ENVIRONMENT if each.values != ("lab",)])
 @pytest.mark.parametrize("role", ["redis", "citus"])
 def test_rejects_example_passwords_before_a_host_is_contacted(play, environment, role):
     done = play(environment, f"playbooks/{role}.yml", keeps_passwords=True)
@@ -114,19 +117,15 @@ INVALID = {
 @pytest.mark.parametrize(
     ("environment", "playbook", "role"),
     [
-        *((name, f"{role}_validate.yml", role) for name in ENVIRONMENTS for role in INVALID),
+        *(pytest.param(name, f"{role}_validate.yml", role, marks=SPEED[name]) for name in SPEED for role in INVALID),
         *(("dev", "site.yml", role) for role in INVALID),
     ],
 )
 def test_rejects_invalid_inventory_before_a_host_is_contacted(play, environment, playbook, role):
     variables, errors = INVALID[role]
-    before = os.times()
     done = play(environment, f"playbooks/{playbook}", "-e", json.dumps(variables))
-    after = os.times()
     assert done.returncode != 0 and not done.contacted
     assert [error for error in errors if error not in extract_messages(done.stdout)] == []
-    # CPU time, so that other load on the machine does not affect the test.
-    assert after.children_user + after.children_system - before.children_user - before.children_system < 3
 
 
 def test_fake_ssh_used_by_the_tests_detects_that_a_host_is_contacted(play):

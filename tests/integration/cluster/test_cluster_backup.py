@@ -13,6 +13,8 @@ from local_host import ModuleFailed
 from messages import Message, raises
 from waiting import wait_for
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(scope="module")
 def shared_cluster(module_network):
