@@ -35,6 +35,12 @@ def test_monitoring_units_run_and_start_at_boot(machine):
         assert service.is_running and service.is_enabled, unit
 
 
+def test_monitoring_units_wait_for_the_network_at_boot(machine):
+    for unit in machine.units:
+        for dependency in ("Wants", "After"):
+            assert "network-online.target" in machine.run(f"systemctl show --value -p {dependency} {unit}").split()
+
+
 def test_monitoring_units_listen_only_on_declared_addresses(machine):
     rows = [line.split() for line in machine.run("ss --listening --tcp --udp --numeric --no-header").splitlines()]
     for unit, (address, port) in machine.units.items():
