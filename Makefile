@@ -5,7 +5,7 @@ export PATH := $(CURDIR)/.venv/bin:$(PATH)
 
 .DEFAULT_GOAL := help
 .PHONY: help setup setup-lab setup-test hosts up down test test-all lint unit integration alerts conformance molecule
-.PHONY: verify drill bench docs site
+.PHONY: test-vm verify drill bench docs site
 
 help:                   ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -33,6 +33,10 @@ test: setup-test        ## Run lint, unit, integration and Molecule smoke tests
 
 test-all: setup-test    ## Run every test, including all Molecule scenarios
 	@tests/run --all
+
+test-vm:                ## Test kernel tuning, the sandbox and power loss in a virtual machine
+	@lab/bootstrap vm
+	@tests/run vm
 
 lint: setup             ## Run yamllint, ruff, mypy and ansible-lint
 	@tests/run lint
