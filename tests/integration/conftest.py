@@ -13,6 +13,13 @@ import pytest
 from local_host import LocalNetwork
 
 
+def pytest_collection_modifyitems(config, items):
+    """Deselect the tests that need conda-forge, unless -m names their marker."""
+    if "newest_server" not in config.getoption("markexpr"):
+        config.hook.pytest_deselected(items=[item for item in items if item.get_closest_marker("newest_server")])
+        items[:] = [item for item in items if not item.get_closest_marker("newest_server")]
+
+
 @pytest.fixture
 def network():
     """A LocalNetwork for one test."""

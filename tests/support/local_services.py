@@ -5,7 +5,6 @@ Unit files are not read, and a process that dies is not restarted. Tests of eith
 
 import contextlib
 import os
-import re
 import shutil
 import signal
 import socket
@@ -14,16 +13,19 @@ import time
 import uuid
 from pathlib import Path
 
+import conda
+
 LAB_PROGRAMS = Path(__file__).resolve().parents[2] / "lab/.state/bin"
-# With "valkey", the tests run the Valkey programs in PATH, with the unit names and paths of Redis.
-FLAVOR = os.environ.get("REDIS_TEST_FLAVOR", "redis")
+# "redis" or "valkey": run that server's newest release instead of the distribution's Redis, with the paths of Redis.
+NEWEST = os.environ.get("REDIS_TEST_NEWEST")
 # Longer than the 60 seconds that a backup job waits for a failover.
 TIMEOUT_SECONDS = 180
 
 
 def find_program(name):
     """Return the path of a program, preferring the one that set-up installed. Fail the test if there is none."""
-    name = re.sub("^redis-", f"{FLAVOR}-", name)
+    if NEWEST and name.startswith("redis-"):
+        return str(conda.install(f"{NEWEST}-server") / name.replace("redis", NEWEST))
     path = shutil.which(name, path=LAB_PROGRAMS) or shutil.which(name)
     assert path, f"{name} is not installed; run lab/bootstrap"
     return path

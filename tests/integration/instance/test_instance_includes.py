@@ -4,7 +4,7 @@ import pytest
 from local_deployment import Deployment
 from local_host import ModuleFailed
 from local_keys import write_keys
-from local_services import FLAVOR
+from local_services import NEWEST
 from messages import Message, raises
 
 
@@ -61,7 +61,7 @@ def test_save_directives_from_an_included_file_are_reapplied_after_config_rewrit
     change = {"include": str(included)}
     reconfigure(change)
     instance.call("CONFIG REWRITE")
-    assert reconfigure(change) == ([Message("FILE_WRITE")] if FLAVOR == "redis" else [])
+    assert reconfigure(change) == ([Message("FILE_WRITE")] if NEWEST != "valkey" else [])
     instance.service.restart()
     assert instance.get_config("save") == "100 1 10 100" and reconfigure(change) == []
 

@@ -1,8 +1,8 @@
-"""Upgrades with real servers. Tests that change the series need a redis-server 8.0 or later in REDIS_TEST_SERVER."""
+"""Upgrades with real servers."""
 
-import os
 import shutil
 
+import conda
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis import temporary_server
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import upgrade
@@ -13,15 +13,16 @@ from local_services import find_program
 from messages import Message, extract_codes, raises
 from waiting import wait_for
 
-NEW_SERVER = os.environ.get("REDIS_TEST_SERVER", "")
-needs_new_server = pytest.mark.skipif(not NEW_SERVER, reason="REDIS_TEST_SERVER is not set to a newer redis-server")
-
 
 @pytest.fixture
 def install(network):
-    """Return a function that replaces the programs of a deployment's hosts, as a package installation does."""
+    """Return a function that replaces the programs of a deployment's hosts, as a package installation does.
 
-    def install(deployment, path):
+    By default, it installs the newest Redis.
+    """
+
+    def install(deployment, path=None):
+        path = path or conda.install("redis-server") / "redis-server"
         for server in deployment.instances + deployment.sentinels:
             link = server.host.make_directory("/usr/bin") / server.program
             link.unlink(missing_ok=True)
@@ -73,13 +74,13 @@ def test_server_is_not_restarted_with_an_older_series_even_if_confirmed(network,
     assert instance.service.pid == pid
 
 
-@needs_new_server
+@pytest.mark.newest_server
 def test_sentinel_deployment_is_upgraded_without_losing_writes(network, install):
     cache = SentinelDeployment(network).converge().wait_until_healthy()
     previous, primary = read_version(cache.primary), cache.primary
     with cache.create_load() as load:
         load.wait_steady()
-        install(cache, NEW_SERVER)
+        install(cache)
         restart_replicas_first(cache)
         cache.configure("verify")
         assert all("restart" in result["phases"] for result in cache.configure_sentinels())
@@ -91,7 +92,7 @@ def test_sentinel_deployment_is_upgraded_without_losing_writes(network, install)
     cache.assert_unchanged()
 
 
-@needs_new_server
+@pytest.mark.newest_server
 @pytest.mark.parametrize(
     ("size", "variables"),
     [
@@ -110,18 +111,18 @@ def test_upgrade_keeps_the_keys(network, install, size, variables):
         [first] = [each for each in deployment.instances if each.address == address]
     # This hash tag maps to slot 0.
     first.call("SET", "{06S}key", 1)
-    install(deployment, NEW_SERVER)
+    install(deployment)
     restart_replicas_first(deployment)
     assert previous not in map(read_version, deployment.instances) and first.call("DBSIZE") == 1
     assert not any(result["changed"] or result["pending"] for result in deployment.configure())
 
 
-@needs_new_server
+@pytest.mark.newest_server
 def test_upgraded_replica_can_be_rolled_back_as_documented(network, install):
     deployment = Deployment(network, 2, redis_mode="replication").converge()
     primary, replica = deployment.instances
     primary.call("SET", "key", 1)
-    install(deployment, NEW_SERVER)
+    install(deployment)
     deployment.configure()
     assert "UNIT_RESTART" in extract_codes(replica.configure("restart")["steps"])
 

@@ -1,11 +1,11 @@
 """The redis_cluster module also works with servers that the role did not install: Valkey and the newest Redis."""
 
 import json
-import shutil
 import subprocess
 import sys
 from pathlib import Path
 
+import conda
 import faults
 import instances
 import pytest
@@ -28,27 +28,22 @@ mkdir -p /srv/{port}
 """
 
 
-def install_valkey(machine, _directory):
+def install_valkey(machine):
     """Install Debian's Valkey."""
     faults.run_on_host(machine, VALKEY)
     return "/usr/bin/valkey-server"
 
 
-def install_newest_redis(machine, directory):
+def install_newest_redis(machine):
     """Install Redis 8.4 or later from conda-forge. Debian has no version with atomic slot migration."""
-    micromamba = shutil.which("micromamba")
-    if not micromamba:
-        pytest.skip("micromamba is required to install the newest Redis")
-    create = [micromamba, "create", "--yes", "--quiet", "--prefix", directory / "redis", "--channel", "conda-forge"]
-    subprocess.run([*create, "redis-server>=8.4"], stdout=subprocess.DEVNULL, check=True)
-    faults.run_podman("cp", directory / "redis", f"{machine.vars['lab_container']}:/opt/redis")
+    faults.run_podman("cp", conda.install("redis-server").parent, f"{machine.vars['lab_container']}:/opt/redis")
     return "/opt/redis/bin/redis-server"
 
 
 @pytest.fixture(params=[install_valkey, install_newest_redis])
-def nodes(request, spare, tmp_path):
+def nodes(request, spare):
     """Eight servers on one host, labelled as four machines."""
-    server = request.param(spare, tmp_path)
+    server = request.param(spare)
     for port in PORTS:
         values = {"server": server, "address": spare.address, "port": port, "password": PASSWORD}
         faults.run_on_host(spare, START.format(**values))

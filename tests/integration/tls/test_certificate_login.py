@@ -1,20 +1,16 @@
-"""Login by client certificate, against a real server.
+"""Login by client certificate, against a real server. It needs Redis 8.6 or later."""
 
-REDIS_TEST_SERVER is the path of a redis-server of 8.6 or later, which Debian does not have yet.
-"""
-
-import os
 import socket
 import subprocess
 import time
 
 import certificates
+import conda
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis import connection as redis_connection
 from ansible_collections.cistern.core.plugins.module_utils.redis import trust, users
 
-SERVER = os.environ.get("REDIS_TEST_SERVER")
-pytestmark = pytest.mark.skipif(not SERVER, reason="REDIS_TEST_SERVER is not set to a redis-server 8.6 or later")
+pytestmark = pytest.mark.newest_server
 HOST = "127.0.0.1"
 CONF = """
 port 0
@@ -54,7 +50,8 @@ def whoami(authority, default, tmp_path, monkeypatch):
         port=port, pair=pair, ca=tmp_path / "ca.crt", default=f"{default} #{'0' * 64} ~* &* +@all", chat=chat
     )
     (tmp_path / "redis.conf").write_text(text)
-    server = subprocess.Popen([SERVER, "redis.conf"], cwd=tmp_path, stdout=subprocess.DEVNULL)
+    program = conda.install("redis-server") / "redis-server"
+    server = subprocess.Popen([program, "redis.conf"], cwd=tmp_path, stdout=subprocess.DEVNULL)
 
     def query(name, by=authority):
         files = by.certificate_for(tmp_path / f"client-{time.monotonic_ns()}", name)
