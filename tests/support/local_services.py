@@ -5,6 +5,7 @@ Unit files are not read, and a process that dies is not restarted. Tests of eith
 
 import contextlib
 import os
+import re
 import shutil
 import signal
 import socket
@@ -70,6 +71,8 @@ class Service:
     def _wait_until_started(self, notifications):
         if self.kind != "notify":
             return self.kind == "simple" or self.process.wait(TIMEOUT_SECONDS) == 0
+        if Path(self.command[0]).resolve().is_relative_to(conda.DIRECTORY.resolve()):
+            return _wait_for_ready_in_log(self)
         notifications.settimeout(0.02)
         while self.pid and time.monotonic() < self.started_at + TIMEOUT_SECONDS:
             with contextlib.suppress(TimeoutError):
@@ -136,6 +139,19 @@ class Service:
             "ActiveEnterTimestampMonotonic": int(self.started_at * 1e6),
         }
         return "\n".join(f"{name}={value}" for name, value in properties.items())
+
+
+def _wait_for_ready_in_log(service):
+    """Return whether a server or Sentinel from conda-forge has started. Those builds cannot notify systemd."""
+    config = Path(service.command[1])
+    paths = re.findall(r'(?m)^logfile "?(/[^"\n]+)', config.read_text(errors="replace")) if config.is_file() else []
+    log = Path(paths[-1]) if paths else service.journal
+    ready = re.compile(rf"(?m)^{service.process.pid}:.*(Ready to accept connections|Sentinel ID is)")
+    while service.pid and time.monotonic() < service.started_at + TIMEOUT_SECONDS:
+        if log.exists() and ready.search(log.read_text(errors="replace")):
+            return True
+        time.sleep(0.02)
+    return False
 
 
 class ServiceManager(dict):
