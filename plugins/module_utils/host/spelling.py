@@ -9,6 +9,12 @@ def find_closest_name(name, names, alike=0.6):
     return found[0] if found else None
 
 
+def is_misspelling(name: str, names) -> bool:
+    """Whether an unknown name is one typing error away from a known one, and so is unlikely to be a new name."""
+    found = find_closest_name(name, names, 0.7)
+    return found is not None and sum(line[0] != " " for line in difflib.ndiff(name, found)) <= 2
+
+
 def format_spelling_hint(name, names, alike=0.6):
     """Return "; did you mean X?", or "" if no name is similar."""
     found = find_closest_name(name, names, alike)

@@ -44,7 +44,7 @@ def inspect_instance(unit, path, password):
     link = redis_server.Link()
     with required_commands.fail_on_renamed_commands(unit, required_commands.find_renamed_commands(path, main), link):
         link.client, password = _connect(unit, pid, path, text, passwords, sentinel=False)
-        settings = redis_server.read_running_settings(link.client)
+        settings = redis_server.read_running_settings(link.client, redis_conf.list_directive_names(text))
     client, info = link.client, link.client.info()
     modules = redis_conf.select_directives(text, ("loadmodule",))
     channels = f"acl-pubsub-default {settings['acl-pubsub-default']}\n" if "acl-pubsub-default" in settings else ""
@@ -55,7 +55,7 @@ def inspect_instance(unit, path, password):
         cluster = {"nodes": nodes, "own": own}
     return {
         "settings": settings,
-        "defaults": temporary_server.parse_settings(modules),
+        "defaults": temporary_server.parse_settings(modules, names=settings),
         "lines": {
             directive: [args for name, args, _line in redis_conf.parse_directives(text) if name == directive]
             for directive in ("include", "loadmodule", "rename-command", "cluster-config-file")

@@ -153,10 +153,14 @@ def find_addresses_without_authentication(addresses, port_numbers):
     return open_addresses
 
 
-def read_running_settings(client):
-    """Return the settings of a running server as {directive: string}."""
+def read_running_settings(client, names=()):
+    """Return the settings of a running server as {directive: string}.
+
+    A server reports a hidden directive only on request, so the result has only those that are in `names`.
+    """
     reply = parse_pairs(client.execute_command("CONFIG", "GET", "*"))
-    reply.update(parse_pairs(client.execute_command("CONFIG", "GET", _HIDDEN_DIRECTIVE)))
+    for name in sorted({_HIDDEN_DIRECTIVE, *names} - reply.keys()):
+        reply.update(parse_pairs(client.execute_command("CONFIG", "GET", name)))
     settings = {name: "" if text is None else str(text) for name, text in reply.items() if name not in _NOT_SETTINGS}
     # CONFIG GET omits these two directives, so they are compared by their effect: the names of commands and modules.
     settings["rename-command"] = " ".join(sorted(_list_commands(client)))

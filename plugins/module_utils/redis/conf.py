@@ -79,6 +79,11 @@ def parse_directives(text):
                 yield words[0].lower(), words[1:], line
 
 
+def list_directive_names(text: str) -> set[str]:
+    """Return the names of the directives in a redis.conf, in lower case."""
+    return {name for name, _args, _line in parse_directives(text)}
+
+
 def get_directive_value(text, name, default=None):
     """Return the arguments of the last occurrence of a directive, joined with spaces."""
     found = [args for key, args, _line in parse_directives(text) if key == name and args]

@@ -40,16 +40,24 @@ _NOT_APPLIED = {
 _LEFT_OUT = {*redis_conf.SERVER_OWNED, "daemonize", "supervised", *_NOT_APPLIED}
 
 
-def parse_settings(text, users=()):
+class DirectivesRejected(ConfigRejected):
+    """The server rejected the directives in `names`. The message omits their values, which may be secret."""
+
+    def __init__(self, names: list[str], reason: str):
+        super().__init__(f"{', '.join(names)}: {reason}")
+        self.names, self.reason = names, reason
+
+
+def parse_settings(text, users=(), names=()):
     """Parse a redis.conf with the installed Redis, and return {directive: value}, including defaults.
 
-    `users` is {name: rules}. Their normalized rules are returned under the keys "user NAME". Raises ConfigRejected if
-    the server rejects the configuration.
+    `users` is {name: rules}. Their normalized rules are returned under the keys "user NAME". Hidden directives are
+    included if they are in `text` or in `names`. Raises ConfigRejected if the server rejects the configuration.
     """
-    return query_version_and_settings(text, users)[1]
+    return query_version_and_settings(text, users, names)[1]
 
 
-def query_version_and_settings(text, users=()):
+def query_version_and_settings(text, users=(), names=()):
     """Parse a redis.conf with a temporary server. Return the Redis version and the settings, as in parse_settings().
 
     The server itself resolves units, aliases and defaults, which takes about 20 ms. Raises ConfigRejected if it
@@ -68,11 +76,53 @@ def query_version_and_settings(text, users=()):
         else ""
     )
     rules = tuple((name, tuple(words)) for name, words in dict(users).items())
-    version, known = _query_settings_cached(redis_conf.remove_directives(text, _LEFT_OUT), rules, (acl_file, acl))
+    asked = frozenset({*found, *names} - _LEFT_OUT)
+    version, known = _query_settings_cached(
+        redis_conf.remove_directives(text, _LEFT_OUT), rules, (acl_file, acl), asked
+    )
     settings = dict(known)
     for name, default in _NOT_APPLIED.items():
         settings[name] = _normalize_value(name, " ".join(found[name][-1])) if name in found else default
     return version, settings
+
+
+def find_rejected_directives(text: str) -> dict[str, str]:
+    """Return {directive: reason} for the directives in a redis.conf that the installed server rejects.
+
+    The server stops at the first error, so it is started again without each rejected directive. Errors that name no
+    directive are omitted. Raises the errors of redis_include.expand_includes().
+    """
+    text, rejected = _expand_includes(text), {}
+    while True:
+        try:
+            parse_settings(text)
+        except DirectivesRejected as error:
+            if not rejected.keys() >= {*error.names}:
+                rejected.update(dict.fromkeys(error.names, error.reason))
+                text = redis_conf.remove_directives(text, error.names)
+                continue
+        except ConfigRejected:
+            pass
+        return rejected
+
+
+def find_immutable_directives(text: str, values: dict[str, str]) -> list[str]:
+    """Return the directives in {directive: value} that the server accepts only at startup. Requires Redis 7.0.
+
+    The temporary server loads the modules of the redis.conf `text`, which may define directives. Raises ConfigRejected.
+    """
+    modules = redis_conf.select_directives(_expand_includes(text), ("loadmodule",))
+    names = [name for name in values if name not in _LEFT_OUT]
+    return _query(modules, lambda client: [name for name in names if _is_immutable(client, name, values[name])])
+
+
+def _is_immutable(client, name: str, value: str) -> bool:
+    """Try CONFIG SET. This can depend on the value: Redis 8.8 enables memory statistics of slots only at startup."""
+    try:
+        client.execute_command("CONFIG", "SET", name, value)
+    except redis_server.RedisError as error:
+        return bool(re.search("(immutable|protected) config|at runtime", str(error)))
+    return False
 
 
 def _expand_includes(text):
@@ -91,35 +141,34 @@ def _expand_includes(text):
 
 
 @functools.cache
-def _query_settings_cached(text, rules, acl):
+def _query_settings_cached(text, rules, acl, names):
     """Start a temporary server with this configuration, and return its (version, settings).
 
     The result is cached, because the module parses the same configuration again after applying changes.
     """
+    return _query(text, lambda client: _read_settings(client, dict(rules), names), acl=acl)
+
+
+def normalize_sentinel_rules(users):
+    """Return each user's ACL rules as the installed Sentinel normalizes them. `users` is {name: rules}."""
+    return _query("", lambda client: redis_users.normalize_acl_rules_on_server(client, users), ["--sentinel"])
+
+
+def _query(text, query, options=(), acl=("", "")):
+    """Return query(client) for a temporary server with the configuration `text`."""
     directory = tempfile.mkdtemp(prefix="cistern-shadow-")
     try:
-        return _query_temporary_server(directory, text, lambda client: _read_settings(client, dict(rules)), acl=acl)
+        return _query_temporary_server(directory, text, query, options, acl)
     finally:
         # The directory contains no secrets, so a failed cleanup is harmless.
         shutil.rmtree(directory, ignore_errors=True)
 
 
-def normalize_sentinel_rules(users):
-    """Return each user's ACL rules as the installed Sentinel normalizes them. `users` is {name: rules}."""
-    directory = tempfile.mkdtemp(prefix="cistern-shadow-")
-    try:
-        return _query_temporary_server(
-            directory, "", lambda client: redis_users.normalize_acl_rules_on_server(client, users), ["--sentinel"]
-        )
-    finally:
-        shutil.rmtree(directory, ignore_errors=True)
-
-
-def _read_settings(client, users):
+def _read_settings(client, users, names=()):
     meanings = {
         redis_users.KEY + name: text for name, text in redis_users.normalize_acl_rules_on_server(client, users).items()
     }
-    return _read_version(client), {**redis_server.read_running_settings(client), **meanings}
+    return _read_version(client), {**redis_server.read_running_settings(client, names), **meanings}
 
 
 def _read_version(client):
@@ -178,7 +227,7 @@ def _query_temporary_server(directory, text, query, options=(), acl=("", "")):
                 output = server.stdout.read() if server.stdout else ""
                 if acl:
                     redis_acl_file.raise_acl_errors(output, acl_path, acl_file)
-                raise ConfigRejected(_extract_error(output))
+                raise _parse_error(output, text)
             time.sleep(0.002)
         raise ConfigRejected("the temporary server did not respond within 4 s")
     finally:
@@ -215,11 +264,19 @@ def _provide_config_input(directory, text, account, options):
         yield file, ["-"]
 
 
-def _extract_error(output):
-    """Return the error message from the server's output, with secrets masked."""
+def _parse_error(output: str, text: str) -> ConfigRejected:
+    """Return the error for the output of a server that did not start with the configuration `text`.
+
+    The parser prints an invalid line and the reason (loadServerConfigFromString in src/config.c). Directives that may
+    belong to a module are checked later: any unknown name in Redis 8, which lists them, and otherwise names with a dot.
+    """
+    if found := re.search(r"(?m)^>>> '(\S+).*'\n(.*)", output):
+        return DirectivesRejected([found[1].lower()], found[2])
+    if "Module Configuration detected" in output:
+        listed = re.findall(r"(?:>>> '|Unused Module Configuration: )([^\s']+)", output)
+        names = listed or sorted(name for name in redis_conf.list_directive_names(text) if "." in name)
+        return DirectivesRejected(
+            [name.lower() for name in names], "Neither the server nor a module has this directive"
+        )
     lines = [line for line in output.splitlines() if line.strip() and not re.match(r"\d+:\S+ \d+ \w+ \d{4} ", line)]
-    shown = [
-        re.sub(r"^>>> '(.*)'$", lambda found: ">>> " + redis_conf.mask_secrets(found.group(1)).strip(), line)
-        for line in lines
-    ]
-    return " ".join(line.strip() for line in (shown or output.splitlines()[-3:]))
+    return ConfigRejected(" ".join(line.strip() for line in (lines or output.splitlines()[-3:])))

@@ -13,10 +13,11 @@ from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import 
     is_loopback,
     normalize_host_name,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
+from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint, is_misspelling
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup as citus_backup
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import catalog as citus_catalog
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import groups as citus_groups
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import variables as citus_variables
 from ansible_collections.cistern.core.plugins.plugin_utils.citus.node import LAYERS
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, external_certificates
@@ -87,7 +88,7 @@ def validate_inventory(nodes, options, known, etcd_hosts=()):
             *_validate_tables(node),
             *_validate_certificate(node),
         ]:
-            errors.setdefault(text, []).append(node.name)
+            (warnings if isinstance(text, variables.Unverified) else errors).setdefault(text, []).append(node.name)
     for text, names in [
         *_validate_topology(nodes, options),
         *_validate_cluster_wide_variables(nodes, options),
@@ -177,9 +178,9 @@ def _validate_postgresql_settings(node, options, known):
                     "set; remove the setting, or disable the backups"
                 )
             if problem:
-                yield add_context_to_message(
-                    format_variable_with_location(node, (layer, key), f"{key} in {layer}"), problem
-                )
+                where = format_variable_with_location(node, (layer, key), f"{key} in {layer}")
+                # Keep the type, which may be Unverified.
+                yield type(problem)(add_context_to_message(where, problem))
 
 
 def _validate_postgresql_setting(key, value, known, version):
@@ -195,11 +196,10 @@ def _validate_postgresql_setting(key, value, known, version):
             "[CITUS_SETTING_NAME_INVALID] is not a valid setting "
             f"name{f'; use {lowercase}' if lowercase != str(key) else ''}"
         )
-    if key.startswith(("citus.", "columnar.")) and key not in known:
-        return f"[CITUS_SETTING_UNKNOWN] is not a Citus setting{format_spelling_hint(key, known)}"
     rule = known.get(key, {})
+    is_described = citus_schema.extract_major_minor_version(str(version)) in citus_schema.SERIES_WITH_KNOWN_SETTINGS
     if isinstance(version, str) and re.match(r"\d+\.\d+", version):
-        if "since" in rule and _parse_major_minor_version(version) < _parse_major_minor_version(rule["since"]):
+        if is_described and _parse_major_minor_version(version) < _parse_major_minor_version(rule.get("since", "0.0")):
             return f"[CITUS_SETTING_TOO_NEW] requires Citus {rule['since']}, but citus_version is {version}"
         if "until" in rule and _parse_major_minor_version(version) >= _parse_major_minor_version(rule["until"]):
             return f"[CITUS_SETTING_REMOVED] was removed in Citus {rule['until']}, and citus_version is {version}"
@@ -214,6 +214,11 @@ def _validate_postgresql_setting(key, value, known, version):
     parts = value if isinstance(value, list) else [value]
     if value is not None and not all(isinstance(part, (str, int, float)) and "\n" not in str(part) for part in parts):
         return "[CITUS_SETTING_VALUE_INVALID] must be a plain value or a list of them, on one line"
+    if key.startswith(("citus.", "columnar.")) and key not in known:
+        text = f"[CITUS_SETTING_UNKNOWN] is not a known Citus setting{format_spelling_hint(key, known)}"
+        if is_described or is_misspelling(key, known):
+            return text
+        return variables.Unverified(f"{text} (PostgreSQL ignores it unless Citus {version} has it)")
     return None
 
 

@@ -5,8 +5,16 @@ import pathlib
 
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 
-# PostgreSQL versions that each Citus series or major version supports (from its configure.ac).
-SUPPORTED_POSTGRESQL = {"12.1": range(14, 17), "12": range(14, 16), "13": range(15, 18), "14": range(16, 19)}
+# PostgreSQL versions that each Citus series supports (from its configure.ac). For other series, which may support more,
+# the package repository decides.
+SUPPORTED_POSTGRESQL = {
+    "12.0": range(14, 16),
+    "12.1": range(14, 17),
+    **dict.fromkeys(("13.0", "13.1", "13.2"), range(15, 18)),
+    "14.0": range(16, 19),
+}
+# The Citus series that data/settings.yml describes.
+SERIES_WITH_KNOWN_SETTINGS = ("12.1", "13.0", "13.1", "13.2", "14.0")
 
 
 def load_role_argument_spec():
@@ -38,9 +46,7 @@ def format_package_name(pattern, postgresql, version):
 
 def list_supported_postgresql_versions(version):
     """Return the PostgreSQL major versions that a Citus version supports, or None if unknown."""
-    found = SUPPORTED_POSTGRESQL.get(extract_major_minor_version(version)) or SUPPORTED_POSTGRESQL.get(
-        version.split(".")[0]
-    )
+    found = SUPPORTED_POSTGRESQL.get(extract_major_minor_version(version))
     return [str(major) for major in found] if found else None
 
 

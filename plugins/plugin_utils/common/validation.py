@@ -26,6 +26,10 @@ TYPES: dict = {"str": str, "path": str, "dict": dict, "list": list, "bool": bool
 STRING_HINT = """, which is a string. Define it in YAML, or pass it as JSON: -e '{"name": ...}'"""
 
 
+class Unverified(str):
+    """The message for a setting that Cistern's tables do not list, but that the server may accept."""
+
+
 def format_variable_with_location(host, key, name=None):
     """Return a variable's name for error messages: "name (file:line)", or only the name if its origin is unknown."""
     origin = host.origins.get(key)

@@ -1,16 +1,19 @@
 """Validate Redis settings against the schema in data/directives.yml, and format them as redis.conf.
 
 `config` is {directive: value}, as in the inventory, and `schema` is from schema.load_directives(). `version` is a Redis
-version ("7.0.15", "8.0", or a package's "5:7.0.15-1"), "valkey 8.0.1", or None if it is unknown. With None, a setting
-is valid if any covered version accepts it.
+version ("7.0.15", "8.0", or a package's "5:7.0.15-1"), "valkey 8.0.1", "valkey", or None if it is unknown. With None,
+a setting is valid if any covered version accepts it.
+
+The schema does not list hidden directives, or anything that later versions add. is_certain() separates the problems
+that the installed server must decide.
 """
 
 import re
 from typing import NamedTuple
 
 from ansible_collections.cistern.core.plugins.module_utils.host import secrets
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code, extract_error_code
+from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint, is_misspelling
 
 from .acl import validate_rename_command_lines, validate_user_lines
 from .conf_syntax import convert_value_to_conf_lines, format_scalar, parse_size, quote_argument
@@ -31,6 +34,18 @@ __all__ = [
 ]
 
 SUPPORTED_VERSIONS = ("6.0", "6.2", "7.0", "7.2", "7.4", "valkey 8.0", "8.0")
+# The newest series of Redis and of Valkey that the schema describes.
+NEWEST_SERIES = [8, 0]
+# The errors that a later version may not have.
+VERSION_DEPENDENT_CODES = (
+    *("REDIS_DIRECTIVE_TOO_NEW", "REDIS_DIRECTIVE_VALKEY_ONLY", "VAR_INVALID_CHOICE", "VAR_OUT_OF_RANGE"),
+    *("ACL_CATEGORY_UNKNOWN", "ACL_COMMAND_UNKNOWN", "ACL_RULE_UNKNOWN", "REDIS_RENAME_UNKNOWN_COMMAND"),
+)
+# The temporary server does not enforce the bounds of these directives (see data/directives.yml).
+OWN_BOUNDS = ("databases", "hz", "maxclients", "port", "tls-port")
+# Stands in for the entry of a directive that the schema lacks. Since Redis 7.0, the server splits a single argument
+# if the directive takes several.
+UNLISTED = {"type": "string", "many": True}
 
 
 class Problem(NamedTuple):
@@ -54,16 +69,17 @@ class Version(NamedTuple):
     @classmethod
     def parse(cls, text: str) -> "Version":
         """Parse a version string, or raise ValueError. Valkey 8 counts as Redis 7.2, from which it was forked."""
+        if "valkey" in text.lower():
+            return cls(True, (7, 2))
         found = VERSION_PATTERN.search(text)
         if not found:
             raise ValueError(f"[REDIS_VERSION_INVALID] {text!r} is not a version such as 7.0.15")
-        valkey = "valkey" in text.lower()
-        return cls(valkey, (7, 2) if valkey else (int(found[1]), int(found[2])))
+        return cls(False, (int(found[1]), int(found[2])))
 
     @classmethod
     def is_parsable(cls, text: str) -> bool:
-        """Whether a string contains a major and a minor version number, such as "7.0"."""
-        return bool(VERSION_PATTERN.search(text))
+        """Whether a string contains a major and a minor version number, such as "7.0", or names Valkey."""
+        return "valkey" in text.lower() or bool(VERSION_PATTERN.search(text))
 
     def __str__(self) -> str:
         return "Valkey" if self.valkey else f"{self.series[0]}.{self.series[1]}"
@@ -160,26 +176,53 @@ def _check_version_support(name: str, schema: dict, version: Version) -> str | N
     return None
 
 
-def _check_unknown_directive(name: str, config: dict, schema: dict) -> str | None:
-    """Return the error for a directive that is not in the schema, or None if it may belong to a Redis module."""
+def _check_unknown_directive(name: str, value: object, schema: dict) -> str:
+    """Return the error for a directive that is not in the schema."""
     if name == "sentinel":
         return "[REDIS_DIRECTIVE_SENTINEL_ONLY] is valid only in sentinel.conf"
-    if "." in name and config.get("loadmodule") and re.fullmatch(r"[A-Za-z0-9_.-]+", name):
-        return None
-    return "[REDIS_DIRECTIVE_UNKNOWN] is not a Redis directive" + format_spelling_hint(
-        name.lower().replace("_", "-"), schema, alike=0.7
+    return _check_structure(value, UNLISTED) or (
+        f"[REDIS_DIRECTIVE_UNKNOWN] is not a known Redis directive{format_directive_hint(name, schema)}"
     )
+
+
+def format_directive_hint(name: str, schema: dict) -> str:
+    """Return "; did you mean X?" for a name that is similar to a directive in the schema, or ""."""
+    return "" if name in schema else format_spelling_hint(_normalize_name(name), schema, alike=0.7)
+
+
+def _normalize_name(name: str) -> str:
+    return name.lower().replace("_", "-")
+
+
+def is_certain(problem: Problem, schema: dict, version: str | None) -> bool:
+    """Whether a problem is an error, although the server may have features that the schema lacks."""
+    code, name = extract_error_code(problem.message), str(problem.key)
+    if code == "REDIS_DIRECTIVE_UNKNOWN":
+        return not re.fullmatch(r"[A-Za-z][A-Za-z0-9_.-]*", name) or is_misspelling(_normalize_name(name), schema)
+    if code not in VERSION_DEPENDENT_CODES or name in OWN_BOUNDS:
+        return True
+    found = VERSION_PATTERN.search(version or "")
+    if not found or [int(found[1]), int(found[2])] > NEWEST_SERIES:
+        return False
+    # The list of commands lacks those that Valkey has added.
+    return not (code == "ACL_COMMAND_UNKNOWN" and Version.parse(found.string).valkey)
+
+
+def _check_structure(value: object, spec: dict) -> str | None:
+    """Return the error for a value that cannot be written to redis.conf, or None."""
+    try:
+        if value is not None:
+            convert_value_to_conf_lines(value, spec)
+    except ValueError as error:
+        return add_default_error_code("[VAR_INVALID_FORMAT]", error)
+    return None
 
 
 def _validate_directive(name: str, value: object, spec: dict) -> str | None:
     """Return the error in one directive's value, ignoring other directives, or None."""
     items = value if isinstance(value, (list, tuple)) else [value]
-    try:
-        lines = convert_value_to_conf_lines(value, spec)
-    except ValueError as error:
-        return add_default_error_code("[VAR_INVALID_FORMAT]", error)
     found = [validate_yaml_type(item, spec) for item in items] + [
-        validate_directive_arguments(line, spec) for line in lines
+        validate_directive_arguments(line, spec) for line in convert_value_to_conf_lines(value, spec)
     ]
     return next((message for message in found if message), None)
 
@@ -193,13 +236,16 @@ def _find_invalid_settings_for_version(
     valid: dict[str, list[list[str]]] = {}
     for name, value in config.items():
         if not isinstance(name, str) or name not in schema:
-            message = _check_unknown_directive(str(name), config, schema)
-            found += [(name, message)] if message else []
+            found.append((name, _check_unknown_directive(str(name), value, schema)))
             continue
         if value is None:
             continue
         spec = get_schema_entry(name, schema, text)
-        message = _check_version_support(name, schema, version) or _validate_directive(name, value, spec)
+        message = (
+            _check_structure(value, spec)
+            or _check_version_support(name, schema, version)
+            or _validate_directive(name, value, spec)
+        )
         if not message and spec.get("package") == "vendor" and not vendor and format_scalar(value).lower() == "yes":
             message = (
                 "[REDIS_DIRECTIVE_NEEDS_JEMALLOC] is not supported by the distribution's package, "
@@ -257,13 +303,17 @@ def format_config_lines(config: dict, schema: dict) -> list[str]:
 
     `include` lines precede the other directives, so that included files cannot override them. Only `save` lines precede
     the includes: after an include, Redis 7.0 keeps only the last `save` line (see setConfigSaveOption in config.c).
+    Directives that the schema lacks come last, because one may be a new name for a directive of the baseline.
     """
+
+    def rank(name):
+        return name != "save" or not config.get("include"), name != "include", name not in schema, name
+
     out = []
-    for name in sorted(config, key=lambda key: (key != "save" or not config.get("include"), key != "include", key)):
+    for name in sorted(config, key=rank):
         if config[name] is None:
             continue
-        # A module's directive is not in the schema, so its value is split into arguments without validation.
-        spec = get_schema_entry(name, schema, None) if name in schema else {"type": "module", "many": True}
+        spec = get_schema_entry(name, schema, None) if name in schema else UNLISTED
         out += [
             " ".join([name, *map(quote_argument, line)]) for line in convert_value_to_conf_lines(config[name], spec)
         ]

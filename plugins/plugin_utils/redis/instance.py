@@ -50,6 +50,7 @@ def read_instance_from_inventory(inventory, name, facts=None, observed=None):
         demands=instance.get("demands", False),
         # Only for validation against the hosts. Alert rules must not depend on whether a run has inspected Redis.
         baseline_overrides=instance.get("baseline_overrides", {}) if facts else {},
+        rejected=instance.get("rejected", {}) if facts else {},
     )
 
 
@@ -92,6 +93,8 @@ class Instance(typing.NamedTuple):
     demands: bool = False
     # Reported by the host: the values with which included files or a custom template replace the baseline.
     baseline_overrides: dict = {}
+    # Reported by the host: {directive: reason} for the directives that the installed server rejects.
+    rejected: dict = {}
 
     @property
     def flavor(self):

@@ -2,7 +2,7 @@
 
 import itertools
 
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import parse_integer_or_default
+from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import Unverified, parse_integer_or_default
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import backup as redis_backup
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates as redis_certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployment_checks as redis_deployment_checks
@@ -49,7 +49,11 @@ def validate_inventory(instances, options, schema, sentinel_hosts=(), deployment
             *reject_redis_downgrade(instance),
             *(instance.facts or {}).get("wrong", []),
         ]:
-            errors.setdefault(text, []).append(instance.name)
+            # An installed server has already decided.
+            if not (
+                isinstance(text, Unverified) and instance.flavor.server in (instance.facts or {}).get("packages", ())
+            ):
+                errors.setdefault(text, []).append(instance.name)
     declared = deployments or redis_deployments.build_deployments(instances, sentinel_hosts, options)
     sentinel_only = list(list_sentinel_only_hosts(instances, sentinel_hosts, declared))
     for sentinel_host in sentinel_only:
@@ -70,6 +74,11 @@ def validate_inventory(instances, options, schema, sentinel_hosts=(), deployment
         *redis_backup.check_repositories(instances),
     ]:
         (errors if is_error else warnings).setdefault(text, []).extend(names)
+    if all(isinstance(text, Unverified) for text in errors):
+        # These never stop a run on their own. Before the hosts are inspected, it is too early for a warning.
+        inspected = {instance.name for instance in instances if instance.facts}
+        warnings |= {text: names for text, names in errors.items() if inspected & {*names}}
+        errors = {}
     return _append_host_names_to_messages(errors, instances), _append_host_names_to_messages(warnings, instances)
 
 

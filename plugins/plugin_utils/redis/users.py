@@ -10,7 +10,11 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import users as
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_variable_with_location
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis_directives
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables import get_redis_version, qualify_version
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables import (
+    get_redis_version,
+    mark_unverified,
+    qualify_version,
+)
 
 VARIABLE = "redis_users"
 # ub-common-name of RFC 5280.
@@ -109,7 +113,8 @@ def validate_users(instance, schema):
         if not text and select_present_users([user]):
             text = _validate_user(instance, user) or _validate_acl_rules(instance, user, schema)
         if text:
-            yield insert_after_error_code(f"{where}: {name!r}", text)
+            # Keep the type, which may be Unverified.
+            yield type(text)(insert_after_error_code(f"{where}: {name!r}", text))
     yield from _find_removed_replication_or_sentinel_users(instance, select_present_users(declared), where)
 
 
@@ -209,17 +214,17 @@ def _validate_acl_rules(instance, user, schema):
         )
     depends_on = {name: value for name, value in instance.get_merged_directives().items() if name in _DEPENDS_ON}
     line = f"{user['name']} {rules}".strip()
+    version = qualify_version(instance, get_redis_version(instance))
     found = redis_directives.find_invalid_settings(
-        {**depends_on, "user": [line]},
-        schema,
-        qualify_version(instance, get_redis_version(instance)),
-        vendor=True,
-        together=False,
+        {**depends_on, "user": [line]}, schema, version, vendor=True, together=False
     )
-    message = next((each.message for each in found if each.key == "user"), "")
+    problem = next((each for each in found if each.key == "user"), None)
+    if not problem:
+        return ""
     # The caller adds the user name, so keep only the text after it.
-    detail = message.partition(f"{user['name']!r} ")[2]
-    return f"[{extract_error_code(message)}] {detail}" if detail else message
+    detail = problem.message.partition(f"{user['name']!r} ")[2]
+    text = f"[{extract_error_code(problem.message)}] {detail}" if detail else problem.message
+    return text if redis_directives.is_certain(problem, schema, version) else mark_unverified(text)
 
 
 def _find_removed_replication_or_sentinel_users(instance, users, where):

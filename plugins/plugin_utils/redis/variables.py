@@ -16,6 +16,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import (
     normalize_path,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
+    Unverified,
     format_variable_with_location,
     parse_integer_or_default,
 )
@@ -107,13 +108,18 @@ def _validate_variable_formats_and_ranges(instance, options):
 
 
 def validate_redis_conf_settings(instance, schema):
-    """Yield the errors in an instance's directives. Before an upgrade, they must be valid in both versions."""
+    """Yield the errors in an instance's directives. Before an upgrade, they must be valid in both versions.
+
+    A message is an Unverified if only the server can decide.
+    """
     current, pinned = get_redis_version(instance), get_pinned_version(instance)
-    errors = list(_validate_directives(instance, schema, qualify_version(instance, current)))
-    yield from errors
-    if pinned and not errors and parse_major_minor_version(current) < parse_major_minor_version(pinned):
+    messages = list(_validate_directives(instance, schema, qualify_version(instance, current)))
+    yield from messages
+    is_valid = all(isinstance(text, Unverified) for text in messages)
+    if pinned and is_valid and parse_major_minor_version(current) < parse_major_minor_version(pinned):
         for text in _validate_directives(instance, schema, qualify_version(instance, pinned)):
-            yield add_context_to_message(f"after the upgrade to {pinned}", text)
+            if not isinstance(text, Unverified):
+                yield add_context_to_message(f"after the upgrade to {pinned}", text)
 
 
 def _validate_directives(instance, schema, version):
@@ -129,27 +135,29 @@ def _validate_directives(instance, schema, version):
         # With redis_tls, Cistern sets the directives that these depend on.
         and not (instance.get_tls_setting() != "off" and name.startswith("tls-"))
     }
+    rejected = dict(instance.rejected)
     for layer in LAYERS:
         values = instance.values.get(layer)
         for key, value in values.items() if isinstance(values, dict) else ():
-            messages = (
-                [f"[REDIS_DIRECTIVE_MANAGED] is managed by Cistern; {MANAGED_DIRECTIVES[key]}"]
-                if key in MANAGED_DIRECTIVES
-                else [
-                    problem.message
-                    for problem in redis_directives.find_invalid_settings(
-                        {key: value}, schema, version, vendor, together=False
-                    )
-                ]
-            )
-            if key == "rename-command" and not messages and value is not None:
-                messages += filter(None, [redis_links.check_renamed_commands(value, instance.get_redis_mode())])
-            if messages:
+            where = format_variable_with_location(instance, (layer, key), f"{key} in {layer}")
+            problems = redis_directives.find_invalid_settings({key: value}, schema, version, vendor, together=False)
+            errors = [each.message for each in problems if redis_directives.is_certain(each, schema, version)]
+            if key in MANAGED_DIRECTIVES:
+                errors = [f"[REDIS_DIRECTIVE_MANAGED] is managed by Cistern; {MANAGED_DIRECTIVES[key]}"]
+            if key == "rename-command" and not errors and value is not None:
+                errors += filter(None, [redis_links.check_renamed_commands(value, instance.get_redis_mode())])
+            if errors or problems:
                 merged.pop(key, None)
-            for text in messages:
-                yield add_context_to_message(
-                    format_variable_with_location(instance, (layer, key), f"{key} in {layer}"), text
-                )
+            if errors:
+                rejected.pop(key, None)
+                yield from (add_context_to_message(where, text) for text in errors)
+            else:
+                yield from (mark_unverified(add_context_to_message(where, each.message)) for each in problems)
+    for name, reason in rejected.items():
+        yield (
+            f"[REDIS_CONFIG_REJECTED] {instance.locate_setting_in_inventory(name)[0]}: the installed "
+            f"{instance.flavor.title} rejects it: {reason}{redis_directives.format_directive_hint(name, schema)}"
+        )
     for problem in redis_directives.find_invalid_settings(merged, schema, version, vendor):
         found = next(
             (
@@ -165,6 +173,11 @@ def _validate_directives(instance, schema, version):
             else problem.key
         )
         yield add_context_to_message(where, problem.message)
+
+
+def mark_unverified(text: str) -> Unverified:
+    """Return the message for a setting that only the server can verify."""
+    return Unverified(f"{text} (the server may accept it, and decides before redis.conf is written)")
 
 
 def reject_redis_downgrade(instance):
@@ -192,7 +205,7 @@ def get_redis_version(instance):
 
 def qualify_version(instance, version):
     """Return a version number, or None if it is unknown, as the schema of directives names it for the flavor."""
-    return version if instance.flavor == flavors.REDIS else f"{instance.flavor.name} {version or '8.0'}"
+    return version if instance.flavor == flavors.REDIS else f"{instance.flavor.name} {version or ''}".strip()
 
 
 def get_pinned_version(instance):

@@ -266,6 +266,25 @@ def test_rejects_malformed_module_directive_name(name):
     assert message == Message("REDIS_DIRECTIVE_UNKNOWN")
 
 
+@pytest.mark.parametrize(
+    ("name", "value", "is_certain"),
+    [
+        *[(name, 1, True) for name in ("Port", "max_clients", "maxmemory-polcy", "tiemout", "a b", "sentinel", 6379)],
+        ("new-directive", "two\nlines", True),
+        ("availability-zone", "two\nlines", True),
+        ("databases", 10**6, True),
+        ("appendonly", "maybe", True),
+        *[(name, 1, False) for name in ("active-defrag-cycle-us", "cluster-announce-client-port", "cluster-databases")],
+        ("search.threads", 4, False),
+        ("notify-keyspace-events", "Eoc", False),
+        ("rename-command", "delex ''", False),
+    ],
+)
+def test_only_the_server_can_reject_what_a_newer_version_may_support(name, value, is_certain):
+    [problem] = redis.find_invalid_settings({name: value}, SCHEMA, "8.4", together=False)
+    assert redis.is_certain(problem, SCHEMA, "8.4") is is_certain
+
+
 def test_rejects_numeric_directive_name():
     assert errors_for({6379: "x"}) == [Message("REDIS_DIRECTIVE_UNKNOWN")]
 
@@ -318,8 +337,8 @@ def test_rejects_invalid_version_string():
         ({"save": "900 1", "include": None, "appendonly": "no"}, ["appendonly no", "save 900 1"]),
         # Module directives.
         (
-            {"search.threads": 4, "search.path": ["/a 1", ["/b", "x y"]]},
-            ["search.path /a 1", 'search.path /b "x y"', "search.threads 4"],
+            {"search.threads": 4, "search.path": ["/a 1", "/b"], "timeout": 1},
+            ["timeout 1", 'search.path "/a 1"', "search.path /b", "search.threads 4"],
         ),
         ({"masteruser": "a\x01\x7f b"}, ['masteruser "a\\x01\\x7f b"']),
         ({"oom-score-adj-values": "0 200 800"}, ["oom-score-adj-values 0 200 800"]),

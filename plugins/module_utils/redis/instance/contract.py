@@ -66,6 +66,8 @@ class Have(typing.TypedDict):
     wanted: Settings
     on_disk: Settings | None
     running: Settings | None
+    # the changed directives that CONFIG SET cannot change, according to the installed server
+    immutable: list[str]
     # the settings that apply to the existing data: those of the running server, or those that load its files
     current: Settings
     # whether an empty, running server would move to data files that contain keys

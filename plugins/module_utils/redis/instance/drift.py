@@ -8,6 +8,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis import include as redis_include
+from ansible_collections.cistern.core.plugins.module_utils.redis import temporary_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import Link
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import (
@@ -45,7 +46,8 @@ def detect_instance_drift(want: Want) -> dict:
 
     In the result, `differs` is whether changes are needed, `notes` has warnings, and `wrong` has the errors that must
     stop the playbook before it changes anything. `version` is the running version or None, and `restart_risks` has the
-    errors that a restart would cause, for example after an upgrade.
+    errors that a restart would cause, for example after an upgrade. `rejected` is {directive: reason} if the installed
+    server rejects directives of the new redis.conf.
     """
     errors = want["template_errors"] + check_path_access(want)
     if not redis_server.is_redis_installed():
@@ -92,6 +94,8 @@ def detect_instance_drift(want: Want) -> dict:
         errors += error.args
     except UNUSABLE as error:
         errors.append(str(error))
+    except temporary_server.DirectivesRejected:
+        found["rejected"] = temporary_server.find_rejected_directives(want["conf"]["content"] or "")
     except FAILURES:
         found |= certificate.check_certificate_files_for_renewal(want["certificate"])
     return {**found, "wrong": errors}
@@ -105,7 +109,7 @@ def read_state_and_plan_changes(want: Want, link: Link) -> tuple[Have, list[Step
 
 def _plan_and_check_data_safety(want: Want, have: Have) -> list[Step]:
     known = get_immutable_directives(want["immutable"], have["running_version"] or have["version"])
-    steps = plan_instance_changes({**want, "immutable": known}, have)
+    steps = plan_instance_changes({**want, "immutable": [*known, *have["immutable"]]}, have)
     have["confirmed"] = safety.refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
     return steps
 

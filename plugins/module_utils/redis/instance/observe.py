@@ -47,6 +47,7 @@ def read_instance_state(want: Want, link: Link) -> Have:
         "on_disk": None,
         "running": None,
         "running_version": None,
+        "immutable": [],
         "current": {},
         "destination_has_data": False,
         "memory_bytes": 0,
@@ -86,9 +87,11 @@ def read_instance_state(want: Want, link: Link) -> Have:
         _validate_include_and_acl_files(want)
         return have
     rules = {user["name"]: redis_users.build_rules(user) for user in want["users"]}
-    have["version"], have["wanted"] = redis_shadow.query_version_and_settings(want["conf"]["content"], rules)
-    redis_acl_file.validate_rules(have["wanted"], have["version"])
     text = found[path]["text"] if found[path] else None
+    # A hidden directive that only the old file sets must return to its default.
+    old_names = redis_conf.list_directive_names(text or "")
+    have["version"], have["wanted"] = redis_shadow.query_version_and_settings(want["conf"]["content"], rules, old_names)
+    redis_acl_file.validate_rules(have["wanted"], have["version"])
     have["passwords"] = [want["password"], redis_conf.get_directive_value(text or "", "requirepass")]
     renamed = required_commands.find_renamed_commands(path, text or "")
     if text is not None:
@@ -238,7 +241,11 @@ def _read_running_server_state(want: Want, have: Have, text, link: Link):
     }
     link.client = client
     have["descriptors"] = systemd.read_open_files_limit(have["unit"]["pid"])
-    have["running"] = redis_server.read_running_settings(client)
+    wanted = {name: value for name, value in have["wanted"].items() if not name.startswith(redis_users.KEY)}
+    have["running"] = running = redis_server.read_running_settings(client, wanted)
+    changed = {name: value for name, value in wanted.items() if running.get(name, value) != value}
+    if changed and redis_server.parse_major_minor_version(have["version"]) >= [7, 0]:
+        have["immutable"] = redis_shadow.find_immutable_directives(want["conf"]["content"] or "", changed)
     have["running_version"] = flavors.get_server_version(info)
     have["keys"] = sum(databases.values())
     have["databases"] = list(databases)

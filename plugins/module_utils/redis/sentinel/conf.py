@@ -43,6 +43,8 @@ DEFAULTS = {
     "notification-script": "",
     "client-reconfig-script": "",
 }
+# Valkey accepts both names, but saves the first (rewriteConfigSentinelOption in src/sentinel.c).
+ALIASES = {"primary-reboot-down-after-period": "master-reboot-down-after-period"}
 GLOBAL_DEFAULTS = {
     "announce-ip": "",
     "announce-port": "0",
@@ -115,7 +117,7 @@ def parse_config(text):
             monitor = found["monitors"].setdefault(args[0], dict(DEFAULTS))
             monitor.update(address=args[1], port=args[2], quorum=args[3])
         elif option not in STATE_OPTIONS and len(args) > 1:
-            found["monitors"].setdefault(args[0], dict(DEFAULTS))[option] = " ".join(args[1:])
+            found["monitors"].setdefault(args[0], dict(DEFAULTS))[ALIASES.get(option, option)] = " ".join(args[1:])
     required = " ".join(found["settings"].get("requirepass", []))
     found["passwords"] = ([hash_password(required)] if required else []) if users is None else users
     return found

@@ -1,0 +1,11 @@
+common:
+  redis_config: {cluster-slot-stats-enabled: true, maxmemory-policy: allkeys-lrm, io-threads: 200, key-load-delay: 1, search.threads: 2}
+  redis_users: [{name: app, password: long enough for all, rules: ~* +delex}]
+hosts: {a: {says: {redis_version: '8.4'}, facts: {}}}
+warnings:
+  - [REDIS_DIRECTIVE_VALKEY_ONLY, cluster-slot-stats-enabled, redis_config]
+  - [VAR_INVALID_CHOICE, maxmemory-policy, allkeys-lrm]
+  - [VAR_OUT_OF_RANGE, io-threads, 200]
+  - [REDIS_DIRECTIVE_UNKNOWN, key-load-delay]
+  - [REDIS_DIRECTIVE_UNKNOWN, search.threads]
+  - [ACL_COMMAND_UNKNOWN, redis_users, delex]
