@@ -62,7 +62,7 @@ def test_validation_reports_every_directive_that_the_server_rejects(instance):
 @pytest.mark.newest_server
 def test_newer_directives_values_and_commands_are_applied_live(start_newest):
     instance = start_newest("redis")
-    instance.variables["redis_users"] = [{"name": "app", "password": "long enough for all", "rules": "~* +delex"}]
+    instance.variables["redis_users"] = [{"name": "app", "password": "the password of app", "rules": "~* +delex"}]
     change = {"cluster-slot-stats-enabled": "cpu", "maxmemory-policy": "allkeys-lrm", "stream-idmp-maxsize": 7}
     pid = instance.service.pid
     assert apply(instance, change) and apply(instance, change) == []
@@ -102,7 +102,7 @@ def test_sentinel_setting_that_valkey_saves_under_another_name_converges(network
     monkeypatch.setattr(local_services, "NEWEST", "valkey")
     cache = SentinelDeployment(network).converge().wait_until_healthy()
     for period in (5000, None):
-        cache.variables["redis_sentinel_config"]["master-reboot-down-after-period"] = period
+        cache.variables["redis_sentinel_config"] = {"master-reboot-down-after-period": period} if period else {}
         assert all(result["changed"] for result in cache.configure_sentinels())
         assert ("reboot-down-after-period cache 5000" in cache.sentinels[0].config_file.read_text()) is bool(period)
         cache.assert_sentinels_unchanged()

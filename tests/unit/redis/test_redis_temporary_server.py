@@ -29,5 +29,5 @@ def test_redis_version_is_read_from_info_or_from_the_binary_if_info_is_disabled(
     binary.write_text("#!/bin/sh\necho Valkey server v=8.1.1 sha=0\n", encoding="utf-8")
     binary.chmod(0o755)
     monkeypatch.setattr(redis_server, "BINARY", str(binary))
-    monkeypatch.setattr(redis_server, "read_running_settings", lambda _client: {"port": "6379"})
+    monkeypatch.setattr(redis_server, "read_running_settings", lambda _client, _names: {"port": "6379"})
     assert temporary_server._read_settings(Server(answer), {}) == (version, {"port": "6379"})
