@@ -308,7 +308,7 @@ def _describe_directives(instance, mode):
 
 def _convert_to_inventory_value(text, kind):
     """Convert a value from CONFIG GET to the form that an operator would write. `kind` is its type in the schema."""
-    if kind == "bool":
+    if kind == "bool" and text in ("yes", "no"):  # A newer server may have more values.
         return text == "yes"
     if kind in ("int", "long"):
         return int(text)

@@ -81,6 +81,7 @@ def test_first_run_keeps_settings_users_and_keys_of_a_standalone_server(network)
             "notify-keyspace-events": "Ex",
             "client-output-buffer-limit": "pubsub 1mb 1mb 5",
             "hash-max-ziplist-entries": 99,
+            "key-load-delay": 1,
             "rename-command": 'FLUSHALL ""',
             "user orders": f"on >{USER_PASSWORD} ~orders:* &events +@read +set",
             "user legacy": f"on #{digest} ~* +get",
@@ -106,7 +107,7 @@ def test_first_run_keeps_settings_users_and_keys_of_a_standalone_server(network)
     deployment.converge().configure("restart")
     assert server.service.pid != pid
     assert (read_settings(server), read_users(server)) == before
-    assert server.call("GET", "orders:1") == "kept"
+    assert server.call("GET", "orders:1") == "kept" and server.get_config("key-load-delay") == "1"
     assert "flushall" in server.config_file.read_text().lower()
     assert not deployment.configure()[0]["changed"]
 

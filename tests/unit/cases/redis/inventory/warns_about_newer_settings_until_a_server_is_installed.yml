@@ -3,9 +3,9 @@ common:
   redis_users: [{name: app, password: the password of app, rules: ~* +delex}]
 hosts: {a: {says: {redis_version: '8.4'}, facts: {}}}
 warnings:
-  - [REDIS_DIRECTIVE_VALKEY_ONLY, cluster-slot-stats-enabled, redis_config]
-  - [VAR_INVALID_CHOICE, maxmemory-policy, allkeys-lrm]
-  - [VAR_OUT_OF_RANGE, io-threads, 200]
-  - [REDIS_DIRECTIVE_UNKNOWN, key-load-delay]
-  - [REDIS_DIRECTIVE_UNKNOWN, search.threads]
-  - [ACL_COMMAND_UNKNOWN, redis_users, delex]
+  - [REDIS_DIRECTIVE_VALKEY_ONLY, cluster-slot-stats-enabled, redis_config, '[a]']
+  - [VAR_INVALID_CHOICE, maxmemory-policy, allkeys-lrm, '[a]']
+  - [VAR_OUT_OF_RANGE, io-threads, 200, '[a]']
+  - [REDIS_DIRECTIVE_UNKNOWN, key-load-delay, '[a]']
+  - [REDIS_DIRECTIVE_UNKNOWN, search.threads, '[a]']
+  - [ACL_COMMAND_UNKNOWN, redis_users, delex, '[a]']
