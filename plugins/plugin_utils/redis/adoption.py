@@ -98,7 +98,7 @@ def validate_variables(adopted: Adopted):
     }
     instances, sentinels = ([hosts[name] for name in names] for names in (adopted.instances, adopted.sentinels))
     return inventory.validate_inventory(
-        instances, schema.load_role_argument_spec(), schema.load_directives(), sentinels
+        instances, schema.load_role_argument_spec(), schema.load_directives(), sentinels, is_adoption=True
     )[0]
 
 

@@ -23,11 +23,12 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables impor
 __all__ = ["Instance", "validate_inventory", "describe_machine_wide_settings"]
 
 
-def validate_inventory(instances, options, schema, sentinel_hosts=(), deployments=None):
+def validate_inventory(instances, options, schema, sentinel_hosts=(), deployments=None, is_adoption=False):
     """Validate the Redis inventory and return (errors, warnings).
 
     A message that applies to several hosts appears once, and lists them. `sentinel_hosts` are the hosts of the group
     redis_sentinel. `deployments` is the result of build_deployments(), and is computed here if it is omitted.
+    `is_adoption` means that the settings come from running servers.
     """
     errors: dict = {}
     warnings: dict = {}
@@ -38,6 +39,7 @@ def validate_inventory(instances, options, schema, sentinel_hosts=(), deployment
             for text in validate_instance_variables(sentinel_host, optional):
                 errors.setdefault(text, []).append(sentinel_host.name)
     for instance in instances:
+        is_installed = is_adoption or instance.flavor.server in (instance.facts or {}).get("packages", ())
         for text in [
             *validate_instance_variables(instance, options),
             *validate_redis_conf_settings(instance, schema),
@@ -50,9 +52,7 @@ def validate_inventory(instances, options, schema, sentinel_hosts=(), deployment
             *(instance.facts or {}).get("wrong", []),
         ]:
             # An installed server has already decided.
-            if not (
-                isinstance(text, Unverified) and instance.flavor.server in (instance.facts or {}).get("packages", ())
-            ):
+            if not (is_installed and isinstance(text, Unverified)):
                 errors.setdefault(text, []).append(instance.name)
     declared = deployments or redis_deployments.build_deployments(instances, sentinel_hosts, options)
     sentinel_only = list(list_sentinel_only_hosts(instances, sentinel_hosts, declared))
@@ -132,7 +132,7 @@ def describe_machine_wide_settings(instances, playing):
 def _append_host_names_to_messages(found, instances):
     all_hosts = {instance.name for instance in instances}
     return [
-        text if len(all_hosts) > 1 and all_hosts <= set(names) else f"{text} [{', '.join(dict.fromkeys(names))}]"
+        str(text) if len(all_hosts) > 1 and all_hosts <= set(names) else f"{text} [{', '.join(dict.fromkeys(names))}]"
         for text, names in found.items()
     ]
 

@@ -12,8 +12,9 @@ from ..errors import BackupFailed, Damaged
 from .take import DUMP
 
 BINARY = flavors.LOCAL.format_program_path("server")
-# Bytes allowed for the process itself, its buffers and fragmentation.
-OVERHEAD_BYTES = 64 << 20
+# Bytes allowed for the process itself, its buffers and fragmentation. With 16384 databases, an empty Redis 8.8 uses
+# 107 MiB of memory and 167 MiB of address space.
+OVERHEAD_BYTES = 128 << 20
 LOAD_SECONDS = 3600
 
 
