@@ -120,7 +120,7 @@ def check_nodes_share_serial_batch(hosts, variables):
 
 def _append_host_names_to_messages(found, node_count):
     return [
-        text if len(set(names)) == node_count > 1 or not names else f"{text} [{', '.join(dict.fromkeys(names))}]"
+        str(text) if len(set(names)) == node_count > 1 or not names else f"{text} [{', '.join(dict.fromkeys(names))}]"
         for text, names in found.items()
     ]
 
