@@ -4,6 +4,7 @@ import multiprocessing
 import signal
 
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.atomic import AtomicMigrator
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.migrate import SlotMigrator
 from cluster_load import SLOTS
 from messages import Message
@@ -31,14 +32,17 @@ def test_next_run_finishes_a_resharding_whose_process_was_killed(cluster):
     load_started = context.Event()
 
     def reshard_until_killed():
-        migrate_keys = SlotMigrator.migrate_keys
+        def die_after(migrate):
+            def migrate_and_die(mover, *arguments):
+                migrate(mover, *arguments)
+                # The last argument is the number of keys, or the marks of the slots that have yet to move.
+                if arguments[-1] and len(cluster.slots(added[0])) > 100:
+                    signal.raise_signal(signal.SIGKILL)
 
-        def migrate_and_die(mover, slot, count):
-            migrate_keys(mover, slot, count)
-            if count and len(cluster.slots(added[0])) > 100:
-                signal.raise_signal(signal.SIGKILL)
+            return migrate_and_die
 
-        SlotMigrator.migrate_keys = migrate_and_die
+        SlotMigrator.migrate_keys = die_after(SlotMigrator.migrate_keys)
+        AtomicMigrator._import_slots = die_after(AtomicMigrator._import_slots)  # Redis 8.4 and later
         load_started.wait()
         cluster.configure()
 
