@@ -15,7 +15,7 @@ import conda  # noqa: E402 - requires the path above
 
 VENV = ROOT / "lab/.state/newest-ansible"
 # The other packages keep their locked versions, so that a failure points to Ansible.
-LOCKED = ("psycopg", "psycopg-binary", "psycopg2-binary", "pytest", "python-dotenv", "redis")
+LOCKED = ("psycopg", "psycopg-binary", "psycopg2-binary", "pytest", "pytest-testinfra", "python-dotenv", "redis")
 TESTS = (
     "tests/unit/common",
     "tests/unit/test_ansible_doc.py",

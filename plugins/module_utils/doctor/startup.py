@@ -12,6 +12,8 @@ LOG_BYTES = 32 << 10
 # Messages from src/aof.c and src/rdb.c. The RDB errors also apply to the base file of an AOF.
 AOF_ERRORS = r"(Bad file format|Unexpected end of file) reading the append only file"
 RDB_ERRORS = r"Short read or OOM loading DB|Internal error in RDB reading|Wrong RDB checksum|Wrong signature trying to"
+# valkey-check-aof rejects a manifest with such a base file (https://github.com/valkey-io/valkey/pull/4739).
+VALKEY_RDB = r"RDB produced by Valkey version (9|\d\d)\."
 STARTED = "eady to accept connections"
 
 
@@ -44,6 +46,8 @@ def find_corrupt_data_file_in_log(want, settings, journal):
         return None
     is_aof = bool(re.search(AOF_ERRORS, errors[-1]))
     marker = ".manifest" if is_aof else ".base."
+    if is_aof and re.search(VALKEY_RDB, log):
+        marker = next((name for name in map(os.path.basename, loaded) if name in errors[-1]), marker)
     names = {os.path.relpath(path, want["directory"]).split(os.sep)[0] for path in (*rdb, *aof)}
     return {
         "error": logs.extract_last_lines(errors[-1])[0],

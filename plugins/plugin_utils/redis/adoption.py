@@ -27,7 +27,7 @@ COPIED_VARIABLES = (
 INPUT_VARIABLES = (*COPIED_VARIABLES, "redis_address", "redis_users")
 # CONFIG GET does not report these directives, so they are copied from the configuration file.
 FILE_DIRECTIVES = ("loadmodule", "rename-command")
-UNRESTRICTED_RULES = {"on", "nopass", "~*", "&*", "+@all", "sanitize-payload"}
+UNRESTRICTED_RULES = {"on", "nopass", "~*", "&*", "+@all", "alldbs", "sanitize-payload"}
 
 
 class Adopted(typing.NamedTuple):

@@ -5,6 +5,7 @@ aof-timestamp-enabled, redis-check-aof can truncate a copy at a given second. It
 recovery reaches back only to the last AOF rewrite.
 """
 
+import contextlib
 import os
 import re
 import shutil
@@ -53,7 +54,7 @@ def copy_aof(job, directory):
     name = f"{job.aof['file']}.manifest"
     shutil.copyfile(os.path.join(source, name), os.path.join(to, name))
     # The last command may be incomplete.
-    _run_redis_check_aof("--fix", os.path.join(to, name))
+    _run_redis_check_aof("--fix", _list_paths_to_check(os.path.join(to, name))[-1])
     return {
         **_read_aof_time_range(os.path.join(to, manifest[-1])),
         "aof_bytes": sum(map(_get_file_size, _list_files(to))),
@@ -89,8 +90,11 @@ def _read_aof_time_range(path):
 def validate_aof(directory):
     """Raise Damaged if the backup directory contains a corrupt AOF."""
     path = _find_manifest_path(directory)
-    if path:
-        _run_redis_check_aof(path)
+    for each in _list_paths_to_check(path) if path else ():
+        if each.endswith(".rdb"):
+            rdb.validate_rdb(each)
+        else:
+            _run_redis_check_aof(each)
 
 
 def truncate_aof(directory, moment):
@@ -98,8 +102,21 @@ def truncate_aof(directory, moment):
     path = _find_manifest_path(directory)
     if not path:
         raise BackupFailed("[BACKUP_AOF_MISSING] this backup has no append-only file")
-    _run_redis_check_aof("--truncate-to-timestamp", str(int(moment)), path)
+    _run_redis_check_aof("--truncate-to-timestamp", str(int(moment)), _list_paths_to_check(path)[-1])
     return os.path.basename(path).removesuffix(".manifest")
+
+
+def _list_paths_to_check(manifest: str) -> list[str]:
+    """Return [manifest], or the files that it lists, oldest first, if redis-check-aof cannot read the base file.
+
+    valkey-check-aof 9.0 and 9.1 reject the RDB signature of Valkey 9 (https://github.com/valkey-io/valkey/pull/4739).
+    """
+    directory, name = os.path.split(manifest.removesuffix(".manifest"))
+    paths = [os.path.join(directory, os.path.basename(each)) for each in _read_manifest(directory, name)]
+    with contextlib.suppress(FileNotFoundError, IndexError), open(paths[0], "rb") as file:
+        if file.read(6) == b"VALKEY":
+            return paths
+    return [manifest]
 
 
 def _find_manifest_path(directory):
