@@ -121,7 +121,7 @@ def test_refused_restore_leaves_the_data_unchanged(job, primary, data, assert_se
     with raises(ModuleFailed, "RESTORE_TIME_TOO_EARLY", "2001-01-01 00:00"):
         job.restore("2001-01-01 00:00")
     limit, policy = primary.get_config("maxmemory"), primary.get_config("maxmemory-policy")
-    primary.call("CONFIG", "SET", "maxmemory-policy", "noeviction", "maxmemory", "100kb")
+    primary.call("CONFIG", "SET", "maxmemory-policy", "noeviction", "maxmemory", "20kb")
     try:
         with raises(ModuleFailed, "RESTORE_EXCEEDS_MAXMEMORY"):
             job.restore()

@@ -59,6 +59,8 @@ def _recover_to_time(directory, manifest, moment):
     os.unlink(os.path.join(directory, DUMP))
     with TemporaryServer(directory, manifest["memory"], (aof.DIRECTORY, name)) as shadow:
         shadow.client(0).save()
-        memory = shadow.client(0).info("memory")["used_memory"]
+        usage = shadow.client(0).info("memory")
+        # The temporary server's many empty databases take about 100 MB in Redis 8.8.
+        memory = usage["used_memory"] - usage["used_memory_startup"]
     shutil.rmtree(os.path.join(directory, aof.DIRECTORY), ignore_errors=True)
     return {**manifest, "memory": memory, **rdb.validate_rdb(os.path.join(directory, DUMP))}
