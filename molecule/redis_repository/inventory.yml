@@ -1,5 +1,5 @@
 # A host that installs Redis from a custom APT repository, as with a mirror or an air-gapped network. The host serves the repository itself;
-# tests/support/redis_archive.py builds it from the distribution's packages with custom version numbers.
+# tests/support/redis_archive.py builds it in the layout of packages.redis.io.
 all:
   vars:
     lab_network: repository
@@ -14,10 +14,10 @@ all:
             redis_package_source: repository
             redis_apt_repository:
               uri: http://127.0.0.1:8099/archive
-              suite: stable
+              suite: bookworm
               components: [main]
-              key: "{{ inventory_dir }}/../../lab/.state/archive.asc"
-            redis_version: "7.0"
+              key: "{{ inventory_dir }}/../../lab/.state/repository-archive.asc"
+            redis_version: "8.0"
             redis_package_hold: true
           hosts:
             pinned: {ansible_host: 10.213.3.11, lab_suite: bookworm}

@@ -1,4 +1,4 @@
-- name: Serve a custom APT repository on the host
+- name: Serve the vendor's packages from the first host
   hosts: localhost
   gather_facts: false
   tasks:
@@ -8,6 +8,6 @@
           - "{{ ansible_playbook_python }}"
           - tests/support/redis_archive.py
           - "{{ lookup('env', 'MOLECULE_SCENARIO_DIRECTORY') }}/inventory.yml"
-          - 7.0.15
+          - "{{ groups.all | sort | first }}"
         chdir: "{{ lookup('env', 'MOLECULE_PROJECT_DIRECTORY') }}"
       changed_when: true

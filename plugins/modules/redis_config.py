@@ -88,6 +88,10 @@ options:
     type: list
     elements: str
     default: []
+  packaged_modules:
+    description: Whether to add loadmodule lines to O(conf) for the Redis modules in the server's package.
+    type: bool
+    default: true
   template_errors:
     description: Reasons why the controller refused a custom template. If there are any, the module fails with them.
     type: list

@@ -17,7 +17,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import CONFIRM_OPTION
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
+from ansible_collections.cistern.core.plugins.module_utils.redis import modes, modules
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import Nodes
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
@@ -68,6 +68,10 @@ options:
     description: The repository of another deployment, in the format of the backup job configuration.
     type: dict
   source_deployment: {description: The deployment whose backups are read from O(source)., type: str, default: ''}
+  modules:
+    description: The Redis modules of the instances, as loadmodule C(lines) and whether to add the C(packaged) modules.
+    type: dict
+    default: {lines: '', packaged: true}
   include_patterns:
     description: Restore only keys that match one of these regexes.
     type: list
@@ -113,6 +117,7 @@ SPEC = {
     "source": {"type": "dict", "no_log": True},
     # Not part of `source`: no_log would mask the deployment's name in all messages.
     "source_deployment": {"type": "str", "default": ""},
+    "modules": {"type": "dict", "default": {"lines": "", "packaged": True}},
     "include_patterns": {"type": "list", "elements": "str", "default": []},
     "exclude_patterns": {"type": "list", "elements": "str", "default": []},
     "password": {"type": "str", "required": True, "no_log": True},
@@ -165,6 +170,7 @@ def list_or_restore_backups(module):
         "include_patterns": params["include_patterns"],
         "exclude_patterns": params["exclude_patterns"],
         "source": source,
+        "modules": modules.format_lines(params["modules"]),
         "confirm": params["confirm"],
     }
     steps = plan_restore(want, have)
@@ -242,6 +248,7 @@ def restore_cluster(module, programs, source, started):
         "include_patterns": params["include_patterns"],
         "exclude_patterns": params["exclude_patterns"],
         "source": source,
+        "modules": modules.format_lines(params["modules"]),
         "confirm": params["confirm"],
     }
     steps = shards_plan.plan_cluster_restore(want, have)

@@ -5,7 +5,7 @@ import tempfile
 from pathlib import Path
 
 import plays
-import redis8_archive
+import redis_archive
 import yaml
 from deployment import SentinelDeployment
 from event import SWITCHOVER, Events
@@ -89,7 +89,7 @@ def prepare_upgrade(cache):
     """Configure backups, then select Redis 8.0 for all later runs."""
     cache.options = ["--extra-vars", json.dumps({"redis_backup": BACKUP})]
     cache.run()
-    cache.options += ["--extra-vars", json.dumps(redis8_archive.publish(cache.nodes["life1"]))]
+    cache.options += ["--extra-vars", json.dumps(redis_archive.publish(cache.nodes["life1"], cache.nodes.values()))]
 
 
 @LIFECYCLE.event(

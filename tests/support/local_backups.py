@@ -124,6 +124,7 @@ class BackupJobs:
             "backup.redis.aof.CHECK": find_program("redis-check-aof"),
             # A job waits for the other processes in its cgroup, which here include pytest.
             "backup.job.CHILD_EXIT_TIMEOUT_SECONDS": 0,
+            "redis.modules.ROOT": str(self.host.root),
             "redis.trust.DIRECTORY": self.host.overrides["module_utils.redis.trust.DIRECTORY"],
         }
         self._environment["OVERRIDES"] = json.dumps(defaults | (overrides or {}))

@@ -75,6 +75,7 @@ class LocalHost:
             "module_utils.redis.client.USER": USER,
             "module_utils.redis.cluster.migrate.CONFLICTS_FILE": f"{root}/var/lib/cistern/redis-cluster-replaced.jsonl",
             "module_utils.redis.connection.CONFIG_FILES": f"{root}/etc/redis/*.conf",
+            "module_utils.redis.modules.ROOT": str(root),
             "module_utils.redis.start_guard.state.DIRECTORY": f"{root}/var/lib/cistern-start-guard",
             "module_utils.redis.trust.DIRECTORY": f"{root}/etc/ssl/cistern-redis",
             "module_utils.redis.users.FILE": {"owner": USER, "group": GROUP, "mode": "0600"},

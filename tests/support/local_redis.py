@@ -26,7 +26,8 @@ class Server:
         self.config_file = host.make_directory("/etc/redis") / self.config_name
         self.data_directory = host.make_directory("/var/lib/redis")
         self.log_file = host.make_directory("/var/log/redis") / f"{self.program}.log"
-        command = [find_program(self.program), self.config_file, "--supervised", "systemd", "--daemonize", "no"]
+        # Like the units of packages.redis.io, this leaves `supervised` to the configuration file.
+        command = [find_program(self.program), self.config_file]
         self.service = host.services.define(self.unit, command, umask=0o007)
 
     def __repr__(self):
@@ -70,7 +71,7 @@ class Sentinel(Server):
 
 def _configure_and_start(server, directives):
     common = {"bind": server.address, "port": server.port, "dir": server.data_directory, "requirepass": PASSWORD}
-    directives = common | directives
+    directives = common | {"supervised": "auto"} | directives
     server.port, server.password = directives["port"], directives["requirepass"]
     server.config_file.write_text("".join(f"{key} {value}\n" for key, value in directives.items() if value is not None))
     server.service.start()

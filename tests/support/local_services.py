@@ -43,6 +43,8 @@ class Service:
         self.command, self.journal, self.kind, self.stop_signal = list(map(str, command)), journal, kind, stop_signal
         self.env, self.popen_options = env or {}, {"cwd": journal.parent, **popen_options}
         self.process, self.started_at, self.enabled = None, 0, False
+        # Whether the process has yet to send READY=1, and its last STATUS.
+        self.is_activating, self.status = False, ""
         # hook(directive, environment) stands in for ExecStartPre, ExecStartPost and ExecStopPost.
         self.hook = lambda _directive, _environment: None
 
@@ -51,8 +53,8 @@ class Service:
         """The process ID, or 0 if the service is not running."""
         return self.process.pid if self.process and self.process.poll() is None else 0
 
-    def start(self):
-        """Start the service unless it is running. Raise RuntimeError if it fails."""
+    def start(self, watch=None):
+        """Start the service unless it is running. Raise RuntimeError if it fails. `watch()` may end the wait."""
         if self.pid:
             return
         self.hook("ExecStartPre", {})
@@ -64,20 +66,28 @@ class Service:
             self.process = subprocess.Popen(
                 self.command, stdin=subprocess.DEVNULL, stdout=output, stderr=output, env=env, **self.popen_options
             )
-            if not self._wait_until_started(notifications):
+            if not self._wait_until_started(notifications, watch):
                 raise RuntimeError(f"{self.command} failed (status {self.process.poll()}): {self.read_journal()}")
         self.hook("ExecStartPost", {})
 
-    def _wait_until_started(self, notifications):
+    def _wait_until_started(self, notifications, watch):
         if self.kind != "notify":
             return self.kind == "simple" or self.process.wait(TIMEOUT_SECONDS) == 0
         if Path(self.command[0]).resolve().is_relative_to(conda.DIRECTORY.resolve()):
             return _wait_for_ready_in_log(self)
         notifications.settimeout(0.02)
+        self.is_activating, self.status = True, ""
         while self.pid and time.monotonic() < self.started_at + TIMEOUT_SECONDS:
-            with contextlib.suppress(TimeoutError):
-                if b"READY=1" in notifications.recv(4096):
-                    return True
+            try:
+                fields = dict(re.findall(r"(\w+)=(.*)", notifications.recv(4096).decode()))
+            except TimeoutError:
+                if watch:
+                    watch()
+                continue
+            self.status = fields.get("STATUS", self.status)
+            if "READY" in fields:
+                self.is_activating = False
+                return True
         return False
 
     def stop(self):
@@ -88,9 +98,9 @@ class Service:
             self.process.wait(TIMEOUT_SECONDS)
             self.hook("ExecStopPost", {"EXIT_STATUS": str(self.process.returncode)})
 
-    def restart(self):
+    def restart(self, watch=None):
         self.stop()
-        self.start()
+        self.start(watch)
 
     def kill(self, power_loss=False):
         """Simulate a crash: kill the process and its children, such as a background save.
@@ -130,9 +140,13 @@ class Service:
     def show(self):
         """Return the output of `systemctl show`."""
         failed = self.process and self.process.poll() not in (None, 0, -self.stop_signal)
+        running = ("activating", "start") if self.is_activating else ("active", "running")
+        active, detail = running if self.pid else ("failed", "failed") if failed else ("inactive", "dead")
         properties = {
             "LoadState": "loaded",
-            "ActiveState": "active" if self.pid else "failed" if failed else "inactive",
+            "ActiveState": active,
+            "SubState": detail,
+            "StatusText": self.status,
             "UnitFileState": "enabled" if self.enabled else "disabled",
             "MainPID": self.pid,
             "ExecMainStartTimestampMonotonic": int(self.started_at * 1e6),
@@ -167,7 +181,7 @@ class ServiceManager(dict):
         self[unit] = Service(command, self.journal_directory / f"{unit}.log", **options)
         return self[unit]
 
-    def systemctl(self, operation, *arguments, seconds=None):
+    def systemctl(self, operation, *arguments, seconds=None, watch=None):
         """Replace module_utils.host.systemd._call_systemctl."""
         if operation == "show":
             units = arguments[: arguments.index("--property")]
@@ -176,12 +190,14 @@ class ServiceManager(dict):
         try:
             for unit in arguments:
                 if not unit.startswith("--"):
-                    self._apply(operation, unit, now="--now" in arguments)
+                    self._apply(operation, unit, "--now" in arguments, watch)
         except RuntimeError as error:
+            if type(error) is not RuntimeError:  # From watch().
+                raise
             return subprocess.CompletedProcess(arguments, 1, "", str(error))
         return subprocess.CompletedProcess(arguments, 0, "", "")
 
-    def _apply(self, operation, unit, now):
+    def _apply(self, operation, unit, now, watch):
         if unit not in self:
             raise RuntimeError(f"Unit {unit} not found.")
         service = self[unit]
@@ -191,8 +207,10 @@ class ServiceManager(dict):
                 (service.start if service.enabled else service.stop)()
         elif operation == "reload":
             service.process.send_signal(signal.SIGHUP)
+        elif operation == "stop":
+            service.stop()
         elif operation != "reset-failed":
-            {"start": service.start, "stop": service.stop, "restart": service.restart}[operation]()
+            {"start": service.start, "restart": service.restart}[operation](watch)
 
     def read_journal(self, unit):
         return self[unit].read_journal() if unit in self else ""

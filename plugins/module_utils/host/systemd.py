@@ -1,5 +1,7 @@
 """Query and control systemd units with systemctl."""
 
+import contextlib
+import math
 import os
 import re
 import subprocess
@@ -15,11 +17,15 @@ DAEMON_RELOAD_SECONDS = 3
 QUERY_TIMEOUT_SECONDS = 120
 # Database units have no timeouts of their own, and loading or saving a large data set takes minutes.
 JOB_TIMEOUT_SECONDS = 3600
+# Redis sends its first status as soon as it has parsed its configuration, before it loads any data
+# (redisSupervisedSystemd in src/server.c). A process that has been silent for this long never will.
+NOTIFICATION_SECONDS = 30
+WATCH_INTERVAL_SECONDS = 5
 # Matches a deleted shared library that is still mapped as executable; see proc_pid_maps(5).
 LIBRARY = re.compile(r"^\S+ ..x. .*/([^/\n]+?\.so(?:\.\d+)*)[^/\n]* \(deleted\)$", re.MULTILINE)
 PROPERTIES = (
     *("LoadState", "ActiveState", "UnitFileState", "NeedDaemonReload", "MainPID", "NRestarts"),
-    *("ExecMainStartTimestampMonotonic", "ActiveEnterTimestampMonotonic"),
+    *("ExecMainStartTimestampMonotonic", "ActiveEnterTimestampMonotonic", "SubState", "StatusText"),
 )
 
 
@@ -27,13 +33,40 @@ class Timeout(RuntimeError):
     """systemctl did not return in time. The job continues in systemd."""
 
 
-def _call_systemctl(*words, seconds=QUERY_TIMEOUT_SECONDS):
-    try:
-        return subprocess.run(["systemctl", *words], capture_output=True, text=True, check=False, timeout=seconds)
-    except subprocess.TimeoutExpired as error:
-        raise Timeout(
-            f"[UNIT_TIMEOUT] systemctl {' '.join(words)} did not finish within {seconds} s; see `systemctl list-jobs`"
-        ) from error
+class NotNotified(Timeout):
+    """A server is running, but systemd will wait forever for it to report that it is ready."""
+
+
+def _call_systemctl(*words, seconds=QUERY_TIMEOUT_SECONDS, watch=None):
+    """Run systemctl and return its result. `watch()` is called periodically, and may raise to stop waiting."""
+    deadline = time.monotonic() + (math.inf if seconds is None else seconds)
+    with subprocess.Popen(["systemctl", *words], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:
+        try:
+            while (remaining := deadline - time.monotonic()) > 0:
+                with contextlib.suppress(subprocess.TimeoutExpired):
+                    output, errors = process.communicate(timeout=min(remaining, WATCH_INTERVAL_SECONDS))
+                    return subprocess.CompletedProcess(process.args, process.returncode, output, errors)
+                if watch:
+                    watch()
+        finally:
+            process.kill()
+    raise Timeout(
+        f"[UNIT_TIMEOUT] systemctl {' '.join(words)} did not finish within {seconds} s; see `systemctl list-jobs`"
+    )
+
+
+def require_notification(unit: str) -> None:
+    """Raise NotNotified if a Redis server or Sentinel is running without notifying systemd, which waits for it."""
+    found = _query_properties([unit])[unit]
+    pid, started = int(found.get("MainPID") or 0), int(found.get("ExecMainStartTimestampMonotonic") or 0) / 1e6
+    is_silent = found.get("SubState") == "start" and pid and not found.get("StatusText")
+    if is_silent and time.clock_gettime(time.CLOCK_MONOTONIC) - started > NOTIFICATION_SECONDS:
+        raise NotNotified(
+            f"[UNIT_NOT_NOTIFIED] {unit} is running as process {pid}, but does not notify systemd, so the unit stays "
+            "in the state activating. The server needs `supervised systemd` in its configuration file, no other value "
+            f"in ExecStart (see `systemctl cat {unit}`), and a build with systemd support. Correct that, make sure "
+            f"that its data is saved, run `systemctl restart {unit}` and rerun."
+        )
 
 
 def read_service_state(unit) -> UnitState:
@@ -144,19 +177,21 @@ def read_journal_tail(unit):
     return logs.read_command_output(*command, seconds=QUERY_TIMEOUT_SECONDS).strip()
 
 
-def run_systemctl(operation, *units, seconds=JOB_TIMEOUT_SECONDS):
+def run_systemctl(operation, *units, seconds=JOB_TIMEOUT_SECONDS, notifies=False):
     """Run a systemctl command. Raises RuntimeError with the unit's last journal lines if it fails.
 
     After a failed start, the unit is stopped. Otherwise systemd would keep restarting it, possibly on another server's
     port or data.
 
-    Raises Timeout after `seconds`. Use seconds=None (no timeout) only for a unit that sets TimeoutStartSec.
+    Raises Timeout after `seconds`. Use seconds=None (no timeout) only for a unit that sets TimeoutStartSec. With
+    `notifies`, which is for Redis and Sentinel, raises NotNotified instead of waiting for a silent server.
     """
     was_stopped = operation == "start" and read_service_state(units[0])["active"] in ("inactive", "failed")
     if operation in ("start", "restart"):
         # Clear the start rate limit (five failures in ten seconds), which outlasts the cause of the failures.
         _call_systemctl("reset-failed", *units)
-    process = _call_systemctl(operation, *units, seconds=seconds)
+    watch = (lambda: require_notification(units[0])) if notifies else None
+    process = _call_systemctl(operation, *units, seconds=seconds, watch=watch)
     if process.returncode == 0:
         return
     message = process.stderr.strip()

@@ -5,14 +5,14 @@ import os
 from ansible_collections.cistern.core.plugins.module_utils.host import logs, systemd
 
 
-def start_or_restart_unit(operation, unit, log="", **timeout):
-    """Start or restart a systemd unit.
+def start_or_restart_unit(operation, unit, log="", **options):
+    """Start or restart a systemd unit. `options` are those of systemd.run_systemctl().
 
     On failure, raise RuntimeError with systemd's error and the lines that were added to `log`, with secrets masked.
     """
     before = _get_log_size(log)
     try:
-        systemd.run_systemctl(operation, unit, **timeout)
+        systemd.run_systemctl(operation, unit, **options)
     except RuntimeError as error:
         raise type(error)("\n".join([str(error), *_read_new_log_lines(log, before)])) from error
 

@@ -9,6 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import conf as 
 from ansible_collections.cistern.core.plugins.module_utils.redis import (
     flavors,
     include,
+    modules,
     temporary_server,
     topology,
     users,
@@ -27,6 +28,7 @@ def inspect_instance(unit, path, password):
 
     * settings, defaults: {directive: string} of the running server and of the installed Redis.
     * lines: {directive: [arguments]} for the directives that only the configuration file shows.
+    * packaged_modules: the paths of the modules in the server's package.
     * password: the password of `default`, or "".
     * users: {name: {rules, is_saved, passwords}}. `passwords` are the plaintext passwords in the files.
     * state: a topology.NodeState. cluster: {nodes, own} from CLUSTER NODES, or None.
@@ -46,20 +48,21 @@ def inspect_instance(unit, path, password):
         link.client, password = _connect(unit, pid, path, text, passwords, sentinel=False)
         settings = redis_server.read_running_settings(link.client, redis_conf.list_directive_names(text))
     client, info = link.client, link.client.info()
-    modules = redis_conf.select_directives(text, ("loadmodule",))
+    module_lines = redis_conf.select_directives(text, ("loadmodule",))
     channels = f"acl-pubsub-default {settings['acl-pubsub-default']}\n" if "acl-pubsub-default" in settings else ""
-    on_disk, running = temporary_server.parse_settings(modules + channels, saved), users.read_users(client)
+    on_disk, running = temporary_server.parse_settings(module_lines + channels, saved), users.read_users(client)
     cluster = None
     if info["cluster_enabled"]:
         nodes, own, _open_slots = parse_cluster_nodes(client.execute_command("CLUSTER", "NODES").splitlines())
         cluster = {"nodes": nodes, "own": own}
     return {
         "settings": settings,
-        "defaults": temporary_server.parse_settings(modules, names=settings),
+        "defaults": temporary_server.parse_settings(module_lines, names=settings),
         "lines": {
             directive: [args for name, args, _line in redis_conf.parse_directives(text) if name == directive]
             for directive in ("include", "loadmodule", "rename-command", "cluster-config-file")
         },
+        "packaged_modules": modules.list_packaged(),
         "password": password,
         "users": {
             name: {

@@ -10,7 +10,7 @@ import time
 import typing
 
 from ..host.endpoint import convert_to_connect_address
-from . import flavors
+from . import flavors, modules
 from .connection import Client, RedisError, parse_pairs
 
 # Error prefixes that show a successful login to a server that is temporarily unable to serve requests.
@@ -164,7 +164,7 @@ def read_running_settings(client, names=()):
     settings = {name: "" if text is None else str(text) for name, text in reply.items() if name not in _NOT_SETTINGS}
     # CONFIG GET omits these two directives, so they are compared by their effect: the names of commands and modules.
     settings["rename-command"] = " ".join(sorted(_list_commands(client)))
-    settings["loadmodule"] = " ".join(sorted(str(module) for module in client.execute_command("MODULE", "LIST")))
+    settings["loadmodule"] = modules.query_loaded(client)
     return settings
 
 

@@ -10,6 +10,7 @@ import contextlib
 import glob
 import os
 import pwd
+import shlex
 import shutil
 import subprocess
 import tempfile
@@ -17,6 +18,7 @@ import time
 import typing
 
 from . import client as redis_server
+from . import modules
 
 DEFAULTS = {
     "dir": "/var/lib/redis",
@@ -199,13 +201,17 @@ def _read_rdb_string(file) -> str:
 
 
 def _load_in_temporary_server(settings, paths) -> dict | None:
-    """Load a copy of the data files in a temporary server and return its INFO, or None if loading fails."""
+    """Load a copy of the data files in a temporary server and return its INFO, or None if loading fails.
+
+    The server has only the packaged modules, because `settings` may come from a file that the service user can write.
+    """
     with contextlib.suppress(OSError), tempfile.TemporaryDirectory(prefix="cistern-count-") as directory:
         account, socket = pwd.getpwnam(redis_server.USER), os.path.join(directory, "socket")
         _copy_data_files(settings, paths, directory, (account.pw_uid, account.pw_gid))
         options = {name: settings.get(name) for name in (*DEFAULTS, "appendonly")}
         options |= {"dir": directory, "port": "0", "unixsocket": socket, "databases": "1024"}
         arguments = [word for name, value in options.items() if value for word in (f"--{name}", value)]
+        arguments += [word for path in modules.list_packaged() for word in ("--loadmodule", path)]
         with subprocess.Popen(
             ["setpriv", "--pdeathsig", "KILL", redis_server.BINARY, *arguments, "--save", ""],
             stdin=subprocess.DEVNULL,
@@ -260,6 +266,9 @@ def create_safety_copy_directory(settings, label):
 def format_safety_copy_message(settings, directory, is_aof=False) -> str:
     names = ("appendonly", "appendfilename", "appenddirname") if is_aof else ("dbfilename",)
     options = "".join(f" --{name} {settings[name]}" for name in names if settings.get(name))
+    loaded = modules.parse_loaded(settings.get("loadmodule", "")).values()
+    for words in [words for words in loaded if words[0]] or [[path] for path in modules.list_packaged()]:
+        options += f" --loadmodule {shlex.join(words)}"
     return (
         f"[REDIS_DATA_KEPT] A copy of the previous data is in {directory}. To recover keys, run `{redis_server.BINARY} "
         f"--port 0 --unixsocket {directory}/s --dir {directory}{options}` as {redis_server.USER} and MIGRATE them from "

@@ -22,10 +22,15 @@ _HOST_MODULES = tuple(
 # The modules that each program imports from outside its own package.
 PROGRAM_IMPORTS = {
     "cache": (*_HOST_MODULES, *_ELECTION_MODULES),
-    "backup": (*_HOST_MODULES, *_ELECTION_MODULES, "redis/value.py", "citus/__init__.py", "citus/client.py"),
+    "backup": (
+        *_HOST_MODULES,
+        *_ELECTION_MODULES,
+        *("host/secrets.py", "redis/conf.py", "redis/modules.py", "redis/value.py"),
+        *("citus/__init__.py", "citus/client.py"),
+    ),
     "redis/start_guard": (
         *(f"host/{name}.py" for name in ("atomic", "endpoint", "directories", "libraries", "secrets")),
-        *(f"redis/{name}.py" for name in ("client", "connection", "flavors", "trust")),
+        *(f"redis/{name}.py" for name in ("client", "connection", "flavors", "modules", "trust")),
         *(f"redis/{name}.py" for name in ("conf", "contract", "data_files", "data_sets", "include", "modes")),
         *(f"redis/cluster/{name}.py" for name in ("contract", "nodes", "slots")),
     ),

@@ -15,6 +15,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model.base import (
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import (
     certificates,
+    directives,
     instance,
     packages,
     schema,
@@ -31,6 +32,9 @@ VENDOR_REPOSITORY = {
 }
 DROP_IN_TEMPLATES = "etc/systemd/system/redis-server.service.d"
 TLS_PROTOCOLS = "TLSv1.2 TLSv1.3"
+# The units of packages.redis.io wait for a notification, but leave this directive to the configuration file. Debian's
+# units pass the same value, which the server then writes to its file.
+SUPERVISED = "systemd"
 WILDCARD_ADDRESSES = ("*", "::*", "0.0.0.0", "::")
 
 
@@ -352,6 +356,14 @@ class RedisInstance(RedisHost):
         return {name: value for name, value in self.validated.get_merged_directives().items() if name not in configured}
 
     @property
+    def modules(self):
+        """The Redis modules that this instance loads, as a modules.Wanted."""
+        lines = directives.format_config_lines(
+            {"loadmodule": self.settings.get("loadmodule")}, schema.load_directives()
+        )
+        return {"lines": "".join(f"{line}\n" for line in lines), "packaged": self.is_enabled("redis_packaged_modules")}
+
+    @property
     def managed_settings(self):
         settings = {
             "bind": self["redis_bind"],
@@ -361,6 +373,7 @@ class RedisInstance(RedisHost):
             "dir": self["redis_data_dir"],
             "logfile": self["redis_log_file"],
             "pidfile": f"/run/{self.flavor.format_instance_name(self['redis_instance'])}/{self.flavor.server}.pid",
+            "supervised": SUPERVISED,
             **self._build_tls_settings(),
         }
         if not self.is_enabled("redis_default_user"):
@@ -603,6 +616,7 @@ class RedisInstance(RedisHost):
             "conf": build_file_spec(self.conf_path, "0640", self.flavor.name, **conf),
             "conf_template": self["redis_conf_template"],
             "baseline": self.baseline,
+            "packaged_modules": self.modules["packaged"],
             "files": self.files,
             "kernel": self.kernel_settings if self.is_enabled("redis_tune_kernel") and self.machine["is_owner"] else {},
             "addresses": self["redis_bind"],

@@ -7,6 +7,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import build_file_spec
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import (
     DROP_IN_TEMPLATES,
+    SUPERVISED,
     TLS_PROTOCOLS,
     RedisHost,
     describe_local_service_acl_user,
@@ -96,6 +97,7 @@ class Sentinel(RedisHost):
             "dir": self.flavor.data_directory,
             "logfile": self["redis_sentinel_log_file"],
             "pidfile": f"/run/sentinel/{self.flavor.sentinel}.pid",
+            "supervised": SUPERVISED,
         }
         if not self.uses_tls:
             return settings
@@ -200,6 +202,9 @@ class Sentinel(RedisHost):
     @property
     def package_names(self):
         optional = ["python3-cryptography"] if self.tls_deployments else []
+        # From 8.0, the Sentinel of packages.redis.io is a link to redis-server, but lacks the dependency
+        # (https://github.com/redis/redis/issues/14023).
+        optional += [self.flavor.server] if self.repository else []
         return [self.flavor.sentinel, f"{self.flavor.name}-tools", "python3-redis", *optional]
 
     def plan_sentinel_packages(self):

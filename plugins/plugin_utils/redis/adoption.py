@@ -271,7 +271,12 @@ def _describe_instance(host, instance, mode, notes):
             "log in as default"
         )
     announced = int(_get_announced_setting(instance, "port"))
+    # If the server loads all packaged modules, leave them to the default, which also follows package upgrades.
+    packaged, loaded = instance["packaged_modules"], {os.path.basename(args[0]) for args in lines["loadmodule"]}
+    has_packaged = {*map(os.path.basename, packaged)} <= loaded
+    own = [args for args in lines["loadmodule"] if not (has_packaged and len(args) == 1 and args[0] in packaged)]
     return {
+        **({} if has_packaged else {"redis_packaged_modules": False}),
         "redis_port": int(settings["port"]),
         **({"redis_announce_port": announced} if announced else {}),
         "redis_bind": _describe_bind(host, settings["bind"].split(), instance["state"]["version"], notes),
@@ -281,7 +286,7 @@ def _describe_instance(host, instance, mode, notes):
         # The role's defaults would change the machine.
         "redis_tune_kernel": False,
         "redis_oom_score_adjust": 0,
-        "redis_host_config": _describe_directives(instance, mode),
+        "redis_host_config": _describe_directives({**instance, "lines": {**lines, "loadmodule": own}}, mode),
     }
 
 

@@ -22,6 +22,7 @@ redis_package_source: distribution
 redis_apt_repository: {}
 redis_version: ''
 redis_package_hold: false
+redis_packaged_modules: true
 redis_unattended_upgrades: false
 
 # -- redis.conf settings, by increasing precedence: environment, deployment, host

@@ -111,6 +111,13 @@ argument_specs:
         description: Whether to put the packages on hold, so that only this role upgrades them.
         type: bool
         default: false
+      redis_packaged_modules:
+        description:
+          - Whether to load the Redis modules in the server's package. The packages of packages.redis.io contain JSON, Search,
+            Bloom and TimeSeries from 8.0.
+          - C(loadmodule) in O(redis_config) adds modules, and replaces a packaged module with the same file name.
+        type: bool
+        default: true
       redis_config:
         description:
           - redis.conf settings for the whole environment, as a dictionary of directives. See

@@ -10,6 +10,7 @@
     listings: "{{ __redis_restore_listings | default(none) }}"
     source: "{{ __redis_restore.source }}"
     source_deployment: "{{ redis_restore_source | default(redis_deployment, true) }}"
+    modules: "{{ __redis_restore.modules }}"
     include_patterns: "{{ __redis_restore.include_patterns }}"
     exclude_patterns: "{{ __redis_restore.exclude_patterns }}"
     password: "{{ redis_password }}"

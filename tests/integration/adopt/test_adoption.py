@@ -8,6 +8,7 @@ import subprocess
 from unittest import mock
 
 import pytest
+import tally_module
 from adopted_inventory import read_host_variables
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import adoption, adoption_files
@@ -66,6 +67,22 @@ def read_users(server):
 
 def read_files(host):
     return {path: path.read_bytes() for path in host.path("/etc").rglob("*") if path.is_file()}
+
+
+@pytest.mark.parametrize("arguments", [None, "", " state"], ids=["not loaded", "loaded", "loaded with arguments"])
+def test_first_run_keeps_the_packaged_modules_as_they_are(network, arguments):
+    server = start_server(network)
+    path = tally_module.install(server.host)
+    if arguments is not None:
+        server.config_file.write_text(f"loadmodule {path}{arguments}\n{server.config_file.read_text()}")
+        server.service.restart()
+        server.call("TALLY.SET", "visits", 7)
+    before = server.client().module_list(), server.call("DBSIZE")
+    adopted = adopt([server])
+    assert ("loadmodule" in adopted.hosts[server.name]["redis_host_config"]) == bool(arguments)
+    [instance] = manage(network, adopted, [server]).converge().instances
+    instance.configure("restart", force_restart=True)
+    assert (server.client().module_list(), server.call("DBSIZE")) == before
 
 
 def test_first_run_keeps_settings_users_and_keys_of_a_standalone_server(network):

@@ -243,7 +243,7 @@ def test_former_primary_starts_as_a_replica_after_its_replica_was_promoted(netwo
 def start_unmanaged(server, count, obstacle=None):
     """Start a server with `count` keys on a hand-written redis.conf. `obstacle` hides it from the other members."""
     directives = {"bind": server.address, "port": server.port, "dir": server.data_directory}
-    directives |= {"requirepass": server.password}
+    directives |= {"requirepass": server.password, "supervised": "auto"}
     if obstacle:
         prefix, _dot, number = server.address.rpartition(".")
         directives[obstacle] = {"bind": f"{prefix}.{100 + int(number)}", "requirepass": f"old-{number}"}[obstacle]

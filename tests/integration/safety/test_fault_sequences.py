@@ -209,7 +209,7 @@ class DeploymentMachine(stateful.RuleBasedStateMachine):
         member = self.deployment.add_instance(f"added{next(self.numbers)}")
         if state != "new":
             directives = {"bind": member.address, "port": member.port, "dir": member.data_directory}
-            directives |= {"requirepass": member.password, "save": "900 1"}
+            directives |= {"requirepass": member.password, "save": "900 1", "supervised": "auto"}
             member.config_file.write_text("".join(f"{name} {value}\n" for name, value in directives.items()))
             member.service.start()
             member.call("SET", f"key:{next(self.numbers)}", "foreign")

@@ -1,8 +1,11 @@
-"""Upgrade a Sentinel deployment from Redis 7.0 to 8.0. The tests run in file order, because this cannot be undone."""
+"""Upgrade a Sentinel deployment from the distribution's Redis 7.0 to the vendor's 8.0.
+
+The tests run in file order, because this cannot be undone.
+"""
 
 import instances
 import pytest
-import redis8_archive
+import redis_archive
 from load import Load
 from messages import Message
 
@@ -19,7 +22,7 @@ def cache(inventory):
 @pytest.fixture(scope="module")
 def upgrade(cache):
     """The extra variables of the upgrade."""
-    return {**redis8_archive.publish(cache["life1"]), "cistern_target": "cache"}
+    return {**redis_archive.publish(cache["life1"], cache.values()), "cistern_target": "cache"}
 
 
 def read_servers(cache):
@@ -63,6 +66,15 @@ def test_upgrade_under_load_loses_no_acknowledged_write(cache, upgrade, playbook
     assert Message("REDIS_SWITCH_OVER") in run.steps(primary.name), run.output
     [promoted] = instances.list_primaries(cache)
     assert promoted is not primary
+
+
+def test_upgrade_loads_the_packaged_modules(cache):
+    [primary] = instances.list_primaries(cache)
+    client = primary.direct(seconds=60)
+    client.execute_command("TALLY.SET", "visits", 7)
+    assert client.wait(2, 30000) == 2
+    assert [each.direct(seconds=10).execute_command("TALLY.GET", "visits") for each in cache.values()] == [7] * 3
+    client.delete("visits")
 
 
 def test_second_upgrade_changes_nothing(upgrade, playbook):

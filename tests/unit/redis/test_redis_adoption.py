@@ -23,6 +23,7 @@ def describe_host(number, has_sentinel=True):
     instance = {
         "settings": {**DEFAULTS, "dir": "/var/lib/redis", "logfile": "/var/log/redis/redis-server.log"},
         "defaults": DEFAULTS,
+        "packaged_modules": [],
         "lines": {"include": [], "loadmodule": [], "rename-command": [], "cluster-config-file": []},
         "password": PASSWORD,
         "users": {"default": {"rules": ["on", "#hash", "~*", "&*", "+@all"], "is_saved": False, "passwords": []}},

@@ -39,7 +39,7 @@ def test_replicas_switch_to_the_tls_port_one_at_a_time(link, monkeypatch):
 
 def test_reconnects_to_a_sentinel_after_its_restart(link, monkeypatch):
     old, new = link.client, Server()
-    monkeypatch.setattr(sentinel.unit_start, "start_or_restart_unit", lambda *_words: None)
+    monkeypatch.setattr(sentinel.unit_start, "start_or_restart_unit", lambda *_words, **_options: None)
     monkeypatch.setattr(sentinel.systemd, "run_systemctl", lambda *_words: None)
     monkeypatch.setattr(sentinel, "_update_config_file", lambda _want, _have: "")
     monkeypatch.setattr(sentinel, "_get_log_path", lambda _want: "")

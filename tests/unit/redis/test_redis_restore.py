@@ -347,7 +347,7 @@ class Source:
 
     world = None
 
-    def __init__(self, directory, login, _settings):
+    def __init__(self, directory, login, _settings, _module_lines):
         self.world.do("source", ("login", *login))
         assert os.listdir(directory) == ["dump.rdb"] and os.stat(directory).st_mode & 0o777 == 0o700
         self.port = self.link = PORT

@@ -26,19 +26,19 @@ def main(job):
         shutil.rmtree(directory, ignore_errors=True)
         try:
             manifest = download_snapshot(restic, found, directory)
-            with TemporaryServer(directory, manifest["memory"]) as shadow:
+            with TemporaryServer(directory, manifest["memory"], job.modules) as shadow:
                 problems = list(find_differences_from_manifest(shadow, manifest))
             if problems:
                 raise Damaged(add_context_to_message(f"backup {found['id']}", "; ".join(problems)))
             if moment:
-                manifest = _recover_to_time(directory, manifest, moment)
+                manifest = _recover_to_time(job, directory, manifest, moment)
         except BaseException:
             shutil.rmtree(directory, ignore_errors=True)
             raise
     timestamp = format_timestamp(moment or found["at"])
     text = f"[RESTORE_FETCH] downloaded and verified backup {found['id']} from {timestamp}: {manifest['keys']} keys"
     more = {"databases": [int(number) for number in manifest["keyspace"]["after"]], "keys": manifest["keys"]}
-    more.update(redis=manifest["redis"], memory=manifest["memory"])
+    more.update(redis=manifest["redis"], memory=manifest["memory"], module_state=manifest.get("module_state", []))
     return {"text": text, "folder": directory, "snapshot": found, **more}
 
 
@@ -53,11 +53,11 @@ def _find_shard_snapshot(found, original_id):
     return part
 
 
-def _recover_to_time(directory, manifest, moment):
+def _recover_to_time(job, directory, manifest, moment):
     """Rebuild the backup's RDB file with the data as of the Unix time `moment`, by replaying the AOF up to then."""
     name = aof.truncate_aof(directory, moment)
     os.unlink(os.path.join(directory, DUMP))
-    with TemporaryServer(directory, manifest["memory"], (aof.DIRECTORY, name)) as shadow:
+    with TemporaryServer(directory, manifest["memory"], job.modules, (aof.DIRECTORY, name)) as shadow:
         shadow.client(0).save()
         usage = shadow.client(0).info("memory")
         # The temporary server's many empty databases take about 100 MB in Redis 8.8.

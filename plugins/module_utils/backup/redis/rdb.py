@@ -84,7 +84,8 @@ def require_free_space(path, expected):
 def validate_rdb(path):
     """Validate an RDB file with redis-check-rdb and return its statistics. Raises Damaged if it is corrupt.
 
-    The result is {keys, expires, rdb (format version), bytes}.
+    The result is {keys, expires, rdb (format version), bytes}. If Redis modules have saved state outside the keys,
+    such as Search indexes, `module_state` lists their data types.
     """
     with open(path, "rb") as file:
         magic = file.read(9)
@@ -103,7 +104,9 @@ def validate_rdb(path):
                 f"cannot read RDB format {newer[1]}"
             )
         raise Damaged(f"[BACKUP_RDB_CORRUPT] redis-check-rdb reports a corrupt file: {reason}")
+    module_state = sorted({*re.findall(r"MODULE AUX for: ([\w-]+)", output)})
     return {
+        **({"module_state": module_state} if module_state else {}),
         "keys": _parse_count(r"(\d+) keys read", output),
         "expires": _parse_count(r"(\d+) expires", output),
         "rdb": int(re.findall(rb"\d+", magic)[0]),

@@ -6,7 +6,7 @@ import subprocess
 import time
 import typing
 
-from ...redis import flavors
+from ...redis import flavors, modules
 from ...redis.connection import build_resp2_option, redis
 from ..errors import BackupFailed, Damaged
 from .take import DUMP
@@ -15,19 +15,24 @@ BINARY = flavors.LOCAL.format_program_path("server")
 # Bytes allowed for the process itself, its buffers and fragmentation. With 16384 databases, an empty Redis 8.8 uses
 # 107 MiB of memory and 167 MiB of address space.
 OVERHEAD_BYTES = 128 << 20
+# Address space allowed for each Redis module. The stacks of its threads count, although they are mostly unused.
+MODULE_BYTES = 256 << 20
 LOAD_SECONDS = 3600
+# The errors of rdbLoadObject() and rdbLoadRioWithLoadingCtx() in src/rdb.c.
+MISSING_MODULE = re.compile(r"no matching module (?:type )?'([\w-]+)'")
 
 
 class TemporaryServer:
     """A context manager that runs a temporary redis-server on the RDB file in a directory."""
 
-    def __init__(self, directory, memory, appended=None):
+    def __init__(self, directory, memory, wanted_modules, appended=None):
         """Check that the host has enough free memory to load the backup.
 
-        `memory` is the source server's used_memory in bytes. `appended` is (appenddirname, appendfilename) of an AOF to
-        load instead of the RDB file.
+        `memory` is the source server's used_memory in bytes. `wanted_modules` is a modules.Wanted. `appended` is
+        (appenddirname, appendfilename) of an AOF to load instead of the RDB file.
         """
         self._directory, self._clients, self.version, self._appended = directory, {}, "", appended
+        self._modules = modules.format_lines(wanted_modules)
         self._limit = memory * 5 // 4 + OVERHEAD_BYTES
         free = _read_available_memory()
         if free < self._limit:
@@ -39,10 +44,11 @@ class TemporaryServer:
     def __enter__(self):
         lines = (
             f"port 0\nunixsocket {self._socket_path}\nunixsocketperm 700\ndir {self._directory}\ndbfilename "
-            f'{DUMP}\nsave ""\n'
+            f'{DUMP}\nsave ""\n{self._modules}'
         )
+        data_limit = self._limit * 2 + MODULE_BYTES * len(self._modules.splitlines())
         self._server: typing.Any = subprocess.Popen(
-            ["prlimit", f"--data={self._limit * 2}", BINARY, "-"],
+            ["prlimit", f"--data={data_limit}", BINARY, "-"],
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
@@ -79,6 +85,12 @@ class TemporaryServer:
         while time.monotonic() < until:
             if self._server.poll() is not None:
                 output = self._server.stdout.read()
+                if missing := MISSING_MODULE.search(output):
+                    raise Damaged(
+                        f"[BACKUP_MODULE_MISSING] the backup contains data of the Redis module type {missing[1]}, but "
+                        "the inventory does not load that module; enable redis_packaged_modules or set loadmodule in "
+                        "redis_config, and run cistern.core.redis"
+                    )
                 raise Damaged(
                     f"[BACKUP_LOAD_FAILED] the temporary Redis server cannot load the backup: {_summarize_log(output)}"
                 )

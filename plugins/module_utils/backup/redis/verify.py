@@ -91,7 +91,7 @@ def _verify_snapshot(job, snapshot):
     """
     shutil.rmtree(job.path("verify"), ignore_errors=True)
     manifest = download_snapshot(job.restic, snapshot, job.path("verify"))
-    with TemporaryServer(job.path("verify"), manifest["memory"]) as shadow:
+    with TemporaryServer(job.path("verify"), manifest["memory"], job.modules) as shadow:
         problems = list(find_differences_from_manifest(shadow, manifest))
     if problems:
         raise Damaged(add_context_to_message(f"backup {snapshot['id']}", "; ".join(problems)))

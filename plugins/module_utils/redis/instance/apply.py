@@ -238,7 +238,7 @@ def _start_or_roll_back(want: Want, have: Have):
     """Start a stopped server. If that fails, start it with its previous configuration and raise RuntimeError."""
 
     def start_server(settings):
-        unit_start.start_or_restart_unit("start", want["unit"], settings.get("logfile", ""))
+        unit_start.start_or_restart_unit("start", want["unit"], settings.get("logfile", ""), notifies=True)
 
     try:
         start_server(have["wanted"])
@@ -264,7 +264,7 @@ def _restart_or_roll_back(step: Step, want: Want, have: Have, link: Link):
         link.client.execute_command("CONFIG", "SET", "shutdown-on-sigterm", "default")
 
     def start_with_previous_config():
-        unit_start.start_or_restart_unit("start", unit, old["logfile"])
+        unit_start.start_or_restart_unit("start", unit, old["logfile"], notifies=True)
         addresses = old["bind"].split()[:1] + want["addresses"][:1]
         redis_server.wait_until_loaded(
             redis_server.connect_to_server(addresses, redis_server.list_ports(old), have["passwords"])
@@ -289,11 +289,13 @@ def _restart_unit(unit, pid, log, stop_seconds):
     The restart is a single systemd job, which survives an interrupted run.
     """
     try:
-        unit_start.start_or_restart_unit("restart", unit, log, seconds=stop_seconds)
+        unit_start.start_or_restart_unit("restart", unit, log, seconds=stop_seconds, notifies=True)
+    except systemd.NotNotified:
+        raise
     except systemd.Timeout as error:
         if systemd.read_service_state(unit)["pid"] == pid:
             raise systemd.Timeout(f"{describe_stuck_shutdown(unit, pid)}\n{strip_error_code(error)}") from error
-        unit_start.start_or_restart_unit("start", unit, log)
+        unit_start.start_or_restart_unit("start", unit, log, notifies=True)
 
 
 def wait_until_replicas_in_sync(want: Want, have: Have, link: Link, seconds=IN_SYNC_SECONDS):

@@ -2,7 +2,7 @@
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate, safety
+from ansible_collections.cistern.core.plugins.module_utils.host import certificate, safety, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected, Failed, LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
@@ -37,7 +37,10 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance.settin
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.tls_ports import check_tls_ports
 
 # Errors that only the operator can fix.
-UNUSABLE = (redis_acl_file.Unusable, redis_include.Unreadable, LosesData, DefaultUserInUse, Unmanageable)
+UNUSABLE = (
+    *(redis_acl_file.Unusable, redis_include.Unreadable, LosesData, DefaultUserInUse, Unmanageable),
+    systemd.NotNotified,
+)
 FAILURES = (Refused, ConfigRejected, redis_server.WrongPassword, redis_server.RedisError, Failed, OSError, RuntimeError)
 
 

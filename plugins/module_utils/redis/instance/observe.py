@@ -141,6 +141,8 @@ def _read_unit_state_after_shutdown(unit):
         if time.monotonic() > until:
             raise required_commands.Unmanageable(describe_stuck_shutdown(unit, state["pid"]))
         time.sleep(0.5)
+    if state["active"] == "activating":
+        systemd.require_notification(unit)
     return state
 
 

@@ -1,10 +1,12 @@
 """The module options of an instance, and their conversion to the desired state."""
 
+import itertools
 import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, kernel, safety
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
+from ansible_collections.cistern.core.plugins.module_utils.redis import modules
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import baseline
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Want
@@ -24,6 +26,7 @@ INSTANCE = {
     "aliases": {"type": "dict", "default": {}},
     "since": {"type": "dict", "default": {}},
     "baseline": {"type": "list", "elements": "str", "default": []},
+    "packaged_modules": {"type": "bool", "default": True},
     "template_errors": {"type": "list", "elements": "str", "default": []},
     "users": {"type": "list", "elements": "dict", "default": [], "options": redis_users.OPTIONS},
     "remove_users": {"type": "list", "elements": "str", "default": []},
@@ -37,6 +40,7 @@ INSTANCE = {
 def build_desired_state(params, phase) -> Want:
     """Convert the Ansible module's options into the desired state of a Redis instance."""
     text = _remove_unsupported_directives(params["conf"]["secret_content"], params["since"])
+    text = _add_packaged_modules(text) if params["packaged_modules"] else text
     found = {
         "force_restart": False,
         "default_returns": False,
@@ -62,6 +66,15 @@ def build_desired_state(params, phase) -> Want:
         "timeout": 0 if phase == "observe" else 30,
     }
     return typing.cast("Want", found)
+
+
+def _add_packaged_modules(text: str) -> str:
+    """Return redis.conf with loadmodule lines for the modules in the installed package, below its header."""
+    lines = modules.format_packaged_lines(text)
+    if not lines:
+        return text
+    header = "".join(itertools.takewhile(lambda line: line.startswith("#"), text.splitlines(keepends=True)))
+    return f"{header}\n# --- Modules in the server's package (redis_packaged_modules)\n{lines}{text[len(header) :]}"
 
 
 def _remove_unsupported_directives(text, since):

@@ -81,12 +81,22 @@ def _plan_config_file(want: Want, have: Have) -> list[Step]:
     attributes = files.list_differences({**want["conf"], "content": None}, have["files"].get(want["conf"]["path"]))
     same = have["on_disk"] is not None and not diff_settings(have["wanted"], have["on_disk"], want["aliases"])
     primary = redis_roles.select_primary_to_replicate(want, have)
-    if have["wrong_default"] or (primary is not None and primary != have["replicaof"]):
+    if have["wrong_default"] or _lacks_supervised(want, have) or (primary is not None and primary != have["replicaof"]):
         same = False
     step: Step = {"do": "write", "path": want["conf"]["path"]}
     if primary is not None:
         step["replicaof"] = primary
     return [] if same and not attributes else [step]
+
+
+def _lacks_supervised(want: Want, have: Have) -> bool:
+    """Whether the existing redis.conf would not make the server notify systemd. Parsed settings omit this directive."""
+    found = have["files"].get(want["conf"]["path"])
+    old, new = (
+        redis_conf.get_directive_value(text or "", "supervised", "").lower() in ("auto", "systemd")
+        for text in (found and found["text"], want["conf"]["content"])
+    )
+    return new and not old
 
 
 def _plan_start(want: Want, have: Have, conf: list[Step]) -> list[Step]:

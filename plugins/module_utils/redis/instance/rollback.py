@@ -11,7 +11,7 @@ import os
 from ansible_collections.cistern.core.plugins.module_utils.host import atomic, directories, files, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import data_files
+from ansible_collections.cistern.core.plugins.module_utils.redis import data_files, modules
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import STARTUP_DIRECTIVES, diff_settings
@@ -54,7 +54,10 @@ def record_running_config(want: Want, have: Have, client) -> dict:
 
 def _is_directive_in_effect(client, name, arguments):
     if name == "loadmodule":
-        return bool(client.execute_command("MODULE", "LIST"))
+        # Redis 6 does not report the paths.
+        return any(
+            words[0] in ("", arguments[0]) for words in modules.parse_loaded(modules.query_loaded(client)).values()
+        )
     return client.execute_command("COMMAND", "INFO", arguments[0]) == [None]
 
 
@@ -75,14 +78,17 @@ def build_rollback_files_for_restart(want: Want, have: Have, client) -> dict:
     """
     record, running, path = record_running_config(want, have, client), have["current"], want["conf"]["path"]
     conf = files.read_file_states([path])[path]
+    new = get_settings_after_change(want, have)
     names = [
         name
-        for name in diff_settings(get_settings_after_change(want, have), running, want["aliases"])
+        for name in diff_settings(new, running, want["aliases"])
         if name in running and name not in STARTUP_DIRECTIVES and not name.startswith(redis_users.KEY)
     ]
     text = conf["text"]
     if names or redis_conf.select_directives(text, STARTUP_DIRECTIVES) != record["lines"]:
-        text = redis_conf.remove_directives(text, [*names, *STARTUP_DIRECTIVES]) + record["lines"]
+        # Redis rejects the directives of a module that it does not load.
+        unknown = new.keys() - running.keys() if new["loadmodule"] != running["loadmodule"] else ()
+        text = redis_conf.remove_directives(text, [*names, *unknown, *STARTUP_DIRECTIVES]) + record["lines"]
         text += "".join(_format_config_line(name, running[name]) for name in names)
     if "aclfile" in names:
         users = [] if running["aclfile"] else client.execute_command("ACL", "LIST")
@@ -109,9 +115,9 @@ def build_rollback_files_for_start(want: Want, have: Have) -> dict:
         return {}
     conf = files.read_file_states([path])[path]
     if conf["text"] != text:
-        text = redis_conf.remove_directives(text, GUARDED_DIRECTIVES) + redis_conf.select_directives(
-            conf["text"], GUARDED_DIRECTIVES
-        )
+        # The previous file may be older than a unit that needs `supervised` in it.
+        names = (*GUARDED_DIRECTIVES, "supervised")
+        text = redis_conf.remove_directives(text, names) + redis_conf.select_directives(conf["text"], names)
     acl_file = {os.path.realpath(have["acl_file"]): have["files"][have["acl_file"]]} if have["acl_file"] else {}
     return {**_get_drop_ins(want, have), **acl_file, path: {**conf, "text": text}}
 

@@ -4,7 +4,7 @@ import math
 
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_redis_size, format_size
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import Risk
-from ansible_collections.cistern.core.plugins.module_utils.redis import data_files, modes
+from ansible_collections.cistern.core.plugins.module_utils.redis import data_files, modes, modules
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import parse_major_minor_version
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Settings, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.persistence import TEMPORARY_SAVE_POINT
@@ -48,6 +48,7 @@ def find_risks_of_new_settings(_step: Step, want: Want, have: Have):
     for assess in (
         _find_risks_of_data_path_change,
         _find_risks_of_keyspace_change,
+        _find_risks_of_unloading_modules,
         _find_risks_of_maxmemory_change,
         _find_reduced_durability_risks,
         _find_blocked_write_risks,
@@ -84,6 +85,23 @@ def _find_risks_of_keyspace_change(subject, old, new, want, have):
             f"[REDIS_CLUSTER_MODE_CHANGED] cluster-enabled would change to {new['cluster-enabled']} on {subject}. "
             "Keys are not redistributed, so clients could lose access to them.",
             "Keep redis_mode, or create a new deployment and migrate the keys.",
+            want["deployment_name"],
+        )
+
+
+def _find_risks_of_unloading_modules(subject, old, new, want, have):
+    if have["running"] or have["on_disk"]:
+        before, after = ({*modules.parse_loaded(each.get("loadmodule", ""))} for each in (old, new))
+    else:
+        # No server has parsed the existing redis.conf, so only the file names of its modules are known.
+        texts = (have["files"].get(want["conf"]["path"]) or {}).get("text"), want["conf"]["content"]
+        before, after = (modules.list_file_names(text or "") for text in texts)
+    if unloaded := sorted(before - after):
+        yield Risk(
+            f"[REDIS_MODULE_UNLOADED] {subject} would no longer load the modules {', '.join(unloaded)}. Without a "
+            "module, Redis cannot load data files that contain its keys or indexes.",
+            "Keep the modules with redis_packaged_modules or with loadmodule in redis_config. To unload them, first "
+            "delete their keys and indexes.",
             want["deployment_name"],
         )
 

@@ -30,6 +30,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.restore.server 
     count_keys_by_database,
     has_data,
     persist_data_to_disk,
+    require_loaded_modules,
 )
 
 ERRORS = (redis_server.RedisError, redis_server.WrongPassword, OSError)
@@ -143,6 +144,8 @@ class Restore:
     # -- Preparation
 
     def fetch_backup(self, _step):
+        clients = {host: functools.partial(self._get_client, each) for each, host in self.servers.hosts.items()}
+        require_loaded_modules(self.want["modules"], clients)
         path = self.want["snapshot"].get("path")
         if not path:
             found = self.programs.run_backup_operation(
@@ -155,7 +158,7 @@ class Restore:
         os.rename(path, os.path.join(directory, DUMP))
         settings = self.have["settings"]
         login = (settings.get("masteruser", ""), settings.get("masterauth", ""))
-        self.source = TemporaryServer(directory, login, settings).__enter__()
+        self.source = TemporaryServer(directory, login, settings, self.want["modules"]).__enter__()
         if self._check_keys:
             self._check_keys(sum(count_keys_by_database(self.source.client).values()))
         self.source.delete_excluded_keys(self.want["include_patterns"], self.want["exclude_patterns"])

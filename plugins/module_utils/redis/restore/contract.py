@@ -16,6 +16,8 @@ class Want(typing.TypedDict):
     exclude_patterns: list[str]
     # another deployment's repository, including its secrets; None for the deployment's own
     source: dict[str, typing.Any] | None
+    # the loadmodule lines of the instances
+    modules: str
     confirm: list[str]
 
 

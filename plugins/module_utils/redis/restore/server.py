@@ -12,8 +12,10 @@ import time
 import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.host import secrets
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected, Failed, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
+from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
+from ansible_collections.cistern.core.plugins.module_utils.redis import modules, temporary_server
 
 DUMP = "dump.rdb"
 ADDRESS = "127.0.0.1"
@@ -27,10 +29,11 @@ class TemporaryServer:
 
     `login` is the (user, password) that the primary uses for replication. `settings` are those of the target server. If
     it replicates over TLS, the temporary server uses the same certificate. `link` is the port to replicate from.
+    `module_lines` are loadmodule lines.
     """
 
-    def __init__(self, directory, login, settings=None):
-        self.directory, (self._user, self._password) = directory, login
+    def __init__(self, directory, login, settings=None, module_lines=""):
+        self.directory, (self._user, self._password), self._module_lines = directory, login, module_lines
         target_settings = settings or {}
         uses_tls = "yes" in (target_settings.get("tls-replication"), target_settings.get("tls-cluster"))
         self._certificates = (
@@ -80,6 +83,7 @@ class TemporaryServer:
         yield from ('save ""', "appendonly no", "databases 16384", "maxmemory 0", "timeout 0")
         yield from ("repl-diskless-sync yes", "repl-diskless-sync-delay 0", "repl-timeout 3600")
         yield "client-output-buffer-limit replica 0 0 0"
+        yield from redis_conf.split_lines(self._module_lines)
         if self._certificates:
             yield from (f"tls-port {self.link}", "tls-auth-clients no", "tls-cluster yes")
             yield from (f"{name} {_quote_argument(path)}" for name, path in self._certificates.items())
@@ -126,6 +130,27 @@ class TemporaryServer:
                 if excluded:
                     self.client.execute_command("UNLINK", *excluded)
         self.client.execute_command("SELECT", 0)
+
+
+def require_loaded_modules(module_lines: str, clients: dict) -> None:
+    """Raise Refused unless each reachable server has loaded the modules with which the backup is verified.
+
+    `clients` is {inventory host: a function that connects to its server}. A server without one of the modules would
+    discard its data, and then fail to load the backup.
+    """
+    if not module_lines:
+        return
+    try:
+        needed = modules.parse_loaded(temporary_server.parse_settings(module_lines)["loadmodule"])
+    except ConfigRejected as error:
+        raise Refused(f"[REDIS_CONFIG_REJECTED] Redis cannot load the modules of the inventory: {error}") from error
+    for host, connect in clients.items():
+        with contextlib.suppress(OSError):
+            if missing := sorted(needed.keys() - modules.parse_loaded(modules.query_loaded(connect())).keys()):
+                raise Refused(
+                    f"[RESTORE_MODULE_NOT_LOADED] {host} has not loaded the modules {', '.join(missing)}, which the "
+                    "inventory selects and the backup may need; run cistern.core.redis first"
+                )
 
 
 def count_keys_by_database(client):

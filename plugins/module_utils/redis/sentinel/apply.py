@@ -178,8 +178,10 @@ def _start_or_roll_back(want: Want, have: Have, link: Link, previous):
     """Start the Sentinel. If that fails, roll back to `previous`, the earlier content of sentinel.conf or None."""
     kept = [path for path in _list_drop_ins(want) if os.path.exists(path + PREVIOUS)]
     try:
-        unit_start.start_or_restart_unit("start", want["unit"], _get_log_path(want))
+        unit_start.start_or_restart_unit("start", want["unit"], _get_log_path(want), notifies=True)
         link.client = _reconnect_to_sentinel(want)
+    except systemd.NotNotified:  # The Sentinel is running.
+        raise
     except (RuntimeError, OSError, redis_server.WrongPassword) as error:
         if previous is None:
             raise
@@ -197,7 +199,7 @@ def _restore_previous_files(want: Want, previous, drop_ins) -> str:
         for path in drop_ins:
             os.replace(path + PREVIOUS, path)
         systemd.run_systemctl("daemon-reload")
-        unit_start.start_or_restart_unit("start", want["unit"], conf.get_log_file(previous))
+        unit_start.start_or_restart_unit("start", want["unit"], conf.get_log_file(previous), notifies=True)
     except (RuntimeError, OSError) as error:
         return (
             "[SENTINEL_ROLLBACK_FAILED] The rollback failed: the Sentinel does not start with its previous "
@@ -218,7 +220,7 @@ def _restart_with_new_config(step: Step, want: Want, have: Have, link: Link):
     try:
         previous = _update_config_file(want, have)
     except OSError:
-        systemd.run_systemctl("start", unit)
+        systemd.run_systemctl("start", unit, notifies=True)
         raise
     _start_or_roll_back(want, have, link, previous)
     until = time.monotonic() + 20

@@ -155,7 +155,8 @@ def is_same_setting(name, args, found, version):
     """Whether a sentinel.conf directive has the desired arguments. From Redis 7.0, `bind` order is ignored."""
     if name == "bind" and found and not uses_bind_address_as_source_address(version):
         return sorted(found) == sorted(args)
-    return found == args
+    # Sentinel saves the value from its command line, where an operator's ExecStart may have the equivalent `auto`.
+    return found == args or (name, found) == ("supervised", ["auto"])
 
 
 def _sort_bind_addresses(addresses, announced):

@@ -1,6 +1,6 @@
 """Detect configuration drift and health problems of a Sentinel. Read-only."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate, safety
+from ansible_collections.cistern.core.plugins.module_utils.host import certificate, safety, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import Link
@@ -54,7 +54,7 @@ def detect_sentinel_drift(want: Want) -> dict:
             "monitors": {each["deployment"]: _summarize_monitor(have, each) for each in monitored},
         }
     except FAILURES as error:
-        errors = list(error.args) if isinstance(error, Refused) else []
+        errors = list(error.args) if isinstance(error, (Refused, systemd.NotNotified)) else []
         return {
             "differs": True,
             "notes": [],

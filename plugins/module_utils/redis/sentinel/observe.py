@@ -75,6 +75,8 @@ def read_sentinel_state(want: Want, link: Link) -> Have:
         have["certificate"] = certificate.find_renewal_reason(want["certificate"])
         have["client_certificate"] = certificate.find_reason_to_renew_client_certificate_now(want["certificate"])
         have["unread"] = certificate.have_tls_files_changed_since(want["certificate"], have["unit"]["started"])
+    if have["unit"]["active"] == "activating":
+        systemd.require_notification(want["unit"])
     if have["unit"]["active"] in ("active", "reloading") and have["version"]:
         _read_running_sentinel_state(want, have, reported, link)
         have["stale"] = {each["name"]: _find_stale_replicas(want, have, each) for each in want["deployments"]}

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 import os
 import shutil
 import time
@@ -17,12 +18,14 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.restore.server 
     TemporaryServer,
     has_data,
     persist_data_to_disk,
+    require_loaded_modules,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import users
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.contract import Have, Journal, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.plan import (
     describe_step,
     list_shard_backups,
+    plan_cluster_restore,
     validate_backup_fits_maxmemory,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.send import Sender
@@ -102,6 +105,8 @@ class Restore:
     def fetch_backup(self, _step):
         """Download and verify the backup of every shard, before anything in the cluster is changed."""
         snapshot, memory, keys = self.want["snapshot"], [], 0
+        clients = {host: functools.partial(self.nodes.client, each) for each, host in self.nodes.hosts.items()}
+        require_loaded_modules(self.want["modules"], clients)
         shutil.rmtree(self._directory, ignore_errors=True)
         for number, part in enumerate(list_shard_backups(snapshot)):
             part_selector = {"part": part["was"]} if "parts" in snapshot else {}
@@ -117,6 +122,10 @@ class Restore:
                     "[RESTORE_MULTIPLE_DATABASES] the backup has keys outside database 0, which a cluster does not "
                     "support"
                 )
+            if found["module_state"]:
+                # Only the downloaded file shows this risk, so the guard must check the plan again.
+                with_state = {**snapshot, "module_state": found["module_state"]}
+                plan_cluster_restore({**self.want, "snapshot": with_state}, self.have)
             os.makedirs(self._get_shard_path(number), mode=0o700)
             os.rename(os.path.join(found["folder"], DUMP), os.path.join(self._get_shard_path(number), DUMP))
             shutil.rmtree(found["folder"], ignore_errors=True)
@@ -156,7 +165,10 @@ class Restore:
     def copy_shard_backup_to_cluster(self, step):
         part = list_shard_backups(self.want["snapshot"])[step["part"]]
         with TemporaryServer(
-            self._get_shard_path(step["part"]), ("", self._write_block.password), self.have["settings"]
+            self._get_shard_path(step["part"]),
+            ("", self._write_block.password),
+            self.have["settings"],
+            self.want["modules"],
         ) as source:
             source.delete_excluded_keys(self.want["include_patterns"], self.want["exclude_patterns"])
             self._expires += source.client.info("keyspace").get("db0", {}).get("expires", 0)

@@ -18,6 +18,7 @@ class Want(typing.TypedDict):
     include_patterns: list[str]
     exclude_patterns: list[str]
     source: dict[str, typing.Any] | None
+    modules: str
     confirm: list[str]
 
 

@@ -22,6 +22,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.safety import (
     HARMLESS,
     Effect,
     Hazard,
+    Risk,
     refuse_unconfirmed_risks,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import cluster_state, gate
@@ -33,7 +34,16 @@ ALL_SLOTS = [f"0-{redis_slots.COUNT - 1}"]
 
 
 def _find_risks_of_flushing_cluster(_step, want, have):
-    return hazards.find_risk_of_restoring_much_smaller_backup(want["name"], want["snapshot"], have["journal"])
+    snapshot = want["snapshot"]
+    yield from hazards.find_risk_of_restoring_much_smaller_backup(want["name"], snapshot, have["journal"])
+    if snapshot.get("module_state") and (have["journal"] or {}).get("snapshot") != snapshot["id"]:
+        yield Risk(
+            f"[RESTORE_MODULE_STATE_LOST] Backup {snapshot['id']} contains state that Redis modules keep outside the "
+            f"keys, such as Search indexes ({', '.join(snapshot['module_state'])}). A restore into a cluster copies "
+            "only the keys.",
+            "Be prepared to create that state again afterwards, for example with FT.CREATE.",
+            want["name"],
+        )
 
 
 STEP_HAZARDS = {

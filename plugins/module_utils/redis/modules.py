@@ -1,0 +1,76 @@
+"""Find the Redis modules in the server's package, and compare the modules that servers have loaded.
+
+The redis-server package of packages.redis.io has had modules since 8.0, and its redis.conf loads all of them
+(https://github.com/redis/redis-debian). The service user can write redis.conf, so the list comes from dpkg instead.
+
+The start guard and the backup jobs use this file on the host, so its imports are relative.
+"""
+
+from __future__ import annotations
+
+import glob
+import json
+import os
+import subprocess
+import typing
+
+from . import conf as redis_conf
+from . import flavors
+
+ROOT = ""
+
+
+class Wanted(typing.TypedDict):
+    """The modules that the inventory selects."""
+
+    # the loadmodule lines from redis_config
+    lines: str
+    # redis_packaged_modules
+    packaged: bool
+
+
+def list_packaged() -> list[str]:
+    """Return the paths of the modules in the installed server package. Raises OSError without dpkg-query."""
+    paths = sorted(glob.glob(f"{ROOT}/usr/lib/{flavors.LOCAL.name}/modules/*.so"))
+    if not paths:
+        return []
+    command = ["dpkg-query", f"--admindir={ROOT}/var/lib/dpkg", "--listfiles", flavors.LOCAL.server]
+    owned = subprocess.run(command, capture_output=True, text=True, check=False).stdout.splitlines()
+    return [path for path in paths if path.removeprefix(ROOT) in owned]
+
+
+def list_file_names(text: str) -> set[str]:
+    """Return the file names, without directories, in the loadmodule lines of a redis.conf."""
+    lines = redis_conf.parse_directives(text)
+    return {os.path.basename(words[0]) for name, words, _line in lines if name == "loadmodule" and words}
+
+
+def format_packaged_lines(text: str) -> str:
+    """Return a loadmodule line for each packaged module, unless the redis.conf `text` loads a file of that name."""
+    names = list_file_names(text)
+    return "".join(f"loadmodule {path}\n" for path in list_packaged() if os.path.basename(path) not in names)
+
+
+def format_lines(wanted: Wanted) -> str:
+    """Return all loadmodule lines of an instance, for a temporary server that must load its data."""
+    return wanted["lines"] + (format_packaged_lines(wanted["lines"]) if wanted["packaged"] else "")
+
+
+def query_loaded(client: typing.Any) -> str:
+    """Return a server's modules as comparable text: name, version, path and arguments, one module per line.
+
+    Built-in modules, such as vectorset in Redis 8, have an empty path and are left out. Redis 6 reports neither path
+    nor arguments.
+    """
+    found = [dict(zip(fields[::2], fields[1::2])) for fields in client.execute_command("MODULE", "LIST")]
+    rows = [
+        [each["name"], str(each["ver"]), each.get("path", ""), *each.get("args", [])]
+        for each in found
+        if each.get("path") != ""
+    ]
+    return "\n".join(sorted(json.dumps(row) for row in rows))
+
+
+def parse_loaded(text: str) -> dict[str, list[str]]:
+    """Convert the result of query_loaded() to {name: [path, argument, ...]}."""
+    return {name: words for name, _version, *words in map(json.loads, text.splitlines())}
