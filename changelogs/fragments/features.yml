@@ -16,6 +16,10 @@ added:
     With a deployment as its target, ``redis_remove.yml`` also removes the cache jobs, certificates, firewall rules, exporters and
     monitoring targets. ``redis_remove_data`` then deletes the configuration files too.
   - The installed Redis or Valkey validates directives, values and ACL rules that are hidden, or newer than Cistern's schema.
+  - >-
+  - >-
+    The Redis modules in the packages of packages.redis.io stay loaded unless ``redis_packaged_modules`` is false. Backups and restores
+    include their keys, and unloading a module from a server with data requires a confirmation.
   - "``redis_flavor: valkey`` installs Valkey. A replicated deployment on Redis 7.2 or earlier can migrate to it by replication."
   - Citus clusters with workers and distributed tables declared in the inventory, shard rebalancing and upgrades.
   - The Molecule scenario ``citus_ha``, and a drill that measures lost commits and write outages during Citus failovers.

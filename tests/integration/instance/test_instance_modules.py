@@ -3,6 +3,7 @@
 import pytest
 import tally_module
 from ansible_collections.cistern.core.plugins.module_utils.redis import data_files
+from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard.__main__ import read_settings
 from local_deployment import Deployment
 from local_host import ModuleFailed
 from messages import Message, raises
@@ -123,3 +124,10 @@ def test_keys_of_packaged_modules_are_counted_in_data_files(packaged):
     with packaged.host.activated():
         found = data_files.inspect_rdb_and_aof_files({"dir": str(packaged.data_directory)}, count_keys=True)
     assert (found["exact"], found["keys"]) == (True, 1)
+
+
+def test_start_guard_names_the_packaged_modules_in_its_recovery_command(packaged):
+    packaged.service.stop()
+    with packaged.host.activated():
+        message = data_files.make_safety_copy(read_settings(packaged.config_file))
+    assert message == Message("REDIS_DATA_KEPT", f"--loadmodule {packaged.host.path(tally_module.PACKAGED)}")

@@ -33,6 +33,8 @@ def read_settings(path):
     with open(path, encoding="utf-8", errors="surrogateescape") as file:
         text = include.expand_includes(file.read())
     settings = {name: " ".join(words) for name, words, _line in conf.parse_directives(text) if words}
+    # Elsewhere this key describes the modules that a server has loaded, not the text of a line.
+    settings.pop("loadmodule", None)
     return settings | {"replicaof": conf.get_replicaof(text), "appendonly": settings.get("appendonly", "no").lower()}
 
 
