@@ -48,6 +48,7 @@ def usual():
         "include_patterns": [],
         "exclude_patterns": [],
         "source": None,
+        "modules": "",
     }
     replica = {
         "answers": True,
