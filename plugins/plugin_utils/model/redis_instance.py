@@ -210,6 +210,15 @@ class RedisHost(Model):
         return key if re.match("https?://", key) else ""
 
     @property
+    def source_pattern(self):
+        """A regular expression that matches a file of APT sources that lists the repository, or ""."""
+        if not self.repository:
+            return ""
+        suite = self.repository.get("suite") or self.observed.get("facts", {}).get("release", "")
+        uri = re.escape(self.repository["uri"].rstrip("/"))
+        return rf"(?ms)\A(?=.*^[^#\n]*{uri}/?\s)(?=.*\s{re.escape(suite)}\s)"
+
+    @property
     def apt_files(self):
         """The file specifications of the APT version pin, the APT source, and a locally stored signing key."""
         source = {**self.repository, "key_path": APT_KEY}
@@ -264,6 +273,7 @@ class RedisHost(Model):
             "has_current_lists": facts["versions_unknown_reason"] == "" and not self.repository,
             "key": {"url": self.key_url, "path": APT_KEY},
             "files": self.apt_files,
+            "source_pattern": self.source_pattern,
             "tasks": "packages_source.yml" if facts["differing_files"] else "packages.yml",
             "disables_default_instance": self.flavor.server in {*missing} - {*installed}
             and not self.machine["unnamed"],

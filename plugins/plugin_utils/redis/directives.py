@@ -273,8 +273,7 @@ def _find_invalid_settings_for_version(
             valid["user"],
             version.series,
             str(pubsub[-1][0]).lower() == "allchannels",
-            # From 8.0, the server's package may contain modules.
-            bool(config.get("loadmodule") or config.get("include")) or version.series >= (8, 0),
+            bool(config.get("loadmodule") or config.get("include")),
         )
         found += [("user", message)] if message else []
     found += find_conflicting_directives(valid, version.series) if together else []

@@ -1,6 +1,25 @@
 ---
 # Replaces packages.yml if the repository, its key or the version pin differs.
 
+# APT stops working if a repository is listed with two different keys.
+- name: Search for other APT sources of the repository
+  ansible.builtin.find:
+    paths: [/etc/apt, /etc/apt/sources.list.d]
+    patterns: ['*.list', '*.sources']
+    excludes: [cistern-redis.sources]
+    contains: "{{ __redis_apt.source_pattern }}"
+    read_whole_file: true
+  register: __redis_other_sources
+  when: __redis_apt.source_pattern != ''
+
+- name: Refuse to list the repository twice
+  ansible.builtin.fail:
+    msg: >-
+      [APT_SOURCE_DUPLICATE] {{ inventory_hostname }} already lists the repository of redis_package_source in
+      {{ __redis_other_sources.files | map(attribute='path') | join(', ') }}, and APT rejects a second entry with another key.
+      Remove that entry and rerun. Cistern then adds its own.
+  when: __redis_other_sources.files | default([]) != []
+
 - name: Download the repository's signing key
   ansible.builtin.get_url:
     url: "{{ __redis_apt.key.url }}"

@@ -103,6 +103,15 @@ def test_adopted_server_keeps_its_modules_and_their_keys(machines, adopted):
     assert adopted("--check").changed == 0
 
 
+def test_refuses_to_add_the_repository_next_to_the_operators_entry(machines, adopted):
+    host, source = machines["existing"], "--extra-vars=redis_package_source=redis.io"
+    run = adopted(source, fails=True)
+    assert Message("APT_SOURCE_DUPLICATE", "/etc/apt/sources.list.d/redis.list") in run.messages, run.output
+    host.run("apt-cache policy redis-server && rm /etc/apt/sources.list.d/redis.list")
+    adopted(source)
+    host.run("apt-cache policy redis-server && test -e /etc/apt/sources.list.d/cistern-redis.sources")
+
+
 def test_run_fails_instead_of_waiting_for_a_server_that_never_notifies_systemd(machines, adopted):
     host = machines["existing"]
     host.run(
