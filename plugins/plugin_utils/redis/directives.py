@@ -204,8 +204,12 @@ def is_certain(problem: Problem, schema: dict, version: str | None) -> bool:
     found = VERSION_PATTERN.search(version or "")
     if not found or [int(found[1]), int(found[2])] > NEWEST_SERIES:
         return False
+    parsed = Version.parse(found.string)
+    # From Redis 8.0, the server's package may contain modules, which add commands and categories.
+    if parsed.series >= (8, 0):
+        return code not in ("ACL_CATEGORY_UNKNOWN", "ACL_COMMAND_UNKNOWN")
     # The list of commands lacks those that Valkey has added.
-    return not (code == "ACL_COMMAND_UNKNOWN" and Version.parse(found.string).valkey)
+    return not (code == "ACL_COMMAND_UNKNOWN" and parsed.valkey)
 
 
 def _check_structure(value: object, spec: dict) -> str | None:

@@ -3,10 +3,12 @@
 import pytest
 from local_deployment import Deployment
 from local_host import ModuleFailed
+from local_services import NEWEST
 from messages import raises
 from waiting import wait_for
 
 GRACE = "module_utils.host.systemd.NOTIFICATION_SECONDS"
+needs_libsystemd = pytest.mark.skipif(bool(NEWEST), reason="the servers of conda-forge never notify systemd")
 
 
 @pytest.mark.parametrize("options", [[], ["--supervised", "systemd", "--daemonize", "no"]], ids=["vendor", "debian"])
@@ -28,6 +30,7 @@ def test_run_repairs_a_file_that_lacks_only_supervised(instance):
     assert instance.config_file.read_text() == original
 
 
+@needs_libsystemd
 @pytest.mark.parametrize("kind", ["instances", "sentinels"])
 def test_run_fails_if_a_running_server_never_notifies_systemd(network, kind):
     deployment = Deployment(network, redis_mode="sentinel", redis_sentinel_quorum=1)
@@ -44,6 +47,7 @@ def test_run_fails_if_a_running_server_never_notifies_systemd(network, kind):
         deployment.validate()
 
 
+@needs_libsystemd
 def test_failed_wait_after_a_restart_leaves_the_server_running(instance):
     instance.call("SET", "kept", 1)
     instance.service.command += ["--supervised", "no"]

@@ -1,6 +1,6 @@
 """Redis from a custom APT repository: pinning, holds and upgrades.
 
-The tests run in file order, because the upgrade from 7.0.15 to 7.0.16 cannot be undone.
+The tests run in file order, because the upgrade cannot be undone.
 """
 
 import re
@@ -10,7 +10,8 @@ import redis_archive
 from messages import Message
 
 KEYS = 1000
-OLD, NEW = "5:7.0.15-1archive", "5:7.0.16-1archive"
+# The same programs under a higher version.
+NEW = f"{redis_archive.SERIES}.99"
 # Upgrade all packages, using only the test repository.
 UPGRADE = """
 mkdir -p /root/sources && cp /etc/apt/sources.list.d/cistern-redis.sources /root/sources
@@ -55,7 +56,7 @@ def restore_pin(playbook):
 def machine(all_instances):
     """The host of both instances, whose repository now offers a newer version."""
     host = all_instances["pinned"]
-    redis_archive.publish_version(host, "7.0.16")
+    redis_archive.publish_version(host, NEW)
     host.run("apt-get update -q")
     return host
 
@@ -66,9 +67,10 @@ def repeated_run(machine, playbook):
 
 
 def test_apt_hold_keeps_the_redis_version_during_dist_upgrade(machine):
-    assert list_installed_versions(machine) == [f"{OLD} hold"] * 2
+    held = [f"{redis_archive.format_package_version(redis_archive.read_version(machine))} hold"] * 2
+    assert list_installed_versions(machine) == held
     machine.run(UPGRADE)
-    assert list_installed_versions(machine) == [f"{OLD} hold"] * 2
+    assert list_installed_versions(machine) == held
 
 
 def test_apt_signing_key_is_trusted_only_for_the_redis_repository(machine):
@@ -85,7 +87,7 @@ def test_second_run_changes_nothing_and_only_inspects_the_host(repeated_run):
 def test_playbook_refuses_to_downgrade_redis(all_instances, playbook):
     before = snapshot(all_instances)
     run = playbook.run({"redis_version": "6.2"}, fails=True)
-    assert Message("REDIS_DOWNGRADE_REFUSED", ["6.2", "7.0.15"]) in run.messages, run.output
+    assert Message("REDIS_DOWNGRADE_REFUSED", ["6.2", redis_archive.read_version(all_instances["pinned"])]) in run.messages, run.output
     assert snapshot(all_instances) == before
 
 
@@ -104,19 +106,19 @@ def test_upgrade_restarts_instances_and_keeps_keys(all_instances, machine, playb
     for instance in all_instances.values():
         instance.redis().mset({f"message:{number}": number for number in range(KEYS)})
     pids = {name: instance.pid() for name, instance in all_instances.items()}
-    run = playbook.run({"redis_version": "7.0.16"})
-    assert list_installed_versions(machine) == [f"{NEW} hold"] * 2
+    run = playbook.run({"redis_version": NEW})
+    assert list_installed_versions(machine) == [f"{redis_archive.format_package_version(NEW)} hold"] * 2
     for name, instance in all_instances.items():
         # The reason is now the executable rather than a library.
         assert run.steps(name)[-1] == Message("UNIT_RESTART", instance.unit) and ".so" not in run.steps(name)[-1]
         assert instance.pid() != pids[name]
         assert instance.redis().dbsize() == KEYS
-    run = playbook.run({"redis_version": "7.0.16"})
+    run = playbook.run({"redis_version": NEW})
     assert run.changed == 0
 
 
 def test_rejects_redis_version_that_apt_does_not_offer(all_instances, playbook):
     before = snapshot(all_instances)
-    run = playbook.run({"redis_version": "7.0.77"}, fails=True)
-    assert Message("APT_VERSION_UNAVAILABLE", "7.0.77") in run.messages, run.output
+    run = playbook.run({"redis_version": "8.0.777"}, fails=True)
+    assert Message("APT_VERSION_UNAVAILABLE", "8.0.777") in run.messages, run.output
     assert snapshot(all_instances) == before

@@ -6,7 +6,6 @@ import apt_archive
 import instances
 import pytest
 from messages import Message
-from waiting import wait_for
 
 PASSWORD = "throw-away-of-the-existing-server"
 # As the vendor's installation guide does it.
@@ -121,4 +120,4 @@ def test_run_fails_instead_of_waiting_for_a_server_that_never_notifies_systemd(m
     )
     run = adopted(fails=True)
     assert Message("UNIT_NOT_NOTIFIED", "redis-server.service") in run.messages, run.output
-    assert wait_for(lambda: host.run(f"{CLI} TALLY.GET visits") == "7")
+    assert host.run(f"{CLI} TALLY.GET visits") == "7"
