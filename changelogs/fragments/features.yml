@@ -17,7 +17,6 @@ added:
     monitoring targets. ``redis_remove_data`` then deletes the configuration files too.
   - The installed Redis or Valkey validates directives, values and ACL rules that are hidden, or newer than Cistern's schema.
   - >-
-  - >-
     The Redis modules in the packages of packages.redis.io stay loaded unless ``redis_packaged_modules`` is false. Backups and restores
     include their keys, and unloading a module from a server with data requires a confirmation.
   - "``redis_flavor: valkey`` installs Valkey. A replicated deployment on Redis 7.2 or earlier can migrate to it by replication."

@@ -208,7 +208,12 @@ class Sentinel(RedisHost):
         return [self.flavor.sentinel, f"{self.flavor.name}-tools", "python3-redis", *optional]
 
     def plan_sentinel_packages(self):
-        return self.plan_package_installation(self.package_names, self.report["facts"])
+        plan = self.plan_package_installation(self.package_names, self.report["facts"])
+        installed, server = self.report["facts"]["packages"].get(self.flavor.sentinel), self.flavor.server
+        if installed and not self["redis_version"]:
+            # The newest server package would upgrade the Sentinel, because both require redis-tools of their version.
+            plan["missing"] = [f"{name}={installed['version']}" if name == server else name for name in plan["missing"]]
+        return plan
 
     def describe_desired_sentinel_state(self):
         """Return this Sentinel's desired state, as the `sentinel` option of the redis_sentinel and observe actions.

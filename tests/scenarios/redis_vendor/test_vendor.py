@@ -5,6 +5,7 @@ import json
 import apt_archive
 import instances
 import pytest
+import redis_archive
 from messages import Message
 
 PASSWORD = "throw-away-of-the-existing-server"
@@ -46,6 +47,15 @@ def test_units_are_the_vendors_and_have_finished_starting(all_instances, machine
 def test_machine_with_only_a_sentinel_starts_no_server(machines):
     state = machines["vendor3"].run("systemctl show --value --property ActiveState,UnitFileState redis-server")
     assert state.split() == ["inactive", "disabled"]
+
+
+def test_run_adds_the_server_package_to_a_sentinel_without_upgrading_it(machines, playbook):
+    host, query = machines["vendor3"], "dpkg-query --show redis-server redis-sentinel"
+    before = host.run(query)
+    redis_archive.publish_version(machines["existing"], f"{redis_archive.SERIES}.99")
+    host.run("systemctl stop redis-sentinel && dpkg --purge redis-server")
+    playbook.run(options=["--limit", host.name])
+    assert (host.run(query), host.run("systemctl is-active redis-sentinel")) == (before, "active")
 
 
 def test_directive_and_acl_rule_of_the_packaged_module_are_applied(counters):
