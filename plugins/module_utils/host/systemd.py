@@ -8,6 +8,7 @@ import subprocess
 import time
 
 from ansible_collections.cistern.core.plugins.module_utils.host import directories, logs
+from ansible_collections.cistern.core.plugins.module_utils.host.claims import processes
 from ansible_collections.cistern.core.plugins.module_utils.host.contract import UnitOfAnyKind, UnitState
 
 # Holds a timestamp file for each reloaded unit. A reboot clears it, and also restarts the units.
@@ -140,14 +141,20 @@ def _parse_unit_state(properties, boot) -> UnitState:
 
 
 def find_binary_replaced_since_process_start(pid):
+    """Return "its program" or "its library NAME" if an upgrade has replaced that file of a process, otherwise ""."""
     try:
-        if os.readlink(f"/proc/{pid}/exe").endswith(" (deleted)"):
-            return "its program"
-        with open(f"/proc/{pid}/maps", encoding="utf-8", errors="replace") as file:
-            library = LIBRARY.search(file.read())
+        owner = os.stat(f"/proc/{pid}")
     except OSError:  # The process is starting or has exited.
         return ""
-    return f"its library {library[1]}" if library else ""
+    return "".join(processes.probe_processes((owner.st_uid, owner.st_gid), [pid], _list_replaced_binary))
+
+
+def _list_replaced_binary(pid) -> list[str]:
+    if os.readlink(f"/proc/{pid}/exe").endswith(" (deleted)"):
+        return ["its program"]
+    with open(f"/proc/{pid}/maps", encoding="utf-8", errors="replace") as file:
+        library = LIBRARY.search(file.read())
+    return [f"its library {library[1]}"] if library else []
 
 
 def read_reload_time(unit) -> float:

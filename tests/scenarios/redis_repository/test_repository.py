@@ -18,6 +18,12 @@ mkdir -p /root/sources && cp /etc/apt/sources.list.d/cistern-redis.sources /root
 DEBIAN_FRONTEND=noninteractive apt-get -o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts=/root/sources \\
     dist-upgrade -qy
 """
+# Root in a lab host lacks CAP_SYS_PTRACE, so needrestart sees only the servers that have their own user namespace.
+EXPOSE_TO_NEEDRESTART = """
+mkdir -p /run/systemd/system/{unit}.d
+printf '[Service]\\nPrivateUsers=true\\n' > /run/systemd/system/{unit}.d/users.conf
+systemctl daemon-reload && systemctl restart {unit}
+"""
 # Run unattended-upgrades and needrestart against the test repository, with the package holds released.
 UNATTENDED_UPGRADE = """
 export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
@@ -92,6 +98,8 @@ def test_playbook_refuses_to_downgrade_redis(all_instances, playbook):
 
 
 def test_unattended_upgrades_neither_upgrade_nor_restart_redis(all_instances, machine, playbook):
+    for instance in all_instances.values():
+        machine.run(EXPOSE_TO_NEEDRESTART.format(unit=instance.unit))
     before = snapshot(all_instances)
     output = machine.run(UNATTENDED_UPGRADE)
     assert "Package redis-server is blacklisted" in output and "restart redis-server.service" in output, output

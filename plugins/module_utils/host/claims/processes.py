@@ -40,7 +40,7 @@ def find_socket_owners(sockets):
     for owner in sorted(groups, key=lambda owner: owner[0] not in sockets.values()):
         if len(found) == len(sockets):
             break
-        for inode, process in _probe_processes(owner, groups[owner], lambda pid: _find_open_sockets(pid, sockets)):
+        for inode, process in probe_processes(owner, groups[owner], lambda pid: _find_open_sockets(pid, sockets)):
             found.setdefault(int(inode), process)
     return found
 
@@ -60,7 +60,7 @@ def find_by_working_directory(directories, names):
     for owner, pids in groups.items():
         found += [
             process
-            for _key, process in _probe_processes(owner, pids, lambda pid: _match_working_directory(pid, wanted))
+            for _key, process in probe_processes(owner, pids, lambda pid: _match_working_directory(pid, wanted))
         ]
     return found
 
@@ -122,7 +122,7 @@ def _get_file_id(path):
     return found.st_dev, found.st_ino
 
 
-def _probe_processes(owner, pids, probe):
+def probe_processes(owner, pids, probe):
     """Call `probe(pid)` for each process of one OS user and combine the results. If root is denied, retry as that user.
 
     In a container, root may lack CAP_SYS_PTRACE and be unable to inspect other users' processes.
