@@ -93,7 +93,9 @@ def test_second_run_changes_nothing_and_only_inspects_the_host(repeated_run):
 def test_playbook_refuses_to_downgrade_redis(all_instances, playbook):
     before = snapshot(all_instances)
     run = playbook.run({"redis_version": "6.2"}, fails=True)
-    assert Message("REDIS_DOWNGRADE_REFUSED", ["6.2", redis_archive.read_version(all_instances["pinned"])]) in run.messages, run.output
+    assert (
+        Message("REDIS_DOWNGRADE_REFUSED", ["6.2", redis_archive.read_version(all_instances["pinned"])]) in run.messages
+    ), run.output
     assert snapshot(all_instances) == before
 
 
