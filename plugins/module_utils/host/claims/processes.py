@@ -59,8 +59,7 @@ def find_by_working_directory(directories, names):
     found = []
     for owner, pids in groups.items():
         found += [
-            process
-            for _key, process in probe_processes(owner, pids, lambda pid: _match_working_directory(pid, wanted))
+            process for _key, process in probe_processes(owner, pids, lambda pid: _match_working_directory(pid, wanted))
         ]
     return found
 
