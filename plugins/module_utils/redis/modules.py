@@ -59,14 +59,14 @@ def format_lines(wanted: Wanted) -> str:
 def query_loaded(client: typing.Any) -> str:
     """Return a server's modules as comparable text: name, version, path and arguments, one module per line.
 
-    Built-in modules, such as vectorset in Redis 8, have an empty path and are left out. Redis 6 reports neither path
-    nor arguments.
+    Built-in modules are left out. Their path is empty (vectorset in Redis 8) or their name (lua in Valkey 9.1). Redis 6
+    reports neither path nor arguments.
     """
     found = [dict(zip(fields[::2], fields[1::2])) for fields in client.execute_command("MODULE", "LIST")]
     rows = [
         [each["name"], str(each["ver"]), each.get("path", ""), *each.get("args", [])]
         for each in found
-        if each.get("path") != ""
+        if each.get("path") not in ("", each["name"])
     ]
     return "\n".join(sorted(json.dumps(row) for row in rows))
 

@@ -10,7 +10,7 @@ from messages import Message, raises
 
 
 def list_modules(server):
-    return [module["name"] for module in server.client().module_list() if module["path"]]
+    return [module["name"] for module in server.client().module_list() if module["path"].startswith("/")]
 
 
 def converge(instance):
@@ -53,12 +53,12 @@ def test_own_loadmodule_line_replaces_that_of_the_packaged_file(packaged, networ
     own = tally_module.install(network.add_host())
     packaged.variables["redis_config"] = {"loadmodule": [f"{own} state"]}
     converge(packaged)
-    [module] = [each for each in packaged.client().module_list() if each["path"]]
+    [module] = [each for each in packaged.client().module_list() if each["name"] == "tally"]
     assert (module["path"], module["args"], packaged.call("TALLY.GET", "visits")) == (str(own), ["state"], 7)
 
 
 def test_directives_and_acl_rules_of_packaged_modules_are_applied(packaged):
-    [directive] = packaged.client().config_get("tally?limit")
+    [directive] = packaged.client().config_get("tally*limit")
     packaged.variables["redis_config"] = {directive: 5}
     packaged.variables["redis_users"] = [{"name": "reader", "rules": "~* +tally.get", "password": "of-the-reader-0123"}]
     converge(packaged)
@@ -111,7 +111,7 @@ def test_unloading_from_an_empty_server_needs_no_confirmation(packaged):
 
 
 def test_rollback_removes_a_new_module_with_its_directives(instance, packaged):
-    [directive] = packaged.client().config_get("tally?limit")
+    [directive] = packaged.client().config_get("tally*limit")
     tally_module.install(instance.host)
     instance.variables["redis_config"] = {directive: 5, "unixsocket": "/dev/null/socket"}
     with raises(ModuleFailed, "REDIS_CONFIG_ROLLED_BACK"):
