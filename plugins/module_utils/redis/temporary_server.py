@@ -92,7 +92,8 @@ def find_rejected_directives(text: str) -> dict[str, str]:
     The server stops at the first error, so it is started again without each rejected directive. Errors that name no
     directive are omitted. Raises the errors of redis_include.expand_includes().
     """
-    text, rejected = _expand_includes(text), {}
+    text = _expand_includes(text)
+    rejected: dict[str, str] = {}
     while True:
         try:
             parse_settings(text)

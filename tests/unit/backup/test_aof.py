@@ -76,7 +76,7 @@ def test_aof_copy_is_repeated_after_a_concurrent_rewrite(server, tmp_path, monke
         return real(directory, name) if len(calls) != 2 else ["another"]
 
     monkeypatch.setattr(aof, "_read_manifest", manifest)
-    assert aof.copy_aof(server["job"], str(tmp_path / "copy"))["aof_since"] == 1000 and len(calls) == 4
+    assert aof.copy_aof(server["job"], str(tmp_path / "copy"))["aof_since"] == 1000 and len(calls) == 5
 
 
 def test_aof_copy_fails_if_a_file_stays_missing(server, tmp_path):
