@@ -402,7 +402,7 @@ def _describe_users(hosts, instances, notes):
         known = [by_hash.get(word, "") for word in first if word[0] == "#"]
         is_shared = all(sorted(other) == sorted(first) for other in others)
         if is_shared and "on" in first and len(known) == 1 and len(known[0]) >= MIN_PASSWORD_LENGTH:
-            rules = [word for word in first if word[0] != "#" and word not in ("on", "sanitize-payload")]
+            rules = [word for word in first if word[0] != "#" and word not in ("on", "alldbs", "sanitize-payload")]
             declared.append({"name": name, "rules": " ".join(rules), "password": known[0]})
         else:
             notes.append(
