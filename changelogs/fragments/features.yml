@@ -21,6 +21,7 @@ added:
     include their keys, and unloading a module from a server with data requires a confirmation.
   - "``redis_flavor: valkey`` installs Valkey. A replicated deployment on Redis 7.2 or earlier can migrate to it by replication."
   - Citus clusters with workers and distributed tables declared in the inventory, shard rebalancing and upgrades.
+  - Plain ``molecule test`` runs on Docker or Podman, with ``ubuntu:24.04`` or the image in ``MOLECULE_IMAGE``.
   - The Molecule scenario ``citus_ha``, and a drill that measures lost commits and write outages during Citus failovers.
   - The Molecule scenarios record the recovery times of a manual Redis promotion, a Redis restore and a Citus node recovery.
   - >-

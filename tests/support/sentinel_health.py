@@ -26,10 +26,12 @@ def is_healthy(client, name, replicas=2, peers=2):
         (replica["flags"], replica["role-reported"], replica["master-link-status"])
         for replica in _query_sentinel(client, "REPLICAS", name)
     ]
+    # After a failover, Valkey 9.1 keeps the flag that records a peer's report about the former primary.
+    peer_flags = [peer["flags"].replace(",master_down", "") for peer in _query_sentinel(client, "SENTINELS", name)]
     return (
         read_monitors(client)[name]["flags"] == "master"
         and links == [("slave", "slave", "ok")] * replicas
-        and [peer["flags"] for peer in _query_sentinel(client, "SENTINELS", name)] == ["sentinel"] * peers
+        and peer_flags == ["sentinel"] * peers
         and has_quorum(client, name)
     )
 
