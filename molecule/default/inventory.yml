@@ -8,7 +8,7 @@ all:
     ansible_ssh_private_key_file: "{{ __lab }}/.state/id_ed25519"
     # The connection goes through `docker exec` or `podman exec`.
     ansible_ssh_common_args: >-
-      -o UserKnownHostsFile="{{ __lab }}/.state/known_hosts" -o StrictHostKeyChecking=yes -o IdentitiesOnly=yes
+      -o UserKnownHostsFile='"{{ __lab }}/.state/known_hosts"' -o StrictHostKeyChecking=yes -o IdentitiesOnly=yes
       -o ProxyCommand='"{{ __lab }}/container.py" sshd {{ lab_container }}'
   children:
     redis:

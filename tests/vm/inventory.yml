@@ -12,7 +12,7 @@ all:
           ansible_ssh_private_key_file: "{{ inventory_dir }}/../../lab/.state/id_ed25519"
           # Keepalives end the connections that a reboot has left behind.
           ansible_ssh_common_args: >-
-            -o UserKnownHostsFile="{{ inventory_dir }}/../../lab/.state/known_hosts" -o StrictHostKeyChecking=yes -o IdentitiesOnly=yes
+            -o UserKnownHostsFile='"{{ inventory_dir }}/../../lab/.state/known_hosts"' -o StrictHostKeyChecking=yes -o IdentitiesOnly=yes
             -o ServerAliveInterval=5 -o ServerAliveCountMax=100 -o ConnectTimeout=40
           ansible_timeout: 120
           monitoring_address: 10.0.2.15
