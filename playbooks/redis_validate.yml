@@ -3,7 +3,8 @@
 #
 #   ansible-playbook -i inventories/<environment> playbooks/redis_validate.yml
 #
-# Use it in CI. redis.yml also validates against each host's memory and installed version.
+# Use it in CI. redis.yml also validates against each host's memory and installed version. A setting that only the server can
+# verify causes a warning here.
 # Variables: docs/reference/redis.md.
 # Tags: redis.
 
@@ -16,6 +17,6 @@
   gather_facts: false
   tasks:
     - name: Validate the inventory
-      cistern.core.redis_check:
+      cistern.core.redis_check: {offline: true}
       run_once: true
       tags: [redis]

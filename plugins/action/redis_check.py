@@ -55,7 +55,10 @@ class ActionModule(InventoryCheck):
             instances, sentinel_hosts, targets, options
         )
         errors, warnings = redis_inventory.validate_inventory(
-            schema=redis_schema.load_directives(), options=options, **staying
+            schema=redis_schema.load_directives(),
+            options=options,
+            offline=bool(self._task.args.get("offline")),
+            **staying,
         )
         is_upgrade = self.operation == "redis_upgrade"
         if is_targeted or is_upgrade or (self.operation == "redis_audit" and target):

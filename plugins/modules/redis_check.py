@@ -17,6 +17,10 @@ options:
       - Whether to also validate the state observed on the hosts.
     type: bool
     default: false
+  offline:
+    description: Whether no inspection of the hosts follows. Settings that only a server can verify then cause warnings.
+    type: bool
+    default: false
   observed:
     description: Name of the registered variable that holds the result of M(cistern.core.observe).
     type: str

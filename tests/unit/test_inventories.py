@@ -128,6 +128,19 @@ def test_rejects_invalid_inventory_before_a_host_is_contacted(play, environment,
     assert [error for error in errors if error not in extract_messages(done.stdout)] == []
 
 
+def test_offline_validation_warns_about_a_setting_that_only_the_server_can_verify(play):
+    done = play("production", "playbooks/redis_validate.yml", "-e", json.dumps({"redis_config": {"key-load-delay": 1}}))
+    assert done.returncode == 0 and Message("REDIS_DIRECTIVE_UNKNOWN", "key-load-delay") in extract_messages(
+        done.stderr
+    )
+
+
+def test_hidden_directive_is_not_reported_together_with_an_error(play):
+    variables = {"redis_config": {"key-load-delay": 1, "maxmemroy": "1gb"}}
+    done = play("production", "playbooks/redis.yml", "-e", json.dumps(variables))
+    assert Message("INVENTORY_INVALID", 1) in extract_messages(done.stdout) and "key-load-delay in" not in done.stdout
+
+
 def test_fake_ssh_used_by_the_tests_detects_that_a_host_is_contacted(play):
     done = play("dev", "playbooks/site.yml")
     assert done.returncode != 0 and done.contacted and "unreachable=1" in done.stdout

@@ -279,5 +279,10 @@ def _parse_error(output: str, text: str) -> ConfigRejected:
         return DirectivesRejected(
             [name.lower() for name in names], "Neither the server nor a module has this directive"
         )
+    if found := re.search(r"Module (\S+) initialization failed", output):
+        return ConfigRejected(
+            f"the module {found[1]} did not initialize. Check its arguments. If the installed package contains the "
+            "same module under another file name, remove your loadmodule line or set redis_packaged_modules: false"
+        )
     lines = [line for line in output.splitlines() if line.strip() and not re.match(r"\d+:\S+ \d+ \w+ \d{4} ", line)]
     return ConfigRejected(" ".join(line.strip() for line in (lines or output.splitlines()[-3:])))

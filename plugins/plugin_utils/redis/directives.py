@@ -158,7 +158,7 @@ def _check_version_support(name: str, schema: dict, version: Version) -> str | N
     """Return an error if the Redis version `version` does not support the directive `name`, or None."""
     line = schema[name]
     if line.get("valkey") == "only":
-        return None if version.valkey else "[REDIS_DIRECTIVE_VALKEY_ONLY] requires Valkey, but the host has Redis"
+        return None if version.valkey else "[REDIS_DIRECTIVE_VALKEY_ONLY] exists in Valkey, but not in Redis up to 8.0"
     if version.valkey and line.get("valkey"):
         return None
     has = "but the host has " + str(version)

@@ -2,6 +2,7 @@
 
 import itertools
 
+from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import Unverified, parse_integer_or_default
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import backup as redis_backup
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates as redis_certificates
@@ -23,12 +24,15 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables impor
 __all__ = ["Instance", "validate_inventory", "describe_machine_wide_settings"]
 
 
-def validate_inventory(instances, options, schema, sentinel_hosts=(), deployments=None, is_adoption=False):
+def validate_inventory(
+    instances, options, schema, sentinel_hosts=(), deployments=None, is_adoption=False, offline=False
+):
     """Validate the Redis inventory and return (errors, warnings).
 
     A message that applies to several hosts appears once, and lists them. `sentinel_hosts` are the hosts of the group
     redis_sentinel. `deployments` is the result of build_deployments(), and is computed here if it is omitted.
     `is_adoption` means that the settings come from running servers.
+    `offline` means that no inspection of the hosts follows.
     """
     errors: dict = {}
     warnings: dict = {}
@@ -40,7 +44,7 @@ def validate_inventory(instances, options, schema, sentinel_hosts=(), deployment
                 errors.setdefault(text, []).append(sentinel_host.name)
     for instance in instances:
         is_installed = is_adoption or instance.flavor.server in (instance.facts or {}).get("packages", ())
-        for text in [
+        problems = [
             *validate_instance_variables(instance, options),
             *validate_redis_conf_settings(instance, schema),
             *validate_data_and_log_paths(instance, options),
@@ -50,10 +54,18 @@ def validate_inventory(instances, options, schema, sentinel_hosts=(), deployment
             *redis_certificates.find_certificate_errors(instance),
             *reject_redis_downgrade(instance),
             *(instance.facts or {}).get("wrong", []),
-        ]:
-            # An installed server has already decided.
-            if not (is_installed and isinstance(text, Unverified)):
+        ]
+        # An installed server has already decided.
+        problems = [text for text in problems if not (is_installed and isinstance(text, Unverified))]
+        is_invalid = not all(isinstance(text, Unverified) for text in problems)
+        for text in problems:
+            # An unlisted value is usually a mistake, so it accompanies other errors. An unlisted name is usually valid.
+            if not isinstance(text, Unverified) or (
+                is_invalid and not extract_error_code(text).startswith("REDIS_DIRECTIVE_")
+            ):
                 errors.setdefault(text, []).append(instance.name)
+            elif instance.facts or offline:
+                warnings.setdefault(text, []).append(instance.name)
     declared = deployments or redis_deployments.build_deployments(instances, sentinel_hosts, options)
     sentinel_only = list(list_sentinel_only_hosts(instances, sentinel_hosts, declared))
     for sentinel_host in sentinel_only:
@@ -74,11 +86,6 @@ def validate_inventory(instances, options, schema, sentinel_hosts=(), deployment
         *redis_backup.check_repositories(instances),
     ]:
         (errors if is_error else warnings).setdefault(text, []).extend(names)
-    if all(isinstance(text, Unverified) for text in errors):
-        # These never stop a run on their own. Before the hosts are inspected, it is too early for a warning.
-        inspected = {instance.name for instance in instances if instance.facts}
-        warnings |= {text: names for text, names in errors.items() if inspected & {*names}}
-        errors = {}
     return _append_host_names_to_messages(errors, instances), _append_host_names_to_messages(warnings, instances)
 
 

@@ -57,6 +57,16 @@ def test_own_loadmodule_line_replaces_that_of_the_packaged_file(packaged, networ
     assert (module["path"], module["args"], packaged.call("TALLY.GET", "visits")) == (str(own), ["state"], 7)
 
 
+def test_second_copy_of_a_packaged_module_is_refused_with_a_remedy_that_works(packaged, network):
+    copy = tally_module.install(network.add_host())
+    packaged.variables["redis_config"] = {"loadmodule": [str(copy.rename(copy.with_name("libtally.so")))]}
+    with raises(ModuleFailed, "REDIS_CONFIG_REJECTED", "redis_packaged_modules"):
+        converge(packaged)
+    packaged.variables["redis_packaged_modules"] = False
+    converge(packaged)
+    assert packaged.call("TALLY.GET", "visits") == 7
+
+
 def test_directives_and_acl_rules_of_packaged_modules_are_applied(packaged):
     [directive] = packaged.client().config_get("tally*limit")
     packaged.variables["redis_config"] = {directive: 5}
