@@ -3,12 +3,11 @@
 import json
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.host import atomic
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployments as cache_members
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report as cache_pages
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report_html as cache_html
-from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
+from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction, write_report
 
 
 class ActionModule(ReportingAction):
@@ -70,4 +69,4 @@ def _get_scan_result(result):
 
 def _write_report_file(path, text):
     os.makedirs(os.path.dirname(path), exist_ok=True)
-    atomic.write_atomically(path, text, errors="backslashreplace")
+    write_report(path, text)

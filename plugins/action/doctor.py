@@ -5,9 +5,8 @@ import os
 import shlex
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import atomic
 from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars
-from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
+from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction, write_report
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import checks as doctor_evaluation
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import report as doctor_report
 from ansible_collections.cistern.core.plugins.plugin_utils.model.doctor import Doctor
@@ -38,7 +37,7 @@ class ActionModule(ReportingAction):
         if args["json"]:
             when = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
             document = doctor_report.build_json_report(findings, evidence, when)
-            atomic.write_atomically(os.path.expanduser(args["json"]), json.dumps(document, indent=2) + "\n")
+            write_report(os.path.expanduser(args["json"]), json.dumps(document, indent=2) + "\n")
         return {
             "changed": False,
             "counts": doctor_report.count_by_severity(findings),

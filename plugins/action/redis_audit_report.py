@@ -4,9 +4,8 @@ import json
 import os
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import atomic
 from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars
-from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
+from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction, write_report
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import audit
 
 
@@ -37,7 +36,5 @@ class ActionModule(ReportingAction):
             path = os.path.expanduser(args["json"])
             previous = _read_previous_audit(path)
             audit.update_user_last_seen_dates(found, previous, time.strftime("%Y-%m-%d"))
-            atomic.write_atomically(
-                path, json.dumps({**previous, **found} if target else found, indent=2) + "\n", 0o600
-            )
+            write_report(path, json.dumps({**previous, **found} if target else found, indent=2) + "\n", 0o600)
         return {"changed": False, "report": audit.format_report(found)}

@@ -3,12 +3,11 @@
 
 import os
 import re
-import shutil
 import subprocess
-import tempfile
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.urls import open_url
+from ansible_collections.cistern.core.plugins.module_utils.host import fs
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
     add_context_to_message,
     add_default_error_code,
@@ -94,24 +93,21 @@ def fetch_signing_key(source):
 def download_package_lists(directory, sources, keys):
     """Download the APT package lists into `directory`, and return the apt options for querying those lists."""
     for name in ("parts", "lists/partial", "cache/archives/partial"):
-        os.makedirs(f"{directory}/{name}")
+        fs.makedirs(f"{directory}/{name}")
     text = []
     for source in sources:
         key = f"{directory}/{source['name']}.asc"
-        with open(key, "w", encoding="utf-8", errors="surrogateescape") as file:
+        with fs.open(key, "w", encoding="utf-8", errors="surrogateescape") as file:
             file.write(keys[source["name"]])
         text.append(
             f"Types: deb\nURIs: {source['uri']}\nSuites: {source['suite']}\n"
             f"Components: {' '.join(source['components'])}\nSigned-By: {key}\n"
         )
-    with open(f"{directory}/parts/wanted.sources", "w", encoding="utf-8") as file:
+    with fs.open(f"{directory}/parts/wanted.sources", "w", encoding="utf-8") as file:
         file.write("\n".join(text))
     # apt downloads as the user _apt.
-    for path, _directories, names in os.walk(directory):
-        os.chmod(path, 0o755)
-        for name in names:
-            os.chmod(f"{path}/{name}", 0o644)
-    shutil.chown(f"{directory}/lists/partial", "_apt")
+    fs.set_attributes(directory, mode=0o755)
+    fs.set_attributes(f"{directory}/lists/partial", fs.get_owner("_apt", "root"))
     options = [
         *["-o", "Dir::Etc::sourcelist=/dev/null", "-o", f"Dir::Etc::sourceparts={directory}/parts"],
         *["-o", f"Dir::State::lists={directory}/lists", "-o", f"Dir::Cache={directory}/cache"],
@@ -180,19 +176,17 @@ def main():
     os.umask(0o022)  # A stricter session umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     sources = module.params["sources"]
-    directory = tempfile.mkdtemp(prefix="cistern-apt-")
     try:
         keys = {source["name"]: fetch_signing_key(source) for source in sources}
-        options = download_package_lists(directory, sources, keys)
-        install = [choose_version(options, package, sources) for package in module.params["packages"]]
+        with fs.temporary_directory("cistern-apt-") as directory:
+            options = download_package_lists(directory, sources, keys)
+            install = [choose_version(options, package, sources) for package in module.params["packages"]]
     except Missing as error:
         module.fail_json(
             msg=add_context_to_message(
                 "Nothing was changed", add_default_error_code("[APT_UPDATE_FAILED]", f"{error}.")
             )
         )
-    finally:
-        shutil.rmtree(directory)
     files = [{"path": source["key_path"], "content": keys[source["name"]], **KEY} for source in sources]
     installed = run_command("dpkg-query", "--show", "--showformat", "${Package}=${Version}\n").stdout.split()
     steps = [f"[APT_INSTALL] install {each.replace('=', ' ')}" for each in install if each not in installed]

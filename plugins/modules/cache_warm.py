@@ -15,7 +15,7 @@ from ansible_collections.cistern.core.plugins.module_utils.cache.warm.describe i
     would_replace_keys,
 )
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm.slots import Slots
-from ansible_collections.cistern.core.plugins.module_utils.host import directories
+from ansible_collections.cistern.core.plugins.module_utils.host import fs
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
     add_context_to_message,
     add_default_error_code,
@@ -246,11 +246,10 @@ def create_state_directory(directory):
 
     Other users cannot read either directory, because the saved progress contains Redis key names.
     """
-    if not os.path.isdir(directory):
-        directories.make_directory(os.path.dirname(directory), 0o700)
-        directories.make_directory(directory, 0o700)
-        parent = os.stat(os.path.dirname(directory))
-        os.chown(directory, parent.st_uid, parent.st_gid)
+    if not fs.isdir(directory):
+        fs.makedirs(os.path.dirname(directory), 0o700)
+        parent = fs.stat(os.path.dirname(directory))
+        fs.makedirs(directory, 0o700, (parent.st_uid, parent.st_gid))
 
 
 def _try_start_job(job, directory, until):

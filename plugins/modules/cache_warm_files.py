@@ -7,7 +7,7 @@ import os
 import shutil
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cistern.core.plugins.module_utils.host import atomic, directories
+from ansible_collections.cistern.core.plugins.module_utils.host import fs
 
 DOCUMENTATION = r"""
 module: cache_warm_files
@@ -67,9 +67,9 @@ def read_data_file_states(directory):
     The result is {cache key family: {sha256, gid, mode}}.
     """
     found = {}
-    for name in sorted(os.listdir(directory)) if os.path.isdir(directory) else []:
+    for name in sorted(fs.listdir(directory)) if fs.isdir(directory) else []:
         path = os.path.join(directory, name)
-        stat = os.stat(path)
+        stat = fs.stat(path)
         if name.endswith(ENDING):
             found[name[: -len(ENDING)]] = {"sha256": _hash_file(path), "gid": stat.st_gid, "mode": stat.st_mode & 0o777}
     return found
@@ -77,7 +77,7 @@ def read_data_file_states(directory):
 
 def _hash_file(path):
     digest = hashlib.sha256()
-    with open(path, "rb") as file:
+    with fs.open(path, "rb") as file:
         for piece in iter(lambda: file.read(1 << 20), b""):
             digest.update(piece)
     return digest.hexdigest()
@@ -103,15 +103,14 @@ def apply_data_file_change(step, directory, sent, gid):
     action, family = step
     path = os.path.join(directory, family + ENDING)
     if action == "remove":
-        os.unlink(path)
+        fs.unlink(path)
         return
     if action == "write":
-        directories.make_directory(directory)
-        with open(sent[family], "rb") as source, atomic.open_for_atomic_replace(path, MODE, (0, gid)) as target:
+        fs.makedirs(directory)
+        with fs.open(sent[family], "rb") as source, fs.replacing(path, MODE, (0, gid)) as target:
             shutil.copyfileobj(source, target)
         return
-    os.chown(path, 0, gid)
-    os.chmod(path, MODE)
+    fs.set_attributes(path, (0, gid), MODE)
 
 
 def main():

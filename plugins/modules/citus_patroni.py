@@ -12,6 +12,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server.drift im
     inspect_node,
 )
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.options import NODE
+from ansible_collections.cistern.core.plugins.module_utils.host import fs
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import report_changed_on_failure
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 
@@ -92,7 +93,7 @@ def plan_standby_rebuild(want, have, _candidate):
             f"[CITUS_REBUILD_UNSAFE] {want['host']} {problem}. Only a standby can be rebuilt, and only while its "
             "group has a primary"
         )
-    if os.path.islink(want["data_dir"]):
+    if fs.islink(want["data_dir"]):
         raise Refused(
             f"[CITUS_REBUILD_UNSAFE] citus_data_dir is a symbolic link on {want['host']}, and Patroni would delete the "
             "link instead of the data. Set citus_data_dir to the link's target"

@@ -2,7 +2,6 @@
 """Take or renew the lease of a deployment lock on one host."""
 
 import os
-from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import lease
@@ -50,12 +49,12 @@ def main():
     os.umask(0o022)
     module = AnsibleModule(argument_spec=SPEC)
     params = module.params
-    directory = Path(params["directory"], params["name"])
+    directory = os.path.join(params["directory"], params["name"])
     try:
         current = lease.acquire_lease(directory, params["holder"], params["duration"], params["replace"])
     except OSError as error:
         module.fail_json(msg=f"[LOCK_NOT_WRITABLE] Cannot write the deployment lock in {directory}: {error.strerror}.")
-    module.exit_json(changed=False, lease=current, path=str(lease.get_lease_path(directory, current["holder"])))
+    module.exit_json(changed=False, lease=current, path=lease.get_lease_path(directory, current["holder"]))
 
 
 if __name__ == "__main__":

@@ -215,13 +215,13 @@ def main():
     params = module.params
     try:
         reports = inspect_components(params, module.check_mode)
+        host_facts = facts.gather_host_facts(params["packages"], params["files"], params["claims"])
         if params["probe"] and not reports["instance"].get("may_recover", True):
             reports["instance"]["unavailable"] = check_redis_deployment_health(params["instance"])
     except LibraryMissing as error:
         module.fail_json(msg=str(error), needs_redis_py=True)
     except RuntimeError as error:
         module.fail_json(msg=add_default_error_code("[HOST_OBSERVATION_FAILED]", error), needs_redis_py=False)
-    host_facts = facts.gather_host_facts(params["packages"], params["files"], params["claims"])
     host_facts["flavor"] = installed.name if (installed := flavors.find_installed_flavor()) else ""
     host_facts["paths"] = reports.get("instance", {}).pop("paths", {})
     host_facts["wrong"] = reports.get("instance", {}).pop("wrong", [])

@@ -5,7 +5,7 @@ import json
 import os
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cistern.core.plugins.module_utils.host import systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import fs, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
     add_context_to_message,
     add_default_error_code,
@@ -88,9 +88,9 @@ def main():
 
 
 def _read_backup_result_file(path):
-    if not os.path.exists(path):
+    if not fs.exists(path):
         return {}
-    with open(path, encoding="utf-8") as file:
+    with fs.open(path, encoding="utf-8") as file:
         return json.load(file)
 
 

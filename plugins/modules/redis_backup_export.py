@@ -5,6 +5,7 @@ import os
 import shutil
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cistern.core.plugins.module_utils.host import fs
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
     add_context_to_message,
     add_default_error_code,
@@ -50,20 +51,24 @@ SPEC = {
 
 def export_backup(params):
     request, dest = {"from": params["backup"], "moment": params["recovery_time"]}, params["dest"]
-    found = BackupJobRunner(params["unit"], params["state"]).run_backup_operation("fetch", request)
+    runner = BackupJobRunner(params["unit"], params["state"])
+    found = runner.run_backup_operation("fetch", request)
     try:
-        path = os.path.join(found["folder"], "dump.rdb")
-        free, needed = shutil.disk_usage(dest).free, os.path.getsize(path) + MIN_FREE_BYTES
+        path = os.path.join(runner.downloads, "dump.rdb")
+        free, needed = fs.read_free_bytes(dest), fs.stat(path).st_size + MIN_FREE_BYTES
         if free < needed:
             raise Refused(
                 f"[BACKUP_NO_SPACE] {os.path.dirname(dest)} has {free >> 20} MiB free, but the export needs "
                 f"{needed >> 20} MiB; free disk space first"
             )
         # With O_CREAT, fs.protected_regular would deny root another user's file in /var/tmp.
-        with open(path, "rb") as source, open(os.open(dest, os.O_WRONLY | os.O_TRUNC | os.O_NOFOLLOW), "wb") as file:
+        with (
+            fs.open(path, "rb") as source,
+            os.fdopen(fs.open_descriptor(dest, os.O_WRONLY | os.O_TRUNC | os.O_NOFOLLOW), "wb") as file,
+        ):
             shutil.copyfileobj(source, file)
     finally:
-        shutil.rmtree(found["folder"], ignore_errors=True)
+        fs.rmtree(runner.downloads, ignore_errors=True)
     return found["text"]
 
 

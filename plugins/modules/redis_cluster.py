@@ -4,10 +4,9 @@
 import contextlib
 import os
 import time
-from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cistern.core.plugins.module_utils.host import lock, safety
+from ansible_collections.cistern.core.plugins.module_utils.host import fs, lock, safety
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
     add_context_to_message,
     add_default_error_code,
@@ -120,7 +119,7 @@ SPEC = {
 # A concurrent change, such as a failover, can make a step fail. The plan is then computed again.
 MAX_ATTEMPTS = 8
 # A slot migration keeps a marker file in this directory, and stops if the file is removed.
-MARKER_DIRECTORY = Path("/run/cistern")
+MARKER_DIRECTORY = "/run/cistern"
 
 
 class Convergence:
@@ -134,7 +133,7 @@ class Convergence:
         self.want: Want = module.params["cluster"]
         self.members = [*self.want["nodes"], *self.want["leaving"]]
         self.nodes = Nodes(self.members, [module.params["password"]])
-        self.running = MARKER_DIRECTORY / f"redis-cluster-{self.want['name']}"
+        self.running = f"{MARKER_DIRECTORY}/redis-cluster-{self.want['name']}"
 
     def plan_cluster_changes(self, have: Have) -> list[Step]:
         """Return the next steps that change the Redis Cluster, given its current state `have`.
@@ -169,13 +168,13 @@ class Convergence:
         """
         total = self.options["total"]
         deadline = time.monotonic() + min(self.options["poll"], self.options["timeout"])
-        if total and not self.running.exists():
+        if total and not fs.exists(self.running):
             self.clear_slot_migration_states()
             return
         if total and not self.options["timeout"]:
             raise Failed("[CLUSTER_MIGRATION_TIMEOUT] slot migration exceeded its time limit")
         if not self.check_mode:
-            self.running.touch()
+            fs.write_text(self.running, "")
         has_reported_moves = bool(total)
         for attempt in range(MAX_ATTEMPTS):
             have = self.nodes.query_all_nodes()
@@ -211,7 +210,7 @@ class Convergence:
                 "run is changing the same cluster"
             )
         if not self.check_mode:
-            self.running.unlink(missing_ok=True)
+            fs.unlink(self.running, missing_ok=True)
         if self.options["balance"]:
             self.result["notes"] += redis_rebalance.describe_load_per_primary(have, self.nodes.hosts)
 
@@ -251,10 +250,10 @@ class Convergence:
 
     def request_slot_migration_stop(self) -> None:
         """Ask a running slot migration to stop."""
-        if self.running.exists():
+        if fs.exists(self.running):
             self.result["steps"].append(f"[CLUSTER_STOP_MIGRATION] stop the slot migration of {self.want['name']}")
             if not self.check_mode:
-                self.running.unlink()
+                fs.unlink(self.running)
 
 
 def count_moved_slots(steps) -> int:
@@ -272,7 +271,11 @@ def main():
             convergence.request_slot_migration_stop()
         else:
             # The module of a killed run may still be moving slots.
-            with contextlib.nullcontext() if module.check_mode else lock.hold_machine_lock(convergence.running.name):
+            with (
+                contextlib.nullcontext()
+                if module.check_mode
+                else lock.hold_machine_lock(os.path.basename(convergence.running))
+            ):
                 convergence.apply_cluster_changes()
     except LibraryMissing as error:
         # In check mode, a new host does not have its packages yet.

@@ -5,7 +5,7 @@ import functools
 import os
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.cistern.core.plugins.module_utils.host import safety
+from ansible_collections.cistern.core.plugins.module_utils.host import fs, safety
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import apply_and_verify_steps, make_step_runner
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
@@ -116,7 +116,7 @@ def main():
         module.fail_json(msg=add_default_error_code("[REDIS_REMOVAL_FAILED]", error))
     actions = {step["what"]: step["do"] for step in steps}
     kept = [path + ".removed" if path in actions else path for path in have["data"] if actions.get(path) != "delete"]
-    kept = [path for path in kept if module.check_mode or os.path.exists(path)]
+    kept = [path for path in kept if module.check_mode or fs.exists(path)]
     recovery = f"To recover the keys, start {redis_server.BINARY} on a copy of these files with their original names."
     notes = [f"[REDIS_DATA_KEPT] The data remains in {', '.join(kept)}. {recovery}"] if kept else []
     module.exit_json(changed=bool(steps), steps=[describe_step(step) for step in steps], notes=notes)

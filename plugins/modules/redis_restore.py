@@ -4,12 +4,14 @@
 import os
 import signal
 import time
+import urllib.parse
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.backup import shrink
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import listing
 from ansible_collections.cistern.core.plugins.module_utils.backup.timestamps import parse_timestamp
+from ansible_collections.cistern.core.plugins.module_utils.host import fs
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
     add_context_to_message,
     add_default_error_code,
@@ -179,7 +181,7 @@ def list_or_restore_backups(module):
     def create_restore_executor(report):
         return Restore(servers, programs, want, have, report)
 
-    if "path" in snapshot and not module.check_mode and not os.path.exists(snapshot["path"]):
+    if "path" in snapshot and not module.check_mode and not fs.exists(snapshot["path"]):
         raise Refused(
             f"[RESTORE_NOT_TRANSFERRED] backup {snapshot['id']} was not copied from {snapshot['stored_on']} to this "
             "host, possibly because this host became the primary during the run; run playbooks/redis_restore.yml again"
@@ -210,7 +212,8 @@ def select_backup_from_all_hosts(params, selector, hosts):
     snapshot = listing.select_backup(listing.merge_backup_listings(params["listings"], me), selector)
     if snapshot["stored_on"] == me:
         return snapshot
-    return {**snapshot, "path": f"{params['state']}.{snapshot['id']}-{snapshot.get('moment', 0)}.rdb"}
+    name = urllib.parse.quote(f"{snapshot['id']}-{snapshot.get('moment', 0)}", safe="")
+    return {**snapshot, "path": f"{params['state']}.{name}.rdb"}
 
 
 def make_key_count_drop_check(planner, want, have):

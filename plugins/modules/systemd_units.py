@@ -5,7 +5,7 @@ import os
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import facts as machine
-from ansible_collections.cistern.core.plugins.module_utils.host import files, lock, safety
+from ansible_collections.cistern.core.plugins.module_utils.host import files, fs, lock, safety
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import conflicts
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import observe as claims
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
@@ -121,7 +121,7 @@ def main():
     )
     if (
         refused
-        or (want["only_if_exists"] and not os.path.exists(want["only_if_exists"]))
+        or (want["only_if_exists"] and not fs.exists(want["only_if_exists"]))
         or (want["requires_packages"] and missing)
     ):
         module.exit_json(changed=False, steps=[], refused=refused, **apt)

@@ -7,6 +7,7 @@ from pathlib import Path
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import client
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore import apply, journal
+from ansible_collections.cistern.core.plugins.module_utils.host import fs
 
 PLAN = {"label": "20261128-110000F", "bytes": 9, "timeline": 1, "group": 1, "addresses": {}, "stanza": "db2"}
 HBA = {"open": "open", "closed": "closed"}
@@ -59,7 +60,7 @@ class Node:
             "password": "secret",
         }
 
-    def act(self, monkeypatch, rename=os.rename, write=journal.atomic.write_atomically):
+    def act(self, monkeypatch, rename=fs.rename, write=fs.write_text):
         """Patch the restore code to operate on this node."""
         account, connection = pwd.getpwuid(os.getuid()), types.SimpleNamespace(close=lambda: None)
         for target, name, replacement in (
@@ -68,9 +69,9 @@ class Node:
             (apply.unit_start, "start_or_restart_unit", self.steps.each(self.start)),
             (apply.files, "write_managed_file", self.steps.each(self.write_hba)),
             (apply.citus_roles, "set_password", self.steps.each(self.give)),
-            (apply.os, "rename", self.steps.each(rename)),
-            (journal.atomic, "write_atomically", self.steps.each(write)),
-            (apply.pwd, "getpwnam", lambda _name: account),
+            (fs, "rename", self.steps.each(rename)),
+            (fs, "write_text", self.steps.each(write)),
+            (fs.pwd, "getpwnam", lambda _name: account),
             (client, "connect_to_local_server", lambda _where: connection),
             (client, "fetch_value", lambda *_words: False),
             (client, "execute_statement", lambda *_words: None),

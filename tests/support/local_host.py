@@ -79,7 +79,7 @@ class LocalHost:
             "module_utils.redis.start_guard.state.DIRECTORY": f"{root}/var/lib/cistern-start-guard",
             "module_utils.redis.trust.DIRECTORY": f"{root}/etc/ssl/cistern-redis",
             "module_utils.redis.users.FILE": {"owner": USER, "group": GROUP, "mode": "0600"},
-            "modules.redis_cluster.MARKER_DIRECTORY": root / "run/cistern",
+            "modules.redis_cluster.MARKER_DIRECTORY": f"{root}/run/cistern",
         }
 
     def path(self, path):

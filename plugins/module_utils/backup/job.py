@@ -11,7 +11,7 @@ import re
 import sys
 import time
 
-from ..host import atomic
+from ..host import fs
 from ..host.codes import add_context_to_message, add_default_error_code
 from .errors import BackupFailed, NotReachable
 
@@ -43,11 +43,9 @@ class Job:
 
     def update_state(self, **facts):
         """Merge the keyword arguments into the job's JSON state file, atomically and under a file lock."""
-        with open(self.path("facts.lock"), "w", encoding="utf-8") as file:
+        with fs.open(self.path("facts.lock"), "w", encoding="utf-8") as file:
             fcntl.flock(file, fcntl.LOCK_EX)
-            atomic.write_atomically(
-                self.path("facts.json"), json.dumps({**self.load_state(), **facts}), 0o600, durable=True
-            )
+            fs.write_text(self.path("facts.json"), json.dumps({**self.load_state(), **facts}), 0o600, durable=True)
 
     def load_state(self):
         try:
@@ -64,7 +62,7 @@ class Job:
             found = json.loads(read_text(self.path("request.json")))
         except FileNotFoundError:
             return {}
-        os.unlink(self.path("request.json"))
+        fs.unlink(self.path("request.json"))
         self.request_id = found.pop("id", "")
         return found
 
@@ -76,12 +74,12 @@ class Job:
             "asked": self.request_id,
             **found,
         }
-        atomic.write_atomically(self.path(f"{operation}.json"), json.dumps(found), 0o600)
+        fs.write_text(self.path(f"{operation}.json"), json.dumps(found), 0o600)
 
     @contextlib.contextmanager
     def locked(self, name="lock", seconds=None):
         """Hold a file lock so that only one backup job runs for this server. A killed job releases the lock."""
-        with open(self.path(name), "w", encoding="utf-8") as file:
+        with fs.open(self.path(name), "w", encoding="utf-8") as file:
             until = time.monotonic() + (LOCK_SECONDS if seconds is None else seconds)
             while True:
                 try:
@@ -103,7 +101,7 @@ def load_job(kind):
 
 
 def read_text(path):
-    with open(path, encoding="utf-8") as file:
+    with fs.open(path, encoding="utf-8") as file:
         return file.read()
 
 

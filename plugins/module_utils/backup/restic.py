@@ -12,6 +12,7 @@ import subprocess
 import time
 import typing
 
+from ..host import fs
 from .errors import BackupFailed, Damaged, Locked, NoRepository, NotReachable
 
 BINARY = "/usr/bin/restic"
@@ -198,7 +199,7 @@ def _build_sftp_options(repository, key, where, state):
     known = os.path.join(state, "known_hosts")
     words = ["ssh", "-F", "none", "-o", "BatchMode=yes", "-o", f"UserKnownHostsFile={known}"]
     words += ["-o", "ServerAliveInterval=15", "-o", "ServerAliveCountMax=4", "-o", "ConnectTimeout=30"]
-    words += ["-i", key, "-o", "IdentitiesOnly=yes"] if os.path.exists(key) else []
+    words += ["-i", key, "-o", "IdentitiesOnly=yes"] if fs.exists(key) else []
     words += ["-p", found["port"]] if found["port"] and repository.startswith("sftp://") else []
     words += ["-l", found["user"]] if found["user"] else []
     return ["-o", f"sftp.command={shlex.join([*words, found['host'].strip('[]'), '-s', 'sftp'])}"]

@@ -5,6 +5,7 @@ import os
 import pwd
 import time
 
+from ..host import fs
 from ..host.codes import add_default_error_code
 
 try:
@@ -29,27 +30,15 @@ class Busy(Exception):
     """Another playbook run is changing this database and holds the PostgreSQL advisory lock."""
 
 
-@contextlib.contextmanager
 def switch_os_user(name):
-    """Temporarily switch the effective UID to an OS user, for peer authentication."""
-    before = os.geteuid()
+    """Return a context manager that switches to an OS user, for peer authentication."""
     try:
         uid = pwd.getpwnam(name).pw_uid
     except KeyError:
         raise Absent(f"[CITUS_OS_USER_MISSING] OS user {name} does not exist on this host") from None
-    if uid == before:
-        yield
-        return
-    try:
-        os.seteuid(uid)
-    except PermissionError:
-        raise RuntimeError(
-            f"[CITUS_BECOME_REQUIRED] this module must run as root or {name}; set become: true"
-        ) from None
-    try:
-        yield
-    finally:
-        os.seteuid(before)
+    if os.getuid() not in (0, uid):
+        raise RuntimeError(f"[CITUS_BECOME_REQUIRED] this module must run as root or {name}; set become: true")
+    return fs.as_user(name)
 
 
 def build_session_options():
@@ -75,7 +64,7 @@ def connect_to_local_server(params):
     if psycopg2 is None:
         raise Absent("[CITUS_DRIVER_MISSING] python3-psycopg2 is not installed")
     socket = os.path.join(params["socket_dir"], f".s.PGSQL.{params['port']}")
-    if not os.path.exists(socket):
+    if not fs.exists(socket):
         raise Absent(
             f"[CITUS_SERVER_NOT_RUNNING] no server is listening on port {params['port']}: {socket} does not exist"
         )

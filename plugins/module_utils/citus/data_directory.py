@@ -1,7 +1,8 @@
 """Inspect a PostgreSQL data directory, whether its server is running or stopped. Read-only."""
 
-import os
 import typing
+
+from ..host import fs
 
 # Objects created after initdb have at least this OID (FirstNormalObjectId in PostgreSQL's access/transam.h).
 FIRST_USER_OID = 16384
@@ -23,7 +24,7 @@ def inspect_data_directory(path) -> DataDirectory:
         if name.isdigit()
     ]
     return {
-        "path": os.path.realpath(path),
+        "path": fs.realpath(path),
         "has_files": bool(_list_directory(path)),
         "is_initialized": bool(oids)
         and "PG_VERSION" in _list_directory(path)
@@ -34,6 +35,6 @@ def inspect_data_directory(path) -> DataDirectory:
 
 def _list_directory(path):
     try:
-        return os.listdir(path)
+        return fs.listdir(path)
     except (FileNotFoundError, NotADirectoryError):
         return []

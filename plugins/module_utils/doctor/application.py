@@ -1,6 +1,5 @@
 """Inspect an application's .env file and test its connections from the application host. Read-only."""
 
-import os
 import re
 from concurrent.futures import ThreadPoolExecutor
 from urllib.parse import unquote, urlsplit
@@ -9,6 +8,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import roles as
 from ansible_collections.cistern.core.plugins.module_utils.doctor import dotenv as doctor_dotenv
 from ansible_collections.cistern.core.plugins.module_utils.doctor import postgres as doctor_postgres
 from ansible_collections.cistern.core.plugins.module_utils.doctor import redis_queries
+from ansible_collections.cistern.core.plugins.module_utils.host import fs
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing, import_redis
 
 # Only these values are reported. The others may be secret, so only a mismatch is reported.
@@ -23,8 +23,8 @@ def check_env_file_and_connections(want):
     Without python-dotenv, the result is only {exists, mode, missing_package}.
     """
     try:
-        state = os.stat(want["path"])
-        with open(want["path"], encoding="utf-8") as file:
+        state = fs.stat(want["path"])
+        with fs.open(want["path"], encoding="utf-8") as file:
             text = file.read()
     except (OSError, UnicodeDecodeError) as error:
         return {"exists": False, "why": getattr(error, "strerror", None) or "the file is not valid UTF-8"}

@@ -6,7 +6,7 @@ import socket
 from ansible_collections.cistern.core.plugins.module_utils.citus import data_directory, membership
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import api
 from ansible_collections.cistern.core.plugins.module_utils.doctor import service as doctor_unit
-from ansible_collections.cistern.core.plugins.module_utils.host import facts, logs, reading, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import facts, fs, logs, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
 
 CONNECT_TIMEOUT_MS = 2000
@@ -35,7 +35,7 @@ def collect_citus_node_state(want, sockets):
     unit = doctor_unit.collect_unit_state_and_logs(want["unit"], want["log"])
     if member:
         # The unit's main process is Patroni, not PostgreSQL.
-        pid = reading.read_text_or_empty(f"{want['data_dir']}/postmaster.pid").partition("\n")[0]
+        pid = fs.read_text_or_empty(f"{want['data_dir']}/postmaster.pid").partition("\n")[0]
         unit["replaced"] = systemd.find_binary_replaced_since_process_start(pid) if member["role"] else ""
     return {
         **({"member": member} if member else {}),

@@ -2,11 +2,13 @@
 
 import ctypes
 import os
+import pwd
 import re
+import stat
 import time
 
 from ansible_collections.cistern.core.plugins.module_utils.host import facts as machine
-from ansible_collections.cistern.core.plugins.module_utils.host import kernel
+from ansible_collections.cistern.core.plugins.module_utils.host import fs, kernel
 from ansible_collections.cistern.core.plugins.module_utils.host.logs import read_command_output
 
 KERNEL_SETTINGS = ("vm.overcommit_memory", "transparent_hugepage", "net.core.somaxconn")
@@ -33,7 +35,7 @@ def collect_machine_state(directories):
 
 def read_memory_and_swap():
     """Return total and available memory, and swap, in bytes."""
-    with open("/proc/meminfo", encoding="utf-8") as file:
+    with fs.open("/proc/meminfo", encoding="utf-8") as file:
         meminfo = {name: int(size) * 1024 for name, size in re.findall(r"^(\w+):\s+(\d+)", file.read(), re.MULTILINE)}
     return {
         "total": machine.read_memory_mb() << 20,
@@ -83,12 +85,9 @@ def list_firewalled_ports():
 
 def read_disk_usage(directory):
     """Return the byte and inode usage of the file system of a directory, or of its nearest existing parent."""
-    path = directory
-    while path != "/" and not os.path.exists(path):
-        path = os.path.dirname(path)
-    state = os.statvfs(path)
+    state = fs.statvfs(directory)
     return {
-        "exists": path == directory,
+        "exists": fs.exists(directory),
         "total": state.f_blocks * state.f_frsize,
         # Blocks reserved for root are not available to the servers.
         "free": state.f_bavail * state.f_frsize,
@@ -101,7 +100,7 @@ def read_disk_usage(directory):
 def read_swap_usage(pid):
     """Return the swap usage of a process in bytes, or 0 if unknown."""
     try:
-        with open(f"/proc/{pid}/status", encoding="utf-8") as file:
+        with fs.open(f"/proc/{pid}/status", encoding="utf-8") as file:
             match = re.search(r"^VmSwap:\s+(\d+)", file.read(), re.MULTILINE)
     except OSError:
         return 0
@@ -110,13 +109,8 @@ def read_swap_usage(pid):
 
 def is_writable_by(directory, user):
     """Whether file permissions allow a user to create files in a directory; None if user or directory is missing."""
-    import grp
-    import pwd
-
     try:
-        state, account = os.stat(directory), pwd.getpwnam(user)
+        state, account = fs.stat(directory), pwd.getpwnam(user)
     except (OSError, KeyError):
         return None
-    groups = {account.pw_gid, *[each.gr_gid for each in grp.getgrall() if user in each.gr_mem]}
-    shift = 6 if state.st_uid == account.pw_uid else 3 if state.st_gid in groups else 0
-    return (state.st_mode >> shift) & 0o3 == 0o3
+    return all(fs.has_permission(state, account.pw_uid, bit) for bit in (stat.S_IWUSR, stat.S_IXUSR))

@@ -1,11 +1,10 @@
 """Inspect a service: systemd unit, logs, package, sockets, configuration file and certificates. Read-only."""
 
 import calendar
-import os
 import re
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import facts, logs, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import facts, fs, logs, systemd
 from ansible_collections.cistern.core.plugins.module_utils.redis import flavors
 
 UNIT_PROPERTIES = ("SubState", "Result", "NRestarts", "ExecMainStatus")
@@ -72,8 +71,8 @@ def read_config_file(path):
     The result is {exists, mode, text}, with `why` if the file is unreadable. `text` must not leave the host.
     """
     try:
-        state = os.stat(path)
-        with open(path, encoding="utf-8", errors="surrogateescape") as file:
+        state = fs.stat(path)
+        with fs.open(path, encoding="utf-8", errors="surrogateescape") as file:
             return {"exists": True, "mode": f"{state.st_mode & 0o7777:04o}", "text": file.read()}
     except OSError as error:
         return {"exists": False, "mode": "", "text": "", "why": error.strerror}
@@ -84,9 +83,13 @@ def read_certificate_expiry(path):
 
     The result is {exists, ends}. `ends` is in seconds since the epoch, or None without a certificate.
     """
-    if not os.path.exists(path):
+    if not fs.exists(path):
         return {"exists": False, "ends": None}
-    output = logs.read_command_output("openssl", "x509", "-noout", "-enddate", "-in", path).strip().partition("=")[2]
+    output = (
+        logs.read_command_output("openssl", "x509", "-noout", "-enddate", text=fs.read_text_or_empty(path))
+        .strip()
+        .partition("=")[2]
+    )
     try:
         return {"exists": True, "ends": calendar.timegm(time.strptime(output, "%b %d %H:%M:%S %Y GMT"))}
     except ValueError:

@@ -1,13 +1,10 @@
 """Apply the steps of plan.py to this host's etcd member."""
 
-import contextlib
-import os
-import shutil
 import time
 
 from ansible_collections.cistern.core.plugins.module_utils.etcd import api, observe, plan
 from ansible_collections.cistern.core.plugins.module_utils.etcd.options import DATA_DIR, FIRST_START_FILE, UNIT, USER
-from ansible_collections.cistern.core.plugins.module_utils.host import atomic, certificate, files, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, fs, systemd
 
 WAIT_SECONDS, POLL_SECONDS = 60, 0.3
 
@@ -62,17 +59,16 @@ def _restart(want, _subject):
 def _start_without_data(members, state, token):
     """Start this etcd member for the first time, and wait until it has created its write-ahead log."""
     # A failed first start leaves a database without a write-ahead log.
-    if os.path.isdir(f"{DATA_DIR}/member"):
-        shutil.rmtree(f"{DATA_DIR}/member")
+    if fs.isdir(f"{DATA_DIR}/member"):
+        fs.rmtree(f"{DATA_DIR}/member")
     cluster = ",".join(f"{each['name']}={each['peer_url']}" for each in members)
     text = f"ETCD_INITIAL_CLUSTER={cluster}\nETCD_INITIAL_CLUSTER_STATE={state}\nETCD_INITIAL_CLUSTER_TOKEN={token}\n"
-    atomic.write_atomically(FIRST_START_FILE, text, mode=0o644)
+    fs.write_text(FIRST_START_FILE, text, mode=0o644)
     try:
         systemd.run_systemctl("restart", UNIT)
         wait_until(observe.has_data, "etcd to create its data directory")
     finally:
-        with contextlib.suppress(FileNotFoundError):
-            os.unlink(FIRST_START_FILE)
+        fs.unlink(FIRST_START_FILE, missing_ok=True)
 
 
 def _bootstrap(want, _subject):

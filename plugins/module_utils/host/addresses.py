@@ -1,9 +1,10 @@
 """List this machine's IP addresses, and test whether a server can bind to an address."""
 
 import errno
-import os
 import re
 import socket
+
+from . import fs
 
 TRIE, IPV6 = "/proc/net/fib_trie", "/proc/net/if_inet6"
 # Documentation addresses, used to look up the source address of the default route. No packet is sent.
@@ -36,11 +37,11 @@ def list_local_addresses():
     found = [
         address for family, destination in PROBE_DESTINATIONS for address in _find_source_address(family, destination)
     ]
-    if os.path.exists(TRIE):
-        with open(TRIE, encoding="ascii") as file:
+    if fs.exists(TRIE):
+        with fs.open(TRIE, encoding="ascii") as file:
             found += re.findall(r"\|-- (\S+)\n\s+/32 host LOCAL", file.read())
-    if os.path.exists(IPV6):
-        with open(IPV6, encoding="ascii") as file:
+    if fs.exists(IPV6):
+        with fs.open(IPV6, encoding="ascii") as file:
             # The fourth field is the scope; 00 is global.
             rows = [line.split() for line in file]
         found += [socket.inet_ntop(socket.AF_INET6, bytes.fromhex(row[0])) for row in rows if row[3] == "00"]

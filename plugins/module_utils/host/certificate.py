@@ -5,11 +5,10 @@ from __future__ import annotations
 import contextlib
 import functools
 import ipaddress
-import os
 import time
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host import files
+from ansible_collections.cistern.core.plugins.module_utils.host import files, fs
 
 DAY = 24 * 3600
 # OpenSSL's X509_V_FLAG_PARTIAL_CHAIN and X509_V_ERR_CERT_HAS_EXPIRED. Python defines the first only since 3.10.
@@ -138,12 +137,12 @@ def check_certificate_files_for_renewal(tls: Certificate | None) -> dict:
 
 
 def _has_certificate_and_key(pair):
-    return os.path.exists(pair["certificate"]) and os.path.exists(pair["key"])
+    return fs.exists(pair["certificate"]) and fs.exists(pair["key"])
 
 
 def _stat_certificate_and_key(pair):
     """Return the inode and mtime of the certificate and key files, for use as a cache key."""
-    return tuple((state.st_ino, state.st_mtime_ns) for state in map(os.stat, (pair["certificate"], pair["key"])))
+    return tuple((state.st_ino, state.st_mtime_ns) for state in map(fs.stat, (pair["certificate"], pair["key"])))
 
 
 def _find_key_pair_renewal_reason(pair, tls, names, common_name=""):
@@ -246,7 +245,7 @@ def have_tls_files_changed_since(tls: Certificate | None, since: float) -> bool:
 
 def _read_text_or_none(path):
     try:
-        with open(path, encoding="utf-8", errors="replace") as file:
+        with fs.open(path, encoding="utf-8", errors="replace") as file:
             return file.read()
     except FileNotFoundError:
         return None
@@ -257,12 +256,12 @@ def install_certificate_and_key(tls: Certificate, user):
     if not tls["certificate_content"]:
         raise RuntimeError("[TLS_CERT_NOT_SIGNED] no signed certificate is available to install")
     attributes = {"owner": user, "group": user}
-    with open(f"{tls['key']}.new", encoding="utf-8") as file:
+    with fs.open(f"{tls['key']}.new", encoding="utf-8") as file:
         key = {"path": tls["key"], "content": file.read(), "mode": "0600", **attributes}
     certificate = {"path": tls["certificate"], "content": tls["certificate_content"], "mode": "0644", **attributes}
     # libpq reads both files for each connection, so both are flushed to disk before the first one is replaced.
     for each in (key, certificate):
         files.write_managed_file({**each, "path": f"{each['path']}.next"})
     for each in (key, certificate):
-        os.replace(f"{each['path']}.next", each["path"])
-    os.unlink(f"{tls['key']}.new")
+        fs.rename(f"{each['path']}.next", each["path"])
+    fs.unlink(f"{tls['key']}.new")

@@ -1,77 +1,63 @@
-"""Create directories regardless of the umask, and check that a user can access a path."""
+"""Check that a service user can access a path, and that a directory can be handed over to that user."""
 
-import grp
+from __future__ import annotations
+
+import fnmatch
 import os
 import pwd
 import stat
+import typing
 
-DEFAULT_MODE = 0o755
-
-
-def make_directory(path, mode=DEFAULT_MODE):
-    """Create a directory with `mode` and its missing parents with 0755, ignoring the umask."""
-    parent = os.path.dirname(path)
-    if parent and not os.path.isdir(parent):
-        make_directory(parent)
-    try:
-        os.mkdir(path)
-    except FileExistsError:
-        return
-    os.chmod(path, mode)
+from . import fs
 
 
-def explain_inaccessible_parent(path, user):
+def explain_inaccessible_parent(path: str, user: str) -> str:
     """Return a phrase that names the first existing parent directory that `user` cannot traverse, or "".
 
     A user who does not exist yet has the permissions of "other". POSIX ACLs are ignored.
     """
-    uid, groups = _get_uid_and_groups(user)
     parent = os.path.dirname(os.path.abspath(path))
     for number in range(1, len(parent.split("/")) + 1):
         directory = "/".join(parent.split("/")[:number]) or "/"
         try:
-            found = os.stat(directory)
+            found = fs.stat(directory)
         except OSError:
             return ""
-        if not _has_permission(found, uid, groups, stat.S_IXUSR):
-            owner = _get_user_name(found.st_uid)
+        if not fs.has_permission(found, _get_uid(user), stat.S_IXUSR):
+            owner = fs.get_user_name(found.st_uid)
             return f"{user} cannot traverse {directory} (mode {stat.S_IMODE(found.st_mode):04o}, owner {owner})"
     return ""
 
 
-def explain_unreadable(path, user):
-    """Return a phrase that explains why `user` cannot read an existing file, or ""."""
-    uid, groups = _get_uid_and_groups(user)
-    found = os.stat(path)
+def explain_unreadable(path: str, user: str) -> str:
+    """Return a phrase that explains why `user` cannot read a file, or "" if the file is readable or missing."""
     text = explain_inaccessible_parent(path, user)
-    if not text and not _has_permission(found, uid, groups, stat.S_IRUSR):
-        text = f"its mode is {stat.S_IMODE(found.st_mode):04o} and its owner is {_get_user_name(found.st_uid)}"
+    if not text and fs.exists(path) and not fs.has_permission(found := fs.stat(path), _get_uid(user), stat.S_IRUSR):
+        text = f"its mode is {stat.S_IMODE(found.st_mode):04o} and its owner is {fs.get_user_name(found.st_uid)}"
     return text
 
 
-def _has_permission(found, uid, groups, permission):
-    """Return whether a user may read or traverse a file, according to the file's stat result (`found`).
+def list_foreign_files(directory: str, users: typing.Collection[str], patterns: typing.Collection[str]) -> list[str]:
+    """Return the names of other software's files that a service would control if it became the directory's owner.
 
-    `permission` is the owner's form of the mode bit to check, such as S_IRUSR.
+    The service runs as one of `users`. Files of those users, and files that match a glob pattern, are its own.
     """
-    if uid == 0:
-        return True
-    if uid == found.st_uid:
-        return bool(found.st_mode & permission)
-    return bool(found.st_mode & (permission >> 3 if found.st_gid in groups else permission >> 6))
+
+    def is_own(path: str, follow: bool) -> bool:
+        return fs.get_user_name(fs.stat(path, follow).st_uid) in users
+
+    if not fs.isdir(directory) or is_own(directory, True):
+        return []
+    return [
+        name
+        for name in sorted(fs.listdir(directory))
+        if not any(fnmatch.fnmatchcase(name, pattern) for pattern in ("lost+found", *patterns))
+        and not is_own(os.path.join(directory, name), False)
+    ]
 
 
-def _get_uid_and_groups(user):
+def _get_uid(user: str) -> int:
     try:
-        account = pwd.getpwnam(user)
+        return pwd.getpwnam(user).pw_uid
     except KeyError:
-        return None, set()
-    members = {group.gr_gid for group in grp.getgrall() if user in group.gr_mem}
-    return account.pw_uid, members | {account.pw_gid}
-
-
-def _get_user_name(uid):
-    try:
-        return pwd.getpwuid(uid).pw_name
-    except KeyError:
-        return str(uid)
+        return -2  # No file has this owner.

@@ -5,7 +5,7 @@ import os
 import re
 import subprocess
 
-from ansible_collections.cistern.core.plugins.module_utils.host import files, kernel, libraries, packages
+from ansible_collections.cistern.core.plugins.module_utils.host import files, fs, kernel, libraries, packages
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import observe as host_claims
 
 FIREWALL = "/etc/systemd/system/cistern-firewall.service"
@@ -56,16 +56,16 @@ def gather_host_facts(names, paths, claims=None):
 
 
 def _read_os_release():
-    with open("/etc/os-release", encoding="utf-8") as file:
+    with fs.open("/etc/os-release", encoding="utf-8") as file:
         return {key: text.strip('"') for key, _sep, text in (line.strip().partition("=") for line in file)}
 
 
 def read_memory_mb():
-    with open("/proc/meminfo", encoding="utf-8") as file:
+    with fs.open("/proc/meminfo", encoding="utf-8") as file:
         total = int(re.findall(r"MemTotal:\s+(\d+)", file.read())[0]) // 1024
     for path in ("/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"):
-        if os.path.exists(path):
-            with open(path, encoding="utf-8") as file:
+        if fs.exists(path):
+            with fs.open(path, encoding="utf-8") as file:
                 limit = file.read().strip()
             return min(total, int(limit) >> 20) if limit.isdigit() else total
     return total
@@ -116,7 +116,7 @@ def _query_apt_candidates(names):
     reason = ""
     if unlisted:
         reason = f"the package lists do not contain {', '.join(unlisted)}; a normal run updates them"
-    elif not os.path.exists(f"{libraries.PACKAGED}/apt"):
+    elif not fs.exists(f"{libraries.PACKAGED}/apt"):
         reason = "python3-apt is missing; a normal run installs it"
     return {"offered": found.get(names[0], ""), "versions_unknown_reason": reason}
 

@@ -1,14 +1,13 @@
 """Read, compare and atomically write managed files."""
 
-import contextlib
 import grp
 import hashlib
 import os
-import pwd
 import subprocess
 import time
+from stat import S_ISDIR
 
-from ansible_collections.cistern.core.plugins.module_utils.host import atomic, directories, lock
+from ansible_collections.cistern.core.plugins.module_utils.host import fs, lock
 
 # Module options that describe a managed file.
 OPTIONS = {
@@ -59,19 +58,19 @@ def read_file_states(paths):
 
 def _read_file_state(path):
     try:
-        stat = os.stat(path)
+        stat = fs.stat(path)
     except FileNotFoundError:
         return None
     kind, text = "directory", None
-    if not os.path.isdir(path):
+    if not S_ISDIR(stat.st_mode):
         kind = "file"
-        with open(path, encoding="utf-8", errors="surrogateescape", newline="") as file:
+        with fs.open(path, encoding="utf-8", errors="surrogateescape", newline="") as file:
             text = file.read()
     return {
         "kind": kind,
         "text": text,
-        "owner": _look_up_user_or_group_name(pwd.getpwuid, stat.st_uid),
-        "group": _look_up_user_or_group_name(grp.getgrgid, stat.st_gid),
+        "owner": fs.get_user_name(stat.st_uid),
+        "group": _get_group_name(stat.st_gid),
         "mode": f"{stat.st_mode & 0o7777:04o}",
         "mtime": stat.st_mtime,
     }
@@ -79,13 +78,13 @@ def _read_file_state(path):
 
 def is_any_modified_after(paths, than):
     """Return whether any file was modified after the Unix time `than`. Future timestamps are ignored."""
-    mtimes = [os.stat(path).st_mtime for path in paths if os.path.exists(path)]
+    mtimes = [fs.stat(path).st_mtime for path in paths if fs.exists(path)]
     return any(than < each <= time.time() for each in mtimes)
 
 
-def _look_up_user_or_group_name(lookup, number):
+def _get_group_name(number):
     try:
-        return lookup(number)[0]
+        return grp.getgrgid(number).gr_name
     except KeyError:
         return str(number)
 
@@ -136,19 +135,16 @@ def write_managed_file(want, modified=None):
     old mtime as `modified`.
     """
     if want.get("absent"):
-        with contextlib.suppress(FileNotFoundError):
-            os.unlink(want["path"])
+        fs.unlink(want["path"], missing_ok=True)
         return
     path, mode = want["path"], int(want["mode"], 8)
-    uid, gid = pwd.getpwnam(want["owner"]).pw_uid, grp.getgrnam(want["group"]).gr_gid
+    owner = fs.get_owner(want["owner"], want["group"])
     if want.get("content") is None:
-        directories.make_directory(path)
-        os.chown(path, uid, gid)
-        os.chmod(path, mode)
+        fs.makedirs(path)
+        fs.set_attributes(path, owner, mode)
         return
-    directories.make_directory(os.path.dirname(path))
-    attributes = {"mode": mode, "owner": (uid, gid), "modified": modified, "durable": True}
-    atomic.write_atomically(path, want["content"], errors="surrogateescape", **attributes)
+    fs.makedirs(os.path.dirname(path))
+    fs.write_text(path, want["content"], mode, "surrogateescape", owner=owner, mtime=modified, durable=True)
 
 
 def write_shared_file_if_changed(want, modified=None):

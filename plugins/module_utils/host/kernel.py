@@ -1,6 +1,6 @@
 """Read and change kernel settings at run time. Files in /etc make them persistent."""
 
-import os
+from . import fs
 
 _THP = "transparent_hugepage"
 _THP_PATH = "/sys/kernel/mm/transparent_hugepage/enabled"
@@ -15,7 +15,7 @@ def read_kernel_settings(names):
     found = {}
     for name in names:
         try:
-            with open(_get_setting_path(name), encoding="utf-8") as setting:
+            with fs.open(_get_setting_path(name), encoding="utf-8") as setting:
                 text = setting.read().strip()
         except OSError:
             continue
@@ -26,7 +26,7 @@ def read_kernel_settings(names):
 
 def is_container():
     """Return whether this is a container, according to the marker files of systemd and Podman."""
-    return os.path.exists("/run/systemd/container") or os.path.exists("/run/.containerenv")
+    return fs.exists("/run/systemd/container") or fs.exists("/run/.containerenv")
 
 
 def is_kernel_setting_sufficient(name, have, want):
@@ -43,5 +43,5 @@ def is_kernel_setting_sufficient(name, have, want):
 
 def set_kernel_setting(name, value):
     """Change a setting of the running kernel."""
-    with open(_get_setting_path(name), "w", encoding="utf-8") as setting:
+    with fs.open(_get_setting_path(name), "w", encoding="utf-8") as setting:
         setting.write(str(value))

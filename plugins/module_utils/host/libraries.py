@@ -4,6 +4,8 @@ import importlib.util
 import os
 import sys
 
+from . import fs
+
 # The directory of apt's python3-* packages, and the interpreter that they are built for.
 PACKAGED, SYSTEM = "/usr/lib/python3/dist-packages", "/usr/bin/python3"
 
@@ -28,7 +30,7 @@ def check_python_libraries(names, packages):
 def _is_system_python():
     """Return whether this interpreter has the system Python's version and imports libraries installed by apt."""
     own = f"python{sys.version_info[0]}.{sys.version_info[1]}"
-    return PACKAGED in sys.path and os.path.basename(os.path.realpath(SYSTEM)) == own
+    return PACKAGED in sys.path and os.path.basename(fs.realpath(SYSTEM)) == own
 
 
 def find_missing_library_packages(packages):

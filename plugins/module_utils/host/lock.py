@@ -5,7 +5,7 @@ import fcntl
 import os
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import directories, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import fs, systemd
 
 TIMEOUT_SECONDS = 600
 
@@ -13,8 +13,8 @@ TIMEOUT_SECONDS = 600
 @contextlib.contextmanager
 def hold_machine_lock(lock_name):
     """Hold the named machine-wide lock for the duration of the block. Raises TimeoutError."""
-    directories.make_directory(systemd.RUNTIME_DIRECTORY)
-    with open(os.path.join(systemd.RUNTIME_DIRECTORY, f"{lock_name}.lock"), "w", encoding="ascii") as file:
+    fs.makedirs(systemd.RUNTIME_DIRECTORY)
+    with fs.open(os.path.join(systemd.RUNTIME_DIRECTORY, f"{lock_name}.lock"), "w", encoding="ascii") as file:
         deadline = time.monotonic() + TIMEOUT_SECONDS
         while True:
             with contextlib.suppress(BlockingIOError):

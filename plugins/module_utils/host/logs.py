@@ -3,17 +3,18 @@
 import os
 import subprocess
 
-from ansible_collections.cistern.core.plugins.module_utils.host import secrets
+from ansible_collections.cistern.core.plugins.module_utils.host import fs, secrets
 
 SECONDS = 5
 LINES = 8
 
 
-def read_command_output(*words, seconds=SECONDS):
-    """Return a command's standard output, or "" if it cannot be started or times out."""
+def read_command_output(*words, seconds=SECONDS, text=""):
+    """Return a command's standard output, or "" if it cannot be started or times out. `text` is its input."""
     try:
         done = subprocess.run(
             words,
+            input=text,
             capture_output=True,
             text=True,
             errors="replace",
@@ -26,14 +27,14 @@ def read_command_output(*words, seconds=SECONDS):
     return done.stdout
 
 
-def read_file_tail(path, size=4096):
-    """Return the last `size` bytes of a file as text, or "" if it is unreadable."""
+def read_file_tail(path, size=4096, user=None):
+    """Return the last `size` bytes of a file as text, or "" if it is unsafe or unreadable (for `user`, if given)."""
     try:
-        with open(path, "rb") as file:
+        with fs.as_user(user), fs.open(path, "rb") as file:
             file.seek(0, os.SEEK_END)
             file.seek(max(0, file.tell() - size))
             return file.read().decode(errors="replace")
-    except (OSError, ValueError):
+    except (OSError, ValueError, fs.UnsafePath):
         return ""
 
 

@@ -4,6 +4,7 @@ import socket
 import threading
 import time
 
+from ansible_collections.cistern.core.plugins.module_utils.host import fs
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import normalize_host_name
 
 HOSTS = "/etc/hosts"
@@ -47,7 +48,7 @@ def _resolve_host_name(name):
 def read_etc_hosts():
     """Return the normalized host names in /etc/hosts."""
     try:
-        with open(HOSTS, encoding="utf-8", errors="replace") as file:
+        with fs.open(HOSTS, encoding="utf-8", errors="replace") as file:
             return {normalize_host_name(word) for line in file for word in line.partition("#")[0].split()[1:]}
     except OSError:
         return set()

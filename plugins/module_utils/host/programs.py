@@ -1,13 +1,12 @@
 """Run backup jobs from an Ansible module by starting their systemd units. Only the units have the credentials."""
 
-import contextlib
 import json
 import os
 import shutil
 import time
 import uuid
 
-from ansible_collections.cistern.core.plugins.module_utils.host import atomic, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import fs, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 
 # Bytes that must remain free after a copy.
@@ -24,10 +23,12 @@ class BackupJobRunner:
 
     def __init__(self, unit, state, playbook="redis_backup.yml"):
         self._unit, self.state, self._playbook = unit, state, playbook
+        # The job's user can write the results, so root takes no path from them.
+        self.downloads = os.path.join(state, "restore")
 
     def run_backup_operation(self, operation, request=None):
         """Run a backup operation in its systemd unit and return the JSON result. Raises Refused if the job fails."""
-        if not os.path.isdir(self.state):
+        if not fs.isdir(self.state):
             raise Refused(
                 f"[BACKUP_NOT_INSTALLED] the backup jobs are not installed: {self.state} does not exist; run "
                 f"playbooks/{self._playbook} first"
@@ -73,30 +74,27 @@ class BackupJobRunner:
 
     def _read_job_result_file(self, operation):
         path = os.path.join(self.state, f"{operation}.json")
-        if not os.path.exists(path):
+        if not fs.exists(path):
             return None
-        with open(path, encoding="utf-8") as file:
+        with fs.open(path, encoding="utf-8") as file:
             return json.load(file)
 
     def _remove_state_file(self, name):
-        with contextlib.suppress(FileNotFoundError):
-            os.unlink(os.path.join(self.state, name))
+        fs.unlink(os.path.join(self.state, name), missing_ok=True)
 
     def write_file(self, name, content):
         """Write bytes to a file in the state directory that only the job's user can read."""
         with self._open_file_owned_by_job_user(name) as file:
             file.write(content)
 
-    def copy_into_state_directory(self, path, name):
-        """Copy a file into the backup job's state directory. Raises Refused if there is not enough disk space."""
-        if shutil.disk_usage(self.state).free < os.path.getsize(path) + MIN_FREE_BYTES:
-            raise Refused(f"[BACKUP_NO_SPACE] {self.state} does not have enough free space for a copy of {path}")
-        with open(path, "rb") as source, self._open_file_owned_by_job_user(name) as file:
+    def copy_into_state_directory(self, source, name):
+        """Copy an open file into the backup job's state directory. Raises Refused if there is not enough disk space."""
+        if fs.read_free_bytes(self.state) < os.fstat(source.fileno()).st_size + MIN_FREE_BYTES:
+            raise Refused(f"[BACKUP_NO_SPACE] {self.state} does not have enough free space for a copy of {source.name}")
+        with self._open_file_owned_by_job_user(name) as file:
             shutil.copyfileobj(source, file)
 
     def _open_file_owned_by_job_user(self, name):
-        path, owner = os.path.join(self.state, name), os.stat(self.state)
-        if not os.path.isdir(os.path.dirname(path)):
-            os.makedirs(os.path.dirname(path), mode=0o700)
-            os.chown(os.path.dirname(path), owner.st_uid, owner.st_gid)
-        return atomic.open_for_atomic_replace(path, 0o600, owner=(owner.st_uid, owner.st_gid))
+        path, owner = os.path.join(self.state, name), fs.stat(self.state)
+        fs.makedirs(os.path.dirname(path), 0o700, (owner.st_uid, owner.st_gid))
+        return fs.replacing(path, 0o600, owner=(owner.st_uid, owner.st_gid))

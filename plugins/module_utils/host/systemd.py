@@ -7,7 +7,7 @@ import re
 import subprocess
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import directories, logs
+from ansible_collections.cistern.core.plugins.module_utils.host import fs, logs
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import processes
 from ansible_collections.cistern.core.plugins.module_utils.host.contract import UnitOfAnyKind, UnitState
 
@@ -143,7 +143,7 @@ def _parse_unit_state(properties, boot) -> UnitState:
 def find_binary_replaced_since_process_start(pid):
     """Return "its program" or "its library NAME" if an upgrade has replaced that file of a process, otherwise ""."""
     try:
-        owner = os.stat(f"/proc/{pid}")
+        owner = fs.stat(f"/proc/{pid}")
     except OSError:  # The process is starting or has exited.
         return ""
     return "".join(processes.probe_processes((owner.st_uid, owner.st_gid), [pid], _list_replaced_binary))
@@ -152,7 +152,7 @@ def find_binary_replaced_since_process_start(pid):
 def _list_replaced_binary(pid) -> list[str]:
     if os.readlink(f"/proc/{pid}/exe").endswith(" (deleted)"):
         return ["its program"]
-    with open(f"/proc/{pid}/maps", encoding="utf-8", errors="replace") as file:
+    with fs.open(f"/proc/{pid}/maps", encoding="utf-8", errors="replace") as file:
         library = LIBRARY.search(file.read())
     return [f"its library {library[1]}"] if library else []
 
@@ -160,21 +160,19 @@ def _list_replaced_binary(pid) -> list[str]:
 def read_reload_time(unit) -> float:
     """Return the Unix time at which Cistern last reloaded the unit, or 0."""
     path = os.path.join(RUNTIME_DIRECTORY, unit)
-    return os.stat(path).st_mtime if os.path.exists(path) else 0
+    return fs.stat(path).st_mtime if fs.exists(path) else 0
 
 
 def record_reload_time(unit, at):
     """Record that the unit was reloaded at the Unix time `at`."""
-    directories.make_directory(RUNTIME_DIRECTORY)
+    fs.makedirs(RUNTIME_DIRECTORY)
     path = os.path.join(RUNTIME_DIRECTORY, unit)
-    with open(path, "w", encoding="utf-8"):
-        pass
-    os.utime(path, (at, at))
+    fs.write_text(path, "", mtime=at)
 
 
 def read_open_files_limit(pid):
     """Return a process's hard limit on open files."""
-    with open(f"/proc/{pid}/limits", encoding="utf-8") as limits:
+    with fs.open(f"/proc/{pid}/limits", encoding="utf-8") as limits:
         return int(next(line.split()[4] for line in limits if line.startswith("Max open files")))
 
 

@@ -6,7 +6,7 @@ import ssl
 import subprocess
 import sys
 
-from ..host import atomic, textfile
+from ..host import fs, textfile
 
 METRIC = "cistern_certificate_expiry_timestamp_seconds"
 DESCRIPTION = "Expiry time of a server or CA certificate, in seconds since the epoch."
@@ -16,8 +16,8 @@ def list_certificates(directory):
     """Return the paths of the Redis and Citus certificates that are in use."""
     redis, citus = (glob.glob(f"{directory}/{name}/*.crt") for name in ("cistern-redis/*", "cistern-citus"))
     # Disabling TLS removes a deployment's endpoints file and leaves its certificates to expire.
-    redis = [path for path in redis if os.path.exists(f"{os.path.dirname(path)}/endpoints")]
-    return sorted(filter(os.path.exists, redis + citus))
+    redis = [path for path in redis if fs.exists(f"{os.path.dirname(path)}/endpoints")]
+    return sorted(filter(fs.exists, redis + citus))
 
 
 def read_expiry(path):
@@ -28,7 +28,7 @@ def read_expiry(path):
 
 def write_metrics(target, directory="/etc/ssl"):
     samples = [(METRIC, DESCRIPTION, {"path": path}, read_expiry(path)) for path in list_certificates(directory)]
-    atomic.write_atomically(target, textfile.format_gauges(samples))
+    fs.write_text(target, textfile.format_gauges(samples))
 
 
 if __name__ == "__main__":

@@ -5,14 +5,13 @@ CONFIG GET requirepass still returns one (seen with Redis 7.0 and 8.0; ACLLoadFr
 """
 
 import hashlib
-import os
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host import directories
+from ansible_collections.cistern.core.plugins.module_utils.host import directories, fs
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import commands as redis_commands
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
+from ansible_collections.cistern.core.plugins.module_utils.redis import include, modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 
 USER = redis_users.DEFAULT
@@ -44,22 +43,19 @@ def hash_password(password):
 
 
 def read_acl_file(path, user=None):
-    """Return the text of an ACL file. Raises Unusable if this process or the OS account `user` cannot read it."""
+    """Return the text of an ACL file. Raises Unusable if the server, whose OS account is `user`, cannot read it."""
+    if reason := directories.explain_unreadable(path, user) if user else "":
+        raise Unusable(
+            f"[ACL_FILE_PERMISSION_DENIED] {_format_acl_path_for_message(path)} cannot be read by the server: "
+            f"{reason}; set the file's owner to {user} and its mode to 0640"
+        )
     try:
-        with open(path, encoding="utf-8", errors="surrogateescape") as file:
-            text = file.read()
+        return include.read_as_server(path)
     except OSError as error:
         raise Unusable(
             f"[ACL_FILE_UNREADABLE] {_format_acl_path_for_message(path)} cannot be read ({error.strerror}), so the "
             f"server would not start. Create the file with a line for the user {USER}, or remove the aclfile directive"
         ) from error
-    reason = directories.explain_unreadable(path, user) if user else ""
-    if reason:
-        raise Unusable(
-            f"[ACL_FILE_PERMISSION_DENIED] {_format_acl_path_for_message(path)} cannot be read by the server: "
-            f"{reason}; set the file's owner to {user} and its mode to 0640"
-        )
-    return text
 
 
 def _format_acl_path_for_message(path):
@@ -214,7 +210,7 @@ def adjust_user_lines_for_acl_file_change(text, previous_path, path):
     """
     if path:
         return redis_conf.remove_directives(text, ("user",))
-    if previous_path and os.path.exists(previous_path):
+    if previous_path and fs.exists(previous_path):
         text += "".join(
             line.strip() + "\n" for line in read_acl_file(previous_path).split("\n") if _split_line(line)[0] == "user"
         )
@@ -239,7 +235,7 @@ def replace_managed_users(text, users, former=()):
 
 def check_file_mode(path):
     """Return a warning if the file is world-readable: its hashes allow offline password guessing."""
-    mode = os.stat(path).st_mode
+    mode = fs.stat(path).st_mode
     return (
         [f"[ACL_FILE_WORLD_READABLE] {path} contains password hashes and is world-readable. Run: chmod o= {path}"]
         if mode & 0o007

@@ -1,8 +1,6 @@
 """Inspect a Redis server and a Sentinel that Cistern does not manage yet. Read-only. The results contain secrets."""
 
-import os
-
-from ansible_collections.cistern.core.plugins.module_utils.host import files, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import files, fs, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
@@ -142,7 +140,7 @@ def _connect(unit, pid, path, text, passwords, sentinel):
         except redis_server.WrongPassword:
             continue
         info = client.info("server")
-        if info["process_id"] != pid or os.path.realpath(info["config_file"]) != os.path.realpath(path):
+        if info["process_id"] != pid or fs.realpath(info["config_file"]) != fs.realpath(path):
             raise Refused(
                 f"[ADOPT_SERVICE_UNSUPPORTED] port {port} is not served by {unit} with {path}. Cistern manages only "
                 "the packaged units and configuration files; see docs/migrating.md"

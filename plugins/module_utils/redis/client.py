@@ -2,13 +2,13 @@
 
 import functools
 import itertools
-import os
 import pwd
 import re
 import subprocess
 import time
 import typing
 
+from ..host import fs
 from ..host.endpoint import convert_to_connect_address
 from . import flavors, modules
 from .connection import Client, RedisError, parse_pairs
@@ -42,7 +42,7 @@ def is_redis_installed():
 
     After an interrupted package installation, the binary can exist without the user.
     """
-    return os.path.exists(BINARY) and _has_os_user(USER)
+    return fs.exists(BINARY) and _has_os_user(USER)
 
 
 def read_installed_version():

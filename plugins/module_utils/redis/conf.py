@@ -3,7 +3,7 @@
 import os
 import re
 
-from ..host import secrets
+from ..host import fs, secrets
 
 # Redis maintains its replication source and ACL users in the file. These lines are kept when the file is replaced.
 SERVER_OWNED = ("replicaof", "slaveof", "user")
@@ -132,7 +132,7 @@ def resolve_paths_redis_writes_to(text):
     files = [get_directive_value(text, name) for name in ("dbfilename", "appenddirname", "appendfilename")]
     written = [path for path in found.values() if path]
     written += [os.path.join(found["dir"], name) for name in files if found["dir"] and name]
-    return {os.path.normpath(path): os.path.realpath(path) for path in written}
+    return {os.path.normpath(path): fs.realpath(path) for path in written}
 
 
 def mask_secrets(text):

@@ -18,7 +18,7 @@ import threading
 import time
 import typing
 
-from ..host import libraries
+from ..host import fs, libraries
 from ..host.endpoint import convert_to_connect_address
 from . import flavors, trust
 
@@ -104,7 +104,7 @@ def list_usernames_to_try(port):
     is_default_off = {}
     for path in glob.glob(CONFIG_FILES):
         try:
-            with open(path, encoding="utf-8", errors="replace") as file:
+            with fs.open(path, encoding="utf-8", errors="replace") as file:
                 text = file.read()
         except OSError:
             continue

@@ -1,6 +1,7 @@
 """Inspect the RDB and AOF files that a Redis instance would load, and copy them before risky changes.
 
 `settings` is always {directive: value} as CONFIG GET reports it; missing directives have their default values.
+The server can choose those paths, so files are read and written only with its permissions.
 The start guard uses this module on the host, so its imports are relative.
 """
 
@@ -11,14 +12,13 @@ import glob
 import os
 import pwd
 import shlex
-import shutil
 import subprocess
-import tempfile
 import time
 import typing
 
+from ..host import directories, fs
 from . import client as redis_server
-from . import modules
+from . import flavors, modules
 
 DEFAULTS = {
     "dir": "/var/lib/redis",
@@ -75,7 +75,9 @@ def inspect_rdb_and_aof_files(settings, count_keys=False) -> DataFiles:
     rdb, aof = list_files(settings)
     kind, loaded = ("aof", aof) if settings.get("appendonly") == "yes" else ("rdb", rdb)
     parts = {path: stat for path, stat in loaded.items() if stat.st_size and not path.endswith(".manifest")}
-    header = _read_rdb_header(min(parts, key=lambda path: ".base." not in os.path.basename(path))) if parts else {}
+    first = min(parts, key=lambda path: ".base." not in os.path.basename(path), default="")
+    with fs.as_user(_get_data_user(settings)):
+        header = _read_rdb_header(first) if first else {}
     position = header if kind == "rdb" else {}
     written = int(position.get("ctime") or max((stat.st_mtime for stat in parts.values()), default=time.time()))
     is_empty = not parts or (len(parts) == 1 and header.get("empty", False))
@@ -93,7 +95,7 @@ def inspect_rdb_and_aof_files(settings, count_keys=False) -> DataFiles:
         "replication_id": position.get("repl-id") or None,
         "offset": int(position.get("repl-offset") or 0),
         "age_seconds": int(time.time()) - written,
-        "free_bytes": _read_free_bytes(get_path(settings)),
+        "free_bytes": fs.read_free_bytes(get_path(settings)),
     }
     if (
         count_keys
@@ -107,6 +109,13 @@ def inspect_rdb_and_aof_files(settings, count_keys=False) -> DataFiles:
         found["expired"] = skipped + info["expired_keys"]
         found["memory_bytes"] = info["used_memory"] - info.get("used_memory_startup", 0)
     return found
+
+
+def _get_data_user(settings) -> str:
+    """Return the service user that may read the data files. Another flavor's files belong to that flavor's user."""
+    directory = get_path(settings)
+    owner = fs.get_user_name(fs.stat(directory).st_uid) if fs.exists(directory) else ""
+    return owner if owner in flavors.FLAVORS else redis_server.USER
 
 
 def is_persistent(settings) -> bool:
@@ -127,24 +136,33 @@ def list_files(settings) -> tuple[dict[str, os.stat_result], dict[str, os.stat_r
     Redis 7 still loads a single-file AOF if there is no manifest.
     """
     parts = sorted(glob.glob(glob.escape(get_path(settings, "appenddirname", "appendfilename")) + "*"))
-    if not any(path.endswith(".manifest") for path in parts) and os.path.exists(get_path(settings, "appendfilename")):
+    if not any(path.endswith(".manifest") for path in parts) and fs.exists(get_path(settings, "appendfilename")):
         parts = [get_path(settings, "appendfilename")]
     return _stat_existing_files([get_path(settings, "dbfilename")]), _stat_existing_files(parts)
 
 
 def _stat_existing_files(paths):
     found = {}
-    for path in filter(os.path.isfile, paths):
+    for path in filter(fs.isfile, paths):
         with contextlib.suppress(FileNotFoundError):  # An AOF rewrite has just finished.
-            found[path] = os.stat(path)
+            found[path] = fs.stat(path)
     return found
 
 
-def _read_free_bytes(directory):
-    directory = os.path.abspath(directory)
-    while not os.path.exists(directory):
-        directory = os.path.dirname(directory)
-    return shutil.disk_usage(directory).free
+def check_directory_handover(wanted: list, names: typing.Sequence[str] = ()) -> list[str]:
+    """Return an error for each directory with other software's files that would be handed over to the service user.
+
+    `wanted` has the managed files and directories. `names` are the instance's own file names, if not the usual ones.
+    """
+    patterns = ("*.rdb", "*.aof*", "nodes*.conf", "*.log*", "*.acl", "appendonlydir", f"{COPY_PREFIX}*", *names)
+    return [
+        f"[REDIS_DIRECTORY_SHARED] The user {file['owner']} would become the owner of {file['path']}, which contains "
+        f"{found[0]!r}. Use a dedicated directory, or run `chown {file['owner']}: {shlex.quote(file['path'])}`"
+        for file in wanted
+        if file["owner"] in flavors.FLAVORS and file.get("content") is None and not file.get("absent")
+        if os.path.basename(file["path"]) not in flavors.FLAVORS
+        if (found := directories.list_foreign_files(file["path"], flavors.FLAVORS, patterns))
+    ]
 
 
 def describe_data_size(data: DataFiles) -> str:
@@ -162,7 +180,7 @@ def _read_rdb_header(path) -> dict:
     The layout is that of rdbSaveRio() in src/rdb.c.
     """
     header: dict = {}
-    with contextlib.suppress(OSError, LookupError, ValueError), open(path, "rb") as file:
+    with contextlib.suppress(OSError, LookupError, ValueError), fs.open(path, "rb") as file:
         if not file.read(9).startswith((b"REDIS", b"VALKEY")):
             return {}
         while (opcode := file.read(1)[0]) in (_AUX, _FUNCTION):
@@ -205,9 +223,10 @@ def _load_in_temporary_server(settings, paths) -> dict | None:
 
     The server has only the packaged modules, because `settings` may come from a file that the service user can write.
     """
-    with contextlib.suppress(OSError), tempfile.TemporaryDirectory(prefix="cistern-count-") as directory:
+    with contextlib.suppress(OSError), fs.temporary_directory("cistern-count-") as directory:
         account, socket = pwd.getpwnam(redis_server.USER), os.path.join(directory, "socket")
-        _copy_data_files(settings, paths, directory, (account.pw_uid, account.pw_gid))
+        fs.set_attributes(directory, (account.pw_uid, account.pw_gid))
+        _copy_data_files(settings, paths, directory)
         options = {name: settings.get(name) for name in (*DEFAULTS, "appendonly")}
         options |= {"dir": directory, "port": "0", "unixsocket": socket, "databases": "1024"}
         arguments = [word for name, value in options.items() if value for word in (f"--{name}", value)]
@@ -226,7 +245,7 @@ def _load_in_temporary_server(settings, paths) -> dict | None:
             try:
                 while server.poll() is None and time.monotonic() < deadline:
                     with contextlib.suppress(OSError):
-                        if os.path.exists(socket) and not (info := client.info())["loading"]:
+                        if fs.exists(socket) and not (info := client.info())["loading"]:
                             return info
                     time.sleep(0.01)
             finally:
@@ -244,10 +263,7 @@ def make_safety_copy(settings, label="confirmed") -> str:
     if not rdb and not aof:
         return ""
     with create_safety_copy_directory(settings, label) as directory:
-        owner = os.stat(get_path(settings))
-        _copy_data_files(
-            settings, [*rdb, *aof], directory, (owner.st_uid, owner.st_gid) if os.geteuid() == 0 else (-1, -1)
-        )
+        _copy_data_files(settings, [*rdb, *aof], directory)
     return format_safety_copy_message(settings, directory, settings.get("appendonly") == "yes" and bool(aof))
 
 
@@ -255,11 +271,13 @@ def make_safety_copy(settings, label="confirmed") -> str:
 def create_safety_copy_directory(settings, label):
     """Create and yield a directory for a safety copy. Remove it if the block fails."""
     prefix = f"{COPY_PREFIX}{label}-{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}-"
-    directory = tempfile.mkdtemp(prefix=prefix, dir=get_path(settings))
+    with fs.as_user(redis_server.USER):
+        directory = fs.make_unique_directory(os.path.join(get_path(settings), prefix))
     try:
         yield directory
     except BaseException:
-        shutil.rmtree(directory, ignore_errors=True)
+        with fs.as_user(redis_server.USER):
+            fs.rmtree(directory, ignore_errors=True)
         raise
 
 
@@ -276,23 +294,17 @@ def format_safety_copy_message(settings, directory, is_aof=False) -> str:
     )
 
 
-def _copy_data_files(settings, paths, directory, owner):
-    """Copy data files into `directory`. RDB files are hard-linked, because Redis never modifies them in place."""
-    created = {directory}
-    for path in paths:
-        target = os.path.join(directory, os.path.relpath(path, get_path(settings)))
-        os.makedirs(os.path.dirname(target), 0o700, exist_ok=True)
-        created.add(os.path.dirname(target))
-        if path.endswith(".rdb"):
-            with contextlib.suppress(OSError):
-                os.link(os.path.realpath(path), target)
-                continue
-        # Keep the owner and mode: the copy must not be readable by anyone who cannot read the original.
-        with open(path, "rb") as source, open(target, "xb") as copy:
-            stat = os.fstat(source.fileno())
-            os.fchmod(copy.fileno(), stat.st_mode & 0o666)
-            if os.geteuid() == 0:
-                os.fchown(copy.fileno(), stat.st_uid, stat.st_gid)
-            shutil.copyfileobj(source, copy)
-    for path in sorted(created, reverse=True):
-        os.chown(path, *owner, follow_symlinks=False)
+def _copy_data_files(settings, paths, directory):
+    """Copy data files into a directory of the server's user.
+
+    RDB files are hard-linked, because Redis never modifies them in place.
+    """
+    with fs.as_user(redis_server.USER):
+        for path in paths:
+            target = os.path.join(directory, os.path.relpath(path, get_path(settings)))
+            fs.makedirs(os.path.dirname(target), 0o700)
+            if path.endswith(".rdb"):
+                with contextlib.suppress(OSError):
+                    fs.link(path, target)
+                    continue
+            fs.copy(path, target)

@@ -7,6 +7,8 @@ own files and units have the same names for both.
 import os
 import typing
 
+from ..host import fs
+
 
 class Flavor(typing.NamedTuple):
     """A server implementation. `name` is also the name of its OS user and group."""
@@ -75,7 +77,7 @@ def find_installed_flavor(root=""):
     for flavor in FLAVORS.values():
         for path in (root + flavor.format_program_path(suffix) for suffix in ("server", "sentinel")):
             # Ubuntu's valkey-redis-compat installs links to Valkey under the names of Redis.
-            if os.path.exists(path) and os.path.basename(os.path.realpath(path)).startswith(flavor.name):
+            if fs.exists(path) and os.path.basename(fs.realpath(path)).startswith(flavor.name):
                 return flavor
     return None
 

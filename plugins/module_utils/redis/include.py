@@ -4,7 +4,8 @@ import contextlib
 import glob
 import os
 
-from ..host import directories
+from ..host import directories, fs
+from . import client as redis_server
 from . import conf as redis_conf
 
 # The maximum nesting depth, which stops include cycles.
@@ -62,8 +63,14 @@ def iter_lines_with_location(path, text, parents=()):
         yield path, number, line
         pattern = redis_conf.get_directive_value(line, "include") if "include" in line.lower() else None
         for included in _expand_glob_pattern(pattern) if pattern and path not in parents else ():
-            with contextlib.suppress(OSError), open(included, encoding="utf-8", errors="surrogateescape") as file:
-                yield from iter_lines_with_location(included, file.read(), (*parents, path))
+            with contextlib.suppress(OSError):
+                yield from iter_lines_with_location(included, read_as_server(included), (*parents, path))
+
+
+def read_as_server(path: str) -> str:
+    """Read a file that a configuration names, with the server's permissions: the server may have chosen the path."""
+    with fs.as_user(redis_server.USER), fs.open(path, encoding="utf-8", errors="surrogateescape") as file:
+        return file.read()
 
 
 def _expand_glob_pattern(pattern):
@@ -75,18 +82,16 @@ def _read_included_file(path, user, parents):
     if path in parents or len(parents) >= MAX_DEPTH:
         raise Unreadable(f"[REDIS_INCLUDE_CYCLE] {path} includes itself through {' and '.join(parents)}")
     origin = f"{path} ({f'included by {parents[-1]}' if parents else 'include in redis_config'})"
+    if reason := directories.explain_unreadable(path, user) if user else "":
+        raise Unreadable(
+            f"[REDIS_INCLUDE_PERMISSION_DENIED] {origin} cannot be read by the server: {reason}; make the file "
+            f"readable for {user}"
+        )
     try:
-        with open(path, encoding="utf-8", errors="surrogateescape") as file:
-            text = file.read()
+        text = read_as_server(path)
     except OSError as error:
         raise Unreadable(
             f"[REDIS_INCLUDE_UNREADABLE] {origin} cannot be read ({error.strerror}); create the file or remove the "
             "include"
         ) from error
-    reason = directories.explain_unreadable(path, user) if user else ""
-    if reason:
-        raise Unreadable(
-            f"[REDIS_INCLUDE_PERMISSION_DENIED] {origin} cannot be read by the server: {reason}; make the file "
-            f"readable for {user}"
-        )
     return expand_includes(text, user, (*parents, path))

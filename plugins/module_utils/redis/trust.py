@@ -13,6 +13,7 @@ import glob
 import os
 import socket
 
+from ..host import fs
 from ..host.endpoint import Endpoint
 
 DIRECTORY = "/etc/ssl/cistern-redis"
@@ -26,7 +27,7 @@ ENDPOINTS, CA_FILE = "endpoints", "ca.crt"
 def find_ca_file(host, port):
     """Return the path of the CA file for an endpoint, or "" if the endpoint does not use TLS."""
     try:
-        directories = sorted(os.listdir(DIRECTORY))
+        directories = sorted(fs.listdir(DIRECTORY))
     except OSError:
         return ""
     key = Endpoint(str(host), int(port)).format_for_comparison().split()
@@ -47,7 +48,7 @@ def _read_tls_endpoints_file(path):
     A loopback address does not identify a machine, so such an entry is [loopback address, port, machine's address].
     """
     try:
-        with open(path, encoding="utf-8") as file:
+        with fs.open(path, encoding="utf-8") as file:
             return [line.split() for line in file if line.strip() and not line.startswith("#")]
     except OSError:
         return []
@@ -77,7 +78,7 @@ def find_client_certificate(path):
         *sorted(glob.glob(f"{DIRECTORY}/*/{CLIENT}.crt")),
     ]:
         for key in [*credential_keys, certificate[:-3] + "key"]:
-            if os.path.exists(certificate) and os.access(key, os.R_OK):
+            if fs.exists(certificate) and os.access(key, os.R_OK):
                 return certificate, key
     return None
 
@@ -94,7 +95,7 @@ def wrap_socket(sock, host, path, client_certificate=(), allow_expired=False):
     defaults to the machine's. `allow_expired` lets a run connect in order to renew an expired certificate.
     """
     client_certificate = client_certificate or find_client_certificate(path) or ()
-    file_versions = tuple((state.st_ino, state.st_mtime_ns) for state in map(os.stat, (path, *client_certificate)))
+    file_versions = tuple((state.st_ino, state.st_mtime_ns) for state in map(fs.stat, (path, *client_certificate)))
     context = _create_ssl_context(
         path, _needs_hostname_verification(host), client_certificate, allow_expired, file_versions
     )

@@ -8,9 +8,8 @@ Unmanaged users are kept unless they are listed in `former`.
 import hashlib
 import os
 import secrets
-import shutil
 
-from ansible_collections.cistern.core.plugins.module_utils.host import directories, files
+from ansible_collections.cistern.core.plugins.module_utils.host import files, fs
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import ADMIN_USER
@@ -64,20 +63,19 @@ def list_users_needing_password_file(users):
 
 def generate_password(path):
     """Generate a password file if it is missing. If two instances on a host race, the first password wins."""
-    directories.make_directory(os.path.dirname(path))
-    if os.path.exists(path) and not read_password(path):
-        os.unlink(path)
-    if not os.path.exists(path):
+    fs.makedirs(os.path.dirname(path))
+    if fs.exists(path) and not read_password(path):
+        fs.unlink(path)
+    if not fs.exists(path):
         new = f"{path}.{os.getpid()}"
         files.write_managed_file({**FILE, "path": new, "content": secrets.token_hex(32) + "\n"})
         try:
-            os.link(new, path)
+            fs.link(new, path)
         except FileExistsError:
             pass
         finally:
-            os.unlink(new)
-    shutil.chown(path, FILE["owner"], FILE["group"])
-    os.chmod(path, int(FILE["mode"], 8))
+            fs.unlink(new)
+    fs.set_attributes(path, fs.get_owner(FILE["owner"], FILE["group"]), int(FILE["mode"], 8))
 
 
 def build_rules(user):

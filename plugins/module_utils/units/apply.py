@@ -1,10 +1,9 @@
 """Apply one step of a plan for systemd units and their files."""
 
-import os
 import subprocess
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import files, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import files, fs, systemd
 from ansible_collections.cistern.core.plugins.module_utils.units import readiness
 from ansible_collections.cistern.core.plugins.module_utils.units.contract import COMMAND_TIMEOUT_SECONDS, Step
 
@@ -21,9 +20,9 @@ def _apply_step(step: Step):
     if step["do"] == "write":
         files.write_managed_file(step["file"])
     elif step["do"] == "keep":
-        os.rename(step["path"], step["to"])
+        fs.rename(step["path"], step["to"])
     elif step["do"] == "remove":
-        os.unlink(step["path"])
+        fs.unlink(step["path"])
     elif step["do"] == "users":
         subprocess.run(
             ["systemd-sysusers"], check=True, capture_output=True, text=True, timeout=COMMAND_TIMEOUT_SECONDS

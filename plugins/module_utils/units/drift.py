@@ -1,8 +1,6 @@
 """Detect drift in systemd units, their files and their users."""
 
-import os
-
-from ansible_collections.cistern.core.plugins.module_utils.host import facts
+from ansible_collections.cistern.core.plugins.module_utils.host import facts, fs
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import conflicts
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import observe as claims
 from ansible_collections.cistern.core.plugins.module_utils.units import health
@@ -21,7 +19,7 @@ def detect_unit_drift(params):
         want["claims"], claims.inspect_required_host_resources(want["claims"])
     ) or facts.find_missing_packages(want["packages"]):
         return {"differs": True, "notes": []}
-    if want["only_if_exists"] and not os.path.exists(want["only_if_exists"]):
+    if want["only_if_exists"] and not fs.exists(want["only_if_exists"]):
         return {"differs": False, "notes": []}
     steps = plan_unit_changes(want, read_units_files_and_users(want))
     return {"differs": bool(steps), "notes": [], "health": health.describe_failed_units(want)}

@@ -6,7 +6,7 @@ import os
 import pwd
 import subprocess
 
-from ansible_collections.cistern.core.plugins.module_utils.host import files, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import files, fs, systemd
 from ansible_collections.cistern.core.plugins.module_utils.units import readiness
 from ansible_collections.cistern.core.plugins.module_utils.units.contract import COMMAND_TIMEOUT_SECONDS, Have, Want
 from ansible_collections.cistern.core.plugins.module_utils.units.plan import BACKUP_SUFFIX
@@ -20,7 +20,7 @@ def read_units_files_and_users(want: Want) -> Have:
     paths = [file["path"] for file in want["files"]]
     named = [path for unit in want["units"] for path in unit["files"] + unit["reloads"]]
     paths += [path for each in named for path in (glob.glob(each) if "*" in each else [each])]
-    is_ours = not want["ownership_marker"] or os.path.exists(want["ownership_marker"])
+    is_ours = not want["ownership_marker"] or fs.exists(want["ownership_marker"])
     # Read swept files only on the first run, when they may be unmanaged. Cache warming files are large.
     found = files.read_file_states(list(dict.fromkeys(paths + ([] if is_ours else swept))))
     intact = {unit["name"]: _passes_integrity_check(unit) for unit in want["units"]}
@@ -67,7 +67,7 @@ def _choose_backup_path(path):
     names = itertools.chain(
         [path + BACKUP_SUFFIX], (f"{path}{BACKUP_SUFFIX}-{number}" for number in itertools.count(2))
     )
-    return next(name for name in names if not os.path.lexists(name))
+    return next(name for name in names if not fs.lexists(name))
 
 
 def _has_user(user):

@@ -4,8 +4,8 @@ import os
 import re
 import shutil
 import subprocess
-import tempfile
 
+from ansible_collections.cistern.core.plugins.module_utils.host import fs
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.units.contract import COMMAND_TIMEOUT_SECONDS, Step, Want
 
@@ -32,20 +32,17 @@ def validate_files_before_install(checks, wanted, may_be_missing):
     for check in checks:
         if may_be_missing and not shutil.which(check["command"][0]):
             continue
-        root = tempfile.mkdtemp(prefix="cistern-candidate-")
-        try:
+        with fs.temporary_directory("cistern-candidate-") as root:
             for file in wanted:
                 if file["path"].startswith(tuple(check["files"])) and not file["absent"]:
                     _write_temporary_copy(root + file["path"], file["content"])
             _run_validation_command([word.replace(ROOT, root) for word in check["command"]], root)
-        finally:
-            shutil.rmtree(root)
 
 
 def _write_temporary_copy(path, content):
-    os.makedirs(os.path.dirname(path) if content is not None else path, exist_ok=True)
+    fs.makedirs(os.path.dirname(path) if content is not None else path)
     if content is not None:
-        with open(path, "w", encoding="utf-8") as file:
+        with fs.open(path, "w", encoding="utf-8") as file:
             file.write(content)
 
 

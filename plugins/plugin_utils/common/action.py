@@ -1,7 +1,10 @@
 """The base class of the action plugins that print a module's steps, notes and report."""
 
+import os
+
 from ansible import constants
 from ansible.plugins.action import ActionBase
+from ansible_collections.cistern.core.plugins.module_utils.host import fs
 
 # The registers that contain a host's result of the observe module.
 OBSERVATIONS = ("__observed", "__redis_observed", "__redis_sentinel_observed", "__citus_observed")
@@ -19,6 +22,12 @@ def format_task_result_lines(host, result):
     notes = [f"note: {note}" for note in result.get("notes", [])]
     lines = [f"  {host}: {line}" for line in [*result.get("steps", []), *result.get("pending", []), *notes]]
     return lines + list(result.get("report", []))
+
+
+def write_report(path: str, text: str, mode: int = 0o644) -> None:
+    """Atomically replace a file on the controller, where the operator's links to directories are trusted."""
+    directory, name = os.path.split(path)
+    fs.write_text(os.path.join(os.path.realpath(directory), name), text, mode, "backslashreplace")
 
 
 class ReportingAction(ActionBase):

@@ -10,6 +10,28 @@ SYSTEM_DIRECTORIES = (
     *("/", "/etc", "/media", "/mnt", "/opt", "/run", "/srv", "/usr", "/usr/local"),
     *("/var", "/var/backups", "/var/cache", "/var/lib", "/var/log", "/var/run"),
 )
+# Root runs or trusts the files in these directories and below them.
+SYSTEM_TREES = (
+    *("/bin", "/boot", "/etc", "/lib", "/lib64", "/proc", "/run", "/sbin", "/sys", "/usr"),
+    *(
+        "/var/cache/apt",
+        "/var/lib/apt",
+        "/var/lib/cloud",
+        "/var/lib/dpkg",
+        "/var/lib/systemd",
+        "/var/run",
+        "/var/spool",
+    ),
+)
+
+
+def is_system_directory(path: str, services: tuple[str, ...] = ()) -> bool:
+    """Whether a service user must not own a directory, given as a result of normalize_path().
+
+    A directory that is named after one of `services`, such as /usr/local/redis, belongs to that service.
+    """
+    is_in_tree = any(is_within_directory(path, tree) for tree in SYSTEM_TREES)
+    return path in SYSTEM_DIRECTORIES or (is_in_tree and not set(path.split("/")) & set(services))
 
 
 def normalize_path(path, real=()):

@@ -17,7 +17,7 @@ _ELECTION_MODULES = (
     *(f"redis/cluster/{name}.py" for name in ("__init__", "contract", "nodes", "slots")),
 )
 _HOST_MODULES = tuple(
-    f"host/{name}.py" for name in ("__init__", "atomic", "codes", "endpoint", "libraries", "textfile")
+    f"host/{name}.py" for name in ("__init__", "codes", "endpoint", "errors", "fs", "libraries", "textfile")
 )
 # The modules that each program imports from outside its own package.
 PROGRAM_IMPORTS = {
@@ -29,12 +29,12 @@ PROGRAM_IMPORTS = {
         *("citus/__init__.py", "citus/client.py"),
     ),
     "redis/start_guard": (
-        *(f"host/{name}.py" for name in ("atomic", "endpoint", "directories", "libraries", "secrets")),
+        *(f"host/{name}.py" for name in ("directories", "endpoint", "errors", "fs", "libraries", "secrets")),
         *(f"redis/{name}.py" for name in ("client", "connection", "flavors", "modules", "trust")),
         *(f"redis/{name}.py" for name in ("conf", "contract", "data_files", "data_sets", "include", "modes")),
         *(f"redis/cluster/{name}.py" for name in ("contract", "nodes", "slots")),
     ),
-    "monitoring": ("host/__init__.py", "host/atomic.py", "host/textfile.py"),
+    "monitoring": ("host/__init__.py", "host/errors.py", "host/fs.py", "host/textfile.py"),
 }
 
 

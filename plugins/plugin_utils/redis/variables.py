@@ -12,7 +12,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.client import p
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
 from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import (
     HIDDEN_DIRECTORIES,
-    SYSTEM_DIRECTORIES,
+    is_system_directory,
     normalize_path,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
@@ -238,11 +238,11 @@ def validate_data_and_log_paths(instance, options):
                 f"not '{path}'"
             )
         owned = normalize_path(path) if name == "redis_data_dir" else posixpath.dirname(normalize_path(path))
-        if owned in SYSTEM_DIRECTORIES:
+        if is_system_directory(owned, tuple(flavors.FLAVORS)) and not owned.startswith(HIDDEN_DIRECTORIES):
             yield (
                 f"[REDIS_PATH_IN_SYSTEM_DIR] {format_variable_with_location(instance, name)}: the redis user would "
-                f"become the owner of the shared directory {owned}. Use a dedicated directory, such as "
-                f"{posixpath.join(owned, 'redis')}"
+                f"become the owner of the system directory {owned}. Use a dedicated directory, such as "
+                f"{'/srv/redis' if name == 'redis_data_dir' else '/var/log/redis'}"
             )
         for directory in HIDDEN_DIRECTORIES:
             if f"{path}/".startswith(f"{directory}/"):

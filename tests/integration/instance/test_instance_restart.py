@@ -1,9 +1,9 @@
 """A restart verifies that the data can be saved and loaded, and rolls back a configuration that fails to start."""
 
 import hashlib
-import shutil
 
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host import fs
 from local_deployment import Deployment
 from local_host import ModuleFailed
 from local_keys import KEYS, write_keys
@@ -19,8 +19,7 @@ def read_drop_ins(instance):
 
 def test_restart_is_refused_in_advance_when_the_disk_is_full(instance, monkeypatch):
     write_keys(instance)
-    full = shutil.disk_usage("/")._replace(free=4096)
-    monkeypatch.setattr(shutil, "disk_usage", lambda _path: full)
+    monkeypatch.setattr(fs, "read_free_bytes", lambda _path: 4096)
     assert instance.observe()["wrong"] == []
     instance.variables["redis_config"] = {"databases": 20}
     assert instance.observe()["wrong"] == [Message("REDIS_DISK_SPACE_LOW", instance.data_directory, "4.0 KiB")]

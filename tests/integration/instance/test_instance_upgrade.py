@@ -1,9 +1,9 @@
 """Upgrades with real servers."""
 
-import shutil
 
 import conda
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host import fs
 from ansible_collections.cistern.core.plugins.module_utils.redis import temporary_server
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import upgrade
 from local_deployment import Deployment
@@ -58,8 +58,7 @@ def test_upgrade_is_refused_before_the_installation_when_the_disk_is_full(networ
 
     _upgrades, errors, warnings = plan()
     assert errors == [] and Message("REDIS_UPGRADE_PENDING", read_version(instance), "99.0") in warnings
-    full = shutil.disk_usage("/")._replace(free=4096)
-    monkeypatch.setattr(shutil, "disk_usage", lambda _path: full)
+    monkeypatch.setattr(fs, "read_free_bytes", lambda _path: 4096)
     assert plan()[1] == [Message("REDIS_DISK_SPACE_LOW", instance.data_directory)]
 
 

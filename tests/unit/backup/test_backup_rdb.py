@@ -78,7 +78,7 @@ def test_rejects_redis_check_rdb_output_without_a_key_count(check_rdb):
 
 
 def test_refuses_rdb_download_without_enough_disk_space(monkeypatch):
-    monkeypatch.setattr(rdb.shutil, "disk_usage", lambda _directory: types.SimpleNamespace(free=rdb.SPARE_BYTES + 1000))
+    monkeypatch.setattr(rdb.fs, "read_free_bytes", lambda _directory: rdb.SPARE_BYTES + 1000)
     rdb.require_free_space("/srv/copy/dump.rdb", 1000)
     with raises(BackupFailed, "BACKUP_NO_SPACE", "/srv/copy", [256, 257]):
         rdb.require_free_space("/srv/copy/dump.rdb", 1 << 20)

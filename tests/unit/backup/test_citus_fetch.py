@@ -123,7 +123,7 @@ def run_verify(tmp_path, fake_server, monkeypatch):
     monkeypatch.setattr(nodes, "hold_cluster_backup_lock", lambda _job: contextlib.nullcontext(""))
 
     def run(points=(), backups=(FULL, LATER), free=1 << 40, **fails):
-        monkeypatch.setattr(verify.shutil, "disk_usage", lambda _path: types.SimpleNamespace(free=free))
+        monkeypatch.setattr(verify.fs, "read_free_bytes", lambda _path: free)
         noted = {f"point.{name}": POINT % lsn for name, lsn in points}
         repository = Repository(
             "db2", make_stanza("db1", {**FULL, "annotation": noted}), make_stanza("db2", *backups), **fails

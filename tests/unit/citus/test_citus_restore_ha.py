@@ -123,7 +123,7 @@ def test_backup_is_downloaded_again_unless_an_interrupted_restore_is_being_resum
 def test_restore_renames_the_data_directory_of_a_standby_instead_of_deleting_it(tmp_path, monkeypatch):
     node = Node(tmp_path)
     monkeypatch.setattr(apply.systemd, "run_systemctl", lambda *_words: None)
-    monkeypatch.setattr(apply.shutil, "chown", lambda *_words: None)
+    monkeypatch.setattr(apply.fs, "get_owner", lambda _user: (-1, -1))
     apply.set_standby_data_aside(node.params["node"])
     assert node.has() == ("", ["now"]) and node.data.is_dir()
 

@@ -51,7 +51,7 @@ def test_lock_is_refused_while_a_run_on_another_controller_keeps_renewing_it(con
 
 
 def test_run_that_waited_for_the_deployment_lock_is_refused_even_if_the_other_run_then_finishes(contend, tmp_path):
-    assert contend(REMOTE, lease.get_lease_path(tmp_path, REMOTE).unlink) == (REMOTE, locking.POLL_SECONDS)
+    assert contend(REMOTE, lambda: os.unlink(lease.get_lease_path(tmp_path, REMOTE))) == (REMOTE, locking.POLL_SECONDS)
 
 
 @pytest.mark.parametrize("content", ["", "[]", "{}", '{"renewed": 1e18, "duration": 60}'])

@@ -6,7 +6,7 @@ import pathlib
 import stat
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host import directories, files
+from ansible_collections.cistern.core.plugins.module_utils.host import files, fs
 from ansible_collections.cistern.core.plugins.modules import cache_warm
 
 # A file without AnsibleModule only documents an action.
@@ -54,7 +54,7 @@ def test_writing_a_file_creates_traversable_parent_directories(strict_umask, tmp
 def test_existing_parent_directory_keeps_its_mode(strict_umask, tmp_path):
     existing = tmp_path / "there"
     existing.mkdir(mode=0o700)
-    directories.make_directory(str(existing / "new"))
+    fs.makedirs(str(existing / "new"))
     assert stat.S_IMODE(existing.stat().st_mode) == 0o700
 
 

@@ -80,6 +80,7 @@ def test_finds_the_data_directory_in_the_configuration_of_another_flavor(name, t
 )
 def test_refuses_a_custom_data_directory_of_another_flavor(owner, content, is_refused, tmp_path, monkeypatch):
     monkeypatch.setattr("pwd.getpwuid", lambda _uid: types.SimpleNamespace(pw_name=owner))
+    monkeypatch.setattr("pwd.getpwnam", lambda _name: types.SimpleNamespace(pw_uid=0))
     (tmp_path / "dump.rdb").write_bytes(content)
     expected = [Message("REDIS_FLAVOR_DATA_LEFT", str(tmp_path))] if is_refused else []
     assert persistence.check_data_left_by_other_flavor(f"dir {tmp_path}", "valkey-server@feed.service") == expected

@@ -314,6 +314,10 @@ class FakeDeployment:
 
     # The interface of Programs
 
+    @property
+    def downloads(self):
+        return str(self.state / "restore")
+
     def run_backup_operation(self, operation, request=None):
         self.requests += [request] if request else []
         self.do("program", (operation, *([request["from"]] if request else ())))
@@ -321,11 +325,11 @@ class FakeDeployment:
             directory = self.state / "restore"
             directory.mkdir()
             (directory / "dump.rdb").write_bytes(b"REDIS")
-            return {"folder": str(directory)}
+            return {}
         return {"id": "4e00c3e7"}
 
-    def copy_into_state_directory(self, path, name):
-        assert Path(path) == self.dump and self.dump.exists() and name == "copy/dump.rdb"
+    def copy_into_state_directory(self, source, name):
+        assert Path(source.name) == self.dump and self.dump.exists() and name == "copy/dump.rdb"
 
     # Helpers for assertions
 

@@ -3,13 +3,12 @@
 import io
 import json
 import os
-import shutil
 import subprocess
 import time
 import types
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host import systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import fs, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
@@ -239,7 +238,8 @@ def test_error_for_missing_backup_setup_names_the_playbook_to_run(tmp_path, unit
 
 def test_safety_copy_of_the_current_data_has_private_permissions(tmp_path, unit):
     (tmp_path / "dump.rdb").write_bytes(b"REDIS")
-    unit.programs.copy_into_state_directory(str(tmp_path / "dump.rdb"), "copy/dump.rdb")
+    with open(tmp_path / "dump.rdb", "rb") as source:
+        unit.programs.copy_into_state_directory(source, "copy/dump.rdb")
     directory = unit.state / "copy"
     assert (directory / "dump.rdb").read_bytes() == b"REDIS" and (tmp_path / "dump.rdb").exists()
     assert (directory.stat().st_mode & 0o777, (directory / "dump.rdb").stat().st_mode & 0o777) == (0o700, 0o600)
@@ -248,10 +248,11 @@ def test_safety_copy_of_the_current_data_has_private_permissions(tmp_path, unit)
 def test_refuses_to_make_a_safety_copy_without_enough_disk_space(tmp_path, unit, monkeypatch):
     (tmp_path / "dump.rdb").write_bytes(b"REDIS")
     free = [5 + (256 << 20), 4 + (256 << 20)]
-    monkeypatch.setattr(shutil, "disk_usage", lambda _path: types.SimpleNamespace(free=free.pop(0)))
-    unit.programs.copy_into_state_directory(str(tmp_path / "dump.rdb"), "copy/one.rdb")
-    with raises(Refused, "BACKUP_NO_SPACE"):
-        unit.programs.copy_into_state_directory(str(tmp_path / "dump.rdb"), "copy/other.rdb")
+    monkeypatch.setattr(fs, "read_free_bytes", lambda _path: free.pop(0))
+    with open(tmp_path / "dump.rdb", "rb") as source:
+        unit.programs.copy_into_state_directory(source, "copy/one.rdb")
+        with raises(Refused, "BACKUP_NO_SPACE"):
+            unit.programs.copy_into_state_directory(source, "copy/other.rdb")
     assert [file.name for file in (unit.state / "copy").iterdir()] == ["one.rdb"]
 
 

@@ -190,7 +190,7 @@ def test_reports_certificate_drift_even_if_the_server_is_unreachable(monkeypatch
     pair = {"certificate": str(tmp_path / "none.crt"), "key": str(tmp_path / "none.key")}
     trusts = {"ca": str(tmp_path / "none.crt"), "ca_content": "another", "authority": ""}
     want = {"conf": {"content": ""}, "certificate": {**pair, **trusts, "client": pair, "names": []}}
-    want |= {"unit": "redis-server.service", "baseline": [], "aliases": {}, "template_errors": []}
+    want |= {"unit": "redis-server.service", "baseline": [], "aliases": {}, "template_errors": [], "files": []}
     for found in (drift.detect_instance_drift(want), sentinel_drift.detect_sentinel_drift(want)):
         assert found["certificate"] == found["client_certificate"] == Message("TLS_CERT_MISSING")
         assert found["trusts"] is False

@@ -6,9 +6,9 @@ The request (see Job.request()) is {directory, tablespaces, point, timeline, lab
 
 import contextlib
 import os
-import shutil
 
 from ...citus import client
+from ...host import fs
 from ..errors import BackupFailed
 from .listing import open_repository
 from .temporary_postgres import TemporaryServer
@@ -81,13 +81,13 @@ def _reserve_archived_timelines(job, request):
     names = (f"{timeline:08X}.history" for timeline in range(request["timeline"] + 1, newest + 1))
     paths = [os.path.join(request["folder"], "pg_wal", name) for name in names]
     for path in paths:
-        with open(path, "w", encoding="utf-8"):
+        with fs.open(path, "w", encoding="utf-8"):
             pass
     try:
         yield
     finally:
         for path in paths:
-            os.unlink(path)
+            fs.unlink(path)
 
 
 def _check_restored_node(found, group):
@@ -109,13 +109,13 @@ def _prepare_restore_directory(directory):
 
     Return True if the restore can be resumed.
     """
-    entries = set(os.listdir(directory))
+    entries = set(fs.listdir(directory))
     if entries & {"backup.manifest", "PG_VERSION"}:
         # The temporary server was killed together with the job.
         with contextlib.suppress(FileNotFoundError):
-            os.unlink(os.path.join(directory, "postmaster.pid"))
+            fs.unlink(os.path.join(directory, "postmaster.pid"))
         return True
     for name in entries:
         path = os.path.join(directory, name)
-        (shutil.rmtree if os.path.isdir(path) and not os.path.islink(path) else os.unlink)(path)
+        (fs.rmtree if fs.isdir(path) and not fs.islink(path) else fs.unlink)(path)
     return False

@@ -4,7 +4,7 @@ import contextlib
 import json
 import os
 
-from ...host import atomic
+from ...host import fs
 from ..pgbackrest import PgBackRest
 
 # Prefix of the pgBackRest annotations that record restore points.
@@ -32,9 +32,9 @@ def open_repository(job, request):
     """
     config, source = job.config, request.get("source") or {}
     if source:
-        os.makedirs(SOURCE, mode=0o700, exist_ok=True)
+        fs.makedirs(SOURCE, mode=0o700)
         for name, text in source.items():
-            atomic.write_atomically(os.path.join(SOURCE, name), text, 0o600)
+            fs.write_text(os.path.join(SOURCE, name), text, 0o600)
         config = os.path.join(SOURCE, "conf")
     yield PgBackRest(config, request.get("stanza") or job.stanza)
 

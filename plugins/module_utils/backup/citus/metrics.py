@@ -1,6 +1,6 @@
 """Prometheus metrics of a Citus node's backups and of the results of its last jobs."""
 
-from ...host import atomic
+from ...host import fs
 from .. import shrink
 from ..errors import BackupFailed
 from ..metrics import compute_longest_schedule_interval, format_prometheus_metrics, log_write_errors
@@ -80,7 +80,7 @@ def record_job_results(job, **runs):
             text = format_prometheus_metrics(
                 PREFIX, METRICS, CLUSTER, compute_metric_values(facts, periods, job.coordinates)
             )
-            atomic.write_atomically(job.metrics, text, 0o644)
+            fs.write_text(job.metrics, text, 0o644)
     return (facts.get("backups") or [None])[-1] if facts["reachable"] else None
 
 

@@ -10,7 +10,7 @@ import json
 import os
 
 from ...citus import client
-from ...host import atomic
+from ...host import fs
 from .. import shrink
 from . import listing, nodes
 from .base_backup import find_base_backup, find_restore_points_after_size_drop
@@ -31,7 +31,7 @@ def write_restore_points_to_keep(job):
         return None
     shrunk, protected = find_restore_points_after_size_drop(points)
     required = [each for each in points if each["name"] in protected or each in (points[0], *listed[:1])]
-    atomic.write_atomically(os.path.join(job.data_dir, REQUIRED_POINTS), json.dumps(required), 0o600, durable=True)
+    fs.write_text(os.path.join(job.data_dir, REQUIRED_POINTS), json.dumps(required), 0o600, durable=True)
     return shrunk.get(points[0]["name"])
 
 

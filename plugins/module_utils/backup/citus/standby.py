@@ -4,6 +4,7 @@ import functools
 import os
 
 from ...citus import client
+from ...host import fs
 from ..errors import BackupFailed
 from .retention import REQUIRED_POINTS
 
@@ -26,7 +27,7 @@ def skip_unless_primary(operation):
 
 
 def _explain_why_not_primary(job):
-    if not os.path.exists(os.path.join(job.data_dir, "standby.signal")):
+    if not fs.exists(os.path.join(job.data_dir, "standby.signal")):
         try:
             with job.database() as connection:
                 if not client.fetch_value(connection, "SELECT pg_catalog.pg_is_in_recovery()"):
@@ -40,6 +41,6 @@ def _explain_why_not_primary(job):
 
 def _delete_results_of_former_primary(job):
     """Delete the backup metrics and job results that this standby recorded while it was the primary."""
-    for path in filter(os.path.exists, (job.metrics, os.path.join(job.data_dir, REQUIRED_POINTS))):
-        os.unlink(path)
+    for path in filter(fs.exists, (job.metrics, os.path.join(job.data_dir, REQUIRED_POINTS))):
+        fs.unlink(path)
     job.update_state(run={}, check={}, verify={}, point={}, backups=[], reachable=True)

@@ -1,9 +1,9 @@
 """The `verify` operation: test-restore this node to the newest restore point, count the rows and delete the copy."""
 
 import os
-import shutil
 import time
 
+from ...host import fs
 from ..errors import BackupFailed, NotReachable
 from . import listing, metrics, nodes
 from .base_backup import find_base_backup
@@ -31,7 +31,7 @@ def main(job):
             raise
         finally:
             for path in (directory, f"{directory}.tablespaces"):
-                shutil.rmtree(path, ignore_errors=True)
+                fs.rmtree(path, ignore_errors=True)
         metrics.record_job_results(job, verify={"ok": True, "at": at, "verified": at, "reachable": True})
     return {"text": f"{text}, in {time.time() - at:.1f} s"}
 
@@ -52,16 +52,16 @@ def _verify_newest_restore_point(job, directory):
 
 def _run_test_restore(job, directory, backup, target):
     parent = os.path.dirname(directory)
-    free = shutil.disk_usage(parent).free
+    free = fs.read_free_bytes(parent)
     if free < backup["bytes"] + SPARE_BYTES:
         raise BackupFailed(
             f"[BACKUP_NO_SPACE] {parent} has {free >> 20} MiB free, but the test restore needs "
             f"{backup['bytes'] >> 20} MiB. Free disk space, or disable scheduled test restores (`verify: ''` in "
             "citus_backup) and test the backups on another host"
         )
-    shutil.rmtree(directory, ignore_errors=True)
+    fs.rmtree(directory, ignore_errors=True)
     for path in (directory, f"{directory}.tablespaces"):
-        os.makedirs(path, mode=0o700, exist_ok=True)
+        fs.makedirs(path, mode=0o700)
     request = {"folder": directory, "tablespaces": f"{directory}.tablespaces", "label": backup["label"], **target}
     tables = restore_and_verify(job, job.pgbackrest, request)["tables"]
     target_text = f" to {target['point']}" if target["point"] else ""

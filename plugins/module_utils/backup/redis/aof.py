@@ -8,9 +8,9 @@ recovery reaches back only to the last AOF rewrite.
 import contextlib
 import os
 import re
-import shutil
 import subprocess
 
+from ...host import fs
 from ...redis import flavors
 from ..errors import BackupFailed, Damaged
 from . import rdb
@@ -32,15 +32,15 @@ def copy_aof(job, directory):
         return {}
     source, to = job.aof["folder"], os.path.join(directory, DIRECTORY)
     for _try in range(TRIES):
-        shutil.rmtree(to, ignore_errors=True)
-        os.makedirs(to, mode=0o700)
+        fs.rmtree(to, ignore_errors=True)
+        fs.makedirs(to, mode=0o700)
         try:
             manifest = _read_manifest(source, job.aof["file"])
             rdb.require_free_space(
-                os.path.join(to, "x"), sum(os.path.getsize(os.path.join(source, name)) for name in manifest)
+                os.path.join(to, "x"), sum(fs.stat(os.path.join(source, name)).st_size for name in manifest)
             )
             for name in manifest:
-                shutil.copyfile(os.path.join(source, name), os.path.join(to, name))
+                fs.copy(os.path.join(source, name), os.path.join(to, name))
             if _read_manifest(source, job.aof["file"]) == manifest:
                 break
         except FileNotFoundError:  # A rewrite deleted the file.
@@ -52,7 +52,7 @@ def copy_aof(job, directory):
         )
     # Like the server, write the manifest last, so that every file it lists exists.
     name = f"{job.aof['file']}.manifest"
-    shutil.copyfile(os.path.join(source, name), os.path.join(to, name))
+    fs.copy(os.path.join(source, name), os.path.join(to, name))
     # The last command may be incomplete.
     _run_redis_check_aof("--fix", _list_paths_to_check(os.path.join(to, name))[-1])
     return {
@@ -63,23 +63,27 @@ def copy_aof(job, directory):
 
 def _read_manifest(directory, name):
     """Return the file names in the AOF manifest, oldest first."""
-    with open(os.path.join(directory, f"{name}.manifest"), encoding="utf-8") as file:
-        # mypy expects that the match can be None, but Redis writes every "file" line in this format.
-        return [re.match(r'file "?([^" ]+)"? seq', line)[1] for line in file if line.startswith("file ")]  # type: ignore[index]
+    with fs.open(os.path.join(directory, f"{name}.manifest"), encoding="utf-8") as file:
+        found = [re.match(r'file "?([^" /]+)"? seq', line) for line in file if line.startswith("file ")]
+    if not all(found):
+        raise BackupFailed(
+            f"[BACKUP_AOF_MANIFEST_INVALID] {file.name} names a file outside its directory; run BGREWRITEAOF"
+        )
+    return [match[1] for match in found if match]
 
 
 def _list_files(directory):
-    return [os.path.join(directory, name) for name in os.listdir(directory)]
+    return [os.path.join(directory, name) for name in fs.listdir(directory)]
 
 
 def _get_file_size(path):
-    return os.path.getsize(path)
+    return fs.stat(path).st_size
 
 
 def _read_aof_time_range(path):
     """Return the first and last timestamp of an AOF file as {aof_since, aof_until}, or {} if it has none."""
     times: list = []
-    with open(path, "rb") as file:
+    with fs.open(path, "rb") as file:
         rest = b""
         for block in iter(lambda: file.read(_BLOCK), b""):
             times = [*times[:1], *times[-1:], *map(int, _TIME.findall(rest + block))]
@@ -113,7 +117,7 @@ def _list_paths_to_check(manifest: str) -> list[str]:
     """
     directory, name = os.path.split(manifest.removesuffix(".manifest"))
     paths = [os.path.join(directory, os.path.basename(each)) for each in _read_manifest(directory, name)]
-    with contextlib.suppress(FileNotFoundError, IndexError), open(paths[0], "rb") as file:
+    with contextlib.suppress(FileNotFoundError, IndexError), fs.open(paths[0], "rb") as file:
         if file.read(6) == b"VALKEY":
             return paths
     return [manifest]
@@ -121,7 +125,7 @@ def _list_paths_to_check(manifest: str) -> list[str]:
 
 def _find_manifest_path(directory):
     to = os.path.join(directory, DIRECTORY)
-    names = [name for name in (os.listdir(to) if os.path.isdir(to) else ()) if name.endswith(".manifest")]
+    names = [name for name in (fs.listdir(to) if fs.isdir(to) else ()) if name.endswith(".manifest")]
     return os.path.join(to, names[0]) if names else None
 
 

@@ -1,8 +1,8 @@
 """The `fetch` operation: download a Redis backup from the repository and verify it before it is restored."""
 
 import os
-import shutil
 
+from ...host import fs
 from ...host.codes import add_context_to_message
 from ..errors import BackupFailed, Damaged
 from ..timestamps import format_timestamp
@@ -23,7 +23,7 @@ def main(job):
         if "part" in request:
             found = _find_shard_snapshot(found, request["part"])
         directory = job.path(DIRECTORY)
-        shutil.rmtree(directory, ignore_errors=True)
+        fs.rmtree(directory, ignore_errors=True)
         try:
             manifest = download_snapshot(restic, found, directory)
             with TemporaryServer(directory, manifest["memory"], job.modules) as shadow:
@@ -33,13 +33,13 @@ def main(job):
             if moment:
                 manifest = _recover_to_time(job, directory, manifest, moment)
         except BaseException:
-            shutil.rmtree(directory, ignore_errors=True)
+            fs.rmtree(directory, ignore_errors=True)
             raise
     timestamp = format_timestamp(moment or found["at"])
     text = f"[RESTORE_FETCH] downloaded and verified backup {found['id']} from {timestamp}: {manifest['keys']} keys"
     more = {"databases": [int(number) for number in manifest["keyspace"]["after"]], "keys": manifest["keys"]}
     more.update(redis=manifest["redis"], memory=manifest["memory"], module_state=manifest.get("module_state", []))
-    return {"text": text, "folder": directory, "snapshot": found, **more}
+    return {"text": text, "snapshot": found, **more}
 
 
 def _find_shard_snapshot(found, original_id):
@@ -56,11 +56,11 @@ def _find_shard_snapshot(found, original_id):
 def _recover_to_time(job, directory, manifest, moment):
     """Rebuild the backup's RDB file with the data as of the Unix time `moment`, by replaying the AOF up to then."""
     name = aof.truncate_aof(directory, moment)
-    os.unlink(os.path.join(directory, DUMP))
+    fs.unlink(os.path.join(directory, DUMP))
     with TemporaryServer(directory, manifest["memory"], job.modules, (aof.DIRECTORY, name)) as shadow:
         shadow.client(0).save()
         usage = shadow.client(0).info("memory")
         # The temporary server's many empty databases take about 100 MB in Redis 8.8.
         memory = usage["used_memory"] - usage["used_memory_startup"]
-    shutil.rmtree(os.path.join(directory, aof.DIRECTORY), ignore_errors=True)
+    fs.rmtree(os.path.join(directory, aof.DIRECTORY), ignore_errors=True)
     return {**manifest, "memory": memory, **rdb.validate_rdb(os.path.join(directory, DUMP))}

@@ -3,9 +3,8 @@
 import contextlib
 import json
 import os
-import shutil
 
-from ...host import atomic
+from ...host import fs
 from .. import job
 from ..restic import QUERY_TIMEOUT_SECONDS, Restic
 
@@ -22,7 +21,7 @@ class Job(job.Job):
         super().__init__(declared, credentials, state)
         where = json.loads(self.secret("repository.json"))
         if where["known_hosts"]:
-            atomic.write_atomically(self.path("known_hosts"), where["known_hosts"] + "\n", 0o600)
+            fs.write_text(self.path("known_hosts"), where["known_hosts"] + "\n", 0o600)
         self.restic = Restic(where, credentials, state)
         # True for Redis Cluster, where all nodes also accept a shared password for the backup user.
         self.has_slots = bool(declared.get("slots"))
@@ -44,10 +43,10 @@ class Job(job.Job):
         if not source:
             return self.restic, self.series
         directory = self.path("source")
-        os.makedirs(directory, mode=0o700, exist_ok=True)
+        fs.makedirs(directory, mode=0o700)
         for name in ("repository.password", "ssh.key"):
-            atomic.write_atomically(os.path.join(directory, name), source[name], 0o600)
-        atomic.write_atomically(os.path.join(directory, "known_hosts"), source["known_hosts"] + "\n", 0o600)
+            fs.write_text(os.path.join(directory, name), source[name], 0o600)
+        fs.write_text(os.path.join(directory, "known_hosts"), source["known_hosts"] + "\n", 0o600)
         found = Restic(source, directory, directory)
         found.timeout = self.restic.timeout
         return found, source["series"]
@@ -59,7 +58,7 @@ class Job(job.Job):
                 yield
             finally:
                 # Delete the other repository's secrets.
-                shutil.rmtree(self.path("source"), ignore_errors=True)
+                fs.rmtree(self.path("source"), ignore_errors=True)
 
     def clean(self):
         """Remove the working files and the repository lock of a killed job.
@@ -67,7 +66,7 @@ class Job(job.Job):
         `restic unlock` removes only old locks and locks of dead local processes.
         """
         for name in WORK_DIRS:
-            shutil.rmtree(self.path(name), ignore_errors=True)
+            fs.rmtree(self.path(name), ignore_errors=True)
         self.restic.call("unlock", seconds=QUERY_TIMEOUT_SECONDS)
 
 

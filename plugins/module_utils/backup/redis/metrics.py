@@ -3,7 +3,7 @@
 Every instance reports all backups in the repository, so the metrics survive the loss of a host.
 """
 
-from ...host import atomic
+from ...host import fs
 from .. import shrink
 from ..errors import BackupFailed
 from ..metrics import compute_longest_schedule_interval, format_prometheus_metrics, log_write_errors
@@ -47,7 +47,7 @@ def record_job_results(job, run=None, verify=None):
             "verify_period_seconds": compute_longest_schedule_interval(job.verify),
         }
         with log_write_errors(job.metrics):
-            atomic.write_atomically(job.metrics, format_metrics(job.deployment, facts, periods), 0o644)
+            fs.write_text(job.metrics, format_metrics(job.deployment, facts, periods), 0o644)
     return (facts.get("snapshots") or [None])[0]
 
 

@@ -2,10 +2,10 @@
 
 import os
 import re
-import shutil
 import subprocess
 import time
 
+from ...host import fs
 from ...redis import flavors, trust
 from ..errors import BackupFailed, Damaged
 
@@ -58,7 +58,7 @@ def _monitor_rdb_download(copier, client, path):
         begun = time.perf_counter()
         client.ping()
         latencies.append(time.perf_counter() - begun)
-        now = os.path.getsize(path) if os.path.exists(path) else -1
+        now = fs.stat(path).st_size if fs.exists(path) else -1
         if now != size:
             size, since = now, time.monotonic()
         elif time.monotonic() - since > STALLED_SECONDS:
@@ -73,7 +73,7 @@ def _monitor_rdb_download(copier, client, path):
 
 def require_free_space(path, expected):
     """Raise BackupFailed unless the file system of `path` has `expected` bytes free, plus a safety margin."""
-    free = shutil.disk_usage(os.path.dirname(path)).free
+    free = fs.read_free_bytes(os.path.dirname(path))
     if free < expected + SPARE_BYTES:
         raise BackupFailed(
             f"[BACKUP_NO_SPACE] {os.path.dirname(path)} has {free >> 20} MiB free, but the backup may need "
@@ -87,7 +87,7 @@ def validate_rdb(path):
     The result is {keys, expires, rdb (format version), bytes}. If Redis modules have saved state outside the keys,
     such as Search indexes, `module_state` lists their data types.
     """
-    with open(path, "rb") as file:
+    with fs.open(path, "rb") as file:
         magic = file.read(9)
     if not re.fullmatch(rb"(REDIS|VALKEY)\d{3,4}", magic):
         raise Damaged("[BACKUP_RDB_HEADER_INVALID] the backup is not an RDB file")
@@ -110,7 +110,7 @@ def validate_rdb(path):
         "keys": _parse_count(r"(\d+) keys read", output),
         "expires": _parse_count(r"(\d+) expires", output),
         "rdb": int(re.findall(rb"\d+", magic)[0]),
-        "bytes": os.path.getsize(path),
+        "bytes": fs.stat(path).st_size,
     }
 
 

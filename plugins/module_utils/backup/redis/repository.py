@@ -3,6 +3,7 @@
 import os
 import time
 
+from ...host import fs
 from ..errors import BackupFailed
 
 # The delay for each preceding host, so that two hosts do not create one repository concurrently.
@@ -56,6 +57,6 @@ def _wait_for_repository_creation(job):
 
 def _get_filesystem_device_id(path):
     """Return the device ID of a path, or of its nearest existing parent."""
-    while not os.path.exists(path):
+    while not fs.exists(path):
         path = os.path.dirname(path)
-    return os.stat(path).st_dev
+    return fs.stat(path).st_dev

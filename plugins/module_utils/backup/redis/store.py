@@ -3,9 +3,9 @@
 The primary saved the file while writes were blocked. Retention never deletes this backup.
 """
 
-import os
 import time
 
+from ...host import fs
 from ...redis.connection import redis
 from ..errors import BackupFailed
 from . import metrics, samples, take
@@ -16,7 +16,7 @@ from .listing import KEPT
 def main(job):
     with job.locked():
         path = job.path("copy", take.DUMP)
-        if not os.path.exists(path):
+        if not fs.exists(path):
             raise BackupFailed(f"[BACKUP_DUMP_MISSING] cannot store the backup: the RDB file {path} does not exist")
         try:
             open_database = take.make_database_connector(job)

@@ -1,11 +1,9 @@
 """The `take` (scheduled) and `now` (manual) operations: back up one Redis instance and delete old backups."""
 
 import json
-import os
-import shutil
 import time
 
-from ...host import atomic
+from ...host import fs
 from ...host.codes import strip_error_code
 from ...redis import connection, flavors
 from ...redis.cluster import slots as redis_slots
@@ -140,7 +138,7 @@ def create_snapshot(job, *tags, **more):
     """Back up the instance to the repository. Return (manifest, snapshot ID)."""
     open_database = make_database_connector(job)
     client = open_database(0)
-    os.makedirs(job.path("copy"), mode=0o700, exist_ok=True)
+    fs.makedirs(job.path("copy"), mode=0o700)
     path = job.path("copy", DUMP)
     rdb.require_free_space(path, client.info("memory")["used_memory"])
 
@@ -192,12 +190,12 @@ def write_manifest(job, client, path, at, keys, drawn, **more):
         **more,
         **rdb.validate_rdb(path),
     }
-    atomic.write_atomically(job.path("copy", MANIFEST), json.dumps(manifest, indent=1), 0o600)
+    fs.write_text(job.path("copy", MANIFEST), json.dumps(manifest, indent=1), 0o600)
     return manifest
 
 
 def delete_local_copy(job):
-    shutil.rmtree(job.path("copy"), ignore_errors=True)
+    fs.rmtree(job.path("copy"), ignore_errors=True)
 
 
 def upload_snapshot(job, manifest, at, *tags):
@@ -211,7 +209,7 @@ def upload_snapshot(job, manifest, at, *tags):
     words = ["backup", "--host", job.series]
     words += [word for tag in ("redis", *tags, *manifest_tags) for word in ("--tag", tag)]
     when = time.strftime("%Y-%m-%d %H:%M:%S", time.gmtime(at))
-    printed = job.restic.call_json(*words, "--time", when, *sorted(os.listdir(job.path("copy"))), cwd=job.path("copy"))
+    printed = job.restic.call_json(*words, "--time", when, *sorted(fs.listdir(job.path("copy"))), cwd=job.path("copy"))
     return next(each["snapshot_id"] for each in printed if each.get("message_type") == "summary")
 
 

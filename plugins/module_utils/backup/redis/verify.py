@@ -2,9 +2,9 @@
 
 import json
 import os
-import shutil
 import time
 
+from ...host import fs
 from ...host.codes import add_context_to_message, strip_error_code
 from ...redis.connection import redis
 from ...redis.election import elect_instance_to_scan
@@ -48,7 +48,7 @@ def main(job):
             metrics.record_job_results(job, verify=found, run={"reachable": not isinstance(error, NotReachable)})
             raise error if isinstance(error, BackupFailed) else BackupFailed(str(error)) from error
         finally:
-            shutil.rmtree(job.path("verify"), ignore_errors=True)
+            fs.rmtree(job.path("verify"), ignore_errors=True)
         verify = {"ok": True, "at": start, "seconds": time.time() - start} if election.mine else None
         newest = metrics.record_job_results(job, verify=verify, run={"reachable": True})
     return {"text": text, "took": election.mine, "snapshot": newest}
@@ -89,7 +89,7 @@ def _verify_snapshot(job, snapshot):
     The manifest has the key counts and value hashes recorded at backup time. Raise Damaged if the restored data differs
     from them.
     """
-    shutil.rmtree(job.path("verify"), ignore_errors=True)
+    fs.rmtree(job.path("verify"), ignore_errors=True)
     manifest = download_snapshot(job.restic, snapshot, job.path("verify"))
     with TemporaryServer(job.path("verify"), manifest["memory"], job.modules) as shadow:
         problems = list(find_differences_from_manifest(shadow, manifest))
@@ -108,10 +108,10 @@ def download_snapshot(restic, snapshot, directory):
 
     `snapshot` is an entry of list_backups().
     """
-    os.makedirs(directory, mode=0o700, exist_ok=True)
+    fs.makedirs(directory, mode=0o700)
     rdb.require_free_space(os.path.join(directory, take.DUMP), snapshot.get("bytes", 0) + snapshot.get("aof_bytes", 0))
     restic.call("restore", snapshot["id"], "--target", directory)
-    with open(os.path.join(directory, take.MANIFEST), encoding="utf-8") as file:
+    with fs.open(os.path.join(directory, take.MANIFEST), encoding="utf-8") as file:
         manifest = json.load(file)
     # Check the RDB file first: redis-check-aof reports a newer format as corruption.
     found = rdb.validate_rdb(os.path.join(directory, take.DUMP))

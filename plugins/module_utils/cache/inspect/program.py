@@ -8,7 +8,7 @@ import json
 import os
 import time
 
-from ...host import atomic
+from ...host import fs
 from ...host.codes import add_context_to_message
 from ...redis import connection
 from ...redis.connection import redis
@@ -40,7 +40,7 @@ def read_job_config():
 
 
 def _read_credential(name):
-    with open(os.path.join(os.environ["CREDENTIALS_DIRECTORY"], name), encoding="utf-8") as file:
+    with fs.open(os.path.join(os.environ["CREDENTIALS_DIRECTORY"], name), encoding="utf-8") as file:
         return file.read()
 
 
@@ -70,7 +70,7 @@ def scan_keys_and_write_metrics(job):
     )
     # The shard label must not depend on which instance is scanned or is the primary.
     name = min([job["host"], *(node["host"] for node in nodes)]) if shard else ""
-    atomic.write_atomically(job["file"], metrics.format_metrics(found, job["policy"], time.time(), name))
+    fs.write_text(job["file"], metrics.format_metrics(found, job["policy"], time.time(), name))
     return (
         f"[CACHE_SCAN_KEYS] this instance was selected for the key scan ({election.why}): scanned "
         f"{found['scan']['keys']} keys in {found['scan']['seconds']:.1f} s"
@@ -78,5 +78,5 @@ def scan_keys_and_write_metrics(job):
 
 
 def remove_file_if_exists(path):
-    if os.path.exists(path):
-        os.unlink(path)
+    if fs.exists(path):
+        fs.unlink(path)

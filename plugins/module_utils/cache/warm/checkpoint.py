@@ -4,7 +4,7 @@ import json
 import os
 import time
 
-from ...host import atomic
+from ...host import fs
 
 
 def write_json_file(path, positions):
@@ -20,15 +20,15 @@ def write_text(path, text, mode=0o644):
     """
     owner = None
     if not mode & 0o004 and os.geteuid() == 0:
-        directory = os.stat(os.path.dirname(path))
+        directory = fs.stat(os.path.dirname(path))
         owner = (directory.st_uid, directory.st_gid)
-    atomic.write_atomically(path, text, mode, owner=owner)
+    fs.write_text(path, text, mode, owner=owner)
 
 
 def read_json_file(path):
     """Return the content of a JSON file, or {} if it is missing or invalid."""
     try:
-        with open(path, encoding="utf-8") as file:
+        with fs.open(path, encoding="utf-8") as file:
             return json.load(file)
     except (OSError, ValueError):
         return {}

@@ -11,6 +11,7 @@ import os
 import time
 from time import monotonic as clock
 
+from ...host import fs
 from ...redis import connection as redis_connection
 from . import checkpoint, sources
 from . import warmer as warm
@@ -28,15 +29,12 @@ class Busy(Exception):
 @contextlib.contextmanager
 def hold_warming_lock(directory, seconds=0):
     """Hold the instance's cache warming lock and yield its file descriptor. Raises Busy after `seconds`."""
-    descriptor = os.open(os.path.join(directory, "lock"), os.O_RDONLY | os.O_CREAT | os.O_NOFOLLOW, 0o644)
+    descriptor = fs.open_descriptor(os.path.join(directory, "lock"), os.O_RDONLY | os.O_CREAT | os.O_NOFOLLOW, 0o644)
     if os.fstat(descriptor).st_uid == os.geteuid():
         # The service user must be able to open the lock, regardless of the creator's umask.
         os.fchmod(descriptor, 0o644)
     deadline = time.monotonic() + seconds
     try:
-        with contextlib.suppress(PermissionError):
-            # The units also open a lock that an Ansible module created as root.
-            os.fchmod(descriptor, 0o644)
         while True:
             try:
                 fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)

@@ -8,6 +8,7 @@ import os
 import signal
 import sys
 
+from ...host import fs
 from ...host.codes import add_context_to_message, add_default_error_code
 from ...redis import connection as redis_connection
 from . import job as warm_job
@@ -45,7 +46,7 @@ def read_job_config(names=()):
 
 
 def _read_credential(name):
-    with open(os.path.join(os.environ["CREDENTIALS_DIRECTORY"], name), encoding="utf-8") as file:
+    with fs.open(os.path.join(os.environ["CREDENTIALS_DIRECTORY"], name), encoding="utf-8") as file:
         return file.read().rstrip("\n")
 
 
@@ -68,7 +69,7 @@ def warm_cache_and_log_result(job, directory, signals, why="", wait=0):
             INFO, f"[CACHE_WARM_START] {job['deployment']} {why}: warming the key families {', '.join(job['families'])}"
         )
     try:
-        os.makedirs(directory, exist_ok=True)
+        fs.makedirs(directory)
         with warm_job.hold_warming_lock(directory, min(wait, job.get("seconds", wait))):
             result = warm_job.warm_all_key_families(job, directory, stops=lambda: signals.stops, probe=bool(why))
     except (warm_job.Busy, redis_connection.ErrorReply, OSError) as error:
@@ -109,7 +110,7 @@ def warm_cache_after_restart_or_failover():
     Only the key families that list the event in their `warm.after` setting are warmed.
     """
     job, directory = read_job_config()
-    os.makedirs(directory, exist_ok=True)
+    fs.makedirs(directory)
     signals = Signals()
     descriptions = {"restart": "has restarted", "failover": "has failed over to this instance"}
 

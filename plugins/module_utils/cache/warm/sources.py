@@ -9,6 +9,7 @@ import hashlib
 import json
 import re
 
+from ...host import fs
 from ..key_patterns import Pattern
 
 ROWS_AT_ONCE = 2000
@@ -52,7 +53,7 @@ class File:
 
     def iter_rows(self, position=None):
         count, offset = position or (0, 0)
-        with open(self.path, "rb") as file:
+        with fs.open(self.path, "rb") as file:
             file.seek(offset)
             for line in file:
                 offset += len(line)
@@ -69,7 +70,7 @@ class File:
 
     def count_rows(self):
         """Count the rows in the file. Return (count, True), where True means that the count is exact."""
-        with open(self.path, "rb") as file:
+        with fs.open(self.path, "rb") as file:
             return sum(not line.isspace() for line in file), True
 
 
@@ -88,7 +89,7 @@ def _mark_row_invalid(row):
 def hash_file(path):
     """Return the SHA-256 of a file, in hex."""
     digest = hashlib.sha256()
-    with open(path, "rb") as file:
+    with fs.open(path, "rb") as file:
         for piece in iter(lambda: file.read(1 << 20), b""):
             digest.update(piece)
     return digest.hexdigest()

@@ -1,12 +1,14 @@
 """Run cache warming in a detached process, which short module calls poll for progress."""
 
 import contextlib
+import glob
 import os
 import signal
 import sys
 import time
 import uuid
 
+from ...host import fs
 from ...host.codes import add_default_error_code
 from ...redis import connection as redis_connection
 from . import checkpoint
@@ -29,10 +31,10 @@ def start_background_job(job, directory):
     name = uuid.uuid4().hex
     with warm_job.hold_warming_lock(directory):
         # Remove old results that were never collected.
-        for each in os.listdir(directory):
+        for each in fs.listdir(directory):
             path = os.path.join(directory, each)
-            if each.startswith("job-") and time.time() - os.stat(path).st_mtime > RESULT_RETENTION_SECONDS:
-                os.unlink(path)
+            if each.startswith("job-") and time.time() - fs.stat(path).st_mtime > RESULT_RETENTION_SECONDS:
+                fs.unlink(path)
         state = {"pid": 0, "ended": False, "reports": [], "evicted": 0, "primary": True}
         checkpoint.write_json_file(get_state_path(directory, name), state)
         child = os.fork()
@@ -53,10 +55,10 @@ def start_background_job(job, directory):
 
 
 def _detach_standard_streams():
-    devnull = os.open(os.devnull, os.O_RDWR)
+    devnull = fs.open_descriptor(os.devnull, os.O_RDWR)
     for number in range(3):
         os.dup2(devnull, number)
-    sys.stdin, sys.stdout, sys.stderr = open(0), open(1, "w"), open(2, "w")  # noqa: SIM115 - open until exit
+    sys.stdin, sys.stdout, sys.stderr = os.fdopen(0), os.fdopen(1, "w"), os.fdopen(2, "w")
 
 
 def _run_job_and_record_state(job, directory, path):
@@ -92,12 +94,12 @@ def poll_job_state(directory, name, until):
     while True:
         state = checkpoint.read_json_file(path)
         if state.get("ended"):
-            os.unlink(path)
+            fs.unlink(path)
             return state
         if not state:
             raise JobLost("[CACHE_WARM_JOB_UNKNOWN] the cache warming job does not exist")
         if state["pid"] and not _is_running(state["pid"]) and not checkpoint.read_json_file(path).get("ended"):
-            os.unlink(path)
+            fs.unlink(path)
             raise JobLost("[CACHE_WARM_KILLED] cache warming was killed; rerun to resume")
         if time.monotonic() >= until:
             return state
@@ -107,9 +109,19 @@ def poll_job_state(directory, name, until):
 def request_job_stop(directory, name):
     """Signal a background cache warming job to stop after its current batch of keys."""
     state = checkpoint.read_json_file(get_state_path(directory, name))
-    if state.get("pid"):
+    # The service user can write the state, so it could name any process.
+    if state.get("pid") and _has_lock_open(int(state["pid"]), directory):
         with contextlib.suppress(ProcessLookupError):
             os.kill(state["pid"], signal.SIGTERM)
+
+
+def _has_lock_open(pid: int, directory: str) -> bool:
+    lock = os.path.join(fs.realpath(directory), "lock")
+    for path in glob.glob(f"/proc/{pid}/fd/*"):
+        with contextlib.suppress(OSError):
+            if os.readlink(path) == lock:
+                return True
+    return False
 
 
 def stop_and_wait(directory, names):
@@ -121,9 +133,9 @@ def stop_and_wait(directory, names):
 
 def list_running_jobs(directory):
     """Return the IDs of the background cache warming jobs that are still running."""
-    if not os.path.isdir(directory):
+    if not fs.isdir(directory):
         return []
-    found = [name[4:-5] for name in os.listdir(directory) if name.startswith("job-")]
+    found = [name[4:-5] for name in fs.listdir(directory) if name.startswith("job-")]
     state = {name: checkpoint.read_json_file(get_state_path(directory, name)) for name in found}
     return [name for name, each in state.items() if each.get("pid") and not each["ended"] and _is_running(each["pid"])]
 

@@ -4,7 +4,6 @@ Patroni alone decides which member is the primary.
 """
 
 import contextlib
-import os
 import re
 import subprocess
 import time
@@ -16,7 +15,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe 
     format_unit_name,
     get_config_dir,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host import reading, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import fs, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 
@@ -106,14 +105,14 @@ def put_server_under_patroni(want):
     answers = (patroni["scope"], "Yes I am aware")
     api.run_patronictl(want, "remove", patroni["scope"], "--group", str(patroni["group"]), answers=answers)
     with contextlib.suppress(FileNotFoundError):
-        os.unlink(f"{want['data_dir']}/{observe.SETTINGS_FILE}")
+        fs.unlink(f"{want['data_dir']}/{observe.SETTINGS_FILE}")
     try:
         start_patroni(want)
         wait_for(want, lambda: api.send_request(want, "GET", "/primary"), f"{want['host']} is the primary")
     except RuntimeError as error:
         stop_patroni_and_server(want)
         with contextlib.suppress(FileNotFoundError):
-            os.unlink(f"{want['data_dir']}/standby.signal")
+            fs.unlink(f"{want['data_dir']}/standby.signal")
         systemd.run_systemctl("start", format_unit_name(want))
         raise RuntimeError(
             "[CITUS_HA_ROLLED_BACK] Patroni failed to take over the server, so PostgreSQL was started without Patroni "
@@ -136,7 +135,7 @@ def store_settings(want, settings):
 def restore_parameters(want):
     """After the PostgreSQL settings file was rolled back, copy its values to Patroni's configuration in etcd."""
     settings = want["patroni"]["settings"]
-    previous = dict(re.findall(r"^(\S+) = '?(.*?)'?$", reading.read_text_or_empty(want["conf"]["path"]), re.MULTILINE))
+    previous = dict(re.findall(r"^(\S+) = '?(.*?)'?$", fs.read_text_or_empty(want["conf"]["path"]), re.MULTILINE))
     parameters = {name: previous[name] for name in settings["postgresql"]["parameters"] if name in previous}
     store_settings(want, {**settings, "postgresql": {**settings["postgresql"], "parameters": parameters}})
 
@@ -212,7 +211,7 @@ def rebuild_standby(want):
 
 def _read_data_directory_creation_time(want):
     with contextlib.suppress(FileNotFoundError):
-        return os.stat(f"{want['data_dir']}/PG_VERSION").st_ctime_ns
+        return fs.stat(f"{want['data_dir']}/PG_VERSION").st_ctime_ns
     return None
 
 
@@ -246,7 +245,7 @@ def detach_member(want):
 
 def has_patroni_configuration(want):
     """Whether this PostgreSQL server is set up for Patroni. stop_patroni_and_server() undoes that setup."""
-    return os.path.exists(f"{get_config_dir(want)}/postgresql.base.conf")
+    return fs.exists(f"{get_config_dir(want)}/postgresql.base.conf")
 
 
 def stop_patroni_and_server(want):
@@ -262,4 +261,4 @@ def stop_patroni_and_server(want):
             raise RuntimeError(f"[CITUS_STOP_FAILED] pg_ctl stop failed: {done.stderr.strip()}")
     systemd.run_systemctl("unmask", format_unit_name(want))
     if has_patroni_configuration(want):
-        os.replace(f"{get_config_dir(want)}/postgresql.base.conf", f"{get_config_dir(want)}/postgresql.conf")
+        fs.rename(f"{get_config_dir(want)}/postgresql.base.conf", f"{get_config_dir(want)}/postgresql.conf")

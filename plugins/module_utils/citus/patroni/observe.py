@@ -11,7 +11,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus import client a
 from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import find_rebalance_job
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import api
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.contract import Control, FoundPatroni, Group
-from ansible_collections.cistern.core.plugins.module_utils.host import reading
+from ansible_collections.cistern.core.plugins.module_utils.host import fs
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.contract import UnitState
 
@@ -46,7 +46,7 @@ def read_patroni_state(want, unit: UnitState) -> FoundPatroni:
         "is_running": is_running,
         "settings": read_applied_settings(want),
         "control": read_control_data(want) if want["patroni"] else None,
-        "has_standby_signal": os.path.exists(f"{want['data_dir']}/standby.signal"),
+        "has_standby_signal": fs.exists(f"{want['data_dir']}/standby.signal"),
         "is_moving_shards": False,
     }
 
@@ -54,17 +54,19 @@ def read_patroni_state(want, unit: UnitState) -> FoundPatroni:
 def read_applied_settings(want) -> dict | None:
     """Return the dynamic configuration that this node's Patroni has applied, or None."""
     try:
-        return json.loads(reading.read_text_or_empty(f"{want['data_dir']}/{SETTINGS_FILE}"))
+        return json.loads(fs.read_text_or_empty(f"{want['data_dir']}/{SETTINGS_FILE}"))
     except ValueError:
         return None
 
 
 def read_control_data(want) -> Control | None:
     program = f"/usr/lib/postgresql/{want['version']}/bin/pg_controldata"
-    if not (os.path.exists(program) and os.path.exists(f"{want['data_dir']}/global/pg_control")):
+    if not (fs.exists(program) and fs.exists(f"{want['data_dir']}/global/pg_control")):
         return None
+    uid, gid = fs.get_owner("postgres")
+    as_postgres: dict = {"user": uid, "group": gid, "extra_groups": [], "cwd": "/"} if os.getuid() == 0 else {}
     done = subprocess.run(
-        [program, want["data_dir"]], capture_output=True, text=True, check=False, env={"LC_ALL": "C"}, timeout=60
+        [program, want["data_dir"]], capture_output=True, text=True, env={"LC_ALL": "C"}, timeout=60, **as_postgres
     )
     values = dict(re.findall(r"^(.+?)(?: setting)?: +(\d+)$", done.stdout, re.MULTILINE))
     if done.returncode:
@@ -77,8 +79,8 @@ def read_control_data(want) -> Control | None:
 
 def read_postmaster_status(want) -> str:
     """Return the running server's status from postmaster.pid (starting, stopping, ready or standby), or ""."""
-    lines = reading.read_text_or_empty(f"{want['data_dir']}/postmaster.pid").splitlines()
-    is_alive = len(lines) > 7 and reading.read_text_or_empty(f"/proc/{lines[0]}/comm").strip() == "postgres"
+    lines = fs.read_text_or_empty(f"{want['data_dir']}/postmaster.pid").splitlines()
+    is_alive = len(lines) > 7 and fs.read_text_or_empty(f"/proc/{lines[0]}/comm").strip() == "postgres"
     return lines[7].strip() if is_alive else ""
 
 

@@ -2,9 +2,6 @@
 
 import contextlib
 import glob
-import os
-import pwd
-import shutil
 import time
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
@@ -17,7 +14,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.restore.contrac
     Plan,
     are_client_connections_allowed,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host import directories, files, systemd, unit_start
+from ansible_collections.cistern.core.plugins.module_utils.host import files, fs, systemd, unit_start
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 
@@ -36,6 +33,7 @@ class Restore:
     def __init__(self, node, programs, plan: Plan, hba):
         self.node, self.programs, self.plan, self.hba = node, programs, plan, hba
         self.journal = journals.read_journal(programs.state)
+        journals.validate_paths(self.journal, programs.state, node["data_dir"])
         self.unit = f"postgresql@{node['version']}-{node['cluster']}.service"
 
     def _create_restore_journal(self, **entries):
@@ -87,16 +85,14 @@ class Restore:
                 state="fetching", point=self.plan["point"], incoming=f"{data}.restore", tablespaces=tablespaces
             )
         directory, tablespaces = self.journal["incoming"], self.journal["tablespaces"]
-        owner = pwd.getpwnam(USER)
         for path in (directory, tablespaces):
-            directories.make_directory(path)
-            os.chown(path, owner.pw_uid, owner.pw_gid)
-            os.chmod(path, 0o700)
+            fs.makedirs(path)
+            fs.set_attributes(path, fs.get_owner(USER), 0o700)
         found = self.programs.run_backup_operation(
             "fetch", {**self.plan, "source": source, "folder": directory, "tablespaces": tablespaces}
         )
         with contextlib.suppress(OSError):  # It is not empty if the node has tablespaces.
-            os.rmdir(tablespaces)
+            fs.rmdir(tablespaces)
         self._update_journal(state="fetched", tables=found["tables"])
         return [f"[RESTORE_ROW_COUNT] restored {len(found['tables'])} tables with {sum(found['tables'].values())} rows"]
 
@@ -104,7 +100,7 @@ class Restore:
         """Return the path of the data directory that the last restore replaced. Raises Refused if it is gone."""
         candidates = glob.glob(f"{glob.escape(self.node['data_dir'].rstrip('/'))}.before-*")
         former = self.journal.get("former") or max(candidates, default="")
-        if not os.path.isdir(former):
+        if not fs.isdir(former):
             raise Refused(
                 "[RESTORE_PREVIOUS_DATA_MISSING] the data directory from before the last restore does not exist"
             )
@@ -114,7 +110,7 @@ class Restore:
         """Delete a data directory that was restored from a backup but never put into use, and its tablespaces."""
         if self._restore_state in ("fetching", "fetched") and self.journal["point"] != FORMER:
             for path in (self.journal["incoming"], self.journal["tablespaces"]):
-                shutil.rmtree(path, ignore_errors=True)
+                fs.rmtree(path, ignore_errors=True)
 
     def close(self):
         """Stop PostgreSQL, and install a pg_hba.conf that admits only other Citus nodes after the next start."""
@@ -131,11 +127,11 @@ class Restore:
         if self._restore_state == "closed":
             incoming, former = self.journal["incoming"], f"{data}.before-{_format_current_timestamp()}"
             # After an interruption between the two renames, the data directory does not exist.
-            if os.path.isdir(data) and os.path.isdir(incoming):
+            if fs.isdir(data) and fs.isdir(incoming):
                 self._update_journal(former=former)
-                os.rename(data, former)
-            if os.path.isdir(incoming):
-                os.rename(incoming, data)
+                fs.rename(data, former)
+            if fs.isdir(incoming):
+                fs.rename(incoming, data)
             self._update_journal(state="replaced")
         if self._restore_state != "done":
             self._start_server()
@@ -215,11 +211,11 @@ class Restore:
             # If the rollback is interrupted, this state lets the next run continue the restore instead.
             self._update_journal(state="closed")
             former = self.journal.get("former", "")
-            if former and os.path.isdir(former):
+            if former and fs.isdir(former):
                 systemd.run_systemctl("stop", self.unit)
-                if os.path.isdir(data):
-                    os.rename(data, incoming)
-                os.rename(former, data)
+                if fs.isdir(data):
+                    fs.rename(data, incoming)
+                fs.rename(former, data)
             files.write_managed_file(self.hba["open"])
             self._start_server()
             self._update_journal(state="fetched")
@@ -264,9 +260,8 @@ def set_standby_data_aside(want):
     data = want["data_dir"].rstrip("/")
     # The unit is running if the host has rebooted since Patroni was stopped.
     systemd.run_systemctl("mask", "--now", f"postgresql@{want['version']}-{want['cluster']}.service")
-    os.rename(data, f"{data}.before-{_format_current_timestamp()}")
-    os.mkdir(data, 0o700)
-    shutil.chown(data, USER, USER)
+    fs.rename(data, f"{data}.before-{_format_current_timestamp()}")
+    fs.mkdir(data, 0o700, fs.get_owner(USER))
 
 
 def _format_current_timestamp():

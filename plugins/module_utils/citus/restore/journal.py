@@ -2,12 +2,14 @@
 
 import json
 import os
+import re
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.contract import (
     Journal,
     are_client_connections_allowed,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host import atomic
+from ansible_collections.cistern.core.plugins.module_utils.host import fs
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 
 NAME = "journal.json"
 # This marker file exists while clients are blocked, so that citus.yml does not admit them.
@@ -17,26 +19,35 @@ CLOSED = "restoring"
 def read_journal(state) -> Journal:
     """Return the saved progress of this node's restore, or {} if no restore was started."""
     try:
-        with open(os.path.join(state, NAME), encoding="utf-8") as file:
+        with fs.open(os.path.join(state, NAME), encoding="utf-8") as file:
             return json.load(file)
     except FileNotFoundError:
         return {}
 
 
+def validate_paths(journal: Journal, state: str, data_dir: str) -> None:
+    """Raise Refused unless a restore of `data_dir` can have recorded the journal's paths.
+
+    The user postgres can write the journal, and root renames, deletes and hands over the directories that it names.
+    """
+    pattern = re.escape(data_dir.rstrip("/")) + r"\.(restore|(before|tablespaces)-\w+)"
+    for path in filter(None, (journal.get("incoming"), journal.get("tablespaces"), journal.get("former"))):
+        if not re.fullmatch(pattern, str(path)):
+            raise Refused(
+                f"[RESTORE_JOURNAL_INVALID] {os.path.join(state, NAME)} names {path!r}, which is not part of a restore "
+                f"of {data_dir}. If citus_data_dir has changed since the last restore, delete that file"
+            )
+
+
 def write_journal(state, journal: Journal) -> Journal:
     if not are_client_connections_allowed(journal):
-        atomic.write_atomically(os.path.join(state, CLOSED), journal["point"], 0o600, durable=True)
-    atomic.write_atomically(os.path.join(state, NAME), json.dumps(journal), 0o600, durable=True)
+        fs.write_text(os.path.join(state, CLOSED), journal["point"], 0o600, durable=True)
+    fs.write_text(os.path.join(state, NAME), json.dumps(journal), 0o600, durable=True)
     if are_client_connections_allowed(journal):
-        _remove_state_file(state, CLOSED)
+        fs.unlink(os.path.join(state, CLOSED), missing_ok=True)
     return journal
 
 
 def delete_journal(state):
     for name in (NAME, CLOSED):
-        _remove_state_file(state, name)
-
-
-def _remove_state_file(state, name):
-    if os.path.exists(os.path.join(state, name)):
-        os.unlink(os.path.join(state, name))
+        fs.unlink(os.path.join(state, name), missing_ok=True)

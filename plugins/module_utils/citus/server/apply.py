@@ -2,10 +2,8 @@
 
 import contextlib
 import os
-import shutil
 import signal
 import subprocess
-import tempfile
 import time
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
@@ -21,13 +19,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe 
     format_unit_name,
     get_config_dir,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host import (
-    certificate,
-    directories,
-    files,
-    systemd,
-    unit_start,
-)
+from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, fs, systemd, unit_start
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected
 
@@ -141,40 +133,51 @@ def _create_cluster(want: Want, have: Have):
                 os.kill(have["unit"]["pid"], signal.SIGQUIT)
         systemd.run_systemctl("stop", format_unit_name(want))
     if have["data"]["has_files"]:
-        os.rename(have["data"]["path"], f"{get_old_data_directory_prefix(have)}{int(time.time())}")
-        os.mkdir(have["data"]["path"], 0o700)  # citus_data_dir may be a symbolic link to it.
+        fs.rename(have["data"]["path"], f"{get_old_data_directory_prefix(have)}{int(time.time())}")
+        fs.mkdir(have["data"]["path"], 0o700)  # citus_data_dir may be a symbolic link to it.
     _run_pg_createcluster(want, want["data_dir"])
 
 
 def _create_standby_configuration(want: Want):
     """Create a new standby's PostgreSQL configuration directory, and an empty data directory for Patroni to fill."""
     systemd.run_systemctl("mask", format_unit_name(want))
-    with tempfile.TemporaryDirectory(prefix="cistern-standby-") as work:
-        os.chmod(work, 0o755)
+    with fs.temporary_directory("cistern-standby-") as work:
+        fs.set_attributes(work, mode=0o755)
         _run_pg_createcluster(want, f"{work}/data")
     setting = ["pg_conftool", want["version"], want["cluster"], "set", "data_directory", want["data_dir"]]
-    subprocess.run(setting, check=True, timeout=CREATE_SECONDS)
-    directories.make_directory(want["data_dir"])
-    shutil.chown(want["data_dir"], USER, USER)
-    os.chmod(want["data_dir"], 0o700)
+    _run_as_postgres(setting)
+    _hand_over_directory(want["data_dir"], 0o700)
+
+
+def _hand_over_directory(path: str, mode: int) -> None:
+    fs.makedirs(path)
+    fs.set_attributes(path, fs.get_owner(USER), mode)
+
+
+def _run_as_postgres(command: list[str]) -> None:
+    """Run a program of postgresql-common. As root, it would follow the links that postgres has planted."""
+    done = subprocess.run(
+        ["runuser", "-u", USER, "--", *command], capture_output=True, text=True, cwd="/", timeout=CREATE_SECONDS
+    )
+    if done.returncode:
+        raise RuntimeError(f"[CITUS_CLUSTER_CREATE_FAILED] {command[0]} failed: {(done.stderr or done.stdout).strip()}")
 
 
 def _run_pg_createcluster(want: Want, data_dir):
     path = get_config_dir(want)
-    if os.path.isdir(path):
+    if fs.isdir(path):
         # postgresql-common would start any directory that contains a postgresql.conf as a cluster at boot.
         with contextlib.suppress(FileNotFoundError):
-            os.rename(f"{path}/postgresql.conf", f"{path}/postgresql.conf.replaced")
-        os.rename(path, f"{path}.before-cistern-{int(time.time())}")
+            fs.rename(f"{path}/postgresql.conf", f"{path}/postgresql.conf.replaced")
+        fs.rename(path, f"{path}.before-cistern-{int(time.time())}")
     command = ["pg_createcluster", want["version"], want["cluster"], "--datadir", data_dir]
     command += ["--port", str(want["port"]), "--locale", "C.UTF-8", "--encoding", "UTF8", "--start-conf", "auto"]
     command += ["--", "--data-checksums", "--auth-local=peer", "--auth-host=scram-sha-256"]
-    directories.make_directory(os.path.dirname(data_dir))
-    done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=CREATE_SECONDS)
-    if done.returncode:
-        raise RuntimeError(
-            f"[CITUS_CLUSTER_CREATE_FAILED] pg_createcluster failed: {(done.stderr or done.stdout).strip()}"
-        )
+    _hand_over_directory(data_dir, 0o700)
+    _hand_over_directory(os.path.dirname(path), 0o755)
+    _run_as_postgres(command)
+    # pg_createcluster sets this group only if root runs it.
+    fs.set_attributes(_get_log_path(want), fs.get_owner(USER, "adm"))
     # A systemd generator creates the cluster's unit.
     systemd.run_systemctl("daemon-reload")
 

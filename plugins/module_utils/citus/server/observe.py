@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import contextlib
-import os
 import re
 import subprocess
 
@@ -24,6 +23,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host import (
     certificate,
     directories,
     files,
+    fs,
     libraries,
     systemd,
 )
@@ -66,7 +66,7 @@ def read_server_state(want: Request) -> Have:
         "unit": unit,
         "patroni": patroni.read_patroni_state(want, patroni_unit),
         "tls": certificate.check_certificate_and_ca_bundle(want["tls"]),
-        "free_bytes": _read_free_bytes(want["data_dir"]),
+        "free_bytes": fs.read_free_bytes(want["data_dir"]),
         "running": None,
         "unread": False,
         "database": None,
@@ -120,18 +120,10 @@ def connect_to_local_database(want: Request, have: Have, database="postgres"):
     return contextlib.closing(citus_sql.connect_to_local_server({**connection_args, **citus_sql.OBSERVE_TIMEOUT}))
 
 
-def _read_free_bytes(path):
-    """Return the free bytes on the file system of a path, which need not exist yet."""
-    while not os.path.exists(path):
-        path = os.path.dirname(path)
-    found = os.statvfs(path)
-    return found.f_bavail * found.f_frsize
-
-
 def read_installed_version(major) -> tuple[int, int] | None:
     """Return the installed PostgreSQL version as (major, minor), or None if it is not installed."""
     program = f"/usr/lib/postgresql/{major}/bin/postgres"
-    if not os.path.exists(program):
+    if not fs.exists(program):
         return None
     output = subprocess.run([program, "--version"], capture_output=True, text=True, check=True).stdout
     found = re.search(r"(\d+)\.(\d+)", output)
@@ -151,7 +143,7 @@ def find_current_port(want: Request, have: Have) -> int:
 def _read_postmaster_port(want: Request):
     """Yield the port from line 4 of postmaster.pid, if the file exists."""
     try:
-        with open(f"{want['data_dir']}/postmaster.pid", encoding="utf-8") as file:
+        with fs.open(f"{want['data_dir']}/postmaster.pid", encoding="utf-8") as file:
             yield file.read().splitlines()[3]
     except (OSError, IndexError):
         return

@@ -3,12 +3,11 @@
 The copy is a file because the restart happens in a later module call, or in a later run.
 """
 
-import contextlib
-import os
+import time
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Have, Want
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import get_config_dir
-from ansible_collections.cistern.core.plugins.module_utils.host import files
+from ansible_collections.cistern.core.plugins.module_utils.host import files, fs
 
 
 def _get_backup_path(want: Want) -> str:
@@ -24,13 +23,12 @@ def back_up_settings(want: Want, have: Have) -> None:
     """
     current, running = have["files"][want["conf"]["path"]], have["running"]
     is_in_effect = running and not any(row["pending_restart"] for row in running["settings"].values())
-    if current and ((is_in_effect and not have["unread"]) or not os.path.exists(_get_backup_path(want))):
+    if current and ((is_in_effect and not have["unread"]) or not fs.exists(_get_backup_path(want))):
         files.write_managed_file({**want["conf"], "path": _get_backup_path(want), "content": current["text"]})
 
 
 def discard_settings_backup(want: Want) -> None:
-    with contextlib.suppress(FileNotFoundError):
-        os.unlink(_get_backup_path(want))
+    fs.unlink(_get_backup_path(want), missing_ok=True)
 
 
 def restore_previous_settings(want: Want, have: Have) -> bool:
@@ -45,8 +43,9 @@ def restore_previous_settings(want: Want, have: Have) -> bool:
         if file["path"].startswith(f"{get_config_dir(want)}/") and found and found["text"] != file["content"]:
             files.write_managed_file({**file, "content": found["text"]})
             restored = True
-    if os.path.exists(_get_backup_path(want)):
-        os.utime(_get_backup_path(want))  # The next run reloads the file if this one is interrupted.
-        os.replace(_get_backup_path(want), want["conf"]["path"])
+    if fs.exists(_get_backup_path(want)):
+        # The next run reloads the file if this one is interrupted.
+        fs.set_attributes(_get_backup_path(want), mtime=time.time())
+        fs.rename(_get_backup_path(want), want["conf"]["path"])
         restored = True
     return restored

@@ -4,7 +4,7 @@ import glob
 import os
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.reading import read_text_or_empty
+from ansible_collections.cistern.core.plugins.module_utils.host import fs
 
 SERVERS = re.compile(r"(redis|valkey|keydb)-(server|sentinel)$")
 ENABLED = "/etc/systemd/system/*.wants/*.service"
@@ -20,17 +20,17 @@ def list_unmanaged_redis_units_enabled_at_boot(ours, directories, pattern=ENABLE
     """
     found = {os.path.basename(path): path for path in sorted(glob.glob(pattern))}
     units = [_parse_unit(name, path) for name, path in found.items() if name not in ours]
-    by_real_path = {os.path.realpath(directory): directory for directory in directories}
+    by_real_path = {fs.realpath(directory): directory for directory in directories}
     for each in filter(None, units):
         # A relative path depends on the unit's working directory.
         if os.path.isabs(each["directory"]):
-            each["directory"] = by_real_path.get(os.path.realpath(each["directory"]), each["directory"])
+            each["directory"] = by_real_path.get(fs.realpath(each["directory"]), each["directory"])
     return [each for each in units if each]
 
 
 def _parse_unit(name, path):
     command = _get_last_or_empty(
-        re.findall(r"^ExecStart\s*=\s*[-@:+!|]*(\S.*)", read_text_or_empty(path), re.MULTILINE)
+        re.findall(r"^ExecStart\s*=\s*[-@:+!|]*(\S.*)", fs.read_text_or_empty(path), re.MULTILINE)
     )
     words = command.split()
     if not words or not SERVERS.search(words[0]):
@@ -39,7 +39,7 @@ def _parse_unit(name, path):
     conf = next((word for word in words[1:2] if not word.startswith("-")), "")
     # Expand template specifiers. %i and %I differ only in escapes, which Redis units do not use.
     conf = conf.replace("%i", instance).replace("%I", instance)
-    text = read_text_or_empty(conf)
+    text = fs.read_text_or_empty(conf)
     if not text:
         return None
     settings = {key: value.strip("\"'") for key, value in re.findall(r"^\s*(\w+)[ \t]+(.*?)\s*$", text, re.MULTILINE)}

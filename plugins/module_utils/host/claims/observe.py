@@ -16,10 +16,9 @@ The required resources ("claims") are a dict:
 `variable` is a variable's name, and `label` is that name with its location in the inventory.
 """
 
-import os
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host import addresses, names
+from ansible_collections.cistern.core.plugins.module_utils.host import addresses, fs, names
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import (
     at_boot,
     ports,
@@ -27,7 +26,6 @@ from ansible_collections.cistern.core.plugins.module_utils.host.claims import (
     processes,
     unit_overrides,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host.reading import read_text_or_empty
 
 SERVERS = ("redis", "valkey", "keydb", "postgres")
 
@@ -53,7 +51,7 @@ def inspect_required_host_resources(claims):
             [each for bind in claims["binds"] for each in bind["addresses"]]
         ),
         "own": addresses.list_local_addresses(),
-        "lacks": [each["path"] for each in claims.get("needs", []) if not os.path.exists(each["path"])],
+        "lacks": [each["path"] for each in claims.get("needs", []) if not fs.exists(each["path"])],
         "clusters": postgresql.list_postgres_clusters() if claims["clusters"] is not None else [],
     }
     # Do this last, because a resolver thread may be left running.
@@ -76,8 +74,8 @@ def find_custom_unit_file(name, directories=unit_overrides.DIRECTORIES):
     """Return the path and ExecStart program of a custom unit file that overrides a packaged unit, or None."""
     template = re.sub(r"@[^.]*\.", "@.", name)
     for path in [f"{directory}/{each}" for each in dict.fromkeys((name, template)) for directory in directories]:
-        is_packaged = os.path.realpath(path).startswith(unit_overrides.PACKAGED)
-        if os.path.isfile(path) and not is_packaged and not unit_overrides.is_managed_file(path):
-            started = re.findall(r"^ExecStart\s*=\s*[-@:+!|]*(\S+)", read_text_or_empty(path), re.MULTILINE)
+        is_packaged = fs.realpath(path).startswith(unit_overrides.PACKAGED)
+        if fs.isfile(path) and not is_packaged and not unit_overrides.is_managed_file(path):
+            started = re.findall(r"^ExecStart\s*=\s*[-@:+!|]*(\S+)", fs.read_text_or_empty(path), re.MULTILINE)
             return {"path": path, "program": started[-1] if started else ""}
     return None

@@ -1,11 +1,11 @@
 """List the TCP listeners of this machine and their clients, from /proc/net."""
 
 import ipaddress
-import os
 import pwd
 import subprocess
 import sys
 
+from ansible_collections.cistern.core.plugins.module_utils.host import fs
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import processes
 
 TABLES = ("/proc/net/tcp", "/proc/net/tcp6")
@@ -47,9 +47,9 @@ def _list_socket_units():
 
 def _read_listeners(table, ports):
     """Yield {port, address, uid, inode} for each socket in a /proc/net table that listens on one of the ports."""
-    if not os.path.exists(table):  # A kernel without IPv6.
+    if not fs.exists(table):  # A kernel without IPv6.
         return
-    with open(table, encoding="ascii") as lines:
+    with fs.open(table, encoding="ascii") as lines:
         next(lines, None)
         for line in lines:
             words = line.split()
@@ -69,8 +69,8 @@ def _read_listeners(table, ports):
 def list_connected_clients(port):
     """Return {(address, port)} of the clients connected to a local port."""
     found = set()
-    for table in filter(os.path.exists, TABLES):
-        with open(table, encoding="ascii") as lines:
+    for table in filter(fs.exists, TABLES):
+        with fs.open(table, encoding="ascii") as lines:
             for _number, own, other, state, *_more in map(str.split, lines):
                 if state == CONNECTED and int(own.rpartition(":")[2], 16) == port:
                     address, _colon, number = other.partition(":")

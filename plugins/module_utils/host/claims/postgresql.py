@@ -4,7 +4,7 @@ import glob
 import os
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.reading import read_text_or_empty
+from ansible_collections.cistern.core.plugins.module_utils.host import fs
 
 DIRECTORIES = "/etc/postgresql/*/*/postgresql.conf"
 SETTING = re.compile(r"^\s*(port|data_directory)\s*[= ]\s*'?([^'#\n]*?)'?\s*(?:#.*)?$", re.MULTILINE)
@@ -23,11 +23,11 @@ def _read_cluster_config(path):
     settings = {"port": "5432", "data_directory": ""}
     # Patroni renames the original file to postgresql.base.conf.
     for source in [f"{directory}/postgresql.base.conf", path, *sorted(glob.glob(f"{directory}/conf.d/*.conf"))]:
-        settings.update(SETTING.findall(read_text_or_empty(source)))
+        settings.update(SETTING.findall(fs.read_text_or_empty(source)))
     if settings["data_directory"]:
         # ALTER SYSTEM takes precedence.
-        settings.update(SETTING.findall(read_text_or_empty(f"{settings['data_directory']}/postgresql.auto.conf")))
-    start = re.findall(r"^\s*(\w+)", read_text_or_empty(f"{directory}/start.conf"), re.MULTILINE)
+        settings.update(SETTING.findall(fs.read_text_or_empty(f"{settings['data_directory']}/postgresql.auto.conf")))
+    start = re.findall(r"^\s*(\w+)", fs.read_text_or_empty(f"{directory}/start.conf"), re.MULTILINE)
     return {
         "name": "/".join(directory.split("/")[-2:]),
         "port": int(settings["port"]) if settings["port"].isdigit() else 5432,

@@ -9,7 +9,7 @@ import json
 import os
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.reading import read_text_or_empty
+from ansible_collections.cistern.core.plugins.module_utils.host import fs
 
 PROC = "/proc"
 
@@ -17,10 +17,10 @@ PROC = "/proc"
 def list_processes():
     """List the PID and owner of every process as (pid, (uid, gid)), sorted by PID."""
     found = []
-    for name in os.listdir(PROC):
+    for name in fs.listdir(PROC):
         if name.isdigit():
             try:
-                owner = os.stat(f"{PROC}/{name}")
+                owner = fs.stat(f"{PROC}/{name}")
             except OSError:  # The process has exited.
                 continue
             found.append((int(name), (owner.st_uid, owner.st_gid)))
@@ -51,10 +51,10 @@ def find_by_working_directory(directories, names):
     `names` must be a tuple.
     """
     # Compare inodes: a path may be a symlink, or name a different directory inside a container.
-    wanted = {_get_file_id(directory) for directory in directories if os.path.isdir(directory)}
+    wanted = {_get_file_id(directory) for directory in directories if fs.isdir(directory)}
     groups: dict = {}
     for pid, owner in list_processes() if wanted else ():
-        if read_text_or_empty(f"{PROC}/{pid}/comm").startswith(names):
+        if fs.read_text_or_empty(f"{PROC}/{pid}/comm").startswith(names):
             groups.setdefault(owner, []).append(pid)
     found = []
     for owner, pids in groups.items():
@@ -71,7 +71,7 @@ def list_user_units(user):
 
 def read_unit_name(pid):
     """Return the systemd unit of a process, or ""."""
-    for line in read_text_or_empty(f"{PROC}/{pid}/cgroup").splitlines():
+    for line in fs.read_text_or_empty(f"{PROC}/{pid}/cgroup").splitlines():
         _number, _sep, rest = line.partition(":")
         controllers, _sep, path = rest.partition(":")
         if controllers in ("", "name=systemd"):
@@ -83,7 +83,7 @@ def read_unit_name(pid):
 
 def _read_process(pid):
     """Return a process's details. Raises ProcessLookupError if it has exited."""
-    words = read_text_or_empty(f"{PROC}/{pid}/cmdline").replace("\0", " ").split()
+    words = fs.read_text_or_empty(f"{PROC}/{pid}/cmdline").replace("\0", " ").split()
     process = {
         "pid": pid,
         "name": words[0] if words else "",
@@ -102,7 +102,7 @@ def _find_open_sockets(pid, inodes):
     """Return [(inode, process)] for the given sockets that a process has open. Raises PermissionError."""
     found = []
     directory = f"{PROC}/{pid}/fd"
-    for name in os.listdir(directory):
+    for name in fs.listdir(directory):
         try:
             opened = re.fullmatch(r"socket:\[(\d+)\]", os.readlink(f"{directory}/{name}"))
         except FileNotFoundError:  # The descriptor was closed.
@@ -117,7 +117,7 @@ def _match_working_directory(pid, directories):
 
 
 def _get_file_id(path):
-    found = os.stat(path)
+    found = os.stat(path)  # Only the kernel can follow /proc/PID/cwd into another mount namespace.
     return found.st_dev, found.st_ino
 
 

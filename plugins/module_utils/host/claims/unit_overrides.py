@@ -6,7 +6,7 @@ Reads the files instead of querying systemd, because a drop-in may not be loaded
 import glob
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.host.reading import read_text_or_empty
+from ansible_collections.cistern.core.plugins.module_utils.host import fs
 
 # Directories that take precedence over packaged units.
 DIRECTORIES = ("/etc/systemd/system", "/run/systemd/system", "/usr/local/lib/systemd/system")
@@ -35,7 +35,7 @@ def find_custom_unit_overrides(name, directories=DIRECTORIES):
 
 
 def is_managed_file(path):
-    return os.path.basename(path).startswith(OURS) or read_text_or_empty(path).startswith(HEAD)
+    return os.path.basename(path).startswith(OURS) or fs.read_text_or_empty(path).startswith(HEAD)
 
 
 def _has_custom_value(values):
@@ -69,10 +69,8 @@ def _list_drop_in_directory_names(unit):
 def _find_unit_file(unit, directories):
     """Return a one-element list with the path of the custom unit file that overrides the packaged unit, or []."""
     names = [unit, *(name for name in _list_drop_in_directory_names(unit) if "@." in name)]
-    found = [
-        f"{directory}/{name}" for name in names for directory in directories if os.path.isfile(f"{directory}/{name}")
-    ]
-    return [path for path in found[:1] if not os.path.realpath(path).startswith(PACKAGED)]
+    found = [f"{directory}/{name}" for name in names for directory in directories if fs.isfile(f"{directory}/{name}")]
+    return [path for path in found[:1] if not fs.realpath(path).startswith(PACKAGED)]
 
 
 def _find_drop_ins(unit, directories):
@@ -82,12 +80,12 @@ def _find_drop_ins(unit, directories):
         for name in _list_drop_in_directory_names(unit):
             for path in glob.glob(f"{directory}/{name}.d/*.conf"):
                 found.setdefault(os.path.basename(path), path)
-    return [found[name] for name in sorted(found) if os.path.isfile(found[name])]
+    return [found[name] for name in sorted(found) if fs.isfile(found[name])]
 
 
 def _read_setting(path, key):
     """Return the values of a setting in the [Service] section of a unit file."""
-    lines = read_text_or_empty(path).replace("\\\n", " ").splitlines()
+    lines = fs.read_text_or_empty(path).replace("\\\n", " ").splitlines()
     section, found = "", []
     for line in map(str.strip, lines):
         section = line if line.startswith("[") else section

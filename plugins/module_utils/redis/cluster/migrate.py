@@ -12,6 +12,7 @@ import json
 import os
 import time
 
+from ansible_collections.cistern.core.plugins.module_utils.host import fs
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import value as redis_value
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import Nodes
@@ -163,10 +164,8 @@ class SlotMigrator:
             name: base64.b64encode(text.encode(errors="surrogateescape"))
             for name, text in (("key", key), ("dump", value))
         }
-        os.makedirs(os.path.dirname(CONFLICTS_FILE), exist_ok=True)
-        with open(
-            os.open(CONFLICTS_FILE, os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o600), "a", encoding="ascii"
-        ) as file:
+        fs.makedirs(os.path.dirname(CONFLICTS_FILE))
+        with fs.open(CONFLICTS_FILE, "a", permissions=0o600, encoding="ascii") as file:
             file.write(json.dumps({name: each.decode() for name, each in encoded.items()}) + "\n")
         self.notes.append(
             f"[CLUSTER_KEY_CONFLICT] the key {key!r} had different values on two nodes; the value that clients saw "

@@ -1,9 +1,15 @@
 """Apply the steps that redis/instance/plan.py has planned."""
 
-import os
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, kernel, systemd, unit_start
+from ansible_collections.cistern.core.plugins.module_utils.host import (
+    certificate,
+    files,
+    fs,
+    kernel,
+    systemd,
+    unit_start,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
     add_context_to_message,
     add_default_error_code,
@@ -181,7 +187,7 @@ def _suspend_sentinel_reconfiguration(want: Want):
 def _write_users_to_acl_file(want: Want, path):
     text = redis_acl_file.replace_managed_users(redis_acl_file.read_acl_file(path), want["users"], want["remove_users"])
     existing = files.read_file_states([path])[path] or {}
-    files.write_managed_file({**existing, "path": os.path.realpath(path), "content": text})
+    files.write_managed_file({**existing, "path": fs.realpath(path), "content": text})
 
 
 def _set_config(values, want: Want, have: Have, link: Link):
@@ -220,8 +226,8 @@ def _build_file_to_write(step: Step, want: Want, have: Have):
     if redis_conf.HEADER_MARKER not in existing and not files.is_unmodified_package_conffile(step["path"], existing):
         # Keep one backup of a hand-written file.
         original = step["path"] + ".before-cistern"
-        if not os.path.exists(original):
-            files.write_managed_file({**want["conf"], "path": original, "content": existing})
+        if not fs.lexists(original):
+            fs.copy(step["path"], original, 0o640)
     previous_acl_file = (have["running"] or have["on_disk"] or {}).get("aclfile", "")
     before = redis_acl_file.adjust_user_lines_for_acl_file_change(existing, previous_acl_file, have["acl_file"])
     managed_users = redis_users.list_managed_users(redis_users.parse_users(before), want["users"], want["remove_users"])
@@ -234,11 +240,15 @@ def _reconnect_to_server(want: Want):
     return client
 
 
+def _run_unit(operation: str, unit: str, log: str, **options) -> None:
+    unit_start.start_or_restart_unit(operation, unit, log, redis_server.USER, notifies=True, **options)
+
+
 def _start_or_roll_back(want: Want, have: Have):
     """Start a stopped server. If that fails, start it with its previous configuration and raise RuntimeError."""
 
     def start_server(settings):
-        unit_start.start_or_restart_unit("start", want["unit"], settings.get("logfile", ""), notifies=True)
+        _run_unit("start", want["unit"], settings.get("logfile", ""))
 
     try:
         start_server(have["wanted"])
@@ -264,7 +274,7 @@ def _restart_or_roll_back(step: Step, want: Want, have: Have, link: Link):
         link.client.execute_command("CONFIG", "SET", "shutdown-on-sigterm", "default")
 
     def start_with_previous_config():
-        unit_start.start_or_restart_unit("start", unit, old["logfile"], notifies=True)
+        _run_unit("start", unit, old["logfile"])
         addresses = old["bind"].split()[:1] + want["addresses"][:1]
         redis_server.wait_until_loaded(
             redis_server.connect_to_server(addresses, redis_server.list_ports(old), have["passwords"])
@@ -289,13 +299,13 @@ def _restart_unit(unit, pid, log, stop_seconds):
     The restart is a single systemd job, which survives an interrupted run.
     """
     try:
-        unit_start.start_or_restart_unit("restart", unit, log, seconds=stop_seconds, notifies=True)
+        _run_unit("restart", unit, log, seconds=stop_seconds)
     except systemd.NotNotified:
         raise
     except systemd.Timeout as error:
         if systemd.read_service_state(unit)["pid"] == pid:
             raise systemd.Timeout(f"{describe_stuck_shutdown(unit, pid)}\n{strip_error_code(error)}") from error
-        unit_start.start_or_restart_unit("start", unit, log, notifies=True)
+        _run_unit("start", unit, log)
 
 
 def wait_until_replicas_in_sync(want: Want, have: Have, link: Link, seconds=IN_SYNC_SECONDS):

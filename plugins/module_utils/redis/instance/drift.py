@@ -2,7 +2,7 @@
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate, safety, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import certificate, fs, safety, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected, Failed, LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
@@ -93,7 +93,7 @@ def detect_instance_drift(want: Want) -> dict:
             **summarize_replication_role(have),
             **cluster_node.build_cluster_node_report(want, have),
         }
-    except LosesData as error:
+    except (LosesData, fs.UnsafePath) as error:
         errors += error.args
     except UNUSABLE as error:
         errors.append(str(error))

@@ -189,11 +189,12 @@ def _read_default_acl_user(want: Want, have: Have, text):
 
 
 def check_path_access(want: Want) -> list[str]:
-    """Return an error for each data, log or socket path whose parent directories the server cannot traverse."""
+    """Return an error for each data, log or socket path that the server cannot reach or must not take over."""
     found = {
         variable: redis_conf.get_directive_value(want["conf"]["content"], name) for name, variable in VARIABLES.items()
     }
-    return [
+    own = [redis_conf.get_directive_value(want["conf"]["content"], name, "") for name in data_files.DEFAULTS]
+    return data_files.check_directory_handover(want["files"], own) + [
         f"[FILE_DIRECTORY_INACCESSIBLE] {variable}: {text}; allow access (chmod o+x), or choose another path"
         for variable, path in found.items()
         if path and (text := directories.explain_inaccessible_parent(path, redis_server.USER))

@@ -1,10 +1,9 @@
 """Save an instance's data before a restart or a risky change, and locate the data files of a stopped instance."""
 
 import contextlib
-import os
 import pwd
 
-from ansible_collections.cistern.core.plugins.module_utils.host import logs, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import fs, logs, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected
 from ansible_collections.cistern.core.plugins.module_utils.host.files import read_file_states
@@ -76,7 +75,7 @@ def _parse_data_paths(text):
 def _read_owner(path):
     """Return the name of the user that owns `path`, or "" if the path or the user does not exist."""
     try:
-        return pwd.getpwuid(os.stat(path).st_uid).pw_name
+        return pwd.getpwuid(fs.stat(path).st_uid).pw_name
     except (OSError, KeyError):
         return ""
 
@@ -141,10 +140,11 @@ def discard_temporary_snapshot(settings: Settings):
     Otherwise a restart after a crash would bring back old keys.
     """
     path = data_files.get_path(settings, "dbfilename")
-    is_temporary = not settings["save"] and not os.path.exists(path)
+    is_temporary = not settings["save"] and not fs.exists(path)
     yield
-    if is_temporary and os.path.exists(path):
-        os.unlink(path)
+    if is_temporary:
+        with fs.as_user(redis_server.USER):
+            fs.unlink(path, missing_ok=True)
 
 
 def save_data_before_restart(client, unit, old: Settings, new: Settings, carry):
@@ -160,7 +160,9 @@ def save_data_before_restart(client, unit, old: Settings, new: Settings, carry):
             with discard_temporary_snapshot(old):
                 redis_server.save_snapshot(client)
     except RuntimeError as error:
-        log = logs.extract_last_lines(logs.read_file_tail(old["logfile"]) or systemd.read_journal_tail(unit))
+        log = logs.extract_last_lines(
+            logs.read_file_tail(old["logfile"], user=redis_server.USER) or systemd.read_journal_tail(unit)
+        )
         raise RuntimeError(
             f"[REDIS_RESTART_UNSAFE] The server was not restarted: {strip_error_code(error)}. The server may reject "
             "writes until a save succeeds. Fix the cause and rerun. Server log:\n" + "\n".join(log)

@@ -8,7 +8,7 @@ import contextlib
 import json
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.host import atomic, directories, files, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import files, fs, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis import data_files, modules
@@ -38,7 +38,7 @@ def record_running_config(want: Want, have: Have, client) -> dict:
     reused until Redis restarts.
     """
     path, run_id = os.path.join(systemd.RUNTIME_DIRECTORY, f"{want['unit']}.rollback"), client.info("server")["run_id"]
-    with contextlib.suppress(FileNotFoundError, ValueError), open(path, encoding="utf-8") as file:
+    with contextlib.suppress(FileNotFoundError, ValueError), fs.open(path, encoding="utf-8") as file:
         if (record := json.load(file))["run_id"] == run_id:
             return record
     lines = [
@@ -47,8 +47,8 @@ def record_running_config(want: Want, have: Have, client) -> dict:
         if name in STARTUP_DIRECTIVES and arguments and _is_directive_in_effect(client, name, arguments)
     ]
     record = {"run_id": run_id, "files": _get_drop_ins(want, have), "lines": "".join(lines)}
-    directories.make_directory(systemd.RUNTIME_DIRECTORY)
-    atomic.write_atomically(path, json.dumps(record), mode=0o600)
+    fs.makedirs(systemd.RUNTIME_DIRECTORY)
+    fs.write_text(path, json.dumps(record), mode=0o600)
     return record
 
 
@@ -118,7 +118,7 @@ def build_rollback_files_for_start(want: Want, have: Have) -> dict:
         # The previous file may be older than a unit that needs `supervised` in it.
         names = (*GUARDED_DIRECTIVES, "supervised")
         text = redis_conf.remove_directives(text, names) + redis_conf.select_directives(conf["text"], names)
-    acl_file = {os.path.realpath(have["acl_file"]): have["files"][have["acl_file"]]} if have["acl_file"] else {}
+    acl_file = {fs.realpath(have["acl_file"]): have["files"][have["acl_file"]]} if have["acl_file"] else {}
     return {**_get_drop_ins(want, have), **acl_file, path: {**conf, "text": text}}
 
 
@@ -143,7 +143,7 @@ def revert_config_files(previous, paths):
     for path in paths:
         # A drop-in that is newer than the process would cause a restart.
         if file := previous[path]:
-            os.utime(path, (file["mtime"], file["mtime"]))
+            fs.set_attributes(path, mtime=file["mtime"])
 
 
 def restore_previous_config(unit, previous, start, error) -> StartFailed:

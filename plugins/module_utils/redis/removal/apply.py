@@ -2,10 +2,9 @@
 
 import contextlib
 import os
-import shutil
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import fs, systemd
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.contract import Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.observe import connect_to_local_instance
@@ -16,7 +15,10 @@ def apply_removal_step(want: Want, step: Step) -> None:
     if step["do"] == "save":
         redis_server.save_snapshot(connect_to_local_instance(want))
         return
-    with contextlib.suppress(FileNotFoundError):
+    # The server chooses the names of its data files, and must not be able to have root's files deleted.
+    is_data = want["data_dir"] and os.path.dirname(step["what"]) == want["data_dir"].rstrip("/")
+    is_data = is_data and not step["what"].startswith(want["conf"])
+    with contextlib.suppress(FileNotFoundError), fs.as_user(redis_server.USER if is_data else None):
         _apply_step(step)
 
 
@@ -27,10 +29,8 @@ def _apply_step(step: Step) -> None:
     elif do == "reload units":
         systemd.run_systemctl("daemon-reload")
     elif do == "set aside":
-        if os.path.lexists(target) and os.path.lexists(target + ".removed"):
-            os.rename(target + ".removed", f"{target}.removed-before-{time.time_ns()}")
-        os.replace(target, target + ".removed")
-    elif os.path.isdir(target):
-        shutil.rmtree(target)
+        if fs.lexists(target) and fs.lexists(target + ".removed"):
+            fs.rename(target + ".removed", f"{target}.removed-before-{time.time_ns()}")
+        fs.rename(target, target + ".removed")
     else:
-        os.unlink(target)
+        fs.rmtree(target)

@@ -6,7 +6,7 @@ import contextlib
 import glob
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.host import files, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import files, fs, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
@@ -20,6 +20,12 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.contract import
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.contract import Have, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf as sentinel_conf
 
+FILE_NAMES = {
+    "dbfilename": "dump.rdb",
+    "appenddirname": "appendonlydir",
+    "appendfilename": "appendonly.aof",
+    "cluster-config-file": "nodes.conf",
+}
 NO_PRIMARY: NodeState = {"answers": False, "why": "no primary responds"}
 
 
@@ -37,7 +43,7 @@ def read_state_before_removal(want: Want) -> Have:
     has_data = want["data_dir"] and (conf or not want["delete_conf"])
     have: Have = {
         "unit": unit,
-        "files": [path for path in [*confs, *want["files"]] if os.path.lexists(path)],
+        "files": [path for path in [*confs, *want["files"]] if fs.lexists(path)],
         "data": list_data_files(want["data_dir"], conf, unit["active"] == "active") if has_data else [],
         "decision": None,
         "serves": [],
@@ -58,8 +64,8 @@ def read_state_before_removal(want: Want) -> Have:
             want["deployment"]["me"]
         )
         have["serves"] = view["knows"][view["id"]]["slots"] if view["answers"] else None
-        path = os.path.join(want["data_dir"], redis_conf.get_directive_value(conf, "cluster-config-file", "nodes.conf"))
-        have["membership"] = [path] if os.path.exists(path) else []
+        path = os.path.join(want["data_dir"], _get_file_names(conf)["cluster-config-file"])
+        have["membership"] = [path] if fs.exists(path) else []
         have["data"] = [each for each in have["data"] if each != path]
         have["primary"] = _query_shard_primary(want["deployment"], passwords, view.get("id"))
     elif want["deployment"]:
@@ -180,14 +186,20 @@ def list_data_files(directory, text, runs):
     Nothing else in `directory` is listed, because it may belong to other instances. If the server is running (`runs`),
     the RDB file is listed even if it does not exist yet, because the server may write it before it stops.
     """
-    default_names = {
-        "dbfilename": "dump.rdb",
-        "appenddirname": "appendonlydir",
-        "appendfilename": "appendonly.aof",
-        "cluster-config-file": "nodes.conf",
-    }
-    names = {name: redis_conf.get_directive_value(text, name, default) for name, default in default_names.items()}
-    found = {path for pattern in names.values() for path in glob.glob(os.path.join(directory, pattern))}
+    names = _get_file_names(text)
+    found = {name for name in names.values() if fs.lexists(os.path.join(directory, name))}
     if runs:
-        found.add(os.path.join(directory, names["dbfilename"]))
-    return sorted(found)
+        found.add(names["dbfilename"])
+    return sorted(os.path.join(directory, name) for name in found)
+
+
+def _get_file_names(text: str) -> dict[str, str]:
+    """Return {directive: name} for the data files in a redis.conf. Raises Refused if one is a path."""
+    names = {name: redis_conf.get_directive_value(text, name, default) for name, default in FILE_NAMES.items()}
+    for directive, name in names.items():
+        if "/" in name or name in ("", ".", ".."):
+            raise Refused(
+                f"[REDIS_PATH_OUTSIDE_DATA_DIR] The instance's configuration file sets {directive} to {name!r}, which "
+                "is not a name in the data directory. Nothing was removed. Correct or delete that line, and rerun."
+            )
+    return names

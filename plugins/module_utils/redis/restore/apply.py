@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import functools
 import os
-import shutil
 import time
 import typing
 
+from ansible_collections.cistern.core.plugins.module_utils.host import fs
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
@@ -148,14 +148,14 @@ class Restore:
         require_loaded_modules(self.want["modules"], clients)
         path = self.want["snapshot"].get("path")
         if not path:
-            found = self.programs.run_backup_operation(
+            self.programs.run_backup_operation(
                 "fetch", {**self._build_backup_fetch_request(), "source": self.want["source"]}
             )
-            path = os.path.join(found["folder"], DUMP)
+            path = os.path.join(self.programs.downloads, DUMP)
         directory = f"{self.programs.state}.restore"
-        shutil.rmtree(directory, ignore_errors=True)
-        os.makedirs(directory, mode=0o700)
-        os.rename(path, os.path.join(directory, DUMP))
+        fs.rmtree(directory, ignore_errors=True)
+        fs.makedirs(directory, mode=0o700)
+        fs.rename(path, os.path.join(directory, DUMP))
         settings = self.have["settings"]
         login = (settings.get("masteruser", ""), settings.get("masterauth", ""))
         self.source = TemporaryServer(directory, login, settings, self.want["modules"]).__enter__()
@@ -173,8 +173,8 @@ class Restore:
         return {"from": snapshot["id"], "moment": snapshot.get("moment")}
 
     def _remove_temporary_files(self):
-        for path in (os.path.join(self.programs.state, "restore"), f"{self.programs.state}.restore"):
-            shutil.rmtree(path, ignore_errors=True)
+        for path in (self.programs.downloads, f"{self.programs.state}.restore"):
+            fs.rmtree(path, ignore_errors=True)
 
     # -- Suspending failover and writes
 
@@ -224,11 +224,16 @@ class Restore:
         """Back up the server's current data to the repository, and return the backup ID."""
         settings = self.have["settings"]
         path = os.path.join(settings["dir"], settings["dbfilename"])
-        existed = os.path.exists(path)
+        existed = fs.exists(path)
         redis_server.save_snapshot(client)
-        self.programs.copy_into_state_directory(path, f"copy/{DUMP}")
+        # The server has reported the path.
+        with fs.as_user(redis_server.USER):
+            snapshot = fs.open(path, "rb")
+        with snapshot:
+            self.programs.copy_into_state_directory(snapshot, f"copy/{DUMP}")
         if not existed and not settings.get("save"):
-            os.unlink(path)  # A server without persistence would load this file at its next start.
+            with fs.as_user(redis_server.USER):
+                fs.unlink(path)  # A server without persistence would load this file at its next start.
         return self.programs.run_backup_operation("store")["id"]
 
     def load_backup_by_replication(self, _step):

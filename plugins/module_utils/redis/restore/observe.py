@@ -4,7 +4,7 @@ import json
 import os
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import atomic
+from ansible_collections.cistern.core.plugins.module_utils.host import fs
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import parse_pairs
@@ -66,7 +66,7 @@ def wait_for_primary_role(servers, endpoint):
 
 def read_journal(state) -> "Journal | None":
     try:
-        with open(os.path.join(state, JOURNAL), encoding="utf-8") as file:
+        with fs.open(os.path.join(state, JOURNAL), encoding="utf-8") as file:
             return json.load(file)
     except FileNotFoundError:
         return None
@@ -74,9 +74,9 @@ def read_journal(state) -> "Journal | None":
 
 def write_journal(state, journal: Journal):
     """Write the restore's progress file (journal) durably, so that it survives a power failure."""
-    atomic.write_atomically(os.path.join(state, JOURNAL), json.dumps(journal), 0o600, durable=True)
+    fs.write_text(os.path.join(state, JOURNAL), json.dumps(journal), 0o600, durable=True)
 
 
 def delete_journal(state):
-    if os.path.exists(os.path.join(state, JOURNAL)):
-        os.unlink(os.path.join(state, JOURNAL))
+    if fs.exists(os.path.join(state, JOURNAL)):
+        fs.unlink(os.path.join(state, JOURNAL))

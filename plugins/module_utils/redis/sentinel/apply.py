@@ -1,13 +1,9 @@
 """Apply the steps that redis/sentinel/plan.py has planned."""
 
-import grp
-import os
-import pwd
 import re
-import shutil
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, systemd, unit_start
+from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, fs, systemd, unit_start
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
@@ -47,8 +43,7 @@ def apply_sentinel_step(step: Step, want: Want, have: Have, link: Link):
         _update_config_file(want, have)
     elif do == "attributes":
         file = want["conf"]
-        os.chown(file["path"], pwd.getpwnam(file["owner"]).pw_uid, grp.getgrnam(file["group"]).gr_gid)
-        os.chmod(file["path"], int(file["mode"], 8))
+        fs.set_attributes(file["path"], fs.get_owner(file["owner"], file["group"]), int(file["mode"], 8))
     elif do == "reload units":
         systemd.run_systemctl("daemon-reload")
     elif do == "enable":
@@ -71,7 +66,7 @@ def apply_sentinel_step(step: Step, want: Want, have: Have, link: Link):
         _forget_removed_replicas_and_sentinels(step, want, have, link)
     else:
         log = _get_log_path(want) if conf.version_logs_passwords(have["running_version"] or have["version"]) else ""
-        before = os.path.getsize(log) if log and os.path.exists(log) else 0
+        before = fs.stat(log).st_size if log and fs.exists(log) else 0
         try:
             _apply_step_to_running_sentinel(step, want, link.client)
         finally:
@@ -84,8 +79,8 @@ def mask_logged_password(log, before, password):
     if not (log and password):
         return
     secret = password.encode()
-    with open(log, "r+b") as file:
-        file.seek(before if before <= os.path.getsize(log) else 0)
+    with fs.open(log, "r+b") as file:
+        file.seek(before if before <= fs.stat(log).st_size else 0)
         start, text = file.tell(), file.read()
         for found in re.finditer(re.escape(b" auth-pass " + secret), text):
             file.seek(start + found.end() - len(secret))
@@ -144,8 +139,8 @@ def _update_config_file(want: Want, have: Have):
     on_disk = files.read_file_states([path])[path]
     text = on_disk["text"] if on_disk else ""
     original = path + ".before-cistern"
-    if on_disk and redis_conf.HEADER_MARKER not in text and not os.path.exists(original):
-        files.write_managed_file({**want["conf"], "path": original, "content": text})
+    if on_disk and redis_conf.HEADER_MARKER not in text and not fs.lexists(original):
+        fs.copy(path, original, 0o640)
     content = conf.update_config(
         text, _get_config_for_installed_version(want, have), want["deployments"], want["hooks"]
     )
@@ -154,7 +149,7 @@ def _update_config_file(want: Want, have: Have):
 
 
 def _reconnect_to_sentinel(want: Want):
-    with open(want["conf"]["path"], encoding="utf-8", errors="surrogateescape") as file:
+    with fs.open(want["conf"]["path"], encoding="utf-8", errors="surrogateescape") as file:
         return connect_to_local_sentinel(want, conf.parse_config(file.read()))
 
 
@@ -171,24 +166,24 @@ def _back_up_drop_in(step: Step, want: Want, have: Have):
     found, started = have["files"].get(step["path"]), have["unit"]["started"]
     is_in_use = found and (not started or found["mtime"] <= started)
     if is_in_use and step["path"] in _list_drop_ins(want) and "modified" not in step:
-        shutil.copy(step["path"], step["path"] + PREVIOUS)
+        fs.copy(step["path"], step["path"] + PREVIOUS)
 
 
 def _start_or_roll_back(want: Want, have: Have, link: Link, previous):
     """Start the Sentinel. If that fails, roll back to `previous`, the earlier content of sentinel.conf or None."""
-    kept = [path for path in _list_drop_ins(want) if os.path.exists(path + PREVIOUS)]
+    kept = [path for path in _list_drop_ins(want) if fs.exists(path + PREVIOUS)]
     try:
-        unit_start.start_or_restart_unit("start", want["unit"], _get_log_path(want), notifies=True)
+        unit_start.start_or_restart_unit("start", want["unit"], _get_log_path(want), redis_server.USER, notifies=True)
         link.client = _reconnect_to_sentinel(want)
     except systemd.NotNotified:  # The Sentinel is running.
         raise
     except (RuntimeError, OSError, redis_server.WrongPassword) as error:
         if previous is None:
             raise
-        changed = [path for path in kept if os.path.getmtime(path) > have["unit"]["started"]]
+        changed = [path for path in kept if fs.stat(path).st_mtime > have["unit"]["started"]]
         raise RuntimeError(f"{error}\n{_restore_previous_files(want, previous, changed)}") from error
     for path in kept:
-        os.unlink(path + PREVIOUS)
+        fs.unlink(path + PREVIOUS)
 
 
 def _restore_previous_files(want: Want, previous, drop_ins) -> str:
@@ -197,9 +192,11 @@ def _restore_previous_files(want: Want, previous, drop_ins) -> str:
         systemd.run_systemctl("stop", want["unit"])
         files.write_managed_file({**want["conf"], "content": previous})
         for path in drop_ins:
-            os.replace(path + PREVIOUS, path)
+            fs.rename(path + PREVIOUS, path)
         systemd.run_systemctl("daemon-reload")
-        unit_start.start_or_restart_unit("start", want["unit"], conf.get_log_file(previous), notifies=True)
+        unit_start.start_or_restart_unit(
+            "start", want["unit"], conf.get_log_file(previous), redis_server.USER, notifies=True
+        )
     except (RuntimeError, OSError) as error:
         return (
             "[SENTINEL_ROLLBACK_FAILED] The rollback failed: the Sentinel does not start with its previous "

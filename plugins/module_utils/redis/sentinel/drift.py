@@ -3,6 +3,7 @@
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate, safety, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
+from ansible_collections.cistern.core.plugins.module_utils.redis import data_files
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import Link
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import UNINSPECTED, LibraryMissing
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
@@ -31,6 +32,8 @@ def detect_sentinel_drift(want: Want) -> dict:
     errors that must stop the playbook.
     """
     try:
+        if errors := data_files.check_directory_handover(want["files"]):
+            raise Refused(*errors)
         have = redis_sentinel_state.read_sentinel_state(want, redis_server.Link())
         client_renewal = (
             "" if have["unread"] else certificate.detect_client_certificate_from_old_ca(want["certificate"])

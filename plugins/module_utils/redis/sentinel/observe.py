@@ -1,8 +1,6 @@
 """Observe the files, systemd unit, monitors and credentials of the local Sentinel. Read-only."""
 
-import os
-
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, fs, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host import names as host_names
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
@@ -25,7 +23,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contra
 
 def read_installed_version():
     """Return the installed Sentinel version, or "" if it is not installed."""
-    return redis_server.read_version(redis_server.SENTINEL) if os.path.exists(redis_server.SENTINEL) else ""
+    return redis_server.read_version(redis_server.SENTINEL) if fs.exists(redis_server.SENTINEL) else ""
 
 
 def read_sentinel_state(want: Want, link: Link) -> Have:

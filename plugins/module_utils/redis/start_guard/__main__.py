@@ -10,12 +10,11 @@ import contextlib
 import glob
 import json
 import os
-import shutil
 import signal
 import sys
 import time
 
-from ...host import atomic
+from ...host import fs
 from .. import conf, data_files, data_sets, include, modes
 from ..connection import LibraryMissing
 from . import state
@@ -30,7 +29,7 @@ RECOVERY_ATTEMPTS = 3
 
 
 def read_settings(path):
-    with open(path, encoding="utf-8", errors="surrogateescape") as file:
+    with fs.open(path, encoding="utf-8", errors="surrogateescape") as file:
         text = include.expand_includes(file.read())
     settings = {name: " ".join(words) for name, words, _line in conf.parse_directives(text) if words}
     # Elsewhere this key describes the modules that a server has loaded, not the text of a line.
@@ -118,7 +117,7 @@ class Guard:
             self.make_safety_copy(is_confirmed=situation.request == state.CONFIRMED)
         # A cluster node learns its new role from the other nodes.
         if decision.peer and not situation.is_replica and not situation.is_cluster:
-            with open(self.job["conf"], "a", encoding="utf-8") as file:
+            with fs.open(self.job["conf"], "a", encoding="utf-8") as file:
                 file.write(f"\nreplicaof {peers.reached[decision.peer]}\n")
             self.log(f"[REDIS_START_AS_REPLICA] Starting as a replica of {decision.peer}, which is now the primary.")
 
@@ -151,12 +150,12 @@ class Guard:
         """
         is_aof = self.settings["appendonly"] == "yes"
         path = data_files.get_path(self.settings, "appendfilename" if is_aof else "dbfilename")
-        with atomic.open_for_atomic_replace(path, 0o660, durable=True) as file:
+        with fs.replacing(path, 0o660, durable=True) as file:
             download(file)
             if has_data:
                 self.make_safety_copy()
             for part in data_files.list_files(self.settings)[1] if is_aof else ():
-                os.unlink(part)
+                fs.unlink(part)
         if not data_files.is_persistent(self.settings):
             state.write_state_file(self.unit, "temporary", path)
 
@@ -168,8 +167,8 @@ class Guard:
         """
         if not is_confirmed:
             pattern = f"{glob.escape(data_files.get_path(self.settings))}/{data_files.COPY_PREFIX}automatic-*"
-            for directory in sorted(sorted(glob.glob(pattern)), key=_measure_directory_size)[:-1]:
-                shutil.rmtree(directory, ignore_errors=True)
+            for directory in sorted(sorted(glob.glob(pattern)), key=fs.measure_tree)[:-1]:
+                fs.rmtree(directory, ignore_errors=True)
         files = data_files.inspect_rdb_and_aof_files(self.settings)
         if files["free_bytes"] < 2 * sum(files["files"].values()):
             self.log(
@@ -180,19 +179,11 @@ class Guard:
             self.log(message)
 
 
-def _measure_directory_size(directory):
-    return sum(
-        os.path.getsize(os.path.join(parent, name))
-        for parent, _directories, names in os.walk(directory)
-        for name in names
-    )
-
-
 def main(operation, unit) -> int:
     if operation == "started":
         if path := state.read_state_file(unit, "temporary"):
             state.remove_state_file(unit, "temporary")
-            os.unlink(path)
+            fs.unlink(path)
     elif operation == "stopped":
         # systemd sets EXIT_STATUS only if the server process ran.
         if "EXIT_STATUS" in os.environ and state.read_state_file(unit, "stopped") is None:

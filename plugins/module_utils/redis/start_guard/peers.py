@@ -8,6 +8,7 @@ import socket
 import time
 from concurrent.futures import ThreadPoolExecutor
 
+from ...host import fs
 from ...host.endpoint import Endpoint
 from .. import data_files, data_sets
 from ..cluster import nodes as cluster_nodes
@@ -40,7 +41,7 @@ class Peers:
     def _read_cluster_nodes(self):
         path = os.path.join(data_files.get_path(self.settings), self.settings.get("cluster-config-file", "nodes.conf"))
         try:
-            with open(path, encoding="utf-8") as file:
+            with fs.open(path, encoding="utf-8") as file:
                 return cluster_nodes.parse_cluster_nodes(
                     [line for line in file if line.strip() and line[:5] != "vars "]
                 )[:2]

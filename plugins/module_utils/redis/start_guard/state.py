@@ -15,7 +15,7 @@ import json
 import os
 import time
 
-from ...host import atomic
+from ...host import fs
 from .. import data_files
 
 DIRECTORY = "/var/lib/cistern-start-guard"
@@ -35,19 +35,18 @@ def get_state_file_path(unit, kind) -> str:
 
 def read_state_file(unit, kind) -> str | None:
     try:
-        with open(get_state_file_path(unit, kind), encoding="utf-8") as file:
+        with fs.open(get_state_file_path(unit, kind), encoding="utf-8") as file:
             return file.read()
     except FileNotFoundError:
         return None
 
 
 def write_state_file(unit, kind, text):
-    atomic.write_atomically(get_state_file_path(unit, kind), text)
+    fs.write_text(get_state_file_path(unit, kind), text)
 
 
 def remove_state_file(unit, kind):
-    with contextlib.suppress(FileNotFoundError):
-        os.unlink(get_state_file_path(unit, kind))
+    fs.unlink(get_state_file_path(unit, kind), missing_ok=True)
 
 
 def consume_start_override_file(unit) -> str | None:
@@ -57,7 +56,7 @@ def consume_start_override_file(unit) -> str | None:
     file is missing or has expired.
     """
     try:
-        stat = os.stat(get_state_file_path(unit, "override"))
+        stat = fs.stat(get_state_file_path(unit, "override"))
     except FileNotFoundError:
         return None
     # With a restrictive umask, the operator's empty file is not readable.
@@ -70,7 +69,7 @@ def consume_start_override_file(unit) -> str | None:
 def provide_start_override_file(unit, request):
     """Write the override file that instructs the pre-start check of a Redis unit, and delete it after the block."""
     remove_state_file(unit, "report")
-    if os.path.exists(get_state_file_path(unit, "json")):
+    if fs.exists(get_state_file_path(unit, "json")):
         write_state_file(unit, "override", request)
     try:
         yield

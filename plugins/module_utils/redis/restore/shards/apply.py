@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import functools
 import os
-import shutil
 import time
 import typing
 
+from ansible_collections.cistern.core.plugins.module_utils.host import fs
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import cluster_state
@@ -66,7 +66,7 @@ class Restore:
         except (*ERRORS, Failed, Refused, RuntimeError) as error:
             raise self._handle_failure(error) from error
         finally:
-            shutil.rmtree(self._directory, ignore_errors=True)
+            fs.rmtree(self._directory, ignore_errors=True)
 
     def apply_step(self, step):
         """Call the method that implements this kind of step, and return its result."""
@@ -107,7 +107,7 @@ class Restore:
         snapshot, memory, keys = self.want["snapshot"], [], 0
         clients = {host: functools.partial(self.nodes.client, each) for each, host in self.nodes.hosts.items()}
         require_loaded_modules(self.want["modules"], clients)
-        shutil.rmtree(self._directory, ignore_errors=True)
+        fs.rmtree(self._directory, ignore_errors=True)
         for number, part in enumerate(list_shard_backups(snapshot)):
             part_selector = {"part": part["was"]} if "parts" in snapshot else {}
             request = {
@@ -126,9 +126,9 @@ class Restore:
                 # Only the downloaded file shows this risk, so the guard must check the plan again.
                 with_state = {**snapshot, "module_state": found["module_state"]}
                 plan_cluster_restore({**self.want, "snapshot": with_state}, self.have)
-            os.makedirs(self._get_shard_path(number), mode=0o700)
-            os.rename(os.path.join(found["folder"], DUMP), os.path.join(self._get_shard_path(number), DUMP))
-            shutil.rmtree(found["folder"], ignore_errors=True)
+            fs.makedirs(self._get_shard_path(number), mode=0o700)
+            fs.rename(os.path.join(self.programs.downloads, DUMP), os.path.join(self._get_shard_path(number), DUMP))
+            fs.rmtree(self.programs.downloads, ignore_errors=True)
             memory.append(found["memory"])
             keys += found["keys"]
         if self._check_keys:
