@@ -94,7 +94,7 @@ def _resolve(path: str, follow: bool = True) -> typing.Iterator[_Entry]:
             pending[:0] = _split(target)
         yield _Entry(directory, name, here, movable)
     except OSError as error:
-        if not os.path.isabs(str(error.filename)):
+        if error.errno and not os.path.isabs(str(error.filename)):
             error.filename = os.fspath(path)
         raise
     finally:
