@@ -1,6 +1,5 @@
 """Upgrades with real servers."""
 
-
 import conda
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host import fs

@@ -164,3 +164,11 @@ def test_manual_backups_have_a_different_retention_policy_than_scheduled_backups
         (*common, "redis,manual", *more, "--keep-within", "7d"),
         (*common, "redis,scheduled", *more, "--keep-hourly", "24", "--keep-daily", "0", "--prune"),
     ]
+
+
+def test_refuses_a_manifest_that_names_a_file_outside_its_directory(server, tmp_path):
+    (tmp_path / "password").write_text("of the backup job")
+    (tmp_path / "appendonlydir/appendonly.aof.manifest").write_text("file ../password seq 1 type i\n")
+    with raises(BackupFailed, "BACKUP_AOF_MANIFEST_INVALID"):
+        aof.copy_aof(server["job"], str(tmp_path / "copy"))
+    assert not (tmp_path / "copy/password").exists()

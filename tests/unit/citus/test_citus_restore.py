@@ -158,3 +158,17 @@ def test_restore_allows_clients_to_connect_again_even_if_backups_cannot_resume(n
     assert where == Message("RESTORE_PREVIOUS_DATA_KEPT", "/citus.before-")
     assert why == Message("RESTORE_BACKUPS_NOT_RESUMED", "the repository does not answer")
     assert node.serves() and node.restore().journal["state"] == "done"
+
+
+@pytest.mark.parametrize("field", ["incoming", "tablespaces", "former"])
+@pytest.mark.parametrize("path", ["{root}/marker", "{data}.before-1/../../../marker"])
+def test_refuses_a_journal_that_names_another_directory(make_node, tmp_path, field, path):
+    """The user postgres can write the journal."""
+    node = make_node()
+    (tmp_path / "marker").mkdir()
+    node.go("fetch")
+    forged = {**journal.read_journal(node.state), field: path.format(root=tmp_path, data=node.data)}
+    journal.write_journal(node.state, forged)
+    with raises(Refused, "RESTORE_JOURNAL_INVALID"):
+        node.go("roll_back")
+    assert (tmp_path / "marker").is_dir()

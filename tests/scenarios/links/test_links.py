@@ -1,0 +1,130 @@
+"""The service users replace every path that a playbook touches with a link to a file of root.
+
+Each operation first runs undisturbed, while the hosts record the paths that root passes to the file layer; a unit test
+ensures that no code bypasses that layer. The operation is then repeated with links at those paths and their parents.
+A refusal stops a run at one link and would hide the others, so that link is dropped and the run is repeated.
+"""
+
+import base64
+import itertools
+import json
+import shlex
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path, PurePosixPath
+
+import instances
+import pytest
+from attacker import SECRET
+from trace_paths import TRACE
+
+HERE = Path(__file__).parent
+SITE = "/usr/lib/python3/dist-packages"
+NUMBERS = itertools.count(20)
+CACHE, CHAT = {"cistern_target": "cache"}, {"cistern_target": "chat"}
+
+
+def change_redis():
+    """Return settings that differ from those of any earlier run, so that the files are written."""
+    return {"redis_config": {"hz": next(NUMBERS)}}
+
+
+def change_citus():
+    return {"citus_config": {"work_mem": f"{next(NUMBERS)}MB"}}
+
+
+# {name: (inventory group, playbook, function that returns extra variables, options)}
+OPERATIONS = {
+    "redis check mode": ("redis", "redis", change_redis, ["--check", "--diff"]),
+    "redis converge": ("redis", "redis", change_redis, ["--diff"]),
+    "redis doctor": ("redis", "doctor", dict, ["--limit", "redis"]),
+    "redis backup": ("redis", "redis_backup", lambda: CACHE, []),
+    "redis restore": ("redis", "redis_restore", lambda: {**CACHE, "redis_restore_to": "latest"}, []),
+    "citus check mode": ("citus", "citus", change_citus, ["--check", "--diff"]),
+    "citus converge": ("citus", "citus", change_citus, ["--diff"]),
+    "citus doctor": ("citus", "doctor", dict, ["--limit", "citus"]),
+    "citus backup": ("citus", "citus_backup", lambda: CHAT, []),
+    "citus restore": ("citus", "citus_restore", lambda: {**CHAT, "citus_restore_to": "latest"}, []),
+    "redis removal": (
+        *("redis", "redis_remove"),
+        *(lambda: {**CACHE, "cistern_confirm": "cache", "redis_remove_data": True}, []),
+    ),
+}
+
+
+class Hosts:
+    """The hosts of an inventory group, which are attacked together."""
+
+    def __init__(self, inventory, group):
+        self.hosts = list(instances.read_instances(inventory, group).values())
+        for name, target in (("attacker.py", "/root/attacker.py"), ("trace_paths.py", f"{SITE}/trace_paths.py")):
+            self.run(f"echo {base64.b64encode((HERE / name).read_bytes()).decode()} | base64 -d >{target}")
+        self.run(f"echo 'import trace_paths' >{SITE}/trace_paths.pth")
+
+    def run(self, command):
+        with ThreadPoolExecutor() as pool:
+            return list(pool.map(lambda host: host.run(command), self.hosts))
+
+    def attack(self, command, paths=()):
+        """Run a command of attacker.py, and return the paths that any host reports."""
+        outputs = self.run(shlex.join(["python3", "-I", "-S", "/root/attacker.py", command, *sorted(paths)]))
+        return {path for output in outputs for path in json.loads(output)}
+
+    def trace(self, operation):
+        """Run an operation, and return the paths that root has touched, with their parents."""
+        self.run(f": >{TRACE}")
+        try:
+            operation()
+        finally:
+            outputs = self.run(
+                f"sort -u {TRACE} | grep -v '^/\\(proc\\|tmp\\)/' | xargs -rd '\\n' realpath -m; rm {TRACE}"
+            )
+        paths = [PurePosixPath(line) for output in outputs for line in output.splitlines()]
+        return {str(each) for path in paths for each in (path, *path.parents)} - {"/", "/tmp"}
+
+
+@pytest.fixture(scope="module")
+def groups(inventory, playbook):
+    yield {group: Hosts(inventory, group) for group in ("redis", "citus")}
+    playbook.run(name="site")
+
+
+def test_markers_reveal_a_followed_link(groups):
+    hosts, path = groups["redis"], "/etc/redis/sentinel.conf.unused"
+    for command in ("cat", "chown redis", "chmod 644", "true"):
+        assert hosts.attack("plant", [path, "/etc/passwd"]) == {path}
+        hosts.run(f"{command} {path}")
+        assert hosts.attack("clean") == ({path} if command != "true" else set())
+
+
+@pytest.mark.parametrize("name", OPERATIONS)
+def test_root_follows_no_link_of_a_service_user(playbook, groups, name):
+    group, play, make_variables, options = OPERATIONS[name]
+    hosts = groups[group]
+
+    def run():
+        process = playbook.start(make_variables(), options, play)
+        return process.communicate(timeout=1800)[0], process.returncode
+
+    def run_undisturbed():
+        output, code = run()
+        assert code == 0, output
+
+    touched = hosts.trace(run_undisturbed)
+    if play == "redis_remove":
+        playbook.run(name="redis")
+    pending = hosts.attack("select", touched)
+    assert pending, touched
+    print(f"{name}: links at {', '.join(sorted(pending))}")
+    while pending:
+        # A link in place of a directory hides the paths below it, which get their turn later.
+        links = {path for path in pending if not pending & set(map(str, PurePosixPath(path).parents))}
+        hosts.attack("plant", links)
+        output, code = run()
+        assert hosts.attack("clean") == set(), output
+        assert SECRET not in output and "Traceback" not in output, output
+        refused = {path for path in links if f"{path!r} is a symbolic link" in output}
+        assert refused or code == 0, f"the run failed without naming one of {links}:\n{output}"
+        print(f"  {'refused' if refused else 'harmless'}: {', '.join(sorted(refused or links))}")
+        pending -= refused or links
+        if play == "redis_remove" and not refused:
+            playbook.run(name="redis")
