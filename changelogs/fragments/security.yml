@@ -1,6 +1,10 @@
 ---
 security:
   - >-
+    Fixed privilege escalations from the service users and the application's user to root. Cistern refuses symbolic links that do not belong
+    to root (``FILE_LINK_UNTRUSTED``), accesses paths from writable files with the service user's permissions, and runs ``pg_createcluster``
+    and ``pg_dropcluster`` as ``postgres``. It no longer hands a system directory or a shared directory over to ``redis``.
+  - >-
     Fixed a privilege escalation in PostgreSQL. An application that owned its database could shadow built-in functions or operators and
     become superuser during the next run. Cistern and the PostgreSQL exporter now use a restricted ``search_path``.
   - >-

@@ -153,14 +153,14 @@ def collect_host_diagnostics(params):
         parts["redis"] = lambda: doctor_redis.collect_instance_state(params["redis"], sockets)
     if params["sentinel"]:
         parts["sentinel"] = lambda: doctor_sentinel.collect_sentinel_state(params["sentinel"], sockets)
-    if params["app"]:
-        parts["app"] = lambda: doctor_app.check_env_file_and_connections(params["app"])
     if params["citus"]:
         parts["citus"] = lambda: doctor_citus.collect_citus_node_state(params["citus"], sockets)
+    # This probe forks, which is unsafe while other threads run.
+    app = {"app": doctor_app.check_env_file_and_connections(params["app"])} if params["app"] else {}
     with ThreadPoolExecutor(max_workers=len(parts)) as pool:
         futures = {name: pool.submit(part) for name, part in parts.items()}
         skipped = [name for name, future in futures.items() if isinstance(future.exception(), LibraryMissing)]
-        evidence = {name: future.result() for name, future in futures.items() if name not in skipped}
+        evidence = app | {name: future.result() for name, future in futures.items() if name not in skipped}
     if skipped:
         evidence["needs_redis_py"] = skipped
     evidence["machine"]["clock"].update(begun=begun, ended=time.time())

@@ -1,5 +1,7 @@
 """Inspect an application's .env file and test its connections from the application host. Read-only."""
 
+import contextlib
+import os
 import re
 from concurrent.futures import ThreadPoolExecutor
 from urllib.parse import unquote, urlsplit
@@ -9,6 +11,7 @@ from ansible_collections.cistern.core.plugins.module_utils.doctor import dotenv 
 from ansible_collections.cistern.core.plugins.module_utils.doctor import postgres as doctor_postgres
 from ansible_collections.cistern.core.plugins.module_utils.doctor import redis_queries
 from ansible_collections.cistern.core.plugins.module_utils.host import fs
+from ansible_collections.cistern.core.plugins.module_utils.host.claims import processes
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing, import_redis
 
 # Only these values are reported. The others may be secret, so only a mismatch is reported.
@@ -23,9 +26,8 @@ def check_env_file_and_connections(want):
     Without python-dotenv, the result is only {exists, mode, missing_package}.
     """
     try:
-        state = fs.stat(want["path"])
         with fs.open(want["path"], encoding="utf-8") as file:
-            text = file.read()
+            state, text = os.fstat(file.fileno()), file.read()
     except (OSError, UnicodeDecodeError) as error:
         return {"exists": False, "why": getattr(error, "strerror", None) or "the file is not valid UTF-8"}
     result = {"exists": True, "mode": f"{state.st_mode & 0o7777:04o}"}
@@ -47,6 +49,17 @@ def check_env_file_and_connections(want):
         "redis": {},
         "replicas": {},
     }
+    if os.geteuid() != 0 or state.st_uid == 0:
+        return result | _probe_servers(values)
+    # The file's owner chooses the addresses, key files and libpq options, so connect with that user's permissions.
+    with contextlib.suppress(LibraryMissing):
+        import_redis()
+    probed = processes.run_as_user((state.st_uid, state.st_gid), lambda: [_probe_servers(values)])
+    return result | (probed[0] if probed else {"unreadable": True})
+
+
+def _probe_servers(values):
+    result: dict = {}
     if "DATABASE_URL" in values:
         result["database"] = _probe_database(values["DATABASE_URL"])
     if not {"REDIS_URL", "REDIS_SENTINELS", "REDIS_CLUSTER_NODES"} & {*values}:

@@ -31,7 +31,9 @@
 
 - name: Read the database role from the existing .env file if PostgreSQL did not respond
   ansible.builtin.command:
-    argv: [grep, --quiet, "^DATABASE_URL=.*//{{ __citus_check.roles[1] }}:", "{{ __app_env_files[0].path }}"]
+    # The application's user may have replaced the file with a link or a pipe.
+    argv: [runuser, -u, "{{ __app_env_files[0].owner }}", --,
+           grep, --quiet, --devices=skip, "^DATABASE_URL=.*//{{ __citus_check.roles[1] }}:", "{{ __app_env_files[0].path }}"]
   register: __app_env_present
   changed_when: false
   # A missing file means the first role.

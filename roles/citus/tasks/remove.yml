@@ -30,8 +30,21 @@
       tags: [citus, citus_remove]
 
     - name: Delete the data of the removed nodes
+      # As root, pg_dropcluster would delete the targets of links that postgres has planted. As postgres, it empties a data
+      # directory whose parent belongs to root, but cannot remove it.
       ansible.builtin.command:
-        argv: [pg_dropcluster, "{{ postgresql_version }}", "{{ citus_cluster }}"]
+        argv:
+          - sh
+          - -ec
+          - >-
+            drop() { runuser -u postgres -- pg_dropcluster "$1" "$2"; };
+            drop "$@" || { rmdir "$3"; drop "$@"; };
+            systemctl daemon-reload
+          - sh
+          - "{{ postgresql_version }}"
+          - "{{ citus_cluster }}"
+          - "{{ citus_data_dir }}"
+        chdir: /
         removes: "{{ citus_data_dir }}"
       when: >-
         not __citus_node.is_present and citus_remove_data | default(false) | bool and __citus_node.coordinator in ansible_play_hosts

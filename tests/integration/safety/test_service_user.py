@@ -5,9 +5,11 @@ import os
 import pwd
 import subprocess
 from pathlib import Path
+from urllib.parse import quote
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import worker
+from ansible_collections.cistern.core.plugins.module_utils.doctor import application
 from ansible_collections.cistern.core.plugins.module_utils.host import unit_start
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file, client, data_files, include
 from local_deployment import Deployment
@@ -24,7 +26,7 @@ SECRET = "only-for-root"
 @pytest.fixture
 def marker(network):
     """A file that only root can read, in a directory that only root can write. Both must stay as they are."""
-    path = network.directory / "root/marker"
+    path = network.directory / "private/marker"
     path.parent.mkdir(0o755)
     path.write_text(f"user {SECRET}\n")
     path.chmod(0o600)
@@ -85,7 +87,7 @@ def test_refuses_a_link_in_place_of_the_sentinel_configuration(network, marker):
 
 
 @pytest.mark.parametrize("directive", ["appenddirname", "dbfilename", "appendfilename", "cluster-config-file"])
-@pytest.mark.parametrize("value", ["{marker}", "../../../../root", ".."])
+@pytest.mark.parametrize("value", ["{marker}", "../../../../private", ".."])
 def test_purge_refuses_a_file_name_outside_the_data_directory(network, marker, directive, value):
     instance = Deployment(network).instances[0]
     instance.config_file.write_text(f"{directive} {value.format(marker=marker.parent)}\n")
@@ -146,3 +148,19 @@ def test_stopping_cache_warming_signals_no_other_process(tmp_path):
         Path(worker.get_state_path(str(tmp_path), "forged")).write_text(json.dumps({"pid": bystander.pid}))
         worker.request_job_stop(str(tmp_path), "forged")
     assert bystander.returncode == 0
+
+
+def test_doctor_connects_with_the_permissions_of_the_user_who_can_write_the_env_file(instance):
+    """Otherwise that user could have root send a password from root's files to a server of their choice."""
+    passwords, env = instance.host.path("/pgpass"), instance.host.path("/.env")
+    passwords.write_text(f"*:*:*:*:{SECRET}\n")
+    passwords.chmod(0o600)
+    os.utime(passwords, (1, 2))
+    env.write_text(
+        f"REDIS_URL=redis://:{quote(PASSWORD, safe='')}@{instance.address}:{instance.port}\n"
+        f"DATABASE_URL=postgresql://chat@{instance.address}:{instance.port}/chat?passfile={passwords}&sslmode=disable\n"
+    )
+    os.chown(env, ATTACKER.pw_uid, ATTACKER.pw_gid)
+    found = application.check_env_file_and_connections({"path": str(env), "values": {}, "secrets": {}})
+    assert [each["login"] for each in found["redis"].values()] == ["accepted"] and found["database"]["connects"]
+    assert passwords.stat().st_atime == 1

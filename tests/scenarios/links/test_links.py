@@ -128,3 +128,20 @@ def test_root_follows_no_link_of_a_service_user(playbook, groups, name):
         pending -= refused or links
         if play == "redis_remove" and not refused:
             playbook.run(name="redis")
+
+
+def test_postgresql_tools_follow_no_link_when_a_cluster_is_deleted_and_created(playbook, groups):
+    """pg_dropcluster and pg_createcluster use paths that are not in Cistern's code."""
+    hosts, log = groups["citus"], "/var/log/postgresql/postgresql-15-citus.log"
+    variables = {"citus_data_dir": "/srv/pg/data"}
+    removal = {**CHAT, "cistern_confirm": "chat", "citus_remove_data": True}
+    assert hosts.attack("plant", ["/etc/postgresql/15/citus/log"])
+    playbook.run(removal, name="citus_remove")
+    assert hosts.attack("clean") == set()
+    hosts.run("test ! -e /var/lib/postgresql/15/citus && rm -rf /srv/backup/*")
+    assert hosts.attack("plant", [log])
+    run = playbook.run(variables, fails=True, name="citus")
+    assert hosts.attack("clean") == set() and log in run.output
+    playbook.run(variables, name="citus")
+    playbook.run(removal | variables, name="citus_remove")
+    hosts.run("test ! -e /srv/pg/data && rm -rf /srv/backup/*")

@@ -127,7 +127,7 @@ def probe_processes(owner, pids, probe):
     In a container, root may lack CAP_SYS_PTRACE and be unable to inspect other users' processes.
     """
     found, denied = _probe_each_process(pids, probe)
-    return found + (_run_as_user(owner, lambda: _probe_each_process(denied, probe)[0]) if denied else [])
+    return found + (run_as_user(owner, lambda: _probe_each_process(denied, probe)[0]) if denied else [])
 
 
 def _probe_each_process(pids, probe):
@@ -142,8 +142,8 @@ def _probe_each_process(pids, probe):
     return found, denied
 
 
-def _run_as_user(owner, probe):
-    """Run `probe` in a child process as (uid, gid). Return its list, or [] if the user cannot be switched."""
+def run_as_user(owner, probe):
+    """Run `probe` in a child process as (uid, gid). Return its list, or [] if the child fails."""
     reader, writer = os.pipe()
     child = os.fork()
     if child == 0:
@@ -151,6 +151,7 @@ def _run_as_user(owner, probe):
             os.setgroups([])
             os.setresgid(owner[1], owner[1], owner[1])
             os.setresuid(owner[0], owner[0], owner[0])
+            os.environ["HOME"] = "/nonexistent"  # libpq fails if it cannot enter the home directory.
             with os.fdopen(writer, "w", encoding="utf-8") as pipe:
                 json.dump(probe(), pipe)
         finally:
