@@ -6,21 +6,22 @@ import os
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import get_vault
+from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars, run_variables
 from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import adoption, adoption_files
 
 
-def _read_hosts(register, task_vars, vault):
+def _read_hosts(inventory, register, task_vars, vault):
     """Return {host: its inspected state and its `variables`}. Raises Refused if a host could not be inspected."""
     hosts, errors = {}, []
     for name in task_vars["ansible_play_hosts_all"]:
-        hostvars = task_vars["hostvars"][name]
-        result = hostvars.get(register) or {}
+        result = inventory.get_registered_result(name, register)
         if "state" not in result:
             error = result.get("error", "[ADOPT_INSPECTION_FAILED] was not inspected. Rerun when it is reachable")
             errors.append(add_context_to_message(name, error))
             continue
-        variables = {key: hostvars[key] for key in adoption.INPUT_VARIABLES if key in hostvars}
+        given = task_vars["hostvars"][name]
+        variables = {key: given[key] for key in adoption.INPUT_VARIABLES if key in given}
         hosts[name] = {**json.loads(vault.decrypt(result["state"])), "variables": variables}
     if errors:
         raise Refused(*errors)
@@ -34,11 +35,14 @@ def _fail(heading, errors):
 class ActionModule(ReportingAction):
     def execute(self, args, task_vars):
         name, directory, vault = str(args["deployment"]), str(args["directory"]), get_vault(self._loader)
+        inventory = hostvars.resolve_host_variables(self._templar, task_vars).inventory
         try:
+            if errors := run_variables.find_stored_variables(inventory.source, task_vars["ansible_play_hosts_all"]):
+                raise Refused(*errors)
             adoption_files.validate_options(name, directory, bool(vault.secrets))
             if not args.get("inspected"):
                 return {"changed": False}
-            adopted = adoption.describe_deployment(name, _read_hosts(args["inspected"], task_vars, vault))
+            adopted = adoption.describe_deployment(name, _read_hosts(inventory, args["inspected"], task_vars, vault))
             files = adoption_files.format_files(adopted, lambda text: vault.encrypt(text).decode())
             if not self._task.check_mode:
                 adoption_files.create_directory(directory, files)

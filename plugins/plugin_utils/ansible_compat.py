@@ -3,7 +3,7 @@
 import functools
 import os
 
-from ansible import release
+from ansible import constants, release
 from ansible.errors import AnsibleError
 
 MINIMUM_VERSION = (2, 19)
@@ -19,6 +19,7 @@ from ansible._internal._task import TaskContext  # noqa: E402 - see above
 from ansible._internal._templating._engine import TemplateMode  # noqa: E402 - see above
 from ansible.plugins.loader import filter_loader, test_loader  # noqa: E402 - see above
 from ansible.template import trust_as_template  # noqa: E402 - see above
+from ansible.vars.plugins import get_vars_from_inventory_sources, get_vars_from_path  # noqa: E402 - see above
 
 __all__ = [
     "TaskVariableSource",
@@ -101,6 +102,25 @@ class TaskVariableSource:
     def get_inventory_variables(self, name):
         """Return a host's unevaluated `hostvars`: inventory variables, facts, registers and extra variables."""
         return self.current["hostvars"].raw_get(name)
+
+    def iter_inventory_definitions(self, names):
+        """Yield ("host NAME" or "group NAME", unevaluated variables) for these hosts and their groups.
+
+        The sources are the inventory itself and the vars plugins, which read group_vars and host_vars next to the
+        inventory and next to the playbook. Each yields its own variables, also those that another source overrides.
+        """
+        inventory, loader = self._manager._inventory, self._manager._loader
+        hosts = [inventory.get_host(name) for name in names]
+        groups = dict.fromkeys([inventory.groups["all"], *(group for host in hosts for group in host.get_groups())])
+        directories = [loader.get_basedir()]
+        if self._task and constants.PLAYBOOK_VARS_ROOT != "top":
+            directories += self._task.get_search_path()
+        for kind, entities in (("group", groups), ("host", hosts)):
+            for entity in entities:
+                owner = f"{kind} {entity.name}"
+                yield owner, entity.vars
+                yield owner, get_vars_from_inventory_sources(loader, inventory._sources, [entity], "task")
+                yield from ((owner, get_vars_from_path(loader, path, [entity], "task")) for path in directories)
 
     def get_registered_variables(self, name):
         """Return a host's registered task results and its set_fact variables."""

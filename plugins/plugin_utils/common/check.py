@@ -5,7 +5,7 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_count
 from ansible_collections.cistern.core.plugins.plugin_utils import ansible_compat
-from ansible_collections.cistern.core.plugins.plugin_utils.common import health, hostvars
+from ansible_collections.cistern.core.plugins.plugin_utils.common import health, hostvars, run_variables
 
 # Every role starts with a check, and Ansible imports its action before it forks the workers of later tasks.
 ansible_compat.preload_jinja_plugins()
@@ -84,7 +84,12 @@ class InventoryCheck(ActionBase):
                 ]
             )
         errors, warnings, found = self.validate()
-        errors = [*self.inventory.find_global_variable_errors(includes_monitoring=self.ROLE != "monitoring"), *errors]
+        hosts = dict.fromkeys([*task_vars["ansible_play_hosts_all"], *self.inventory.list_read_hosts()])
+        errors = [
+            *run_variables.find_stored_variables(self.inventory.source, hosts),
+            *self.inventory.find_global_variable_errors(includes_monitoring=self.ROLE != "monitoring"),
+            *errors,
+        ]
         return (
             build_failure_result(errors)
             if errors

@@ -146,6 +146,10 @@ class Inventory(Mapping):
         leaving = (name for hosts in self.leaving.values() for name in hosts)
         return dict.fromkeys([*self.servers, *self.groups["citus_etcd"], *leaving])
 
+    def list_read_hosts(self):
+        """Return the hosts whose variables have been read so far."""
+        return list(self._hosts)
+
     def get_registered_result(self, name, register):
         """Return the result that a task registered for a host, or {}. This is much faster than using `hostvars`."""
         return self.source.get_registered_variables(name).get(register) or {}
