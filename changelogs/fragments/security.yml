@@ -24,3 +24,12 @@ security:
     ``unattended-upgrades`` and ``needrestart`` do not restart Redis unless ``redis_unattended_upgrades`` is true, and ``needrestart`` does not
     restart Citus unless ``citus_package_hold`` is false. You must apply security updates yourself; the doctor reports pending ones.
   - The Redis and Sentinel units have a stricter systemd sandbox than the packaged ones. It takes effect at the next restart.
+  - >-
+    A Redis client could run commands on the controller through an adopted inventory. Adoption now verifies the files that it writes, reads
+    configuration files as ``redis``, and refuses paths that this user does not own.
+  - >-
+    Suggested commands and ACL rules quote the values that servers return, and control characters are escaped in the output. A host can no
+    longer replace Cistern's variables with facts (``VAR_SET_BY_HOST``).
+  - >-
+    ``cistern_confirm``, ``cistern_target`` and the options that delete or replace data are rejected in the inventory, ``group_vars`` and
+    ``host_vars`` (``VAR_IN_INVENTORY``). Pass them with ``-e``.

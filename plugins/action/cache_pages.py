@@ -4,6 +4,7 @@ import json
 import os
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
+from ansible_collections.cistern.core.plugins.module_utils.host.quoting import escape_unprintable
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployments as cache_members
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report as cache_pages
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report_html as cache_html
@@ -41,7 +42,7 @@ class ActionModule(ReportingAction):
                 self._write_report(report, base, args["template"])
             except Exception as error:  # print the report after any error, so that the scan is not wasted
                 for line in lines:
-                    self._display.display(line)
+                    self._display.display(escape_unprintable(line))
                 reason = f"Cannot write {base}.html or {base}.json: {type(error).__name__}: {error}"
                 return {
                     "failed": True,

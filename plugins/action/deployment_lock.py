@@ -13,9 +13,9 @@ from urllib.parse import quote
 
 from ansible import constants, context
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
-from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars, locking
+from ansible_collections.cistern.core.plugins.plugin_utils.common.action import Action
 
 # With two leases, runs still exclude each other when one machine reboots, joins or is unreachable for one of them.
 LEASES_PER_LOCK = 2
@@ -24,11 +24,11 @@ EXIT_POLL_SECONDS = 0.2
 SKIPPED = {"changed": False, "skipped": True}
 
 
-class ActionModule(ActionBase):
-    def run(self, tmp=None, task_vars=None):
+class ActionModule(Action):
+    def execute(self, args, task_vars):
         if self._task.check_mode:
             return {**SKIPPED}
-        self._vars, self._name = task_vars, self._task.args["name"]
+        self._vars, self._name = task_vars, args["name"]
         self._holder = locking.build_lock_holder_record(os.getppid(), " ".join(context.CLIARGS.get("args", ())))
         host = self._task.delegate_to or task_vars["inventory_hostname"]
         machine = hostvars.resolve_host_variables(self._templar, task_vars).inventory.get_ssh_address_and_port(host)

@@ -3,20 +3,19 @@
 import time
 
 from ansible.errors import AnsibleError
-from ansible.plugins.action import ActionBase
 from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars
+from ansible_collections.cistern.core.plugins.plugin_utils.common.action import Action
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import expected
 from ansible_collections.cistern.core.plugins.plugin_utils.model.doctor import Doctor
 
 
-class ActionModule(ActionBase):
+class ActionModule(Action):
     """Runs the doctor_probe module against the services that the inventory assigns to the host.
 
     Takes no options. The registers __redis_check and __citus_check provide the topology.
     """
 
-    def run(self, tmp=None, task_vars=None):
-        super().run(tmp, task_vars)
+    def execute(self, args, task_vars):
         doctor = Doctor(hostvars.resolve_host_variables(self._templar, task_vars, "doctor"))
         host, topology = doctor.host, doctor.topology
         try:

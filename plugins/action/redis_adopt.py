@@ -5,6 +5,7 @@ import os
 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.quoting import escape_unprintable
 from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import get_vault
 from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars, run_variables
 from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
@@ -29,7 +30,7 @@ def _read_hosts(inventory, register, task_vars, vault):
 
 
 def _fail(heading, errors):
-    return {"failed": True, "msg": "\n".join([heading, *(f"  {error}" for error in errors)])}
+    return {"failed": True, "msg": "\n".join([heading, *(f"  {escape_unprintable(error)}" for error in errors)])}
 
 
 class ActionModule(ReportingAction):

@@ -2,14 +2,13 @@
 
 import base64
 
-from ansible.plugins.action import ActionBase
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
 from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import get_vault
+from ansible_collections.cistern.core.plugins.plugin_utils.common.action import Action
 
 
-class ActionModule(ActionBase):
-    def run(self, tmp=None, task_vars=None):
-        super().run(tmp, task_vars)
+class ActionModule(Action):
+    def execute(self, args, task_vars):
         result = self._execute_module(task_vars=task_vars)
         if result.get("failed"):
             return {"changed": False, "error": add_default_error_code("[ADOPT_INSPECTION_FAILED]", result.get("msg"))}

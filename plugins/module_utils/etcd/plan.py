@@ -3,6 +3,7 @@
 from ansible_collections.cistern.core.plugins.module_utils.etcd.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.etcd.options import UNIT, UNIT_FILE
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files
+from ansible_collections.cistern.core.plugins.module_utils.host.quoting import format_extra_variable
 
 # Each phase ends on all members before the next one starts.
 PHASES = ("prepare", "bootstrap", "restart", "certificate", "remove", "join", "verify")
@@ -87,7 +88,7 @@ def find_health_problems(want, have):
         ),
         *(
             f"[ETCD_MEMBER_UNKNOWN] the etcd member {each['name']} is not in the inventory group citus_etcd. To "
-            f"remove it from the etcd cluster, rerun with -e cistern_confirm={each['name']}"
+            f"remove it from the etcd cluster, rerun with {format_extra_variable('cistern_confirm', each['name'])}"
             for each in list_unknown_members(want, members)
         ),
     ]

@@ -9,6 +9,7 @@ import enum
 import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData
+from ansible_collections.cistern.core.plugins.module_utils.host.quoting import format_extra_variable
 
 # Module option that receives `cistern_confirm`. Ansible splits a comma-separated string into a list.
 CONFIRM_OPTION = {"confirm": {"type": "list", "elements": "str", "default": []}}
@@ -33,8 +34,10 @@ class Risk(typing.NamedTuple):
     target: typing.Optional[str] = None
 
     def __str__(self):
-        confirmation = f" To proceed anyway, rerun with -e cistern_confirm={self.target}" if self.target else ""
-        return f"{self.loss} {self.alternative}{confirmation}"
+        text = f"{self.loss} {self.alternative}"
+        if self.target:
+            text += f" To proceed anyway, rerun with {format_extra_variable('cistern_confirm', self.target)}"
+        return text
 
 
 class Hazard(typing.NamedTuple):

@@ -6,6 +6,7 @@ CONFIG GET requirepass still returns one (seen with Redis 7.0 and 8.0; ACLLoadFr
 
 import hashlib
 import re
+import shlex
 
 from ansible_collections.cistern.core.plugins.module_utils.host import directories, fs
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
@@ -236,8 +237,9 @@ def replace_managed_users(text, users, former=()):
 def check_file_mode(path):
     """Return a warning if the file is world-readable: its hashes allow offline password guessing."""
     mode = fs.stat(path).st_mode
+    remedy = shlex.join(["chmod", "o=", path])
     return (
-        [f"[ACL_FILE_WORLD_READABLE] {path} contains password hashes and is world-readable. Run: chmod o= {path}"]
+        [f"[ACL_FILE_WORLD_READABLE] {path} contains password hashes and is world-readable. Run: {remedy}"]
         if mode & 0o007
         else []
     )

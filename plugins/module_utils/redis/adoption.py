@@ -1,5 +1,8 @@
 """Inspect a Redis server and a Sentinel that Cistern does not manage yet. Read-only. The results contain secrets."""
 
+import contextlib
+import os
+
 from ansible_collections.cistern.core.plugins.module_utils.host import files, fs, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
@@ -27,6 +30,7 @@ def inspect_instance(unit, path, password):
     * settings, defaults: {directive: string} of the running server and of the installed Redis.
     * lines: {directive: [arguments]} for the directives that only the configuration file shows.
     * packaged_modules: the paths of the modules in the server's package.
+    * foreign_paths: those of dir, logfile and aclfile that the server's user does not own.
     * password: the password of `default`, or "".
     * users: {name: {rules, is_saved, passwords}}. `passwords` are the plaintext passwords in the files.
     * state: a topology.NodeState. cluster: {nodes, own} from CLUSTER NODES, or None.
@@ -35,14 +39,16 @@ def inspect_instance(unit, path, password):
     pid = _read_pid(unit)
     if not pid:
         return None
-    main = _read_text(path)
-    text = "\n".join(line for _path, _number, line in include.iter_lines_with_location(path, main))
-    acl_file = redis_conf.get_directive_value(text, "aclfile")
-    # The first run keeps the users in redis.conf and in the ACL file, but not those in included files.
-    saved = users.parse_users(_read_text(acl_file) if acl_file else main)
+    with _read_as_server():
+        main = _read_text(path)
+        text = "\n".join(line for _path, _number, line in include.iter_lines_with_location(path, main))
+        acl_file = redis_conf.get_directive_value(text, "aclfile")
+        # The first run keeps the users in redis.conf and in the ACL file, but not those in included files.
+        saved = users.parse_users(_read_text(acl_file) if acl_file else main)
+        renamed = required_commands.find_renamed_commands(path, main)
     passwords = [password, *_list_plaintext_passwords(saved.get(users.DEFAULT, []))]
     link = redis_server.Link()
-    with required_commands.fail_on_renamed_commands(unit, required_commands.find_renamed_commands(path, main), link):
+    with required_commands.fail_on_renamed_commands(unit, renamed, link):
         link.client, password = _connect(unit, pid, path, text, passwords, sentinel=False)
         settings = redis_server.read_running_settings(link.client, redis_conf.list_directive_names(text))
     client, info = link.client, link.client.info()
@@ -61,6 +67,7 @@ def inspect_instance(unit, path, password):
             for directive in ("include", "loadmodule", "rename-command", "cluster-config-file")
         },
         "packaged_modules": modules.list_packaged(),
+        "foreign_paths": _list_foreign_paths(settings["dir"], settings["logfile"], settings["aclfile"]),
         "password": password,
         "users": {
             name: {
@@ -79,13 +86,14 @@ def inspect_instance(unit, path, password):
 def inspect_sentinel(unit, path, password):
     """Return the state of the Sentinel of a systemd unit, or None if the unit is not in use. Raises Refused.
 
-    The result is sentinel.conf.parse_config() with `password`, `version` and `run_id`. Each monitor also has the
-    fields of SENTINEL MASTER, and the endpoints of the other Sentinels in `peers`.
+    The result is sentinel.conf.parse_config() with `password`, `version`, `run_id` and `foreign_paths`. Each monitor
+    also has the fields of SENTINEL MASTER, and the endpoints of the other Sentinels in `peers`.
     """
     pid = _read_pid(unit)
     if not pid:
         return None
-    text = _read_text(path)
+    with _read_as_server():
+        text = _read_text(path)
     client, password = _connect(unit, pid, path, text, [password], sentinel=True)
     found, info = sentinel_conf.parse_config(text), client.info("server")
     monitors = {
@@ -99,6 +107,7 @@ def inspect_sentinel(unit, path, password):
     return {
         **found,
         "monitors": monitors,
+        "foreign_paths": _list_foreign_paths(log="".join(found["settings"].get("logfile", []))),
         "password": password,
         "version": flavors.get_server_version(info),
         "run_id": info["run_id"],
@@ -113,6 +122,34 @@ def _read_pid(unit):
     if state["enabled"] == "enabled":
         raise Refused(f"[ADOPT_SERVER_STOPPED] {unit} is enabled but not running. Start it or disable it, and rerun")
     return 0
+
+
+@contextlib.contextmanager
+def _read_as_server():
+    """Access files with the permissions of the server's user, who can name any file in `include` and `aclfile`."""
+    try:
+        with fs.as_user(redis_server.USER):
+            yield
+    except PermissionError as error:
+        raise Refused(
+            f"[ADOPT_FILE_UNREADABLE] the user {redis_server.USER} cannot read {error.filename}, so the server could "
+            "not restart. Correct the configuration or the file's permissions, and rerun"
+        ) from error
+
+
+def _list_foreign_paths(data="", log="", acl=""):
+    """Return those of the data directory, log file and ACL file that the first run would open to the server's user.
+
+    That user must already own the data directory, the directory of the log, and the ACL file or its directory.
+    """
+
+    def is_owned(path):
+        with contextlib.suppress(OSError):
+            return fs.stat(path).st_uid == fs.get_owner(redis_server.USER)[0]
+        return False
+
+    owners = ((data, [data]), (log, [os.path.dirname(log)]), (acl, [acl, acl and os.path.dirname(fs.realpath(acl))]))
+    return [path for path, candidates in owners if path and not any(map(is_owned, candidates))]
 
 
 def _read_text(path):

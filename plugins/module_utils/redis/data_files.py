@@ -283,14 +283,15 @@ def create_safety_copy_directory(settings, label):
 
 def format_safety_copy_message(settings, directory, is_aof=False) -> str:
     names = ("appendonly", "appendfilename", "appenddirname") if is_aof else ("dbfilename",)
-    options = "".join(f" --{name} {settings[name]}" for name in names if settings.get(name))
+    command = [redis_server.BINARY, "--port", "0", "--unixsocket", f"{directory}/s", "--dir", directory]
+    command += [word for name in names if settings.get(name) for word in (f"--{name}", settings[name])]
     loaded = modules.parse_loaded(settings.get("loadmodule", "")).values()
     for words in [words for words in loaded if words[0]] or [[path] for path in modules.list_packaged()]:
-        options += f" --loadmodule {shlex.join(words)}"
+        command += ["--loadmodule", *words]
     return (
-        f"[REDIS_DATA_KEPT] A copy of the previous data is in {directory}. To recover keys, run `{redis_server.BINARY} "
-        f"--port 0 --unixsocket {directory}/s --dir {directory}{options}` as {redis_server.USER} and MIGRATE them from "
-        "that server. Delete the directory when it is no longer needed."
+        f"[REDIS_DATA_KEPT] A copy of the previous data is in {directory}. To recover keys, run "
+        f"`{shlex.join(command)}` as {redis_server.USER} and MIGRATE them from that server. Delete the directory when "
+        "it is no longer needed."
     )
 
 

@@ -11,6 +11,7 @@ from ansible_collections.cistern.core.plugins.module_utils.etcd import plan as m
 from ansible_collections.cistern.core.plugins.module_utils.etcd.options import DATA_DIR, UNIT
 from ansible_collections.cistern.core.plugins.module_utils.host.certificate import OTHER_CA
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import is_loopback
+from ansible_collections.cistern.core.plugins.module_utils.host.quoting import format_extra_variable
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
     parse_integer_or_default,
@@ -153,5 +154,5 @@ def _check_empty_members_can_join(want, reports, listed, excluded):
             yield (
                 f"[ETCD_JOIN_BLOCKED] {names} cannot join etcd while the member {each['name']} is down. Start that "
                 "member, or remove it: delete it from the group citus_etcd and rerun with "
-                f"-e cistern_confirm={each['name']}"
+                f"{format_extra_variable('cistern_confirm', each['name'])}"
             )

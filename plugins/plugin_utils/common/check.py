@@ -1,11 +1,12 @@
 """The base of the actions that validate an inventory. They contact no host and report all errors together."""
 
 from ansible.module_utils.common.validation import check_type_list
-from ansible.plugins.action import ActionBase
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_count
+from ansible_collections.cistern.core.plugins.module_utils.host.quoting import escape_unprintable
 from ansible_collections.cistern.core.plugins.plugin_utils import ansible_compat
 from ansible_collections.cistern.core.plugins.plugin_utils.common import health, hostvars, run_variables
+from ansible_collections.cistern.core.plugins.plugin_utils.common.action import Action
 
 # Every role starts with a check, and Ansible imports its action before it forks the workers of later tasks.
 ansible_compat.preload_jinja_plugins()
@@ -57,7 +58,7 @@ DATA_SAFETY_CODES = {
 }
 
 
-class InventoryCheck(ActionBase):
+class InventoryCheck(Action):
     """The base class of the actions that validate the inventory on the controller.
 
     Subclasses implement validate(). `vars` is the current host's HostVariables and `inventory` its Inventory.
@@ -68,8 +69,7 @@ class InventoryCheck(ActionBase):
     _requires_connection = False
     ROLE = ""
 
-    def run(self, tmp=None, task_vars=None):
-        super().run(tmp, task_vars)
+    def execute(self, args, task_vars):
         # Other roles only read the result. Their plays have other hosts, and may run in batches.
         caller = task_vars.get("role_name", self.ROLE)
         self.is_own_play = hostvars.ROLE_GROUPS.get(caller, caller) == hostvars.ROLE_GROUPS.get(self.ROLE, self.ROLE)
@@ -163,5 +163,7 @@ def build_failure_result(errors):
     }
     lines = []
     for heading, texts in sections.items():
-        lines += [f"{heading} No host was touched.", *(f"- {text}" for text in texts)] if texts else []
+        lines += (
+            [f"{heading} No host was touched.", *(f"- {escape_unprintable(text)}" for text in texts)] if texts else []
+        )
     return {"failed": True, "msg": "\n".join(lines)}

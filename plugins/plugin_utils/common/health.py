@@ -11,6 +11,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
     extract_error_code,
     strip_error_code,
 )
+from ansible_collections.cistern.core.plugins.module_utils.host.quoting import escape_unprintable
 from ansible_collections.cistern.core.plugins.plugin_utils.common.severity import is_critical
 
 VERIFIED = ("__redis_verified", "__citus_verified")
@@ -96,7 +97,11 @@ def build_health_check_result(hosts, strict):
         f"[HEALTH_CHECK_FAILED] The health check found {reason}. Run playbooks/doctor.yml to see the causes and "
         "suggested fixes."
     )
-    return {**result, "failed": True, "msg": "\n".join([heading, *(f"- {text}" for text in failures)])}
+    return {
+        **result,
+        "failed": True,
+        "msg": "\n".join([heading, *(f"- {escape_unprintable(text)}" for text in failures)]),
+    }
 
 
 def _collect_etcd_problems(hosts):

@@ -32,6 +32,7 @@ ROLE_GROUPS = {"redis": "redis", "cache": "redis", "citus": "citus", "app_env": 
 OPT_INS = ("cistern_firewall", "cistern_monitoring")
 # The variables that apply to all roles.
 SHARED_VARIABLES = (*OPT_INS, "cistern_confirm", "cistern_groups", "cistern_ignore_variables", "cistern_target")
+_RESERVED_PREFIXES = ("cistern_", "__cistern_", "__observed", "__site_")
 
 
 def _mark_templates_as_trusted(value):
@@ -80,7 +81,9 @@ class Inventory(Mapping):
         if name not in self._hosts:
             if name not in self:
                 raise KeyError(name)
-            self._hosts[name] = HostVariables(self, name, self._collect_variables(name))
+            raw = self._collect_variables(name)
+            _reject_facts_that_replace_variables(name, raw, self.source.get_registered_variables(name))
+            self._hosts[name] = HostVariables(self, name, raw)
         return self._hosts[name]
 
     def __contains__(self, name):
@@ -322,6 +325,29 @@ class HostVariables(Mapping):
     def evaluate(self):
         """A function that evaluates the Jinja templates in a raw value, using this host's variables."""
         return self.inventory.source.create_template_evaluator({**DEFAULTS, **self._raw})
+
+
+def _reject_facts_that_replace_variables(host, raw, registered):
+    """Raise AnsibleError if a fact has become the value of a variable that the roles use.
+
+    Any module result can contain facts, and by default they override the inventory. A compromised host could thus
+    choose paths on the controller, or confirm a risk.
+    """
+    facts = raw.get("ansible_facts") or {}
+    names = [name for name in facts if name in raw and name not in registered and _is_used_by_roles(name)]
+    if names := [name for name in names if raw[name] == facts[name]]:
+        raise AnsibleError(
+            f"[VAR_SET_BY_HOST] {host} returned facts that replace the variables {sorted(names)}. The host may be "
+            "compromised. If a task of yours sets these facts, rename them and rerun with --flush-cache"
+        )
+
+
+def _is_used_by_roles(name):
+    if name in ("inventory_hostname", "inventory_dir", "group_names") or name.startswith(_RESERVED_PREFIXES):
+        return True
+    roles = [role for role in role_files.list_roles() if name.lstrip("_").startswith(role)]
+    is_private = name.startswith("__") and bool(roles)
+    return is_private or name in DEFAULTS or any(name in role_files.load_role_argument_spec(role) for role in roles)
 
 
 def _is_role_default(variable, raw):

@@ -8,6 +8,8 @@ import socket
 import time
 from pathlib import Path
 
+from ansible_collections.cistern.core.plugins.module_utils.host.quoting import escape_unprintable
+
 POLL_SECONDS = 3
 
 
@@ -44,7 +46,7 @@ def build_lock_holder_record(pid, playbook):
 
 
 def describe_lock_holder(holder):
-    return "{user}@{controller} ({playbook}, PID {pid}) since {since}".format(**holder)
+    return escape_unprintable("{user}@{controller} ({playbook}, PID {pid}) since {since}".format(**holder))
 
 
 def is_lock_holder_running(holder):
@@ -108,7 +110,7 @@ def _read_process_start_time(pid):
             os.kill(pid, 0)
             return ""
         # Fields 3 (state) and 22 (starttime) of proc_pid_stat(5).
-        fields = Path(f"/proc/{pid}/stat").read_bytes().rpartition(b")")[2].decode().split()
+        fields = Path(f"/proc/{int(pid)}/stat").read_bytes().rpartition(b")")[2].decode().split()
     except OSError:
         return None
     return None if fields[0] == "Z" else fields[19]

@@ -7,6 +7,7 @@ work. The optional `notes` are added to those of the final result.
 
 import time
 
+from ansible_collections.cistern.core.plugins.module_utils.host.quoting import escape_unprintable
 from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
 
 
@@ -34,7 +35,7 @@ class PollingAction(ReportingAction):
             args.update(moving.get("follow", {}))
             if moving["message"] != last_message:
                 last_message = moving["message"]
-                self._display.display(f"  {task_vars['inventory_hostname']}: {last_message}")
+                self._display.display(f"  {task_vars['inventory_hostname']}: {escape_unprintable(last_message)}")
 
 
 def merge_module_results(total, result):

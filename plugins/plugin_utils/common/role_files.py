@@ -19,6 +19,11 @@ def read_role_file(role, path):
     return load_yaml_file(ROLES / role / path)
 
 
+@functools.cache
+def list_roles():
+    return sorted(path.name for path in ROLES.iterdir() if path.is_dir())
+
+
 def load_all_defaults():
     """Return the default variables of all roles, unevaluated."""
     return {

@@ -123,14 +123,14 @@ class Diagnosis:
 
 
 def quote_shell_argument(text):
-    """Quote a value as one shell word."""
-    return shlex.quote(str(text))
+    """Quote a value as one shell word. A leading hyphen gets the prefix ./, so that the word is not an option."""
+    return shlex.quote(f"./{text}" if str(text).startswith("-") else str(text))
 
 
 def format_port_test_command(end):
     """Return an `nc` command that tests a TCP connection to the endpoint `end`, given as "address:port"."""
     address, port = split_endpoint(end)
-    return f"nc -vz {quote_shell_argument(address)} {port}"
+    return f"nc -vz {quote_shell_argument(address)} {quote_shell_argument(port)}"
 
 
 def split_endpoint(endpoint):

@@ -5,6 +5,7 @@ the operator's inventory defines.
 """
 
 import os.path
+import re
 import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
@@ -28,6 +29,13 @@ INPUT_VARIABLES = (*COPIED_VARIABLES, "redis_address", "redis_users")
 # CONFIG GET does not report these directives, so they are copied from the configuration file.
 FILE_DIRECTIVES = ("loadmodule", "rename-command")
 UNRESTRICTED_RULES = {"on", "nopass", "~*", "&*", "+@all", "alldbs", "sanitize-payload"}
+# The directories of the packages.
+USUAL_PATH = re.compile(r"(/etc|/run|/var/(lib|log|run))/redis(-[\w-]+)?(/.*)?")
+# Paths and addresses become part of systemd units, logrotate's configuration and firewall rules.
+SAFE_WORD = re.compile(r"[\w.:/@*+-]*", re.ASCII)
+FILE_TYPES = ("path", "filename")
+PATH_VARIABLES = ("redis_data_dir", "redis_log_file", "redis_sentinel_log_file")
+ADDRESS_VARIABLES = ("redis_address", "redis_bind", "redis_sentinel_bind")
 
 
 class Adopted(typing.NamedTuple):
@@ -46,7 +54,8 @@ class Adopted(typing.NamedTuple):
 def describe_deployment(name, hosts) -> Adopted:
     """Return the inventory of the deployment that consists of `hosts`, which is {name: host}.
 
-    Raises Refused if the hosts are not one complete deployment, or if the first run would lose data or users.
+    Raises Refused if the hosts are not one complete deployment, or if the first run would lose data or users or give
+    the server's user more access.
     """
     instances = {host: each["instance"] for host, each in hosts.items() if each["instance"]}
     if not instances:
@@ -77,7 +86,7 @@ def describe_deployment(name, hosts) -> Adopted:
         found[host] = {
             key: value for key, value in found[host].items() if (key, value) not in _list_default_paths(given)
         }
-        notes += _find_custom_log_directories(host, found[host])
+        _check_paths_and_addresses(host, found[host], hosts[host], notes)
         if hosts[host]["is_held"]:
             found[host]["redis_package_hold"] = True
     return Adopted(name, found, list(instances), list(sentinels), list(dict.fromkeys(notes)))
@@ -351,14 +360,41 @@ def _list_default_paths(given):
     ]
 
 
-def _find_custom_log_directories(host, variables):
-    paths = [variables.get(name) for name in ("redis_log_file", "redis_sentinel_log_file")]
-    return [
-        f"[ADOPT_NOT_EXPRESSED] {host}: the first run gives the log directory {directory} to redis:adm with mode 2750. "
-        "If other services use that directory, choose another log file"
-        for directory in [os.path.dirname(path) for path in paths if path]
-        if directory != "/var/log/redis"
-    ]
+def _check_paths_and_addresses(host, variables, inspected, notes):
+    """Raise Refused if the first run would give the server's user more access. Removes such log files instead.
+
+    A client or the server's user may have chosen these values, and the first run uses them as root.
+    """
+    known, directives = schema.load_directives(), variables.get("redis_host_config", {})
+    files = {name: value for name, value in directives.items() if known.get(name, {}).get("type") in FILE_TYPES}
+    files |= {name: variables[name] for name in PATH_VARIABLES if name in variables}
+    for name, value in (files | {name: variables.get(name, "") for name in ADDRESS_VARIABLES}).items():
+        for word in value if isinstance(value, list) else [value]:
+            if not SAFE_WORD.fullmatch(word) or ".." in word.split("/"):
+                raise Refused(
+                    f"[ADOPT_VALUE_UNSAFE] {host}: {name} would be {word!r}, which contains .. or a special character. "
+                    "If you did not set it, find out who did. Change it on the server, and rerun"
+                )
+    foreign = {path for part in ("instance", "sentinel") for path in (inspected[part] or {}).get("foreign_paths", [])}
+    paths = [(name, value) for name, value in files.items() if value.startswith("/")]
+    for name, path in [*paths, *(("loadmodule", line) for line in directives.get("loadmodule", []))]:
+        if path in foreign and name.endswith("log_file"):
+            del variables[name]
+            notes.append(
+                f"[ADOPT_NOT_EXPRESSED] {host}: the directory of {path} does not belong to the user redis, so the "
+                f"inventory omits {name}. The first run moves the log to /var/log/redis"
+            )
+        elif path in foreign:
+            raise Refused(
+                f"[ADOPT_PATH_NOT_OWNED] {host}: {name} would be {path}, which does not belong to the user redis, and "
+                "the first run would give that user access. If you did not set it, find out who did, and correct it "
+                "on the server. Otherwise make redis its owner, and rerun"
+            )
+        elif not USUAL_PATH.fullmatch(path):
+            effect = " The first run gives its directory to redis:adm with mode 2750." * name.endswith("log_file")
+            notes.append(
+                f"[ADOPT_PATH_CUSTOM] {host}: {name} is {path}.{effect} Confirm that an administrator chose this path"
+            )
 
 
 def _describe_password(host, variable, server, notes):

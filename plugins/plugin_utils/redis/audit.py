@@ -3,6 +3,7 @@
 import re
 
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_count
+from ansible_collections.cistern.core.plugins.module_utils.host.quoting import quote_yaml
 from ansible_collections.cistern.core.plugins.module_utils.redis import commands as redis_commands
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
@@ -199,7 +200,9 @@ def _suggest_acl_rules_to_replace_default_user(each, mode):
         redis_commands.CLIENTS,
         *([redis_commands.CLIENTS_OF_CLUSTER] if modes.get_mode_by_name(mode).has_slots else []),
     ]
-    own = [f"+{name}" for name in sorted(each["calls"]) if name not in each["shared_commands"]]
+    own = [
+        f"+{_replace_special_characters(name)}" for name in sorted(each["calls"]) if name not in each["shared_commands"]
+    ]
     # Channel rules do not exist before Redis 6.2.
     channels = ["&<its channels>*"] if CHANNEL_COMMANDS & {*each["calls"]} and "&" in user["rules"] else []
     return {user["name"]: " ".join([*clients, *own, "~<its keys>*", *channels])}
@@ -211,17 +214,19 @@ def _suggest_rules_for_denials(each):
     names = {user["name"] for user in each["users"] if not user["name"].startswith(redis_users.PREFIX)}
     for one in each["denied"]:
         if one["reason"] in RULE_PREFIXES and one["user"] in names - {redis_users.DEFAULT}:
-            what = one["object"] if one["reason"] == "command" else _convert_name_to_acl_pattern(one["object"])
-            found.setdefault(one["user"], set()).add(RULE_PREFIXES[one["reason"]] + what)
+            convert = _replace_special_characters if one["reason"] == "command" else _convert_name_to_acl_pattern
+            found.setdefault(one["user"], set()).add(RULE_PREFIXES[one["reason"]] + convert(one["object"]))
     return {user: " ".join(sorted(rules)) for user, rules in sorted(found.items())}
 
 
-def _convert_name_to_acl_pattern(name):
-    """Convert a key or channel name to an ACL glob pattern, such as user:* for user:42.
+def _replace_special_characters(name):
+    """Replace the characters that are special in an ACL rule, in YAML or in a template with "?"."""
+    return re.sub(r"[^\w.:/|@=+{}-]|\{(?=\{)|:\Z", "?", name)
 
-    Characters that are invalid in a rule become "?".
-    """
-    safe = re.sub(r"[\s*?\[\]\\\"']", "?", name)
+
+def _convert_name_to_acl_pattern(name):
+    """Convert a key or channel name to an ACL glob pattern, such as user:* for user:42."""
+    safe = _replace_special_characters(name)
     found = re.sub(r"(?<=:)[^:]*\d[^:]*|\d+", "*", safe)
     # A purely numeric name would become a pattern that matches everything.
     return found if found.strip("*:") else safe
@@ -236,14 +241,16 @@ def _format_suggested_acl_rules(each):
     by_default = rules.pop(redis_users.DEFAULT, "")
     if rules:
         text += ["", "  To allow the denied requests, add these rules in redis_users:"]
-        text += [f"    {user}: {more}" for user, more in rules.items()]
+        text += [f"    {quote_yaml(user)}: {more}" for user, more in rules.items()]
     if by_default:
         text += [
             "",
             "  Clients connect as default, which has all permissions. This user covers the commands in use:",
             f"    redis_users: [{{name: <application>, rules: '{by_default}', password: <from the vault>}}]",
         ]
-        ambiguous = " ".join(f"+{name}" for name in sorted(each["calls"]) if name in each["shared_commands"])
+        ambiguous = " ".join(
+            f"+{_replace_special_characters(name)}" for name in sorted(each["calls"]) if name in each["shared_commands"]
+        )
         text += (
             [f"    Add any of these that the application sends (other clients use them): {ambiguous}"]
             if ambiguous

@@ -43,30 +43,32 @@
       delegate_to: localhost
       register: __redis_transfer_local
 
-    - name: Download the backup
-      ansible.builtin.fetch:
-        src: "{{ __redis_transfer_remote.path }}"
-        dest: "{{ __redis_transfer_local.path }}/dump.rdb"
-        flat: true
-      become: false
-      delegate_to: "{{ __redis_transfer.host }}"
+    # The removal must not run before the task above has registered the path, which a host could otherwise supply as a fact.
+    - name: Copy the backup through the controller
+      block:
+        - name: Download the backup
+          ansible.builtin.fetch:
+            src: "{{ __redis_transfer_remote.path }}"
+            dest: "{{ __redis_transfer_local.path }}/dump.rdb"
+            flat: true
+          become: false
+          delegate_to: "{{ __redis_transfer.host }}"
 
-    - name: Upload the backup to the primary
-      ansible.builtin.copy:
-        src: "{{ __redis_transfer_local.path }}/dump.rdb"
-        dest: "{{ __redis_transfer.path }}"
-        decrypt: false
-        mode: '0600'
-      diff: false
+        - name: Upload the backup to the primary
+          ansible.builtin.copy:
+            src: "{{ __redis_transfer_local.path }}/dump.rdb"
+            dest: "{{ __redis_transfer.path }}"
+            decrypt: false
+            mode: '0600'
+          diff: false
+      always:
+        - name: Remove the copy on the controller
+          ansible.builtin.file:
+            path: "{{ __redis_transfer_local.path }}"
+            state: absent
+          become: false
+          delegate_to: localhost
   always:
-    - name: Remove the copy on the controller
-      ansible.builtin.file:
-        path: "{{ __redis_transfer_local.path }}"
-        state: absent
-      become: false
-      delegate_to: localhost
-      when: __redis_transfer_local.path is defined
-
     - name: Remove the exported file
       ansible.builtin.file:
         path: "{{ __redis_transfer_remote.path }}"

@@ -4,7 +4,11 @@ import base64
 import hashlib
 import json
 import os
+import re
+import shutil
 import subprocess
+import tempfile
+from pathlib import Path
 from unittest import mock
 
 import pytest
@@ -34,7 +38,9 @@ def adopt(servers, password="", **variables):
         result = server.host.run("redis_inspect", {"directory": "/etc/redis/", "password": password})
         state = json.loads(base64.b64decode(result["state"]))
         hosts[server.name] = {**state, "variables": {"ansible_host": server.address, **variables}}
-    return adoption.describe_deployment("cache", hosts)
+    # A simulated host has its directories below a temporary one.
+    with mock.patch.object(adoption, "USUAL_PATH", re.compile(f".*{adoption.USUAL_PATH.pattern}")):
+        return adoption.describe_deployment("cache", hosts)
 
 
 def manage(network, adopted, servers, sentinels=()):
@@ -232,3 +238,37 @@ def test_refuses_host_without_a_running_packaged_unit(network, enabled, code):
 def test_refuses_server_without_the_config_command(network):
     with raises(ModuleFailed, "REDIS_COMMAND_UNAVAILABLE", "CONFIG"):
         adopt([start_server(network, {"rename-command": 'CONFIG ""'})])
+
+
+needs_root = pytest.mark.skipif(os.getuid() != 0, reason="needs files of two users")
+
+
+@needs_root
+def test_refuses_data_directory_that_the_service_user_does_not_own(network):
+    server = start_server(network, {"enable-protected-configs": "yes"})
+    directory = server.host.make_directory("/etc/cron.d")
+    server.call("CONFIG SET", "dir", str(directory))
+    assert Message("ADOPT_PATH_CUSTOM", directory) in adopt([server]).notes
+    shutil.chown(directory, "nobody")
+    with raises(Refused, "ADOPT_PATH_NOT_OWNED", directory):
+        adopt([server])
+
+
+@needs_root
+@pytest.mark.parametrize(("directive", "line"), [("include", "requirepass {}"), ("aclfile", "user default on >{}")])
+def test_reads_only_files_that_the_service_user_can_read(network, monkeypatch, directive, line):
+    """The server accepts the password in the file, so a login shows that the file was read."""
+    server = start_server(network)
+    monkeypatch.setitem(server.host.overrides, "module_utils.redis.client.USER", "nobody")
+    with tempfile.TemporaryDirectory() as directory:
+        config, secret = Path(directory, "redis.conf"), Path(directory, "secret")
+        secret.write_text(line.format(PASSWORD))
+        config.write_text(f"bind {server.address}\nport {server.port}\n{directive} {secret}\n")
+        for path, mode in ((config.parent, 0o755), (config, 0o644), (secret, 0o644)):
+            path.chmod(mode)
+        # After the login, the module finds that the server has another configuration file.
+        with raises(ModuleFailed, "ADOPT_SERVICE_UNSUPPORTED", config):
+            server.host.run("redis_inspect", {"directory": directory})
+        secret.chmod(0o640)
+        with raises(ModuleFailed, *(["ADOPT_LOGIN_FAILED"] if directive == "include" else ["ADOPT_FILE_UNREADABLE", secret])):
+            server.host.run("redis_inspect", {"directory": directory})

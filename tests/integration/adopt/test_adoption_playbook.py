@@ -19,13 +19,15 @@ def states(module_network):
     directives = {"requirepass": PASSWORD, "masterauth": PASSWORD, "user orders": f"on >{USER_PASSWORD} ~{{#a}}* +get"}
     primary = start_server(module_network, directives, "old1")
     replica = start_replica(module_network, primary, directives | {"replica-priority": 5}, "old2")
-    hosts, found = [primary.host, replica.host, module_network.add_host("old3")], {}
+    hosts = [primary.host, replica.host, module_network.add_host("old3")]
     start_sentinels(hosts, primary, "main", {"down-after-milliseconds": 30000})
-    for host in hosts:
-        text = base64.b64decode(host.run("redis_inspect", {"directory": "/etc/redis/"})["state"]).decode()
-        text = text.replace(str(host.root), "").replace(module_network.prefix, "192.0.2")
-        found[host.name] = {"state": base64.b64encode(text.encode()).decode()}
-    return found
+    return {host.name: inspect(module_network, host) for host in hosts}
+
+
+def inspect(network, host):
+    text = base64.b64decode(host.run("redis_inspect", {"directory": "/etc/redis/"})["state"]).decode()
+    text = text.replace(str(host.root), "").replace(network.prefix, "192.0.2")
+    return {"state": base64.b64encode(text.encode()).decode()}
 
 
 @pytest.fixture
@@ -102,3 +104,27 @@ def test_reports_the_error_of_a_host_and_writes_nothing(adopt, vault, tmp_path):
     code, output = adopt(*vault, old2={"failed": True, "msg": "[ADOPT_LOGIN_FAILED] wrong password"})
     assert code and Message("ADOPT_LOGIN_FAILED", "old2") in extract_messages(output), output
     assert not (tmp_path / "new").exists()
+
+
+@pytest.mark.parametrize(
+    ("directive", "value"),
+    [
+        # YAML ends a comment at U+2028. The padding moves the rest to a line of its own.
+        ("masteruser", "x" * 137 + """ x\u2028all: {"vars":{"redis_zone":"{{lookup('pipe','>$MARKER')}}"}}\u2028#"""),
+        (
+            "tls-key-file-pass",
+            "#jinja2:variable_start_string:'[[',variable_end_string:']]'\n[[lookup('pipe','>$MARKER')]]",
+        ),
+    ],
+    ids=["comment", "template"],
+)
+def test_redis_client_cannot_run_a_command_on_the_controller(
+    network, adopt, vault, tmp_path, monkeypatch, directive, value
+):
+    monkeypatch.setenv("MARKER", str(tmp_path / "marker"))
+    server = start_server(network, name="old1")
+    server.call("CONFIG SET", directive, value)
+    output = adopt(*vault, "--limit", "old1", old1=inspect(network, server.host))[1]
+    assert (tmp_path / "new/hosts.yml").exists(), output
+    output = plays.Play(["playbooks/redis_validate.yml", "-i", f"{tmp_path}/new", *vault]).communicate(300)[0]
+    assert "Validate the Redis variables" in output and not (tmp_path / "marker").exists(), output

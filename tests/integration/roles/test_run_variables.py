@@ -19,7 +19,10 @@ GROUPS = {
 REMOVAL = {"cistern_target": "cache", "cistern_confirm": "cache", "redis_remove_data": True}
 OPTIONS = {
     **REMOVAL,
-    **{"citus_remove_data": True, "cache_flush": "yes", "cache_event": "sent", "cache_family": "message"},
+    "citus_remove_data": True,
+    "cache_flush": "yes",
+    "cache_event": "sent",
+    "cache_family": "message",
     **{f"redis_restore_{name}": "other" for name in ("to", "source", "families")},
     **{f"citus_restore_{name}": "other" for name in ("to", "source")},
 }

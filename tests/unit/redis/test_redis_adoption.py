@@ -78,7 +78,10 @@ def test_keeps_the_package_hold():
     ("change", "value"),
     [
         ({"instance": {"settings": {"masteruser": "replicator"}}}, "replicator"),
-        ({"instance": {"settings": {"logfile": "/var/log/redis.log"}}}, "/var/log"),
+        (
+            {"instance": {"settings": {"logfile": "/var/log/a.log"}, "foreign_paths": ["/var/log/a.log"]}},
+            "/var/log/a.log",
+        ),
         ({"instance": {"users": {"default": {"rules": ["on", "#hash", "~*", "+@all", "-flushall"]}}}}, "default"),
         (change_monitor(quorum="3"), "quorum"),
         (change_monitor(**{"notification-script": "/opt/page"}), "/opt/page"),
@@ -88,6 +91,15 @@ def test_reports_state_that_the_first_run_changes(change, value):
     adopted = adopt(old2=change)
     assert adopted.notes == [Message("ADOPT_NOT_EXPRESSED", "old2", value)]
     assert "masteruser" not in adopted.hosts["old2"]["redis_host_config"]
+    assert "redis_log_file" not in adopted.hosts["old2"]
+
+
+@pytest.mark.parametrize("name", ["dir", "logfile", "aclfile", "unixsocket", "tls-key-file"])
+def test_reports_paths_outside_the_directories_of_the_package(name):
+    assert adopt(old2={"instance": {"settings": {name: "/srv/a/b"}}}).notes == [
+        Message("ADOPT_PATH_CUSTOM", "/srv/a/b")
+    ]
+    assert adopt(old2={"instance": {"settings": {name: "/var/lib/redis/b"}}}).notes == []
 
 
 @pytest.mark.parametrize(
@@ -100,6 +112,7 @@ def test_reports_state_that_the_first_run_changes(change, value):
         ({"old3": change_monitor(peers=["192.0.2.9 26379"])}, "ADOPT_MEMBER_MISSING"),
         ({"has_sentinel": False, "old1": {"instance": {"sentinels": 3}}}, "ADOPT_MEMBER_MISSING"),
         ({"old1": {"instance": {"settings": {"loadmodule": "search"}}}}, "ADOPT_STATE_UNSAVED"),
+        ({"old1": {"instance": {"settings": {"aclfile": "/a"}, "foreign_paths": ["/a"]}}}, "ADOPT_PATH_NOT_OWNED"),
     ],
 )
 def test_refuses_incomplete_or_unsupported_deployment(changes, code):

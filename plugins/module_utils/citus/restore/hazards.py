@@ -3,6 +3,7 @@
 A step is a node's Plan with its phase in "do" and its "host".
 """
 
+from ansible_collections.cistern.core.plugins.module_utils.host.quoting import format_extra_variable
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, Risk
 
 SPARE_BYTES = 1 << 30
@@ -28,10 +29,11 @@ def _find_risks_of_fetching_backup(step, _want, have):
 def _find_risks_of_replacing_data(step, want, have):
     drop = have["shrunk"].get(step["point"])
     if drop and not step["is_resumed"]:
+        option = format_extra_variable("citus_restore_to", drop["from"])
         yield Risk(
             f"[RESTORE_BACKUP_SHRUNK] Restore point {step['point']} has {drop['after']} {drop['measure']}, down from "
             f"{drop['before']} in an earlier restore point, so it may have been created after a data loss.",
-            f"Restore the last point before the drop with -e citus_restore_to={drop['from']} instead.",
+            f"Restore the last point before the drop with {option} instead.",
             want["database"],
         )
 

@@ -4,6 +4,7 @@ See observe.py for the shapes. Each message names the variable, its location, th
 """
 
 import ipaddress
+import shlex
 
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import unit_conflicts
 
@@ -114,13 +115,18 @@ def _describe_process(process):
     return f"{name} ({', '.join(each for each in details if each)})" if any(details) else name
 
 
+def _quote_unit(unit):
+    """Quote a unit name for a shell. It is read from a control group, which a user's own processes can name."""
+    return ("-- " if unit.startswith("-") else "") + shlex.quote(unit)
+
+
 def _describe_conflict_remedy(process, found, port=None):
     if not process:
         return "stop it"
     if process["program"].endswith(PROXIES):
         return f"stop the container that publishes it (docker ps --filter publish={port})"
     if process["unit"].endswith(UNITS):
-        text = f"stop and disable it (systemctl disable --now {process['unit']})"
+        text = f"stop and disable it (systemctl disable --now {_quote_unit(process['unit'])})"
     else:
         text = "stop it and disable whatever starts it"
     shares_directory = process["pid"] in [each["pid"] for each in found["servers"]]
@@ -160,11 +166,12 @@ def _find_postgres_cluster_port_conflicts(claims, found):
                     f"that cluster, or change citus_cluster and {claim['variable']} to create a separate one"
                 )
                 continue
+            words = shlex.join([str(version), name])
             yield (
                 f"[HOST_POSTGRESQL_PORT_CONFLICT] {claim['label']}: {text}; change {claim['variable']}, "
                 "move that cluster to another port "
-                f"(pg_conftool {version} {name} set port N; pg_ctlcluster {version} {name} restart), or drop it if "
-                f"its data is not needed (pg_dropcluster --stop {version} {name})"
+                f"(pg_conftool {words} set port N; pg_ctlcluster {words} restart), or drop it if "
+                f"its data is not needed (pg_dropcluster --stop {words})"
             )
 
 
@@ -208,7 +215,7 @@ def _find_conflicts_at_next_boot(claims, found):
                 f"[HOST_CONFLICT_AT_BOOT] {claim['label']}: {resource} on {claims['host']} "
                 f"is also used by {each['unit']} "
                 f"({each['program']} {each['conf']}), which is stopped but starts at boot; "
-                f"disable it (systemctl disable {each['unit']}), or change {claim['variable']}"
+                f"disable it (systemctl disable {_quote_unit(each['unit'])}), or change {claim['variable']}"
             )
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 import typing
 
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, Risk
@@ -81,7 +82,7 @@ def _find_risks_of_removal(step: Step, want: Want, have: Have) -> typing.Iterato
             yield Risk(
                 f"[SENTINEL_REMOVAL_HAS_MONITORS] The removal would stop a Sentinel that also monitors {name}, which "
                 "is not in the inventory.",
-                f"Move that monitor to another Sentinel, then run `SENTINEL REMOVE {name}` on this one.",
+                f"Move that monitor to another Sentinel, then run `SENTINEL REMOVE {shlex.quote(name)}` on this one.",
             )
 
 

@@ -10,6 +10,7 @@ import typing
 from ansible_collections.cistern.core.plugins.module_utils.host import fs
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, LosesData, Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.quoting import format_extra_variable
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
 from ansible_collections.cistern.core.plugins.module_utils.redis import value
@@ -215,7 +216,8 @@ class Restore:
         if has_data(client):
             saved = self._back_up_current_data(client)
             self.way_back = self.way_back or saved
-            self.report(f"[RESTORE_ROLLBACK_POINT] to undo this restore, use -e redis_restore_to={saved}")
+            option = format_extra_variable("redis_restore_to", saved)
+            self.report(f"[RESTORE_ROLLBACK_POINT] to undo this restore, use {option}")
         restore_observe.write_journal(
             self.programs.state, {"snapshot": self.want["snapshot"]["id"], "way_back": self.way_back}
         )

@@ -1,5 +1,6 @@
 """Declare which steps of a Redis restore can lose data or block writes. For Redis Cluster, see shards/plan.py."""
 
+from ansible_collections.cistern.core.plugins.module_utils.host.quoting import format_extra_variable
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, Risk
 
 SAVED_FIRST = "The current data is saved to the repository first."
@@ -14,10 +15,11 @@ def find_risk_of_restoring_much_smaller_backup(deployment, snapshot, journal):
     drop = snapshot.get("shrunk")
     if drop and (journal or {}).get("snapshot") != snapshot["id"]:
         when = " at the requested time" if snapshot.get("moment") else ""
+        option = format_extra_variable("redis_restore_to", drop["from"])
         yield Risk(
             f"[RESTORE_BACKUP_SHRUNK] Backup {snapshot['id']} has {drop['after']} {drop['measure']}{when}, down from "
             f"{drop['before']} in an earlier backup, so it may have been taken after a data loss.",
-            f"Restore the last backup before the drop with -e redis_restore_to={drop['from']} instead.",
+            f"Restore the last backup before the drop with {option} instead.",
             deployment,
         )
 

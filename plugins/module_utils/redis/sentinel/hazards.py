@@ -1,5 +1,8 @@
 """Declare which changes to a Sentinel can lose data or block writes, and assess their risks."""
 
+import shlex
+
+from ansible_collections.cistern.core.plugins.module_utils.host.quoting import quote_yaml
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, Risk
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Have, Step, Want
@@ -19,8 +22,8 @@ def _find_duplicate_monitor_risks(step: Step, want: Want, have: Have):
             yield Risk(
                 f"[SENTINEL_MONITOR_NAME_CONFLICT] Sentinel already monitors the servers of {step['name']} under the "
                 f"master name {name}. Monitoring them under a second name would cause conflicting failovers.",
-                f"Set redis_sentinel_master_name: {name}. If no client uses that name, you can instead run "
-                f"`SENTINEL REMOVE {name}` on every Sentinel.",
+                f"Set redis_sentinel_master_name: {quote_yaml(name)}. If no client uses that name, you can instead "
+                f"run `SENTINEL REMOVE {shlex.quote(name)}` on every Sentinel.",
             )
 
 

@@ -15,7 +15,8 @@ def collect_findings(case):
         yield from _check_env_file(case, host, want, state)
         if package := state.get("missing_package"):
             text = f"Without {package}, the doctor cannot check the contents of {want['path']} or its connections."
-            yield case.make_finding("env-not-inspected", host, text, {}, f"apt-get install {package}")
+            install = f"apt-get install {quote_shell_argument(package)}"
+            yield case.make_finding("env-not-inspected", host, text, {}, install)
         elif state["exists"]:
             yield from _check_sentinel_connections(case, host, state)
             yield from _check_redis_connections(case, host, state)

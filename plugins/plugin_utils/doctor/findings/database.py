@@ -125,7 +125,8 @@ def _check_application_database_connection(case, host, database):
     if package:
         subject = "certificate expiry" if database["login"] else "login and certificate"
         text = f"Without {package}, the doctor cannot check the {subject} of the database at {endpoint}."
-        yield case.make_finding("env-database-not-inspected", host, text, {}, f"apt-get install {package}")
+        install = f"apt-get install {quote_shell_argument(package)}"
+        yield case.make_finding("env-database-not-inspected", host, text, {}, install)
     if not database["connects"]:
         if not _is_coordinator_down(case):
             text = f"The application cannot reach the database at {endpoint}."

@@ -84,7 +84,7 @@ def _check_kernel_settings(case, host, machine):
             host,
             "net.core.somaxconn limits the connection backlog to less than tcp-backlog.",
             {**evidence, "net.core.somaxconn": f"{limit} connections", "tcp-backlog": f"{backlog} connections"},
-            f"sysctl net.core.somaxconn={backlog}" if evidence else fix,
+            f"sysctl net.core.somaxconn={int(backlog)}" if evidence else fix,
             severity,
         )
 

@@ -15,6 +15,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import
     format_redis_cli,
     get_flavor,
     join_names,
+    quote_shell_argument,
 )
 
 FAILURE_FLAGS = {"fail", "fail?"}
@@ -121,7 +122,7 @@ def collect_findings(case):
 def _check_nodes_missing_from_inventory(case, cluster):
     """Report cluster nodes that are not in the inventory, including failed nodes that the cluster still lists."""
     first, *_others = cluster.views
-    nodes = " ".join(str(Endpoint(*endpoint.rsplit(" ", 1))) for endpoint in cluster.views)
+    nodes = " ".join(quote_shell_argument(Endpoint(*endpoint.rsplit(" ", 1))) for endpoint in cluster.views)
     for each in cluster_state.find_nodes_not_in_inventory(cluster.want, {"nodes": cluster.views}):
         if each.id in cluster.now.endpoints or _may_be_unresponsive_inventory_node(cluster, each):
             continue
@@ -138,7 +139,7 @@ def _check_nodes_missing_from_inventory(case, cluster):
         command = " ".join(
             [f"{get_flavor(server).name}-cli", *options, f"-u redis{'s' * ('--tls' in options)}://$node"]
         )
-        fix = f"for node in {nodes}; do {command} cluster forget {each.id}; done"
+        fix = f"for node in {nodes}; do {command} cluster forget {quote_shell_argument(each.id)}; done"
         if each.lost:
             message = f"{cluster.name} still lists a failed node that is not in the inventory."
             yield case.make_finding("cluster-node-gone", cluster.hosts[first], message, evidence, fix)

@@ -9,6 +9,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import
     format_percent,
     format_redis_cli,
     join_names,
+    quote_shell_argument,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.members import (
     get_expected_redis_instance,
@@ -97,7 +98,8 @@ def _check_keys_in_unowned_slots(case, cluster):
                 "served by": cluster.get_host_for_node_id(owner),
                 "after the fix, run": case.format_playbook_command("redis"),
             }
-            mark = format_redis_cli(get_expected_redis_instance(case, host), f"cluster setslot $slot importing {owner}")
+            server = get_expected_redis_instance(case, host)
+            mark = format_redis_cli(server, "cluster setslot $slot importing", quote_shell_argument(owner))
             # Keep the command short. The next run of the doctor reports the remaining slots.
             ranges = redis_slots.convert_to_ranges(slot for slot in slots if cluster.now.owner[slot] == owner)[
                 :MAX_RANGES_PER_COMMAND

@@ -24,7 +24,7 @@ def collect_findings(case: Diagnosis) -> Iterator[Finding]:
             machines.setdefault(case.want["hosts"][host]["machine"], []).append((host, want, state))
     for servers in machines.values():
         host, want, state = servers[0]
-        pending = state.get("updates", {})
+        pending = _select_valid_updates(state)
         if pending and all(matches_pin(each["offered"], want.get("pin", "")) for each in pending.values()):
             fix = _format_redis_fix(case, [name for name, _want, _state in servers], want, pending)
             yield _make_finding(case, "redis", host, pending, fix)
@@ -32,13 +32,22 @@ def collect_findings(case: Diagnosis) -> Iterator[Finding]:
         # citus_version does not apply to the PostgreSQL package.
         pending = {
             name: each
-            for name, each in state.get("updates", {}).items()
+            for name, each in _select_valid_updates(state).items()
             if re.fullmatch(r"postgresql-\d+", name) or matches_pin(each["offered"], want.get("pin", ""))
         }
         if pending:
             target = quote_shell_argument(f"cistern_target={case.want['cluster'].get('database') or 'citus'}")
             fix = case.format_playbook_command("citus_upgrade", f"-e {target}")
             yield _make_finding(case, "citus", host, pending, fix)
+
+
+def _select_valid_updates(state: dict) -> dict:
+    """Return the updates whose names and versions follow Debian Policy 5.6. Ansible evaluates those in a fix."""
+    return {
+        name: each
+        for name, each in state.get("updates", {}).items()
+        if re.fullmatch(r"[a-z0-9][a-z0-9.+-]*", name) and re.fullmatch(r"[0-9][A-Za-z0-9.+~:-]*", each["offered"])
+    }
 
 
 def _make_finding(case: Diagnosis, part: str, host: str, pending: dict, fix: str) -> Finding:

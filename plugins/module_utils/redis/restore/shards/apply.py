@@ -10,6 +10,7 @@ import typing
 from ansible_collections.cistern.core.plugins.module_utils.host import fs
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, LosesData, Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.quoting import format_extra_variable
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import cluster_state
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import ERRORS, Nodes
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore import observe as restore_observe
@@ -154,7 +155,8 @@ class Restore:
         if any(has_data(self.nodes.client(each)) for each in set(self._sender.list_slot_owners())):
             saved = self.programs.run_backup_operation("save")["id"]
             self.journal.setdefault("way_back", saved)
-            self.report(f"[RESTORE_ROLLBACK_BACKUP] to undo this restore, use -e redis_restore_to={saved}")
+            option = format_extra_variable("redis_restore_to", saved)
+            self.report(f"[RESTORE_ROLLBACK_BACKUP] to undo this restore, use {option}")
         self.journal["snapshot"] = self.want["snapshot"]["id"]
         restore_observe.write_journal(self.programs.state, self.journal)
 

@@ -1,0 +1,43 @@
+"""Put text from a server into messages and remedies so that it stays text. For a shell word, use shlex.quote()."""
+
+import re
+import shlex
+
+# Strings that need no quoting in a shell, in `-e name=value` or in YAML.
+_PLAIN = re.compile(r"[\w/][\w.,:/@+-]*(?<!:)", re.ASCII)
+
+
+def escape_unprintable(text: str) -> str:
+    r"""Return `text` as one line, with control characters and line separators written as \xNN or \uNNNN."""
+    return text if text.isprintable() else "".join(map(_escape_character, text))
+
+
+def _escape_character(character: str) -> str:
+    if character.isprintable():
+        return character
+    number = ord(character)
+    return f"\\x{number:02x}" if number < 0x100 else f"\\u{number:04x}" if number < 0x10000 else f"\\U{number:08x}"
+
+
+def quote_yaml(text: str) -> str:
+    """Return `text` as an inventory value that Ansible does not evaluate as a template."""
+    if _PLAIN.fullmatch(text):
+        return text
+    quoted = escape_unprintable(text.replace("\\", "\\\\").replace('"', '\\"'))
+    # Ansible would convert a string such as "-1" with this tag to a number.
+    return f'{"!unsafe " if has_template_marker(text) else ""}"{quoted}"'
+
+
+def has_template_marker(text: str) -> bool:
+    """Whether Ansible may evaluate `text`. A `#jinja2:` header can replace the braces with any other delimiter."""
+    return "{" in text or "#" in text
+
+
+def format_extra_variable(name: str, value: str) -> str:
+    """Return the `-e` option that sets one variable to a literal string, for a shell.
+
+    Shell quoting is not enough: Ansible splits `name=value` at spaces, and evaluates templates in the value.
+    """
+    if _PLAIN.fullmatch(value):
+        return f"-e {name}={value}"
+    return "-e " + shlex.quote(f"{{{name}: {quote_yaml(value)}}}")
