@@ -15,11 +15,15 @@ import conda  # noqa: E402 - requires the path above
 
 VENV = ROOT / "lab/.state/newest-ansible"
 # The other packages keep their locked versions, so that a failure points to Ansible.
-LOCKED = ("psycopg", "psycopg-binary", "psycopg2-binary", "pytest", "pytest-testinfra", "python-dotenv", "redis")
+LOCKED = (
+    *("hypothesis", "psycopg", "psycopg-binary", "psycopg2-binary"),
+    *("pytest", "pytest-testinfra", "python-dotenv", "redis"),
+)
 TESTS = (
     "tests/unit/common",
     "tests/unit/test_ansible_doc.py",
     "tests/unit/test_config_layers.py",
+    "tests/unit/test_hostile_hosts.py",
     "tests/unit/test_inventories.py",
     "tests/integration/roles",
     "tests/integration/adopt/test_adoption_playbook.py",
