@@ -1,9 +1,8 @@
 """The base classes of the action plugins. They escape what a host returns, and print its steps, notes and report."""
 
 import json
-import re
-
 import os
+import re
 
 from ansible import constants
 from ansible.plugins.action import ActionBase

@@ -270,5 +270,7 @@ def test_reads_only_files_that_the_service_user_can_read(network, monkeypatch, d
         with raises(ModuleFailed, "ADOPT_SERVICE_UNSUPPORTED", config):
             server.host.run("redis_inspect", {"directory": directory})
         secret.chmod(0o640)
-        with raises(ModuleFailed, *(["ADOPT_LOGIN_FAILED"] if directive == "include" else ["ADOPT_FILE_UNREADABLE", secret])):
+        with raises(
+            ModuleFailed, *(["ADOPT_LOGIN_FAILED"] if directive == "include" else ["ADOPT_FILE_UNREADABLE", secret])
+        ):
             server.host.run("redis_inspect", {"directory": directory})
