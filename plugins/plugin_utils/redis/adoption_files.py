@@ -143,8 +143,7 @@ def _format_yaml(path, data, comment=""):
 
 def _is_same(wanted, loaded):
     """Whether loaded data has the wanted structure, types and values, and no templates but the references."""
-    kind: type = str if isinstance(wanted, str) else type(wanted)
-    if not isinstance(loaded, kind):
+    if not issubclass(type(loaded), str if isinstance(wanted, str) else type(wanted)):
         return False
     if isinstance(wanted, dict):
         return _is_same([*wanted, *wanted.values()], [*loaded, *loaded.values()])
