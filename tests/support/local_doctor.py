@@ -59,12 +59,13 @@ def diagnose_deployment(deployment, app=None, hidden=()):
 def run_suggested_command(command, server, answer="", check=True):
     """Run a suggested command in a shell and return its CompletedProcess. `answer` is its standard input.
 
-    Calls of systemctl are recorded, and applied to the server's host after the command has ended.
+    Calls of systemctl are recorded, and applied to the server's host after the command has ended. The server's user
+    is the current user.
     """
     calls = server.host.path("/run/systemctl-calls")
     calls.write_text("")
     command = re.sub(r"\bredis-(cli|check-aof|check-rdb)\b", lambda found: find_program(found[0]), command)
-    script = f'systemctl() {{ echo "$@" >> {calls}; }}; {command}'
+    script = f'systemctl() {{ echo "$@" >> {calls}; }}; runuser() {{ shift 3; "$@"; }}; {command}'
     environment = {**os.environ, "REDISCLI_AUTH": server.password}
     done = subprocess.run(["sh", "-c", script], input=answer, env=environment, capture_output=True, errors="replace")
     assert not check or done.returncode == 0, f"{command}: {done.stdout}{done.stderr}"

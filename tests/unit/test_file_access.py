@@ -20,6 +20,7 @@ ALLOWED = {
         *("access", "readlink"),
     },
     "os.path": {"join", "split", "dirname", "basename", "normpath", "abspath", "relpath", "isabs", "ismount"},
+    "glob": {"escape", "has_magic"},
     "shutil": {"which", "copyfileobj"},
     "tempfile": {"TemporaryFile"},
     **{name: set() for name in ("builtins", "codecs", "fileinput", "pathlib", "posix")},

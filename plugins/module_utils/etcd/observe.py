@@ -1,17 +1,16 @@
 """Read the state of this host's etcd member and of its cluster."""
 
-import glob
 import socket
 
 from ansible_collections.cistern.core.plugins.module_utils.etcd import api, plan
 from ansible_collections.cistern.core.plugins.module_utils.etcd.contract import Have
 from ansible_collections.cistern.core.plugins.module_utils.etcd.options import DATA_DIR, PACKAGE, UNIT
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, packages, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, fs, packages, systemd
 
 
 def has_data():
     """Whether the member has a write-ahead log, which is how etcd distinguishes a restart from a first start."""
-    return bool(glob.glob(f"{DATA_DIR}/member/wal/*.wal"))
+    return bool(fs.glob(f"{DATA_DIR}/member/wal/*.wal"))
 
 
 def observe_member(want) -> Have:

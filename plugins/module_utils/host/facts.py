@@ -1,6 +1,5 @@
 """Gather a machine's release, memory and packages. Replaces Ansible's fact gathering."""
 
-import glob
 import os
 import re
 import subprocess
@@ -49,7 +48,7 @@ def gather_host_facts(names, paths, claims=None):
         "files": {
             path: files.compute_fingerprint(found) for path, found in files.read_file_states(paths).items() if found
         },
-        "programs": [path for pattern in PROGRAMS for path in glob.glob(pattern)],
+        "programs": [path for pattern in PROGRAMS for path in fs.glob(pattern)],
         **_query_apt_candidates(missing),
         "host": host_claims.inspect_required_host_resources(claims),
     }

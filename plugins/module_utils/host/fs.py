@@ -18,6 +18,7 @@ from __future__ import annotations
 import builtins
 import contextlib
 import errno
+import fnmatch
 import grp
 import os
 import pwd
@@ -26,6 +27,7 @@ import shutil
 import stat as modes
 import threading
 import typing
+from glob import has_magic
 
 from .errors import Refused
 
@@ -294,6 +296,20 @@ def listdir(path: str) -> list[str]:
         return os.listdir(descriptor)
     finally:
         os.close(descriptor)
+
+
+def glob(pattern: str) -> list[str]:
+    """Return the sorted paths that match an absolute pattern of the standard library's glob."""
+    parent, name = os.path.split(pattern)
+    if not has_magic(pattern):
+        return [pattern] if lexists(pattern) else []
+    found = []
+    for directory in glob(parent) if has_magic(parent) else [parent]:
+        with contextlib.suppress(OSError, ValueError):
+            names = fnmatch.filter(listdir(directory), name) if has_magic(name) else [name]
+            paths = [os.path.join(directory, each) for each in names if name[:1] == "." or each[:1] != "."]
+            found += paths if has_magic(name) else filter(lexists, paths)
+    return sorted(found)
 
 
 def measure_tree(path: str) -> int:

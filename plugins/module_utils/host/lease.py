@@ -25,7 +25,7 @@ def acquire_lease(directory: str, holder: dict, duration: float, replace: str = 
     with fs.open(f"{directory}/.mutex", "w", encoding="ascii") as mutex:
         os.fchmod(mutex.fileno(), 0o600)
         fcntl.flock(mutex, fcntl.LOCK_EX)
-        for path in {*glob.glob(f"{glob.escape(directory)}/*.json")} - {get_lease_path(directory, holder)}:
+        for path in {*fs.glob(f"{glob.escape(directory)}/*.json")} - {get_lease_path(directory, holder)}:
             lease = _read_unexpired_lease(path)
             if lease and path != f"{directory}/{replace}.json":
                 return lease

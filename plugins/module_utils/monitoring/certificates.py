@@ -1,6 +1,5 @@
 """`python3 -m cistern.monitoring.certificates FILE`: write certificate expiry times for the node exporter."""
 
-import glob
 import os
 import ssl
 import subprocess
@@ -14,7 +13,7 @@ DESCRIPTION = "Expiry time of a server or CA certificate, in seconds since the e
 
 def list_certificates(directory):
     """Return the paths of the Redis and Citus certificates that are in use."""
-    redis, citus = (glob.glob(f"{directory}/{name}/*.crt") for name in ("cistern-redis/*", "cistern-citus"))
+    redis, citus = (fs.glob(f"{directory}/{name}/*.crt") for name in ("cistern-redis/*", "cistern-citus"))
     # Disabling TLS removes a deployment's endpoints file and leaves its certificates to expire.
     redis = [path for path in redis if fs.exists(f"{os.path.dirname(path)}/endpoints")]
     return sorted(filter(fs.exists, redis + citus))

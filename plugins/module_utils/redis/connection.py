@@ -9,7 +9,6 @@ All three use RESP2 and send nothing but AUTH and SELECT when they connect. They
 
 import contextlib
 import functools
-import glob
 import re
 import select
 import socket
@@ -102,7 +101,7 @@ def list_usernames_to_try(port):
     log. If no local instance uses the port, the order is reversed if any local instance has `default` disabled.
     """
     is_default_off = {}
-    for path in glob.glob(CONFIG_FILES):
+    for path in fs.glob(CONFIG_FILES):
         try:
             with fs.open(path, encoding="utf-8", errors="replace") as file:
                 text = file.read()

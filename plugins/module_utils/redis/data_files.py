@@ -135,7 +135,7 @@ def list_files(settings) -> tuple[dict[str, os.stat_result], dict[str, os.stat_r
 
     Redis 7 still loads a single-file AOF if there is no manifest.
     """
-    parts = sorted(glob.glob(glob.escape(get_path(settings, "appenddirname", "appendfilename")) + "*"))
+    parts = fs.glob(glob.escape(get_path(settings, "appenddirname", "appendfilename")) + "*")
     if not any(path.endswith(".manifest") for path in parts) and fs.exists(get_path(settings, "appendfilename")):
         parts = [get_path(settings, "appendfilename")]
     return _stat_existing_files([get_path(settings, "dbfilename")]), _stat_existing_files(parts)

@@ -74,7 +74,8 @@ def read_as_server(path: str) -> str:
 
 
 def _expand_glob_pattern(pattern):
-    return sorted(glob.glob(pattern)) if glob.has_magic(pattern) else [pattern]
+    with fs.as_user(redis_server.USER):
+        return fs.glob(pattern) if glob.has_magic(pattern) else [pattern]
 
 
 def _read_included_file(path, user, parents):

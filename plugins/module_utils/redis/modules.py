@@ -8,12 +8,12 @@ The start guard and the backup jobs use this file on the host, so its imports ar
 
 from __future__ import annotations
 
-import glob
 import json
 import os
 import subprocess
 import typing
 
+from ..host import fs
 from . import conf as redis_conf
 from . import flavors
 
@@ -31,7 +31,7 @@ class Wanted(typing.TypedDict):
 
 def list_packaged() -> list[str]:
     """Return the paths of the modules in the installed server package. Raises OSError without dpkg-query."""
-    paths = sorted(glob.glob(f"{ROOT}/usr/lib/{flavors.LOCAL.name}/modules/*.so"))
+    paths = fs.glob(f"{ROOT}/usr/lib/{flavors.LOCAL.name}/modules/*.so")
     if not paths:
         return []
     command = ["dpkg-query", f"--admindir={ROOT}/var/lib/dpkg", "--listfiles", flavors.LOCAL.server]

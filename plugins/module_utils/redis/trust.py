@@ -9,7 +9,6 @@ The programs on the hosts include a copy of this module; see PROGRAM_IMPORTS bef
 """
 
 import functools
-import glob
 import os
 import socket
 
@@ -73,10 +72,7 @@ def find_client_certificate(path):
     """
     own_directory, credentials = os.path.dirname(path), os.environ.get("CREDENTIALS_DIRECTORY")
     credential_keys = [os.path.join(credentials, KEY_CREDENTIAL)] if credentials else []
-    for certificate in [
-        os.path.join(own_directory, f"{CLIENT}.crt"),
-        *sorted(glob.glob(f"{DIRECTORY}/*/{CLIENT}.crt")),
-    ]:
+    for certificate in [os.path.join(own_directory, f"{CLIENT}.crt"), *fs.glob(f"{DIRECTORY}/*/{CLIENT}.crt")]:
         for key in [*credential_keys, certificate[:-3] + "key"]:
             if fs.exists(certificate) and os.access(key, os.R_OK):
                 return certificate, key

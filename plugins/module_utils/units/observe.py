@@ -1,6 +1,5 @@
 """Observe systemd units, their files and their users."""
 
-import glob
 import itertools
 import os
 import pwd
@@ -13,13 +12,11 @@ from ansible_collections.cistern.core.plugins.module_utils.units.plan import BAC
 
 
 def read_units_files_and_users(want: Want) -> Have:
-    swept = [
-        path for pattern in want["remove_unlisted"] for path in sorted(glob.glob(pattern)) if BACKUP_SUFFIX not in path
-    ]
+    swept = [path for pattern in want["remove_unlisted"] for path in fs.glob(pattern) if BACKUP_SUFFIX not in path]
     names = [unit["name"] for unit in want["units"]] + [os.path.basename(path) for path in swept]
     paths = [file["path"] for file in want["files"]]
     named = [path for unit in want["units"] for path in unit["files"] + unit["reloads"]]
-    paths += [path for each in named for path in (glob.glob(each) if "*" in each else [each])]
+    paths += [path for each in named for path in (fs.glob(each) if "*" in each else [each])]
     is_ours = not want["ownership_marker"] or fs.exists(want["ownership_marker"])
     # Read swept files only on the first run, when they may be unmanaged. Cache warming files are large.
     found = files.read_file_states(list(dict.fromkeys(paths + ([] if is_ours else swept))))

@@ -107,7 +107,7 @@ def kernel(container, **state):
         (
             override_redis_evidence(**STOPPED, corruption={**CORRUPTION, "has_guard": False}),
             "redis-data-corrupt",
-            {"severity": "critical", "fix": "redis-check-aof /data/appendonly.aof"},
+            {"severity": "critical", "fix": "runuser -u redis -- redis-check-aof /data/appendonly.aof"},
         ),
         # With --limit, the role of a stopped server is unknown.
         ({"redis1": "gone", "redis2": {"redis": STOPPED}}, "redis-stopped", {"severity": "critical"}),

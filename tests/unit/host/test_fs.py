@@ -1,6 +1,7 @@
 """The file layer against a real, hostile user."""
 
 import contextlib
+import glob
 import os
 import pwd
 import shutil
@@ -61,6 +62,7 @@ FOLLOWING = {
     "exists": fs.exists,
     "realpath": fs.realpath,
     "listdir": fs.listdir,
+    "glob": lambda path: fs.glob(f"{path}/*"),
     "measure": fs.measure_tree,
     "owner": lambda path: fs.set_attributes(path, OWNER),
     "mode": lambda path: fs.set_attributes(path, mode=0o777),
@@ -201,3 +203,11 @@ def test_reports_a_loop_and_leaks_no_descriptor(machine):
         with contextlib.suppress(fs.UnsafePath):
             operation(f"{machine.service}/name")
     assert os.listdir("/proc/self/fd") == before
+
+
+@pytest.mark.parametrize("pattern", ["*", ".*", "*/*.conf", "*/x.conf", "a/?.conf", "[[]b]/*", "a/x.conf", "missing/*"])
+def test_glob_matches_like_the_standard_library(tmp_path, pattern):
+    for name in ("a/x.conf", "a/.y.conf", "[b]/z.conf", ".hidden/x.conf", "file"):
+        (tmp_path / name).parent.mkdir(exist_ok=True)
+        (tmp_path / name).touch()
+    assert fs.glob(f"{tmp_path}/{pattern}") == sorted(glob.glob(f"{tmp_path}/{pattern}"))

@@ -1,7 +1,6 @@
 """Run cache warming in a detached process, which short module calls poll for progress."""
 
 import contextlib
-import glob
 import os
 import signal
 import sys
@@ -117,7 +116,7 @@ def request_job_stop(directory, name):
 
 def _has_lock_open(pid: int, directory: str) -> bool:
     lock = os.path.join(fs.realpath(directory), "lock")
-    for path in glob.glob(f"/proc/{pid}/fd/*"):
+    for path in fs.glob(f"/proc/{pid}/fd/*"):
         with contextlib.suppress(OSError):
             if os.readlink(path) == lock:
                 return True

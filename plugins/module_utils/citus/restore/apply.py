@@ -98,7 +98,7 @@ class Restore:
 
     def _find_previous_data_directory(self):
         """Return the path of the data directory that the last restore replaced. Raises Refused if it is gone."""
-        candidates = glob.glob(f"{glob.escape(self.node['data_dir'].rstrip('/'))}.before-*")
+        candidates = fs.glob(f"{glob.escape(self.node['data_dir'].rstrip('/'))}.before-*")
         former = self.journal.get("former") or max(candidates, default="")
         if not fs.isdir(former):
             raise Refused(

@@ -1,6 +1,5 @@
 """Find the ports and data directories of Redis servers that systemd starts at boot."""
 
-import glob
 import os
 import re
 
@@ -18,7 +17,7 @@ def list_unmanaged_redis_units_enabled_at_boot(ours, directories, pattern=ENABLE
     `ours` names Cistern's own units, and `directories` lists their data directories. If another unit reaches one of
     these through a symlink, the result shows Cistern's path, so that the conflict is visible.
     """
-    found = {os.path.basename(path): path for path in sorted(glob.glob(pattern))}
+    found = {os.path.basename(path): path for path in fs.glob(pattern)}
     units = [_parse_unit(name, path) for name, path in found.items() if name not in ours]
     by_real_path = {fs.realpath(directory): directory for directory in directories}
     for each in filter(None, units):

@@ -1,6 +1,5 @@
 """List the PostgreSQL clusters in Debian's /etc/postgresql layout."""
 
-import glob
 import os
 import re
 
@@ -15,14 +14,14 @@ def list_postgres_clusters(pattern=DIRECTORIES):
 
     Return [{name, port, directory, start}]. `name` is version/cluster; `start` is auto, manual or disabled.
     """
-    return [_read_cluster_config(path) for path in sorted(glob.glob(pattern))]
+    return [_read_cluster_config(path) for path in fs.glob(pattern)]
 
 
 def _read_cluster_config(path):
     directory = os.path.dirname(path)
     settings = {"port": "5432", "data_directory": ""}
     # Patroni renames the original file to postgresql.base.conf.
-    for source in [f"{directory}/postgresql.base.conf", path, *sorted(glob.glob(f"{directory}/conf.d/*.conf"))]:
+    for source in [f"{directory}/postgresql.base.conf", path, *fs.glob(f"{directory}/conf.d/*.conf")]:
         settings.update(SETTING.findall(fs.read_text_or_empty(source)))
     if settings["data_directory"]:
         # ALTER SYSTEM takes precedence.

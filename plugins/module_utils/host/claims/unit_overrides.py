@@ -3,7 +3,6 @@
 Reads the files instead of querying systemd, because a drop-in may not be loaded yet or may predate the unit's package.
 """
 
-import glob
 import os
 
 from ansible_collections.cistern.core.plugins.module_utils.host import fs
@@ -78,7 +77,7 @@ def _find_drop_ins(unit, directories):
     found: dict = {}
     for directory in directories:
         for name in _list_drop_in_directory_names(unit):
-            for path in glob.glob(f"{directory}/{name}.d/*.conf"):
+            for path in fs.glob(f"{directory}/{name}.d/*.conf"):
                 found.setdefault(os.path.basename(path), path)
     return [found[name] for name in sorted(found) if fs.isfile(found[name])]
 

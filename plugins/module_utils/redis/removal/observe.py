@@ -37,7 +37,7 @@ def read_state_before_removal(want: Want) -> Have:
     if want["deployment"] and unit["active"] == "active":
         _refuse_during_tls_migration(want["deployment"], conf)
     state = _query_local_instance_state(want) if want["data_dir"] and unit["active"] == "active" else None
-    archives = [*sorted(glob.glob(glob.escape(want["conf"]) + ".removed-before-*")), want["conf"] + ".removed"]
+    archives = [*fs.glob(glob.escape(want["conf"]) + ".removed-before-*"), want["conf"] + ".removed"]
     confs = [want["conf"], *archives] if want["delete_conf"] else [want["conf"]]
     # The configuration is deleted after the data. Without it, files with the default names belong to another server.
     has_data = want["data_dir"] and (conf or not want["delete_conf"])

@@ -167,7 +167,7 @@ class Guard:
         """
         if not is_confirmed:
             pattern = f"{glob.escape(data_files.get_path(self.settings))}/{data_files.COPY_PREFIX}automatic-*"
-            for directory in sorted(sorted(glob.glob(pattern)), key=fs.measure_tree)[:-1]:
+            for directory in sorted(fs.glob(pattern), key=fs.measure_tree)[:-1]:
                 fs.rmtree(directory, ignore_errors=True)
         files = data_files.inspect_rdb_and_aof_files(self.settings)
         if files["free_bytes"] < 2 * sum(files["files"].values()):

@@ -34,19 +34,21 @@ def describe_corrupt_data_file(case, host, want, corruption):
     """
     unit, entries = quote_shell_argument(want["unit"]), " ".join(map(quote_shell_argument, corruption["entries"]))
     template = quote_shell_argument(f"{want['directory']}/{data_files.COPY_PREFIX}corrupt-XXXXXX")
-    prepare, start = f"systemctl stop {unit} && kept=$(mktemp -d {template})", f"systemctl start {unit}"
-    program = f"{get_flavor(want).name}-check-{corruption['format']}"
+    # As root, the commands would follow links that the server has planted.
+    as_server = f"runuser -u {get_flavor(want).name} --"
+    prepare, start = f"systemctl stop {unit} && kept=$({as_server} mktemp -d {template})", f"systemctl start {unit}"
+    program = f"{as_server} {get_flavor(want).name}-check-{corruption['format']}"
     check = f"{program} {quote_shell_argument(corruption['file'])}"
     is_redundant = host in replication.find_replica_hosts(case)
     if modes.get_mode_by_name(want.get("mode")).linked and not is_redundant and not corruption["has_guard"]:
         fix = check
         recovery = "Without the start guard, this server could overwrite its replicas. Promote a replica first."
     elif _has_running_peer_with_data(case, host, is_redundant):
-        fix = f'{prepare} && mv {entries} "$kept" && {start}'
+        fix = f'{prepare} && {as_server} mv {entries} "$kept" && {start}'
         recovery = "The command moves the files aside. The server then copies the data from a running member."
     elif corruption["format"] == "aof":
         aof = quote_shell_argument(corruption["file"])
-        fix = f'{prepare} && cp -a {entries} "$kept" && {program} --fix {aof} && {start}'
+        fix = f'{prepare} && {as_server} cp -a {entries} "$kept" && {program} --fix {aof} && {start}'
         recovery = (
             "The command keeps a copy and, after a prompt, truncates the AOF. All writes after the damaged position "
             "are lost. If a stopped member has the data, start it instead and rerun the doctor."

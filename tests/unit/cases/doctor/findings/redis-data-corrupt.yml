@@ -13,8 +13,8 @@ fires:
     severity: warning
     message: [/var/lib/redis/dump.rdb]
     fix: >-
-      systemctl stop redis-server.service && kept=$(mktemp -d /var/lib/redis/cistern-kept-corrupt-XXXXXX)
-      && mv /var/lib/redis/dump.rdb "$kept" && systemctl start redis-server.service
+      systemctl stop redis-server.service && kept=$(runuser -u redis -- mktemp -d /var/lib/redis/cistern-kept-corrupt-XXXXXX)
+      && runuser -u redis -- mv /var/lib/redis/dump.rdb "$kept" && systemctl start redis-server.service
 quiet:
   have:
     redis2:
