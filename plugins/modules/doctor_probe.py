@@ -37,6 +37,7 @@ options:
       log: {description: Path of the log file., type: str, default: ''}
       directory: {description: The data directory., type: path, required: true}
       certificates: {description: Paths of the TLS certificates., type: list, elements: path, default: []}
+      module_lines: {description: The loadmodule lines from the inventory., type: str, default: ''}
       addresses: {description: The addresses that clients connect to., type: list, elements: str, required: true}
       port: {description: The TCP port., type: int, required: true}
       password: {description: The password from the inventory., type: str, required: true}
@@ -106,6 +107,7 @@ SPEC = {
         "options": {
             **SERVER,
             "directory": {"type": "path", "required": True},
+            "module_lines": {"type": "str", "default": ""},
             "certificates": {"type": "list", "elements": "path", "default": []},
         },
     },

@@ -10,6 +10,7 @@ The harness is in tests/support:
 """
 
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host import sandbox
 from local_host import LocalNetwork
 
 
@@ -18,6 +19,12 @@ def pytest_collection_modifyitems(config, items):
     if "newest_server" not in config.getoption("markexpr"):
         config.hook.pytest_deselected(items=[item for item in items if item.get_closest_marker("newest_server")])
         items[:] = [item for item in items if not item.get_closest_marker("newest_server")]
+
+
+@pytest.fixture(autouse=True)
+def without_systemd(monkeypatch):
+    """Start temporary servers as child processes. The scenario redis_vendor tests their sandbox."""
+    monkeypatch.setattr(sandbox, "USES_SYSTEMD", False)
 
 
 @pytest.fixture

@@ -67,6 +67,7 @@ class LocalHost:
         self.services = ServiceManager(self.make_directory("/var/log/journal"))
         self.make_directory("/run")
         self.overrides = {
+            "module_utils.host.sandbox.USES_SYSTEMD": False,
             "module_utils.host.systemd._call_systemctl": self.services.systemctl,
             "module_utils.host.systemd.read_journal_tail": self.services.read_journal,
             "module_utils.host.systemd.RUNTIME_DIRECTORY": f"{root}/run/cistern",

@@ -70,7 +70,7 @@ def collect_instance_state(want, sockets):
     unit = doctor_unit.collect_unit_state_and_logs(want["unit"], want["log"])
     file = doctor_unit.read_config_file(want["conf"])
     text = file.pop("text")
-    meaning = _parse_config_with_temporary_server(text, file)
+    meaning = _parse_config_with_temporary_server(text, file, want["module_lines"])
     file["password"] = redis_conf.get_directive_value(text, "requirepass", "") == want["password"]
     found = {
         "unit": unit,
@@ -102,7 +102,7 @@ def collect_instance_state(want, sockets):
     return found
 
 
-def _parse_config_with_temporary_server(text, file):
+def _parse_config_with_temporary_server(text, file, module_lines):
     """Parse the text of a redis.conf by starting a temporary Redis server with it, and return the settings.
 
     If parsing fails, return {} and store the error message in the argument `file`, under the key "problem".
@@ -111,7 +111,7 @@ def _parse_config_with_temporary_server(text, file):
     if not text or not redis_server.is_redis_installed():
         return {}
     try:
-        return redis_shadow.parse_settings(text)
+        return redis_shadow.parse_settings(text, declared=module_lines)
     except (ConfigRejected, redis_include.Unreadable, redis_acl_file.Unusable, OSError, RuntimeError) as error:
         file["problem"] = " ".join(logs.extract_last_lines(str(error)))
     return {}

@@ -52,16 +52,25 @@ def inspect_instance(unit, path, password):
         link.client, password = _connect(unit, pid, path, text, passwords, sentinel=False)
         settings = redis_server.read_running_settings(link.client, redis_conf.list_directive_names(text))
     client, info = link.client, link.client.info()
-    module_lines = redis_conf.select_directives(text, ("loadmodule",))
+    declared = [args for name, args, _line in redis_conf.parse_directives(text) if name == "loadmodule" and args]
+    # The service user can write the file, so the temporary server gets only packaged modules, without arguments.
+    packaged = [path for path in modules.list_packaged() if path in [args[0] for args in declared]]
+    module_lines = "".join(f"loadmodule {path}\n" for path in packaged)
     channels = f"acl-pubsub-default {settings['acl-pubsub-default']}\n" if "acl-pubsub-default" in settings else ""
     on_disk, running = temporary_server.parse_settings(module_lines + channels, saved), users.read_users(client)
+    defaults = temporary_server.parse_settings(module_lines, names=settings)
+    if sorted(declared) != [[path] for path in packaged]:
+        # The defaults of the other modules' directives are unknown, so all their values count as changed.
+        defaults = {**dict.fromkeys(settings, ""), **defaults}
+        if _are_modules_loaded(declared, settings["loadmodule"]):
+            defaults["loadmodule"] = settings["loadmodule"]
     cluster = None
     if info["cluster_enabled"]:
         nodes, own, _open_slots = parse_cluster_nodes(client.execute_command("CLUSTER", "NODES").splitlines())
         cluster = {"nodes": nodes, "own": own}
     return {
         "settings": settings,
-        "defaults": temporary_server.parse_settings(module_lines, names=settings),
+        "defaults": defaults,
         "lines": {
             directive: [args for name, args, _line in redis_conf.parse_directives(text) if name == directive]
             for directive in ("include", "loadmodule", "rename-command", "cluster-config-file")
@@ -72,7 +81,7 @@ def inspect_instance(unit, path, password):
         "users": {
             name: {
                 "rules": rules,
-                "is_saved": on_disk.get(users.KEY + name) == running[name],
+                "is_saved": on_disk.get(users.KEY + name) == running[name] or saved.get(name) == rules,
                 "passwords": _list_plaintext_passwords(saved.get(name, [])),
             }
             for _user, name, *rules in map(str.split, client.execute_command("ACL", "LIST"))
@@ -81,6 +90,12 @@ def inspect_instance(unit, path, password):
         "cluster": cluster,
         "sentinels": client.execute_command("PUBSUB", "NUMSUB", "__sentinel__:hello")[1],
     }
+
+
+def _are_modules_loaded(declared: list[list[str]], reported: str) -> bool:
+    """Whether the modules that a server reports are those of the loadmodule lines. Redis 6 reveals only their number."""
+    loaded = list(modules.parse_loaded(reported).values())
+    return sorted(loaded) == sorted(declared) or loaded == [[""]] * len(declared)
 
 
 def inspect_sentinel(unit, path, password):

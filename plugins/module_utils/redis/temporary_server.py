@@ -1,20 +1,15 @@
 """Validate and normalize a redis.conf with a temporary server that listens only on a private Unix socket."""
 
-import contextlib
 import functools
 import os
-import pwd
 import re
-import shutil
-import subprocess
-import tempfile
-import time
 
+from ansible_collections.cistern.core.plugins.module_utils.host import fs, sandbox
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import flavors
+from ansible_collections.cistern.core.plugins.module_utils.redis import flavors, launcher
 from ansible_collections.cistern.core.plugins.module_utils.redis import include as redis_include
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 
@@ -38,6 +33,8 @@ _NOT_APPLIED = {
 }
 # Directives that are not passed to the temporary server.
 _LEFT_OUT = {*redis_conf.SERVER_OWNED, "daemonize", "supervised", *_NOT_APPLIED}
+_ACL_COPY = "cistern-copy.acl"
+_CONNECT_SECONDS = 60
 
 
 class DirectivesRejected(ConfigRejected):
@@ -48,26 +45,26 @@ class DirectivesRejected(ConfigRejected):
         self.names, self.reason = names, reason
 
 
-def parse_settings(text, users=(), names=()):
+def parse_settings(text, users=(), names=(), declared=""):
     """Parse a redis.conf with the installed Redis, and return {directive: value}, including defaults.
 
     `users` is {name: rules}. Their normalized rules are returned under the keys "user NAME". Hidden directives are
     included if they are in `text` or in `names`. Raises ConfigRejected if the server rejects the configuration.
+
+    `text` is untrusted. Raises launcher.ModuleUndeclared unless each of its modules is packaged or in `declared`, which
+    is configuration text from the inventory.
     """
-    return query_version_and_settings(text, users, names)[1]
+    return query_version_and_settings(text, users, names, declared)[1]
 
 
-def query_version_and_settings(text, users=(), names=()):
+def query_version_and_settings(text, users=(), names=(), declared=""):
     """Parse a redis.conf with a temporary server. Return the Redis version and the settings, as in parse_settings().
 
-    The server itself resolves units, aliases and defaults, which takes about 20 ms. Raises ConfigRejected if it
-    rejects the configuration.
+    The server itself resolves units, aliases and defaults. Raises ConfigRejected if it rejects the configuration.
     """
     found: dict = {}
     text = _expand_includes(text)
-    for name, args, line in redis_conf.parse_directives(text):
-        if args is None:
-            raise ConfigRejected(f"unbalanced quotes in: {redis_conf.mask_secrets(line).strip()}")
+    for name, *args in launcher.parse_lines(text):
         found.setdefault(name, []).append(args)
     acl_file = found.get("aclfile", [[""]])[-1][0]
     acl = (
@@ -78,7 +75,7 @@ def query_version_and_settings(text, users=(), names=()):
     rules = tuple((name, tuple(words)) for name, words in dict(users).items())
     asked = frozenset({*found, *names} - _LEFT_OUT)
     version, known = _query_settings_cached(
-        redis_conf.remove_directives(text, _LEFT_OUT), rules, (acl_file, acl), asked
+        redis_conf.remove_directives(text, _LEFT_OUT), rules, (acl_file, acl), asked, declared
     )
     settings = dict(known)
     for name, default in _NOT_APPLIED.items():
@@ -87,7 +84,7 @@ def query_version_and_settings(text, users=(), names=()):
 
 
 def find_rejected_directives(text: str) -> dict[str, str]:
-    """Return {directive: reason} for the directives in a redis.conf that the installed server rejects.
+    """Return {directive: reason} for the directives in the inventory's redis.conf that the installed server rejects.
 
     The server stops at the first error, so it is started again without each rejected directive. Errors that name no
     directive are omitted. Raises the errors of redis_include.expand_includes().
@@ -96,7 +93,7 @@ def find_rejected_directives(text: str) -> dict[str, str]:
     rejected: dict[str, str] = {}
     while True:
         try:
-            parse_settings(text)
+            parse_settings(text, declared=text)
         except DirectivesRejected as error:
             if not rejected.keys() >= {*error.names}:
                 rejected.update(dict.fromkeys(error.names, error.reason))
@@ -110,11 +107,14 @@ def find_rejected_directives(text: str) -> dict[str, str]:
 def find_immutable_directives(text: str, values: dict[str, str]) -> list[str]:
     """Return the directives in {directive: value} that the server accepts only at startup. Requires Redis 7.0.
 
-    The temporary server loads the modules of the redis.conf `text`, which may define directives. Raises ConfigRejected.
+    The temporary server loads the modules of the inventory's redis.conf `text`, which may define directives. Raises
+    ConfigRejected.
     """
     modules = redis_conf.select_directives(_expand_includes(text), ("loadmodule",))
     names = [name for name in values if name not in _LEFT_OUT]
-    return _query(modules, lambda client: [name for name in names if _is_immutable(client, name, values[name])])
+    return _query(
+        modules, lambda client: [name for name in names if _is_immutable(client, name, values[name])], declared=text
+    )
 
 
 def _is_immutable(client, name: str, value: str) -> bool:
@@ -142,27 +142,38 @@ def _expand_includes(text):
 
 
 @functools.cache
-def _query_settings_cached(text, rules, acl, names):
+def _query_settings_cached(text, rules, acl, names, declared):
     """Start a temporary server with this configuration, and return its (version, settings).
 
     The result is cached, because the module parses the same configuration again after applying changes.
     """
-    return _query(text, lambda client: _read_settings(client, dict(rules), names), acl=acl)
+    return _query(text, lambda client: _read_settings(client, dict(rules), names), acl, declared)
 
 
 def normalize_sentinel_rules(users):
     """Return each user's ACL rules as the installed Sentinel normalizes them. `users` is {name: rules}."""
-    return _query("", lambda client: redis_users.normalize_acl_rules_on_server(client, users), ["--sentinel"])
+    return _query("", lambda client: redis_users.normalize_acl_rules_on_server(client, users), is_sentinel=True)
 
 
-def _query(text, query, options=(), acl=("", "")):
-    """Return query(client) for a temporary server with the configuration `text`."""
-    directory = tempfile.mkdtemp(prefix="cistern-shadow-")
-    try:
-        return _query_temporary_server(directory, text, query, options, acl)
-    finally:
-        # The directory contains no secrets, so a failed cleanup is harmless.
-        shutil.rmtree(directory, ignore_errors=True)
+def _query(text, query, acl=("", ""), declared="", is_sentinel=False):
+    """Return query(client) for a temporary server with the configuration `text`. `acl` is an ACL file's (path, text)."""
+    (acl_path, acl_text), directives = acl, launcher.parse_lines(text)
+    # With an ACL file, requirepass is ignored.
+    password = "" if acl_text else redis_conf.get_directive_value(text, "requirepass")
+    # A host may have only the Sentinel package.
+    program = redis_server.SENTINEL if is_sentinel else redis_server.BINARY
+    with sandbox.create_scratch_directory() as directory:
+        if acl_text:
+            fs.write_text(os.path.join(directory, _ACL_COPY), acl_text, 0o600, "surrogateescape")
+            directives.append(("aclfile", _ACL_COPY))
+        launch = launcher.Launch(program, redis_server.USER, directives, declared, is_sentinel=is_sentinel)
+        try:
+            with launcher.run_server(directory, launch) as server:
+                client = redis_server.Client(socket=server.socket, password=password)
+                return server.wait_for(lambda: [query(client)], _CONNECT_SECONDS)[0]
+        except launcher.Exited as error:
+            redis_acl_file.raise_acl_errors(str(error), _ACL_COPY, acl_path)
+            raise _parse_error(str(error), text) from None
 
 
 def _read_settings(client, users, names=()):
@@ -182,87 +193,10 @@ def _read_version(client):
 def _normalize_value(name, text):
     """Return a value from redis.conf in the form in which CONFIG GET would report it."""
     if name == "dir":  # The server reports getcwd(), which resolves symlinks.
-        return os.path.realpath(text)
+        return fs.realpath(text)
     if name == "unixsocketperm":
         return text.lstrip("0") or "0"
     return text.lower() if text.lower() in ("yes", "no") else text
-
-
-def _query_temporary_server(directory, text, query, options=(), acl=("", "")):
-    account = pwd.getpwnam(redis_server.USER)
-    socket = os.path.join(directory, "socket")
-    acl_file, acl = acl
-    users = _create_memory_file(acl) if acl else None
-    acl_path = f"/proc/self/fd/{users}"
-    # With an ACL file, requirepass is ignored.
-    password = "" if acl else redis_conf.get_directive_value(text, "requirepass")
-    text += f"aclfile {acl_path}\n" if acl else ""
-    text += f'port 0\nunixsocket {socket}\nunixsocketperm 700\ndir {directory}\nlogfile ""\n'
-    os.chown(directory, account.pw_uid, account.pw_gid)
-    # A host may have only the Sentinel package.
-    program = redis_server.SENTINEL if options else redis_server.BINARY
-    with _provide_config_input(directory, text, account, options) as (source, words):
-        server = subprocess.Popen(
-            # Terminate the server if the module is killed.
-            ["setpriv", "--pdeathsig", "KILL", program, *words],
-            stdin=source,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            cwd=directory,
-            user=account.pw_uid,
-            group=account.pw_gid,
-            extra_groups=[] if os.geteuid() == 0 else None,  # only root may call setgroups()
-            pass_fds=[] if users is None else [users],
-            text=True,
-            errors="replace",
-        )
-    try:
-        for _try in range(2000):
-            if os.path.exists(socket):
-                client = redis_server.Client(socket=socket, password=password)
-                try:
-                    return query(client)
-                except OSError:
-                    pass
-            if server.poll() is not None:
-                output = server.stdout.read() if server.stdout else ""
-                if acl:
-                    redis_acl_file.raise_acl_errors(output, acl_path, acl_file)
-                raise _parse_error(output, text)
-            time.sleep(0.002)
-        raise ConfigRejected("the temporary server did not respond within 4 s")
-    finally:
-        server.kill()
-        server.communicate()
-        if users is not None:
-            os.close(users)
-
-
-def _create_memory_file(text):
-    """Return the descriptor of an in-memory file, so that password hashes never reach the disk."""
-    descriptor = os.memfd_create("users")
-    os.write(descriptor, text.encode("utf-8", "surrogateescape"))
-    return descriptor
-
-
-@contextlib.contextmanager
-def _provide_config_input(directory, text, account, options):
-    """Yield the (stdin, command-line arguments) that pass a configuration to a temporary Redis server or Sentinel.
-
-    A Redis configuration contains passwords, so it is passed on stdin and leaves no file behind. Sentinel accepts only
-    a file path, so its configuration, which has no secrets, is written to `directory`.
-    """
-    if options:
-        path = os.path.join(directory, "sentinel.conf")
-        with open(path, "w", encoding="utf-8") as file:
-            file.write(text)
-        os.chown(path, account.pw_uid, account.pw_gid)
-        yield subprocess.DEVNULL, [path, *options]
-        return
-    with tempfile.TemporaryFile("w+", encoding="utf-8", errors="surrogateescape") as file:
-        file.write(text + "appendonly no\n")
-        file.seek(0)
-        yield file, ["-"]
 
 
 def _parse_error(output: str, text: str) -> ConfigRejected:

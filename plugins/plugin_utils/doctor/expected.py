@@ -10,7 +10,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import env_file as app_env
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env.inputs import InvalidVariables
 from ansible_collections.cistern.core.plugins.plugin_utils.citus.groups import merge_patroni_config
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, instance, tls
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, directives, instance, schema, tls
 
 CITUS_TLS_DIRECTORY = "/etc/ssl/cistern-citus"
 SECRET_KEYS = ("PASSWORD", "DATABASE_URL")
@@ -60,7 +60,16 @@ def describe_expected_redis_instance(variables, uses_tls):
         "port": int(variables["redis_tls_port" if uses_tls else "redis_port"]),
         "certificates": [f"{directory}/{name}.crt", f"{directory}/{trust.CA_FILE}"] if has_tls else [],
         "password": variables["redis_password"],
+        "module_lines": _format_module_lines(variables),
     }
+
+
+def _format_module_lines(variables):
+    """Return the loadmodule lines of a host's redis_config and the variables that override it."""
+    layers = [variables.get(name) for name in instance.LAYERS]
+    values = [each["loadmodule"] for each in layers if isinstance(each, dict) and "loadmodule" in each]
+    config = {"loadmodule": values[-1]} if values else {}
+    return "".join(f"{line}\n" for line in directives.format_config_lines(config, schema.load_directives()))
 
 
 def describe_expected_sentinel(variables, uses_tls):

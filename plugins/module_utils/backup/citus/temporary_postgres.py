@@ -7,12 +7,12 @@ resolve their prepared transactions. It therefore runs without Citus, TCP or sub
 import contextlib
 import os
 import re
-import shutil
 import signal
 import subprocess
 import time
 
 from ...citus import client
+from ...host import fs
 from ..errors import BackupFailed
 from .job import USER
 
@@ -20,6 +20,11 @@ from .job import USER
 RECOVERY_SETTINGS = (
     *("restore_command", "recovery_target", "recovery_target_name"),
     *("recovery_target_action", "recovery_target_timeline"),
+)
+# Settings that load a library or run a command. pgBackRest overrides restore_command.
+CODE_SETTINGS = (
+    *("shared_preload_libraries", "session_preload_libraries", "local_preload_libraries"),
+    *("archive_command", "archive_library", "archive_cleanup_command", "recovery_end_command"),
 )
 PORT = 5432
 # The application's tables, including shards. Only heap tables are counted, because others may need an extension.
@@ -45,19 +50,13 @@ class TemporaryServer:
         self.directory, self._binaries, self._work, self._database = directory, binaries, work, database
 
     def __enter__(self):
-        shutil.rmtree(self._work, ignore_errors=True)
-        os.makedirs(self._work, mode=0o700)
-        path = os.path.join(self._work, "postgresql.conf")
-        for name, text in (
-            ("hba.conf", f"local all {USER} peer\n"),
-            ("ident.conf", ""),
-            ("postgresql.conf", self._render_settings()),
-        ):
-            with open(os.path.join(self._work, name), "w", encoding="utf-8") as file:
-                file.write(text)
+        fs.rmtree(self._work, ignore_errors=True)
+        fs.makedirs(self._work, 0o700)
+        for name, text in (("hba.conf", f"local all {USER} peer\n"), ("ident.conf", ""), ("postgresql.conf", "")):
+            fs.write_text(os.path.join(self._work, name), text)
         self._log = os.path.join(self._work, "log")
-        with open(self._log, "w", encoding="utf-8") as log:
-            command = [os.path.join(self._binaries, "postgres"), "-D", self.directory, "-c", f"config_file={path}"]
+        with fs.open(self._log, "w", encoding="utf-8") as log:
+            command = [os.path.join(self._binaries, "postgres"), "-D", self.directory, *self._list_options()]
             self._server = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd="/")
         try:
             self._wait_until_promoted()
@@ -71,28 +70,33 @@ class TemporaryServer:
             # Fast shutdown, which ends with a checkpoint.
             self._server.send_signal(signal.SIGINT)
         self._server.wait()
-        shutil.rmtree(self._work, ignore_errors=True)
+        fs.rmtree(self._work, ignore_errors=True)
 
-    def _render_settings(self):
+    def _list_options(self):
+        """Return the settings as command-line options, which override the backup's postgresql.auto.conf."""
         settings = {
+            "config_file": os.path.join(self._work, "postgresql.conf"),
+            "external_pid_file": os.path.join(self._work, "pid"),
             "data_directory": self.directory,
             "hba_file": os.path.join(self._work, "hba.conf"),
             "ident_file": os.path.join(self._work, "ident.conf"),
             "unix_socket_directories": self._work,
             "port": PORT,
             "listen_addresses": "",
-            "shared_preload_libraries": "",
+            "ssl": "off",
+            "logging_collector": "off",
+            "log_destination": "stderr",
+            **dict.fromkeys(CODE_SETTINGS, ""),
             "max_logical_replication_workers": 0,
             "hot_standby": "off",
             "autovacuum": "off",
             "jit": "off",
             # Keep the new timeline's WAL, so that the real server can archive it later.
             "archive_mode": "on",
-            "archive_command": "",
             "wal_level": "logical",
             **_read_max_settings_from_controldata(self._binaries, self.directory),
         }
-        return "".join(f"{name} = '{value}'\n" for name, value in settings.items())
+        return [f"--{name}={value}" for name, value in settings.items()]
 
     def _wait_until_promoted(self):
         while True:
@@ -200,7 +204,7 @@ def _read_max_settings_from_controldata(binaries, directory):
 
 
 def _format_server_exit_error(log):
-    with open(log, encoding="utf-8", errors="replace") as file:
+    with fs.open(log, encoding="utf-8", errors="replace") as file:
         lines = re.findall(r"(?:FATAL|PANIC|ERROR):  (.*)", file.read())
     lines = [line for line in lines if "the database system is" not in line]
     text = (lines or ["no error was logged"])[-1]

@@ -1,12 +1,10 @@
 """A temporary Redis server that loads a backup. It has a memory limit and listens only on a private Unix socket."""
 
-import os
+import contextlib
 import re
-import subprocess
-import time
-import typing
 
-from ...redis import flavors, modules
+from ...host import fs
+from ...redis import flavors, launcher, modules
 from ...redis.connection import build_resp2_option, redis
 from ..errors import BackupFailed, Damaged
 from .take import DUMP
@@ -42,75 +40,43 @@ class TemporaryServer:
             )
 
     def __enter__(self):
-        lines = (
-            f"port 0\nunixsocket {self._socket_path}\nunixsocketperm 700\ndir {self._directory}\ndbfilename "
-            f'{DUMP}\nsave ""\n{self._modules}'
-        )
+        directives = [*launcher.DATA_DIRECTIVES, ("dbfilename", DUMP), ("databases", "16384")]
+        directives += launcher.parse_lines(self._modules)
+        if self._appended:
+            directory, name = self._appended
+            directives += [("appendonly", "yes"), ("appenddirname", directory), ("appendfilename", name)]
+            directives += [("auto-aof-rewrite-percentage", "0")]
         data_limit = self._limit * 2 + MODULE_BYTES * len(self._modules.splitlines())
-        self._server: typing.Any = subprocess.Popen(
-            ["prlimit", f"--data={data_limit}", BINARY, "-"],
-            stdin=subprocess.PIPE,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            text=True,
-            errors="replace",
-        )
-        if self._server.stdin:
-            self._server.stdin.write(f'{lines}{self._render_aof_config()}logfile ""\ndatabases 16384\n')
-            self._server.stdin.close()
-        try:
-            self._wait_until_loaded()
-        except BaseException:
-            self.__exit__()
-            raise
+        launch = launcher.Launch(BINARY, None, directives, self._modules, memory_bytes=data_limit)
+        with contextlib.ExitStack() as stack:
+            try:
+                self._server = stack.enter_context(launcher.run_server(self._directory, launch))
+                self._server.wait_for(self._is_loaded, LOAD_SECONDS)
+            except launcher.Exited as error:
+                raise _explain_exit(str(error)) from None
+            except TimeoutError:
+                raise BackupFailed(
+                    f"[BACKUP_LOAD_TIMEOUT] the temporary Redis server did not load the backup within {LOAD_SECONDS} s"
+                ) from None
+            self.version = flavors.get_server_version(self.client(0).info("server"))
+            self._cleanup = stack.pop_all()
         return self
 
     def __exit__(self, *_):
-        self._server.kill()
-        self._server.stdout.close()
-        self._server.wait()
+        self._cleanup.close()
 
-    def _render_aof_config(self):
-        if not self._appended:
-            return "appendonly no\n"
-        directory, name = self._appended
-        return f"appendonly yes\nappenddirname {directory}\nappendfilename {name}\nauto-aof-rewrite-percentage 0\n"
-
-    @property
-    def _socket_path(self):
-        return os.path.join(self._directory, "socket")
-
-    def _wait_until_loaded(self):
-        until = time.monotonic() + LOAD_SECONDS
-        while time.monotonic() < until:
-            if self._server.poll() is not None:
-                output = self._server.stdout.read()
-                if missing := MISSING_MODULE.search(output):
-                    raise Damaged(
-                        f"[BACKUP_MODULE_MISSING] the backup contains data of the Redis module type {missing[1]}, but "
-                        "the inventory does not load that module; enable redis_packaged_modules or set loadmodule in "
-                        "redis_config, and run cistern.core.redis"
-                    )
-                raise Damaged(
-                    f"[BACKUP_LOAD_FAILED] the temporary Redis server cannot load the backup: {_summarize_log(output)}"
-                )
-            try:
-                if os.path.exists(self._socket_path) and not self.client(0).info("persistence")["loading"]:
-                    self.version = flavors.get_server_version(self.client(0).info("server"))
-                    return
-            except redis.RedisError:
-                pass
-            time.sleep(0.05)
-        raise BackupFailed(
-            f"[BACKUP_LOAD_TIMEOUT] the temporary Redis server did not load the backup within {LOAD_SECONDS} s"
-        )
+    def _is_loaded(self):
+        try:
+            return not self.client(0).info("persistence")["loading"]
+        except redis.RedisError:
+            return False
 
     def client(self, number):
         """Return a client for the database with this number."""
         if number not in self._clients:
             # Digests are comparable with those of the source server only if both connections use the same protocol.
             self._clients[number] = redis.Redis(
-                unix_socket_path=self._socket_path, db=number, socket_timeout=60, **build_resp2_option(redis)
+                unix_socket_path=self._server.socket, db=number, socket_timeout=60, **build_resp2_option(redis)
             )
         return self._clients[number]
 
@@ -124,8 +90,18 @@ class TemporaryServer:
 
 
 def _read_available_memory():
-    with open("/proc/meminfo", encoding="utf-8") as file:
+    with fs.open("/proc/meminfo", encoding="utf-8") as file:
         return int(re.findall(r"MemAvailable:\s+(\d+)", file.read())[0]) << 10
+
+
+def _explain_exit(output):
+    if missing := MISSING_MODULE.search(output):
+        return Damaged(
+            f"[BACKUP_MODULE_MISSING] the backup contains data of the Redis module type {missing[1]}, but the "
+            "inventory does not load that module; enable redis_packaged_modules or set loadmodule in redis_config, "
+            "and run cistern.core.redis"
+        )
+    return Damaged(f"[BACKUP_LOAD_FAILED] the temporary Redis server cannot load the backup: {_summarize_log(output)}")
 
 
 def _summarize_log(output):

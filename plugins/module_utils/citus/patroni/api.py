@@ -68,15 +68,14 @@ def parse_group(cluster, is_synchronous) -> Group:
 
 def run_patronictl(want, *words, answers=()) -> str:
     """Run patronictl, which reads etcd directly and so works without a running Patroni. Raises ApiError."""
-    command = ["runuser", "-u", "postgres", "--", "patronictl", "-c", want["patroni"]["config"], *words]
-    text = "".join(f"{answer}\n" for answer in answers)
+    command = ["patronictl", "-c", want["patroni"]["config"], *words]
+    limits = sandbox.Limits(PATRONICTL_SECONDS, has_network=True, libraries=None)
     try:
-        done = subprocess.run(
-            command, input=text, capture_output=True, text=True, check=False, cwd="/", timeout=PATRONICTL_SECONDS
-        )
+        # Python runs code from the home directory of postgres, which the server can write.
+        done = sandbox.run(command, "postgres", "".join(f"{answer}\n" for answer in answers), limits)
         problem = (done.stderr or done.stdout).strip().splitlines()[-1:] if done.returncode else None
-    except subprocess.TimeoutExpired:
-        problem = [f"no result after {PATRONICTL_SECONDS} s"]
+    except sandbox.Unavailable as error:
+        problem = [f"no result within {PATRONICTL_SECONDS} s: {error}"]
     if problem is not None:
         raise ApiError(
             f"[CITUS_ETCD_UNAVAILABLE] patronictl {words[0]} failed: {''.join(problem)}. Check that etcd is running, "

@@ -2,17 +2,20 @@
 
 import contextlib
 import os
-import pwd
-import shutil
-import subprocess
-import tempfile
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Want
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import USER, get_config_dir
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.settings import render_settings
+from ansible_collections.cistern.core.plugins.module_utils.host import fs, sandbox
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected
 
+PROGRAM = "/usr/lib/postgresql/{}/bin/postgres"
 # Files in the data directory that `postgres -C` reads.
 CONTROL_FILES = ("PG_VERSION", "postgresql.auto.conf", "global/pg_control")
+# {setting: default} for the settings that make `postgres -C` run code. Only the inventory may set them.
+CODE_SETTINGS = {"shared_preload_libraries": "", "dynamic_library_path": "$libdir", "ssl_passphrase_command": ""}
+# The number of directory levels to copy. The limit stops link cycles.
+MAX_DEPTH = 4
 
 
 def validate_settings(want: Want, names) -> dict[str, str]:
@@ -21,15 +24,17 @@ def validate_settings(want: Want, names) -> dict[str, str]:
     Return {name: new value in pg_settings format} for `names`.
     This also loads the preloaded libraries, which detects an incompatible library before a restart.
     """
-    with _stage_new_config(want) as command:
-        found = {name: _query_setting(command, name) for name in names}
+    with sandbox.create_scratch_directory() as work:
+        command = _stage_new_config(want, work)
+        found = {name: _query_setting(command, work, name) for name in names}
         # This value is computed at run time, so querying it runs most of the server's startup.
-        _query_setting(command, "shared_memory_size")
+        _query_setting(command, work, "shared_memory_size")
         return found
 
 
-def _query_setting(command, name):
-    done = subprocess.run([*command, "-C", name], capture_output=True, text=True, check=False, cwd="/", timeout=120)
+def _query_setting(command: list[str], work: str, name: str) -> str:
+    with sandbox.Process([*command, "-C", name], work, USER, limits=sandbox.Limits(libraries=None)) as process:
+        done = process.wait()
     if done.returncode:
         raise ConfigRejected(
             f"[CITUS_CONFIG_REJECTED] PostgreSQL rejects the new configuration: {_summarize_errors(done.stderr)}"
@@ -37,43 +42,38 @@ def _query_setting(command, name):
     return done.stdout.strip()
 
 
-@contextlib.contextmanager
-def _stage_new_config(want: Want):
-    """Yield a postgres command line for testing the new configuration without touching the live server.
-
-    The command uses a temporary copy of the configuration and a minimal temporary data directory.
-    """
-    work = tempfile.mkdtemp(prefix="cistern-postgres-")
-    try:
-        shutil.copytree(get_config_dir(want), f"{work}/conf")
-        path = f"{work}/conf{want['conf']['path'].removeprefix(get_config_dir(want))}"
-        os.makedirs(os.path.dirname(path), exist_ok=True)
-        with open(path, "w", encoding="utf-8") as file:
-            file.write(want["conf"]["content"] or "")
-        # Citus creates a directory in base/ when it is loaded.
-        for name in ("base", "global"):
-            os.makedirs(f"{work}/data/{name}")
-        for name in CONTROL_FILES:
-            if os.path.exists(f"{want['data_dir']}/{name}"):
-                shutil.copy(f"{want['data_dir']}/{name}", f"{work}/data/{name}")
-        _chown_to_postgres(work)
-        # Patroni's postgresql.conf includes this file, and overrides it with the values that are still in etcd.
-        main = "postgresql.base.conf" if os.path.exists(f"{work}/conf/postgresql.base.conf") else "postgresql.conf"
-        program = f"/usr/lib/postgresql/{want['version']}/bin/postgres"
-        yield [
-            *["runuser", "-u", USER, "--", program],
-            *["-c", f"config_file={work}/conf/{main}", "-c", f"data_directory={work}/data"],
-        ]
-    finally:
-        shutil.rmtree(work)
+def _stage_new_config(want: Want, work: str) -> list[str]:
+    """Put the new configuration and a minimal data directory into `work`, and return a postgres command for them."""
+    _copy_directory(get_config_dir(want), f"{work}/conf", MAX_DEPTH)
+    path = f"{work}/conf{want['conf']['path'].removeprefix(get_config_dir(want))}"
+    fs.makedirs(os.path.dirname(path))
+    fs.write_text(path, want["conf"]["content"] or "")
+    # Citus creates a directory in base/ when it is loaded.
+    for name in ("data", "data/base", "data/global"):
+        fs.mkdir(f"{work}/{name}", 0o700)
+    for name in CONTROL_FILES:
+        with contextlib.suppress(FileNotFoundError):
+            sandbox.copy_input(f"{want['data_dir']}/{name}", f"{work}/data/{name}", USER)
+    # PostgreSQL reads this file last.
+    with fs.open(f"{work}/data/postgresql.auto.conf", "a", encoding="utf-8") as file:
+        values = {name: want["settings"].get(name, default) for name, default in CODE_SETTINGS.items()}
+        file.write(f"\n{render_settings(values)}")
+    # Patroni's postgresql.conf includes this file, and overrides it with the values that are still in etcd.
+    main = "postgresql.base.conf" if fs.exists(f"{work}/conf/postgresql.base.conf") else "postgresql.conf"
+    return [PROGRAM.format(want["version"]), "-c", f"config_file=conf/{main}", "-c", "data_directory=data"]
 
 
-def _chown_to_postgres(work):
-    owner = pwd.getpwnam(USER)
-    for path, _directories, names in os.walk(work):
-        for each in [path, *[f"{path}/{name}" for name in names]]:
-            os.chown(each, owner.pw_uid, owner.pw_gid)
-    os.chmod(f"{work}/data", 0o700)
+def _copy_directory(source: str, target: str, depth: int) -> None:
+    """Copy the files that the server can read."""
+    with fs.as_user(USER):
+        entries = {name: fs.isdir(f"{source}/{name}") for name in fs.listdir(source)}
+    fs.mkdir(target)
+    for name, is_directory in entries.items():
+        with contextlib.suppress(PermissionError, FileNotFoundError):
+            if not is_directory:
+                sandbox.copy_input(f"{source}/{name}", f"{target}/{name}", USER)
+            elif depth:
+                _copy_directory(f"{source}/{name}", f"{target}/{name}", depth - 1)
 
 
 def _summarize_errors(output):

@@ -90,7 +90,8 @@ def read_instance_state(want: Want, link: Link) -> Have:
     text = found[path]["text"] if found[path] else None
     # A hidden directive that only the old file sets must return to its default.
     old_names = redis_conf.list_directive_names(text or "")
-    have["version"], have["wanted"] = redis_shadow.query_version_and_settings(want["conf"]["content"], rules, old_names)
+    content = want["conf"]["content"]
+    have["version"], have["wanted"] = redis_shadow.query_version_and_settings(content, rules, old_names, content)
     redis_acl_file.validate_rules(have["wanted"], have["version"])
     have["passwords"] = [want["password"], redis_conf.get_directive_value(text or "", "requirepass")]
     renamed = required_commands.find_renamed_commands(path, text or "")
@@ -212,9 +213,9 @@ def _parse_existing_config(text, content, wanted):
     if text == content:
         return {name: value for name, value in wanted.items() if not name.startswith(redis_users.KEY)}
     try:
-        return redis_shadow.parse_settings(text, redis_users.parse_users(text))
+        return redis_shadow.parse_settings(text, redis_users.parse_users(text), declared=content)
     except (ConfigRejected, redis_include.Unreadable, redis_acl_file.Unusable):
-        # An invalid file is simply replaced.
+        # An invalid file is simply replaced, as is one with a module that the inventory does not declare.
         return None
 
 

@@ -1,21 +1,15 @@
 """The temporary server that loads a backup and serves it on the loopback interface."""
 
 import contextlib
-import glob
 import os
-import pwd
 import re
-import shutil
 import socket
-import subprocess
 import time
-import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host import secrets
+from ansible_collections.cistern.core.plugins.module_utils.host import fs, sandbox, secrets
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected, Failed, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import modules, temporary_server
+from ansible_collections.cistern.core.plugins.module_utils.redis import launcher, modules, temporary_server
 
 DUMP = "dump.rdb"
 ADDRESS = "127.0.0.1"
@@ -25,11 +19,11 @@ CERTIFICATES = ("tls-cert-file", "tls-key-file", "tls-ca-cert-file", "tls-ca-cer
 
 
 class TemporaryServer:
-    """A context manager that runs a temporary server, as the Redis OS user, on the RDB file in a directory.
+    """A context manager that runs a temporary server, as the Redis OS user, on the RDB file in root's `directory`.
 
     `login` is the (user, password) that the primary uses for replication. `settings` are those of the target server. If
     it replicates over TLS, the temporary server uses the same certificate. `link` is the port to replicate from.
-    `module_lines` are loadmodule lines.
+    `module_lines` are the inventory's loadmodule lines. The directory is removed afterwards.
     """
 
     def __init__(self, directory, login, settings=None, module_lines=""):
@@ -41,76 +35,59 @@ class TemporaryServer:
         )
         self.port = _find_free_port()
         self.link = _find_free_port() if uses_tls else self.port
-        self.client = redis_server.Client(ADDRESS, self.port, password=self._password or None)
 
     def __enter__(self):
-        account = pwd.getpwnam(redis_server.USER)
-        for path in (self.directory, *glob.glob(f"{self.directory}/*")):
-            os.chown(path, account.pw_uid, account.pw_gid)
-        self._server: typing.Any = subprocess.Popen(
-            # Terminate the server if the module is killed.
-            ["setpriv", "--pdeathsig", "KILL", redis_server.BINARY, "-"],
-            stdin=subprocess.PIPE,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            cwd=self.directory,
-            user=account.pw_uid,
-            group=account.pw_gid,
-            extra_groups=[] if os.geteuid() == 0 else None,  # only root may call setgroups()
-            text=True,
-            errors="replace",
+        # The primary replicates from this server, and MIGRATE connects to the cluster's nodes.
+        limits = sandbox.Limits(seconds=0, has_network=True)
+        launch = launcher.Launch(
+            redis_server.BINARY, redis_server.USER, list(self._generate_directives()), self._module_lines, limits
         )
-        try:
-            # If the server has already exited, _wait() reports its output.
-            settings: typing.Any = self._server.stdin
-            with contextlib.suppress(BrokenPipeError), settings:
-                settings.write("\n".join(self._generate_config()) + "\n")
-            self._wait_until_loaded()
-        except BaseException:
-            self.__exit__()
-            raise
+        with contextlib.ExitStack() as stack:
+            stack.callback(fs.rmtree, self.directory, ignore_errors=True)
+            scratch = stack.enter_context(sandbox.create_scratch_directory(self.directory))
+            fs.rename(os.path.join(self.directory, DUMP), os.path.join(scratch, DUMP))
+            fs.set_attributes(self.directory, mode=0o711)
+            try:
+                server = stack.enter_context(launcher.run_server(scratch, launch))
+                self.client = redis_server.Client(socket=server.socket, password=self._password or None)
+                server.wait_for(self._is_loaded, LOAD_SECONDS)
+            except launcher.Exited as error:
+                # The output quotes the rejected line, which may contain a password.
+                output = " ".join(map(secrets.mask_log_line, str(error).splitlines()[-3:]))
+                raise Failed(
+                    f"[RESTORE_TEMPORARY_SERVER_FAILED] the temporary server for the backup exited: {output[:300]}"
+                ) from None
+            except TimeoutError:
+                raise Failed(
+                    "[RESTORE_TEMPORARY_SERVER_TIMEOUT] the temporary server did not load the backup within "
+                    f"{LOAD_SECONDS} s"
+                ) from None
+            self._cleanup = stack.pop_all()
         return self
 
     def __exit__(self, *_):
-        self._server.kill()
-        self._server.wait()
-        self._server.stdout.close()
-        shutil.rmtree(self.directory, ignore_errors=True)
+        self._cleanup.close()
 
-    def _generate_config(self):
-        """Yield the lines of the temporary server's configuration, which is passed on standard input."""
-        yield from (f"port {self.port}", f"bind {ADDRESS}", f"dir {self.directory}", f"dbfilename {DUMP}", 'logfile ""')
-        yield from ('save ""', "appendonly no", "databases 16384", "maxmemory 0", "timeout 0")
-        yield from ("repl-diskless-sync yes", "repl-diskless-sync-delay 0", "repl-timeout 3600")
-        yield "client-output-buffer-limit replica 0 0 0"
-        yield from redis_conf.split_lines(self._module_lines)
+    def _generate_directives(self):
+        yield from launcher.DATA_DIRECTIVES
+        yield from (("port", str(self.port)), ("bind", ADDRESS), ("dbfilename", DUMP), ("databases", "16384"))
+        yield from (("repl-diskless-sync", "yes"), ("repl-diskless-sync-delay", "0"), ("repl-timeout", "3600"))
+        yield "client-output-buffer-limit", "replica", "0", "0", "0"
+        yield from launcher.parse_lines(self._module_lines)
         if self._certificates:
-            yield from (f"tls-port {self.link}", "tls-auth-clients no", "tls-cluster yes")
-            yield from (f"{name} {_quote_argument(path)}" for name, path in self._certificates.items())
+            yield from (("tls-port", str(self.link)), ("tls-auth-clients", "no"), ("tls-cluster", "yes"))
+            yield from self._certificates.items()
         if self._password:
-            yield f"requirepass {_quote_argument(self._password)}"
+            yield "requirepass", self._password
         if self._user:
             # Redis 6.0 has no channel rules.
-            yield f"user {_quote_argument(self._user)} on {_quote_argument('>' + self._password)} ~* +@all"
+            yield "user", self._user, "on", f">{self._password}", "~*", "+@all"
 
-    def _wait_until_loaded(self):
-        until = time.monotonic() + LOAD_SECONDS
-        while time.monotonic() < until:
-            if self._server.poll() is not None:
-                # The output quotes the rejected line, which may contain a password.
-                output = " ".join(map(secrets.mask_log_line, self._server.stdout.read().splitlines()[-3:]))
-                raise Failed(
-                    f"[RESTORE_TEMPORARY_SERVER_FAILED] the temporary server for the backup exited: {output[:300]}"
-                )
-            try:
-                if not int(self.client.info("persistence")["loading"]):
-                    return
-            except (OSError, redis_server.RedisError):
-                pass
-            time.sleep(0.05)
-        raise Failed(
-            f"[RESTORE_TEMPORARY_SERVER_TIMEOUT] the temporary server did not load the backup within {LOAD_SECONDS} s"
-        )
+    def _is_loaded(self):
+        try:
+            return not int(self.client.info("persistence")["loading"])
+        except redis_server.RedisError:
+            return False
 
     def delete_excluded_keys(self, only, without):
         """Delete keys from the temporary server that holds the backup, so that they are not restored.
@@ -141,7 +118,7 @@ def require_loaded_modules(module_lines: str, clients: dict) -> None:
     if not module_lines:
         return
     try:
-        needed = modules.parse_loaded(temporary_server.parse_settings(module_lines)["loadmodule"])
+        needed = modules.parse_loaded(temporary_server.parse_settings(module_lines, declared=module_lines)["loadmodule"])
     except ConfigRejected as error:
         raise Refused(f"[REDIS_CONFIG_REJECTED] Redis cannot load the modules of the inventory: {error}") from error
     for host, connect in clients.items():
@@ -201,13 +178,3 @@ def _find_free_port():
     with socket.socket() as listener:
         listener.bind((ADDRESS, 0))
         return listener.getsockname()[1]
-
-
-def _quote_argument(text):
-    escaped = "".join(
-        each
-        if each not in '"\\' and each.isprintable() and each.isascii()
-        else "".join(f"\\x{b:02x}" for b in each.encode("utf-8", "surrogateescape"))
-        for each in text
-    )
-    return f'"{escaped}"'

@@ -111,7 +111,9 @@ def _check_config_file(case, part, host, want, state):
         yield case.make_finding(
             f"{part}-conf-broken",
             host,
-            f"{NAMES[part]} cannot start with {want['conf']}.",
+            f"{want['conf']} loads a module that is not in the inventory."
+            if file["problem"].startswith("[REDIS_MODULE_UNDECLARED]")
+            else f"{NAMES[part]} cannot start with {want['conf']}.",
             {"error": file["problem"]},
             fix,
         )
