@@ -10,7 +10,7 @@ int RedisModule_OnLoad(void) { return 1; }
 """
 
 
-def build(library, marker):
-    """Write a library to the path `library`. When it is loaded, it creates the file `marker`."""
+def build(library, marker="", source=SOURCE):
+    """Write a library to the path `library`. By default, it creates the file `marker` when it is loaded."""
     command = ["gcc", "-shared", "-fPIC", f'-DMARKER="{marker}"', "-o", library, "-x", "c", "-"]
-    subprocess.run(command, input=SOURCE, text=True, check=True)
+    subprocess.run(command, input=source, text=True, check=True)

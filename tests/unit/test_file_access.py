@@ -13,6 +13,7 @@ ALLOWED = {
     "os": {
         *("environ", "devnull", "sep", "strerror", "urandom", "cpu_count", "umask", "stat_result", "statvfs_result"),
         *("getuid", "geteuid", "getgid", "getegid", "getpid", "setresuid", "setresgid", "setgroups", "setsid"),
+        *("getresuid", "getresgid", "initgroups", "memfd_create", "pread"),
         *("fork", "waitpid", "kill", "killpg", "_exit", "pipe", "dup2", "close", "read", "write"),
         *("sched_getaffinity", "getloadavg", "nice", "uname"),
         *("fdopen", "fstat", "fchmod", "fchown", "fsync"),
@@ -22,14 +23,17 @@ ALLOWED = {
     "os.path": {"join", "split", "dirname", "basename", "normpath", "abspath", "relpath", "isabs", "ismount"},
     "glob": {"escape", "has_magic"},
     "shutil": {"which", "copyfileobj"},
-    "tempfile": {"TemporaryFile"},
+    "tempfile": {"TemporaryFile", "gettempdir"},
     **{name: set() for name in ("builtins", "codecs", "fileinput", "pathlib", "posix")},
     "io": {"BytesIO", "StringIO"},
 }
 # Methods of AnsibleModule that follow links.
 MODULE_METHODS = {"atomic_move", "backup_local", "preserved_copy", "set_fs_attributes_if_different", "digest_from_file"}
-EXCEPTIONS = {"module_utils/host/claims/processes.py": ["os.stat"]}
-PENDING = ("redis/temporary_server.py", "restore/server.py", "server/validate.py", "temporary_postgres.py")
+EXCEPTIONS = {
+    "module_utils/host/claims/processes.py": ["os.stat"],
+    # These calls follow no links.
+    "module_utils/host/sandbox.py": ["os.fwalk", "os.open", "os.chown"],
+}
 
 
 def find_raw_file_access(source: str) -> list[str]:
@@ -54,7 +58,6 @@ def test_host_code_accesses_files_only_through_the_file_layer():
         name: calls
         for path in HOST_CODE
         if (name := str(path.relative_to(PLUGINS))) != LAYER
-        if not name.endswith(PENDING)
         if (calls := find_raw_file_access(path.read_text("utf-8")))
     }
     assert found == EXCEPTIONS

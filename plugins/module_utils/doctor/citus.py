@@ -6,7 +6,7 @@ import socket
 from ansible_collections.cistern.core.plugins.module_utils.citus import data_directory, membership
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import api
 from ansible_collections.cistern.core.plugins.module_utils.doctor import service as doctor_unit
-from ansible_collections.cistern.core.plugins.module_utils.host import facts, fs, logs, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import facts, fs, logs, sandbox, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
 
 CONNECT_TIMEOUT_MS = 2000
@@ -93,14 +93,16 @@ def run_json_query(want, statement):
     """Run an SQL query with psql and return its JSON result, or None after an error or timeout.
 
     psql runs in its own process because peer authentication needs the OS user postgres, and switching this process's
-    user would affect all its threads.
+    user would affect all its threads. The sandbox keeps the server from attaching to it.
     """
     psql = ["psql", "-XAtqw", f"--port={want['port']}", f"--dbname={want['database']}", f"--command={statement}"]
     options = f"PGOPTIONS=-c search_path=pg_catalog -c statement_timeout={logs.SECONDS}s"
     options += f" -c citus.node_connection_timeout={CONNECT_TIMEOUT_MS}"
-    return json.loads(
-        logs.read_command_output("runuser", "-u", "postgres", "--", "env", options, *psql).strip() or "null"
-    )
+    try:
+        output = sandbox.run(["env", options, *psql], "postgres", limits=sandbox.Limits(logs.SECONDS, libraries=None))
+    except (OSError, KeyError, sandbox.Unavailable):
+        return None
+    return json.loads(output.stdout.strip() or "null")
 
 
 def _resolve_address(address):

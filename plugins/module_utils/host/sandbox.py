@@ -61,6 +61,8 @@ UNIT_PREFIX = "cistern-temporary-"
 _MOUNT_POINT = "/tmp/work"
 _MAX_OUTPUT_BYTES = 1 << 20
 _LOCALE = "C.UTF-8"
+# Stops the unit $0 when the caller has finished. If the caller was killed, it also removes the scratch directory $1.
+_STOP_SCRIPT = 'read -r line; systemctl stop "$0"; [ "$line" ] || { rm -rf -- "$1"; rmdir -- "${1%/*}"; }'
 
 
 class Unavailable(RuntimeError):
@@ -77,6 +79,9 @@ class Limits(typing.NamedTuple):
     libraries: tuple[str, ...] | None = ()
     # "Name=value" settings that replace those in RESTRICTIONS
     overrides: tuple[str, ...] = ()
+
+
+DEFAULT_LIMITS = Limits()
 
 
 @contextlib.contextmanager
@@ -104,9 +109,27 @@ def copy_input(source: str, target: str, user: str) -> None:
         shutil.copyfileobj(original, stack.enter_context(fs.open(target, "wb", permissions=0o600)))
 
 
+def switch_user(user: str) -> None:
+    """Make a root process run as `user`, with root as its saved ID for regain_root().
+
+    The user's other processes cannot attach to it, unlike to a program that was started as that user.
+    """
+    if os.geteuid() == 0:
+        account = pwd.getpwnam(user)
+        os.initgroups(account.pw_name, account.pw_gid)
+        os.setresgid(account.pw_gid, account.pw_gid, 0)
+        os.setresuid(account.pw_uid, account.pw_uid, 0)
+
+
+def give_up_root() -> None:
+    """Make switch_user() permanent."""
+    os.setresgid(*[os.getgid()] * 3)
+    os.setresuid(*[os.getuid()] * 3)
+
+
 @contextlib.contextmanager
 def regain_root() -> typing.Iterator[None]:
-    """Run the block as root if this process has kept root as its saved user ID. Only root can create a sandbox."""
+    """Run the block as root after switch_user(). Only root can create a sandbox."""
     users, groups = os.getresuid(), os.getresgid()
     with contextlib.ExitStack() as undo:
         if users[1] != 0 and users[2] == 0:
@@ -127,7 +150,9 @@ class Process:
     job's user and sandbox, and `limits` has no effect.
     """
 
-    def __init__(self, command: list[str], directory: str, user: str | None, stdin: str = "", limits: Limits = Limits()):
+    def __init__(
+        self, command: list[str], directory: str, user: str | None, stdin: str = "", limits: Limits = DEFAULT_LIMITS
+    ):
         self._command, self._directory, self._user, self._stdin, self._limits = command, directory, user, stdin, limits
         self._unit = f"{UNIT_PREFIX}{os.urandom(8).hex()}.service" if user and USES_SYSTEMD else ""
 
@@ -152,14 +177,15 @@ class Process:
         stdin, stdout, stderr, _log = self._files
         command = ["setpriv", *switch, "--pdeathsig", "KILL", *self._command]
         environment = {"PATH": os.environ.get("PATH", os.defpath), "LC_ALL": _LOCALE}
-        return subprocess.Popen(command, stdin=stdin, stdout=stdout, stderr=stderr, cwd=self._directory, env=environment)
+        return subprocess.Popen(
+            command, stdin=stdin, stdout=stdout, stderr=stderr, cwd=self._directory, env=environment
+        )
 
     def _start_unit(self, stack: contextlib.ExitStack) -> subprocess.Popen:
         *streams, log = self._files
-        # This shell stops the unit when its input closes, which also happens if the caller is killed.
         stopper = stack.enter_context(
             subprocess.Popen(
-                ["sh", "-c", 'read -r _; systemctl stop "$0"', self._unit],
+                ["sh", "-c", _STOP_SCRIPT, self._unit, self._directory],
                 stdin=subprocess.PIPE,
                 stdout=subprocess.DEVNULL,
                 stderr=subprocess.DEVNULL,
@@ -167,6 +193,7 @@ class Process:
                 start_new_session=True,
             )
         )
+        stack.callback(stopper.communicate, b"done\n")
         # `systemd-run --pipe` and `--wait` need D-Bus, which minimal hosts lack. It waits for a oneshot unit anyway.
         properties = [
             f"Standard{name}=file:/proc/{stopper.pid}/fd/{descriptor}"
@@ -218,7 +245,9 @@ class Process:
         return subprocess.CompletedProcess(self._command, status, stdout, stderr)
 
 
-def run(command: list[str], user: str, stdin: str = "", limits: Limits = Limits()) -> subprocess.CompletedProcess[str]:
+def run(
+    command: list[str], user: str, stdin: str = "", limits: Limits = DEFAULT_LIMITS
+) -> subprocess.CompletedProcess[str]:
     """Run a Process in an empty directory until it exits; see Process.wait()."""
     with create_scratch_directory() as directory, Process(command, directory, user, stdin, limits) as process:
         return process.wait()
@@ -251,7 +280,10 @@ def _list_restrictions(program: str, limits: Limits) -> list[str]:
         found += ["RestrictAddressFamilies=AF_UNIX", "PrivateNetwork=true"]
     if limits.libraries is not None and _read_systemd_version() >= 248:
         allowed = (program, "/usr/lib", "/lib", *limits.libraries)
-        found += [f"NoExecPaths=/ /tmp /var/tmp -{_MOUNT_POINT}", "ExecPaths=" + " ".join(_quote(f"-{path}") for path in allowed)]
+        found += [
+            f"NoExecPaths=/ /tmp /var/tmp -{_MOUNT_POINT}",
+            "ExecPaths=" + " ".join(_quote(f"-{path}") for path in allowed),
+        ]
     return found
 
 

@@ -93,7 +93,7 @@ def inspect_instance(unit, path, password):
 
 
 def _are_modules_loaded(declared: list[list[str]], reported: str) -> bool:
-    """Whether the modules that a server reports are those of the loadmodule lines. Redis 6 reveals only their number."""
+    """Whether a server reports the modules of the loadmodule lines. Redis 6 reveals only their number."""
     loaded = list(modules.parse_loaded(reported).values())
     return sorted(loaded) == sorted(declared) or loaded == [[""]] * len(declared)
 

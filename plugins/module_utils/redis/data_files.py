@@ -10,15 +10,13 @@ from __future__ import annotations
 import contextlib
 import glob
 import os
-import pwd
 import shlex
-import subprocess
 import time
 import typing
 
-from ..host import directories, fs
+from ..host import directories, fs, sandbox
 from . import client as redis_server
-from . import flavors, modules
+from . import flavors, launcher, modules
 
 DEFAULTS = {
     "dir": "/var/lib/redis",
@@ -223,34 +221,23 @@ def _load_in_temporary_server(settings, paths) -> dict | None:
 
     The server has only the packaged modules, because `settings` may come from a file that the service user can write.
     """
-    with contextlib.suppress(OSError), fs.temporary_directory("cistern-count-") as directory:
-        account, socket = pwd.getpwnam(redis_server.USER), os.path.join(directory, "socket")
-        fs.set_attributes(directory, (account.pw_uid, account.pw_gid))
-        _copy_data_files(settings, paths, directory)
-        options = {name: settings.get(name) for name in (*DEFAULTS, "appendonly")}
-        options |= {"dir": directory, "port": "0", "unixsocket": socket, "databases": "1024"}
-        arguments = [word for name, value in options.items() if value for word in (f"--{name}", value)]
-        arguments += [word for path in modules.list_packaged() for word in ("--loadmodule", path)]
-        with subprocess.Popen(
-            ["setpriv", "--pdeathsig", "KILL", redis_server.BINARY, *arguments, "--save", ""],
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.DEVNULL,
-            stderr=subprocess.DEVNULL,
-            cwd=directory,
-            user=account.pw_uid,
-            group=account.pw_gid,
-            extra_groups=[] if os.geteuid() == 0 else None,
-        ) as server:
-            client, deadline = redis_server.Client(socket=socket), time.monotonic() + LOAD_TIMEOUT_SECONDS
-            try:
-                while server.poll() is None and time.monotonic() < deadline:
-                    with contextlib.suppress(OSError):
-                        if fs.exists(socket) and not (info := client.info())["loading"]:
-                            return info
-                    time.sleep(0.01)
-            finally:
-                client.close()
-                server.kill()
+    errors = (OSError, launcher.Exited, sandbox.Unavailable, fs.UnsafePath)
+    user, is_aof = _get_data_user(settings), settings.get("appendonly") == "yes"
+    lines = [
+        *launcher.DATA_DIRECTIVES,
+        ("databases", "1024"),
+        *(("loadmodule", path) for path in modules.list_packaged()),
+    ]
+    name = os.path.basename(get_path(settings, "appendfilename" if is_aof else "dbfilename"))
+    lines += [("appendonly", "yes"), ("appendfilename", name)] if is_aof else [("dbfilename", name)]
+    subdirectory = DEFAULTS["appenddirname"] if any(path.endswith(".manifest") for path in paths) and is_aof else ""
+    with contextlib.suppress(*errors), sandbox.regain_root(), sandbox.create_scratch_directory() as directory:
+        for path in paths:
+            sandbox.copy_input(path, os.path.join(directory, subdirectory, os.path.basename(path)), user)
+        launch = launcher.Launch(redis_server.BINARY, redis_server.USER, lines)
+        with launcher.run_server(directory, launch) as server:
+            client = redis_server.Client(socket=server.socket)
+            return server.wait_for(lambda: not (info := client.info())["loading"] and info, LOAD_TIMEOUT_SECONDS)
     return None
 
 

@@ -48,7 +48,7 @@ class Launch(typing.NamedTuple):
     directives: typing.Sequence[Directive] = ()
     # A redis.conf from the inventory. `directives` may repeat its loadmodule lines, and load packaged modules.
     declared: str = ""
-    limits: sandbox.Limits = sandbox.Limits()
+    limits: sandbox.Limits = sandbox.DEFAULT_LIMITS
     # the limit of the data segment, or 0
     memory_bytes: int = 0
     # A Sentinel gets no directives, because they could name scripts.
@@ -60,7 +60,7 @@ class Server:
 
     def __init__(self, process: sandbox.Process):
         self._process = process
-        self.socket = self.wait_for(lambda: process.find_socket(_SOCKET), sandbox.Limits().seconds)
+        self.socket = self.wait_for(lambda: process.find_socket(_SOCKET), sandbox.DEFAULT_LIMITS.seconds)
 
     def wait_for(self, query: typing.Callable[[], typing.Any], seconds: float) -> typing.Any:
         """Return the first true result of query(), which is repeated after an OSError.

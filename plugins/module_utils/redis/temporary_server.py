@@ -156,7 +156,7 @@ def normalize_sentinel_rules(users):
 
 
 def _query(text, query, acl=("", ""), declared="", is_sentinel=False):
-    """Return query(client) for a temporary server with the configuration `text`. `acl` is an ACL file's (path, text)."""
+    """Return query(client) for a temporary server with the redis.conf `text`. `acl` is an ACL file's (path, text)."""
     (acl_path, acl_text), directives = acl, launcher.parse_lines(text)
     # With an ACL file, requirepass is ignored.
     password = "" if acl_text else redis_conf.get_directive_value(text, "requirepass")

@@ -65,10 +65,9 @@ def describe_expected_redis_instance(variables, uses_tls):
 
 
 def _format_module_lines(variables):
-    """Return the loadmodule lines of a host's redis_config and the variables that override it."""
-    layers = [variables.get(name) for name in instance.LAYERS]
-    values = [each["loadmodule"] for each in layers if isinstance(each, dict) and "loadmodule" in each]
-    config = {"loadmodule": values[-1]} if values else {}
+    """Return the loadmodule lines that the inventory declares for a host."""
+    settings = instance.read_instance_from_inventory(variables.inventory, variables.name).get_merged_directives()
+    config = {"loadmodule": settings.get("loadmodule")}
     return "".join(f"{line}\n" for line in directives.format_config_lines(config, schema.load_directives()))
 
 

@@ -25,12 +25,19 @@ PROGRAM_IMPORTS = {
     "backup": (
         *_HOST_MODULES,
         *_ELECTION_MODULES,
-        *("host/secrets.py", "redis/conf.py", "redis/modules.py", "redis/value.py"),
+        *(
+            "host/secrets.py",
+            "host/sandbox.py",
+            "redis/conf.py",
+            "redis/launcher.py",
+            "redis/modules.py",
+            "redis/value.py",
+        ),
         *("citus/__init__.py", "citus/client.py"),
     ),
     "redis/start_guard": (
-        *(f"host/{name}.py" for name in ("directories", "endpoint", "errors", "fs", "libraries", "secrets")),
-        *(f"redis/{name}.py" for name in ("client", "connection", "flavors", "modules", "trust")),
+        *(f"host/{name}.py" for name in ("directories", "endpoint", "errors", "fs", "libraries", "sandbox", "secrets")),
+        *(f"redis/{name}.py" for name in ("client", "connection", "flavors", "launcher", "modules", "trust")),
         *(f"redis/{name}.py" for name in ("conf", "contract", "data_files", "data_sets", "include", "modes")),
         *(f"redis/cluster/{name}.py" for name in ("contract", "nodes", "slots")),
     ),

@@ -91,6 +91,22 @@ def test_first_run_keeps_the_packaged_modules_as_they_are(network, arguments):
     assert (server.client().module_list(), server.call("DBSIZE")) == before
 
 
+def test_first_run_keeps_a_module_of_another_package_with_its_directives_and_acl_rules(network):
+    server = start_server(network)
+    path = tally_module.install(server.host, package="redis-tally")
+    server.config_file.write_text(f"loadmodule {path}\n{server.config_file.read_text()}")
+    server.service.restart()
+    [directive] = server.client().config_get("tally*limit")
+    server.call("CONFIG", "SET", directive, 5)
+    server.call("ACL", "SETUSER", "reader", "on", f">{USER_PASSWORD}", "~*", "+tally.get")
+    server.call("CONFIG", "REWRITE")
+    server.call("TALLY.SET", "visits", 7)
+    [instance] = manage(network, adopt([server]), [server]).converge().instances
+    instance.configure("restart", force_restart=True)
+    assert server.client().config_get(directive) == {directive: "5"}
+    assert server.client(username="reader", password=USER_PASSWORD).execute_command("TALLY.GET", "visits") == 7
+
+
 def test_first_run_keeps_settings_users_and_keys_of_a_standalone_server(network):
     digest = hashlib.sha256(b"unknown").hexdigest()
     server = start_server(

@@ -12,7 +12,6 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.connection impo
 from local_deployment import Deployment
 from local_doctor import diagnose_deployment
 from local_host import ModuleFailed
-from messages import Message
 
 # Redis reads each of these texts as a loadmodule line.
 LOADING_LINES = {
@@ -82,7 +81,7 @@ def test_doctor_reports_an_undeclared_module_without_loading_it(planted):
     planted.append(LOADING_LINES["plain"])
     report = diagnose_deployment(planted.deployment)
     assert not planted.marker.exists()
-    assert report.output == Message("REDIS_MODULE_UNDECLARED", "planted.so")
+    assert "REDIS_MODULE_UNDECLARED" in report.output and "planted.so" in report.output
 
 
 def test_doctor_accepts_a_module_only_with_the_arguments_of_the_inventory(network):

@@ -1,15 +1,13 @@
 """Components of a restore: the journal, observation, backup jobs, and the temporary server that loads the backup."""
 
-import io
 import json
 import os
-import subprocess
 import time
 import types
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host import fs, systemd
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf
@@ -341,106 +339,3 @@ def test_restore_does_not_scan_keys_without_key_filters():
 def test_key_count_per_database_is_read_from_info_keyspace():
     client = types.SimpleNamespace(info=lambda _section: {"db0": {"keys": 3, "expires": 1}, "db11": {"keys": 2}})
     assert server.count_keys_by_database(client) == {0: 3, 11: 2}
-
-
-class Process:
-    """A fake process that records its arguments and standard input."""
-
-    def __init__(self, output=""):
-        self.stdin, self.stdout, self.ended, self.killed = Pipe(), io.StringIO(output), 1 if output else None, 0
-
-    def __call__(self, words, **options):
-        self.words, self.options = words, options
-        return self
-
-    def poll(self):
-        return self.ended
-
-    def kill(self):
-        self.killed += 1
-
-    def wait(self):
-        return self.ended
-
-
-class Pipe(io.StringIO):
-    text = ""
-
-    def close(self):
-        self.text = self.text or self.getvalue()
-        super().close()
-
-
-@pytest.fixture
-def start_server(tmp_path, monkeypatch):
-    """Return a function that starts the temporary server. The function's attributes expose the fakes."""
-    account = types.SimpleNamespace(pw_uid=os.geteuid(), pw_gid=os.getegid())
-    monkeypatch.setattr(server.pwd, "getpwnam", lambda name: account if name == "redis" else None)
-    directory = tmp_path / "restore"
-
-    def begin(login=("", ""), output="", loading=0):
-        directory.mkdir(exist_ok=True)
-        (directory / "dump.rdb").write_bytes(b"REDIS")
-        process = Process(output)
-        monkeypatch.setattr(subprocess, "Popen", process)
-        source = server.TemporaryServer(str(directory), login)
-        client, source.client = source.client, types.SimpleNamespace(info=lambda _section: {"loading": loading})
-        begin.source, begin.process, begin.directory, begin.client = source, process, directory, client
-        return source.__enter__()
-
-    return begin
-
-
-def settings(process):
-    return [conf.split_arguments(line) for line in process.stdin.text.splitlines()]
-
-
-def test_temporary_restore_server_reads_its_configuration_from_stdin(start_server):
-    source = start_server()
-    assert start_server.process.words == ["setpriv", "--pdeathsig", "KILL", "/usr/bin/redis-server", "-"]
-    assert start_server.process.options["user"] == os.geteuid() and start_server.process.options["extra_groups"] == []
-    assert start_server.client._options["password"] is None and 1024 <= source.port < 65536
-    found = {name: words for name, *words in settings(start_server.process)}
-    assert found["bind"] == ["127.0.0.1"] and found["port"] == [str(source.port)] and found["dir"] == [source.directory]
-    assert (found["save"], found["appendonly"], found["maxmemory"]) == ([""], ["no"], ["0"])
-    assert not {"requirepass", "user", "masterauth"} & set(found)
-    source.__exit__()
-    assert start_server.process.killed and start_server.process.stdout.closed and not start_server.directory.exists()
-
-
-@pytest.mark.parametrize("user", ["", "replica", "re'plica ü"])
-def test_password_of_the_temporary_restore_server_is_not_on_its_command_line(start_server, user):
-    password = 'ge "heim" \\ \udcff'
-    start_server((user, password))
-    assert start_server.client._options["password"] == password
-    found = settings(start_server.process)
-    assert ["requirepass", password] in found
-    users = [words for name, *words in found if name == "user"]
-    # Only rules that Redis 6.0 supports.
-    assert users == ([[user, "on", f">{password}", "~*", "+@all"]] if user else [])
-    assert "heim" not in f"{start_server.process.words} {start_server.process.options}"
-
-
-def test_failure_of_the_temporary_restore_server_is_reported_without_secrets(start_server):
-    line = "requirepass \"geheim\" and user replica on '>geheim'"
-    output = (
-        f"*** FATAL CONFIG FILE ERROR ***\nReading the configuration file, at line 14\n>>> '{line}'\nwrong number\n"
-    )
-    with pytest.raises(Failed) as failed:
-        start_server(("replica", "geheim"), output)
-    assert failed.value == Message("RESTORE_TEMPORARY_SERVER_FAILED", "Reading the configuration file, at line 14")
-    assert str(failed.value).endswith("wrong number") and "geheim" not in str(failed.value)
-    assert start_server.process.killed and not start_server.directory.exists()
-
-
-def test_temporary_restore_server_is_killed_if_loading_the_backup_times_out(start_server, monkeypatch):
-    monkeypatch.setattr(server, "LOAD_SECONDS", 0.1)
-    with raises(Failed, "RESTORE_TEMPORARY_SERVER_TIMEOUT", 0.1):
-        start_server(loading=1)
-    assert start_server.process.killed and not start_server.directory.exists()
-
-
-def test_reports_a_temporary_restore_server_that_exits_before_reading_its_config(start_server, monkeypatch):
-    monkeypatch.setattr(Pipe, "write", lambda *_: (_ for _ in ()).throw(BrokenPipeError("Broken pipe")))
-    with raises(Failed, "RESTORE_TEMPORARY_SERVER_FAILED", "setpriv: failed to execute"):
-        start_server(output="setpriv: failed to execute /usr/bin/redis-server\n")

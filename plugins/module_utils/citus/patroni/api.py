@@ -6,9 +6,9 @@ The endpoints are documented at https://patroni.readthedocs.io/en/latest/rest_ap
 from __future__ import annotations
 
 import json
-import subprocess
 
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.contract import Group
+from ansible_collections.cistern.core.plugins.module_utils.host import sandbox
 
 QUERY_SECONDS, PATRONICTL_SECONDS = 5, 90
 

@@ -5,7 +5,6 @@ Patroni alone decides which member is the primary.
 
 import contextlib
 import re
-import subprocess
 import time
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
@@ -15,7 +14,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe 
     format_unit_name,
     get_config_dir,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host import fs, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import fs, sandbox, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 
@@ -254,9 +253,8 @@ def stop_patroni_and_server(want):
     if observe.read_postmaster_status(want):
         command = [f"/usr/lib/postgresql/{want['version']}/bin/pg_ctl", "stop", "--mode=fast"]
         command += [f"--timeout={RESTART_SECONDS}", "--pgdata", want["data_dir"]]
-        done = subprocess.run(
-            ["runuser", "-u", "postgres", "--", *command], capture_output=True, text=True, check=False, cwd="/"
-        )
+        limits = sandbox.Limits(RESTART_SECONDS + 60, libraries=None, overrides=("ProtectHome=read-only",))
+        done = sandbox.run(command, "postgres", limits=limits)
         if done.returncode:
             raise RuntimeError(f"[CITUS_STOP_FAILED] pg_ctl stop failed: {done.stderr.strip()}")
     systemd.run_systemctl("unmask", format_unit_name(want))

@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 import json
-import os
 import re
-import subprocess
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
 from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import find_rebalance_job
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import api
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.contract import Control, FoundPatroni, Group
-from ansible_collections.cistern.core.plugins.module_utils.host import fs
+from ansible_collections.cistern.core.plugins.module_utils.host import fs, sandbox
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.contract import UnitState
 
@@ -63,11 +61,13 @@ def read_control_data(want) -> Control | None:
     program = f"/usr/lib/postgresql/{want['version']}/bin/pg_controldata"
     if not (fs.exists(program) and fs.exists(f"{want['data_dir']}/global/pg_control")):
         return None
-    uid, gid = fs.get_owner("postgres")
-    as_postgres: dict = {"user": uid, "group": gid, "extra_groups": [], "cwd": "/"} if os.getuid() == 0 else {}
-    done = subprocess.run(
-        [program, want["data_dir"]], capture_output=True, text=True, env={"LC_ALL": "C"}, timeout=60, **as_postgres
-    )
+    with sandbox.create_scratch_directory() as work:
+        try:
+            sandbox.copy_input(f"{want['data_dir']}/global/pg_control", f"{work}/global/pg_control", "postgres")
+        except (FileNotFoundError, PermissionError):
+            return None
+        with sandbox.Process([program, "."], work, "postgres") as process:
+            done = process.wait()
     values = dict(re.findall(r"^(.+?)(?: setting)?: +(\d+)$", done.stdout, re.MULTILINE))
     if done.returncode:
         return None

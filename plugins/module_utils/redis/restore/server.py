@@ -118,7 +118,9 @@ def require_loaded_modules(module_lines: str, clients: dict) -> None:
     if not module_lines:
         return
     try:
-        needed = modules.parse_loaded(temporary_server.parse_settings(module_lines, declared=module_lines)["loadmodule"])
+        needed = modules.parse_loaded(
+            temporary_server.parse_settings(module_lines, declared=module_lines)["loadmodule"]
+        )
     except ConfigRejected as error:
         raise Refused(f"[REDIS_CONFIG_REJECTED] Redis cannot load the modules of the inventory: {error}") from error
     for host, connect in clients.items():

@@ -14,8 +14,8 @@ import signal
 import sys
 import time
 
-from ...host import fs
-from .. import conf, data_files, data_sets, include, modes
+from ...host import fs, sandbox
+from .. import client, conf, data_files, data_sets, include, modes
 from ..connection import LibraryMissing
 from . import state
 from .decision import Action, Decision, Situation, decide_start_action
@@ -56,6 +56,7 @@ class Guard:
         """
         peers = Peers(self.job["host"], self.job["members"], self.settings)
         files = data_files.inspect_rdb_and_aof_files(self.settings, count_keys=request != state.OVERRIDE)
+        sandbox.give_up_root()
         own = data_sets.build_from_data_files(
             files, state.compare_data_files_with_last_shutdown(self.unit, self.settings)
         )
@@ -209,4 +210,5 @@ def main(operation, unit) -> int:
 if __name__ == "__main__":
     # Unwind on `systemctl stop`, so that a temporarily promoted replica gets its role back.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
+    sandbox.switch_user(client.USER)
     sys.exit(main(*sys.argv[1:]))

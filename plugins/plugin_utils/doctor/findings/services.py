@@ -4,6 +4,11 @@ from ansible_collections.cistern.core.plugins.module_utils.host.formatting impor
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import join_names, quote_shell_argument
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings import startup
 
+# {code: summary} for a redis.conf that no temporary server has parsed.
+UNCHECKED = {
+    "[REDIS_MODULE_UNDECLARED]": "{} loads a module that is not in the inventory.",
+    "[HOST_SANDBOX_FAILED]": "{} cannot be checked.",
+}
 NAMES = {"redis": "Redis", "sentinel": "Sentinel", "citus": "PostgreSQL"}
 
 
@@ -111,9 +116,10 @@ def _check_config_file(case, part, host, want, state):
         yield case.make_finding(
             f"{part}-conf-broken",
             host,
-            f"{want['conf']} loads a module that is not in the inventory."
-            if file["problem"].startswith("[REDIS_MODULE_UNDECLARED]")
-            else f"{NAMES[part]} cannot start with {want['conf']}.",
+            next(
+                (text.format(want["conf"]) for code, text in UNCHECKED.items() if file["problem"].startswith(code)),
+                f"{NAMES[part]} cannot start with {want['conf']}.",
+            ),
             {"error": file["problem"]},
             fix,
         )

@@ -1,0 +1,42 @@
+"""The sandbox of temporary servers, as far as it can be tested without systemd."""
+
+import re
+import socket
+from pathlib import Path
+
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host import sandbox
+
+ROOT = Path(__file__).resolve().parents[2]
+DROP_IN = "roles/redis/templates/etc/systemd/system/redis-server.service.d/cistern-sandbox.conf.j2"
+
+
+@pytest.mark.parametrize("template", ["templates/sandbox.j2", DROP_IN])
+def test_has_every_restriction_of_the_services(template):
+    lines = {*re.findall(r"(?m)^\w+=.*", (ROOT / template).read_text())}
+    own = {*sandbox._list_restrictions("/bin/true", sandbox.Limits(has_network=True, libraries=None))}
+    # RemoveIPC would delete the real service's shared memory. A deny list adds nothing to the allow list.
+    assert {line for line in lines - own if not line.startswith(("RemoveIPC=", "SystemCallFilter=~@clock"))} == set()
+
+
+def test_program_does_not_run_if_systemd_fails(tmp_path, monkeypatch):
+    monkeypatch.setattr(sandbox, "_build_command", lambda *_: ["false"])
+    user = sandbox.fs.get_user_name(tmp_path.stat().st_uid)
+    with pytest.raises(sandbox.Unavailable, match="HOST_SANDBOX_FAILED"):
+        sandbox.run(["touch", f"{tmp_path}/marker"], user, limits=sandbox.Limits(libraries=None))
+    assert not (tmp_path / "marker").exists()
+
+
+def test_socket_of_the_program_cannot_be_redirected(tmp_path):
+    with (
+        socket.create_server(str(tmp_path / "own"), family=socket.AF_UNIX),
+        sandbox.Process(["true"], str(tmp_path), None) as process,
+        socket.socket(socket.AF_UNIX) as client,
+    ):
+        (tmp_path / "link").symlink_to("own")
+        with pytest.raises(OSError):
+            process.find_socket("link")
+        path = process.find_socket("own")
+        (tmp_path / "own").rename(tmp_path / "moved")
+        (tmp_path / "own").symlink_to("/missing")
+        client.connect(path)
