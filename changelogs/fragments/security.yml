@@ -33,3 +33,6 @@ security:
   - >-
     ``cistern_confirm``, ``cistern_target`` and the options that delete or replace data are rejected in the inventory, ``group_vars`` and
     ``host_vars`` (``VAR_IN_INVENTORY``). Pass them with ``-e``.
+  - >-
+    Temporary Redis and PostgreSQL servers run in a systemd sandbox, and load only the modules of the inventory and of the package. A line in
+    ``redis.conf`` or a command in an append-only file could make them load any library outside the service's sandbox, even in check mode.

@@ -176,7 +176,7 @@ class Process:
         switch = [f"--reuid={account.pw_uid}", f"--regid={account.pw_gid}", "--clear-groups"] if account else []
         stdin, stdout, stderr, _log = self._files
         command = ["setpriv", *switch, "--pdeathsig", "KILL", *self._command]
-        environment = {"PATH": os.environ.get("PATH", os.defpath), "LC_ALL": _LOCALE}
+        environment = {**os.environ, "LC_ALL": _LOCALE}
         return subprocess.Popen(
             command, stdin=stdin, stdout=stdout, stderr=stderr, cwd=self._directory, env=environment
         )

@@ -1,10 +1,12 @@
 """Backups, restore points and verification of a Citus cluster with a local pgBackRest repository."""
 
+import contextlib
 import json
 import multiprocessing
 import os
 from concurrent.futures import ProcessPoolExecutor
 
+import marker_library
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus import (
     job,
@@ -106,6 +108,21 @@ def test_backup_verification_replays_wal_exactly_up_to_the_restore_point(cluster
     run_job(cluster, coordinator, "stanza")
     assert run_job(cluster, coordinator, "verify")["text"] == Message("BACKUP_VERIFY", name, 1234)
     assert list(coordinator.directory.glob("*verify*")) == []
+
+
+def test_backup_verification_loads_no_library_that_the_backup_names(cluster):
+    coordinator = cluster.coordinator
+    library, marker = coordinator.directory / "planted.so", coordinator.directory / "marker"
+    marker_library.build(library, marker)
+    coordinator.sql(f"ALTER SYSTEM SET shared_preload_libraries = '{library}'")
+    try:
+        run_job(cluster, coordinator, "full")
+    finally:
+        coordinator.sql("ALTER SYSTEM RESET shared_preload_libraries")
+    run_job(cluster, coordinator, "point")
+    with contextlib.suppress(BackupFailed):
+        run_job(cluster, coordinator, "verify")
+    assert not marker.exists()
 
 
 def test_backup_verification_keeps_reporting_a_corrupt_backup_until_the_next_backup(cluster):

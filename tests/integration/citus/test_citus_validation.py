@@ -27,7 +27,7 @@ def node(server, monkeypatch):
     etc, marker, auto = server.directory / "etc", server.directory / "marker", server.data_dir / "postgresql.auto.conf"
     conf = etc / server.major / "citus"
     run_as_os_user("mkdir", "-p", conf / "conf.d")
-    (conf / "postgresql.conf").write_text("include_dir = 'conf.d'\n")
+    (conf / "postgresql.conf").write_text("hba_file = '/dev/null'\nident_file = '/dev/null'\ninclude_dir = 'conf.d'\n")
     monkeypatch.setattr(observe, "ETC", str(etc))
     monkeypatch.setattr(validate, "USER", server.user)
 
