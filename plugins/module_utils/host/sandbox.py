@@ -160,7 +160,7 @@ class Process:
         with contextlib.ExitStack() as stack:
             self._files = [stack.enter_context(_create_memory_file(text)) for text in (self._stdin, "", "", "")]
             self._is_mounted = bool(self._unit) and _can_mount(self._user)
-            if self._user:
+            if self._user and os.geteuid() == 0:
                 _hand_over(self._directory, pwd.getpwnam(self._user))
                 fs.set_attributes(os.path.dirname(self._directory), mode=0o700 if self._is_mounted else 0o711)
             self._child = stack.enter_context(self._start_unit(stack) if self._unit else self._start_child())

@@ -1,12 +1,11 @@
 """The doctor, the run's health check and the exporter's query detect the same faults of Citus nodes."""
 
-import types
+import os
 from unittest import mock
 
 import yaml
 from ansible_collections.cistern.core.plugins.module_utils.citus import health
 from ansible_collections.cistern.core.plugins.module_utils.doctor import citus as probe
-from ansible_collections.cistern.core.plugins.module_utils.host import logs
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
 from ansible_collections.cistern.core.plugins.plugin_utils.common.severity import PROBLEMS
 from doctor_evidence import ROOT, evaluate_changes
@@ -18,12 +17,7 @@ EXPORTER_QUERIES = yaml.safe_load((ROOT / "roles/monitoring/files/etc/cistern/po
 def diagnose(cluster):
     """Return the findings for the coordinator's view of the nodes."""
     coordinator = cluster.coordinator
-
-    def run(*command):
-        environment = [f"PGHOST={coordinator.socket_dir}", f"PGUSER={coordinator.user}"]
-        return logs.read_command_output("env", *environment, *command[command.index("env") + 1 :])
-
-    with mock.patch.object(probe, "logs", types.SimpleNamespace(read_command_output=run, SECONDS=logs.SECONDS)):
+    with mock.patch.dict(os.environ, PGHOST=str(coordinator.socket_dir), PGUSER=coordinator.user):
         view = probe.run_json_query({"port": coordinator.port, "database": DATABASE}, probe.NODES_QUERY)
     nodes = [{**node.inventory_entry(), "state": "present"} for node in cluster.nodes]
     want = {"cluster": {"database": DATABASE, "nodes": nodes}}
