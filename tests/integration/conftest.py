@@ -11,7 +11,8 @@ The harness is in tests/support:
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host import sandbox
-from local_host import LocalNetwork
+from ansible_collections.cistern.core.plugins.module_utils.redis import client
+from local_host import USER, LocalNetwork
 
 
 def pytest_collection_modifyitems(config, items):
@@ -23,8 +24,9 @@ def pytest_collection_modifyitems(config, items):
 
 @pytest.fixture(autouse=True)
 def without_systemd(monkeypatch):
-    """Start temporary servers as child processes. The scenario redis_vendor tests their sandbox."""
+    """Start temporary servers as child processes of the current user. The scenario redis_vendor tests their sandbox."""
     monkeypatch.setattr(sandbox, "USES_SYSTEMD", False)
+    monkeypatch.setattr(client, "USER", USER)
 
 
 @pytest.fixture

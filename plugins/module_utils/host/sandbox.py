@@ -62,7 +62,7 @@ _MOUNT_POINT = "/tmp/work"
 _MAX_OUTPUT_BYTES = 1 << 20
 _LOCALE = "C.UTF-8"
 # Stops the unit $0 when the caller has finished. If the caller was killed, it also removes the scratch directory $1.
-_STOP_SCRIPT = 'read -r line; systemctl stop "$0"; [ "$line" ] || { rm -rf -- "$1"; rmdir -- "${1%/*}"; }'
+_STOP_SCRIPT = 'trap "" TERM; read -r line; systemctl stop "$0"; [ "$line" ] || { rm -rf -- "$1"; rmdir -- "${1%/*}"; }'
 
 
 class Unavailable(RuntimeError):
@@ -77,7 +77,7 @@ class Limits(typing.NamedTuple):
     has_network: bool = False
     # the directories, in addition to /usr/lib, from which the program may load code; None allows all
     libraries: tuple[str, ...] | None = ()
-    # "Name=value" settings that replace those in RESTRICTIONS
+    # "Name=value" settings that extend or replace RESTRICTIONS
     overrides: tuple[str, ...] = ()
 
 
@@ -200,7 +200,7 @@ class Process:
             for name, descriptor in zip(("Input", "Output", "Error"), streams)
         ]
         properties += [
-            *("KillSignal=SIGKILL", "SuccessExitStatus=SIGKILL"),
+            "KillSignal=SIGKILL",
             f"TimeoutStartSec={self._limits.seconds or 'infinity'}",
             f"User={self._user}",
             f"Environment=LC_ALL={_LOCALE}",

@@ -24,7 +24,7 @@ Directive = typing.Sequence[str]
 DATA_DIRECTIVES = (("rename-command", "MODULE", ""), ("rename-command", "DEBUG", ""), ("save", ""))
 # Directives that would redirect the server's files or detach it. Callers cannot set them.
 RESERVED = (
-    *("dir", "logfile", "pidfile", "syslog-enabled", "unixsocket", "unixsocketperm", "unixsocketgroup"),
+    *("dir", "logfile", "pidfile", "syslog-enabled", "unixsocket", "unixsocketperm"),
     *("daemonize", "supervised"),
 )
 _SOCKET, _SENTINEL_CONF = "socket", "sentinel.conf"
@@ -96,7 +96,8 @@ def run_server(directory: str, launch: Launch) -> typing.Iterator[Server]:
         command = ["prlimit", f"--data={launch.memory_bytes}", *command]
     # An earlier server of the same job may have left its socket.
     fs.unlink(os.path.join(directory, _SOCKET), missing_ok=True)
-    limits = launch.limits._replace(libraries=tuple(libraries))
+    # The server is always killed, which systemd would otherwise log as a failure.
+    limits = launch.limits._replace(libraries=tuple(libraries), overrides=("SuccessExitStatus=SIGKILL",))
     with sandbox.Process(command, directory, launch.user, config, limits) as process:
         yield Server(process)
 

@@ -10,7 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host import fs, syste
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import conf
+from ansible_collections.cistern.core.plugins.module_utils.redis import conf, launcher
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore import apply, server
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore import observe as restore_observe
 from messages import Message, raises
@@ -261,8 +261,8 @@ def test_arbitrary_bytes_survive_quoting_in_the_config_of_the_temporary_restore_
     every = [bytes([number]).decode("utf-8", "surrogateescape") for number in range(256)]
     texts = [*every, "".join(every), "schlüssel €", "# no comment", " a  b ", 'a"b', "a'b", "a\\x41\\n", "", '" x']
     for text in texts:
-        line = server._quote_argument(text)
-        assert conf.split_arguments(f"requirepass {line}") == ["requirepass", text]
+        line = launcher._format_line(["requirepass", text]).removesuffix("\n")
+        assert conf.split_arguments(line) == ["requirepass", text]
         # The line contains no line breaks and does not depend on the locale.
         assert line.isascii() and line.isprintable()
 
