@@ -279,7 +279,7 @@ def _list_restrictions(program: str, limits: Limits) -> list[str]:
     else:
         found += ["RestrictAddressFamilies=AF_UNIX", "PrivateNetwork=true"]
     if limits.libraries is not None and _read_systemd_version() >= 248:
-        allowed = (program, "/usr/lib", "/lib", *limits.libraries)
+        allowed = (shutil.which(program) or program, "/usr/lib", "/lib", *limits.libraries)
         found += [
             f"NoExecPaths=/ /tmp /var/tmp -{_MOUNT_POINT}",
             "ExecPaths=" + " ".join(_quote(f"-{path}") for path in allowed),
