@@ -38,17 +38,17 @@ def test_temporary_server_is_confined_and_ends_with_its_caller(all_instances, pl
     marker_library.build(tmp_path / "probe.so", source=PROBE)
     apt_archive.run_with_input(host, f"install -D /dev/stdin {LIBRARY}", (tmp_path / "probe.so").read_bytes())
 
+    def can_open(path):
+        return host.host.run(f"runuser -u redis -- python3 -c 'import os; os.open(\"{path}\", 0)'").rc == 0
+
     def inspect():
         report = host.run(f"cat {SCRATCH}/work/report 2>/dev/null || true").split()
         if report:
             pid, *abilities = report
             assert abilities == ["own"]
             assert host.run(f"stat -c %U /proc/{pid}") == "redis"
-            for path in (
-                host.run(f"echo {SCRATCH}/work"),
-                *(f"/proc/{pid}/{name}" for name in ("cwd/", "root/", "mem")),
-            ):
-                assert host.host.run(f"runuser -u redis -- python3 -c 'import os; os.open(\"{path}\", 0)'").rc, path
+            private = [host.run(f"echo {SCRATCH}/work"), *(f"/proc/{pid}/{name}" for name in ("cwd/", "root/", "mem"))]
+            assert list(filter(can_open, ["/etc/redis", *private])) == ["/etc/redis"]
             assert host.vars["redis_password"] not in host.run(
                 "cat /proc/[0-9]*/cmdline /run/systemd/transient/*; true"
             )
