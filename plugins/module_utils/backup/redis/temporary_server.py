@@ -40,7 +40,7 @@ class TemporaryServer:
             )
 
     def __enter__(self):
-        directives = [*launcher.DATA_DIRECTIVES, ("dbfilename", DUMP), ("databases", "16384")]
+        directives: list = [*launcher.DATA_DIRECTIVES, ("dbfilename", DUMP), ("databases", "16384")]
         directives += launcher.parse_lines(self._modules)
         if self._appended:
             directory, name = self._appended
