@@ -303,7 +303,7 @@ def glob(pattern: str) -> list[str]:
     parent, name = os.path.split(pattern)
     if not has_magic(pattern):
         return [pattern] if lexists(pattern) else []
-    found = []
+    found: list[str] = []
     for directory in glob(parent) if has_magic(parent) else [parent]:
         with contextlib.suppress(OSError, ValueError):
             names = fnmatch.filter(listdir(directory), name) if has_magic(name) else [name]
