@@ -5,13 +5,13 @@ import os
 import re
 import subprocess
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.urls import open_url
 from ansible_collections.cistern.core.plugins.module_utils.host import fs
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
     add_context_to_message,
     add_default_error_code,
 )
+from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
 
 DOCUMENTATION = r"""
 module: apt_candidates
@@ -194,4 +194,4 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    run_main(main)

@@ -3,12 +3,12 @@
 
 import os
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.cache import invalidate
 from ansible_collections.cistern.core.plugins.module_utils.cache import node as cache_node
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.survey import list_databases
 from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Pattern
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import report_changed_on_failure
+from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
 from ansible_collections.cistern.core.plugins.module_utils.redis import connection
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 
@@ -146,4 +146,4 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    run_main(main)

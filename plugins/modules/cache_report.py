@@ -4,9 +4,9 @@
 import os
 import time
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect import server_facts as facts
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.survey import scan_databases
+from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
 from ansible_collections.cistern.core.plugins.module_utils.redis import connection
 from ansible_collections.cistern.core.plugins.module_utils.redis.election import (
     elect_instance_to_scan,
@@ -129,4 +129,4 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    run_main(main)

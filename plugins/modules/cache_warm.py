@@ -4,7 +4,6 @@
 import os
 import time
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import checkpoint
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import job as warm_job
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import worker as warm_worker
@@ -21,6 +20,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
     add_default_error_code,
 )
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import report_changed_on_failure
+from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
 from ansible_collections.cistern.core.plugins.module_utils.redis import connection as redis_connection
 
 DOCUMENTATION = r"""
@@ -287,4 +287,4 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    run_main(main)

@@ -6,8 +6,8 @@ import hashlib
 import os
 import shutil
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import fs
+from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
 
 DOCUMENTATION = r"""
 module: cache_warm_files
@@ -140,4 +140,4 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    run_main(main)

@@ -3,9 +3,9 @@
 
 import os
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.citus.health import find_cluster_health_problems
 from ansible_collections.cistern.core.plugins.module_utils.citus.options import CONNECTION
+from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
 from ansible_collections.cistern.core.plugins.module_utils.host.recovery import wait_until_no_problems
 
 DOCUMENTATION = r"""
@@ -47,4 +47,4 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    run_main(main)

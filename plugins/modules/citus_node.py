@@ -5,7 +5,6 @@ import os
 import time
 import typing
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
 from ansible_collections.cistern.core.plugins.module_utils.citus import cluster as citus_cluster
 from ansible_collections.cistern.core.plugins.module_utils.citus import health as citus_health
@@ -33,6 +32,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.converge import 
     report_changed_on_failure,
 )
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
 
 DOCUMENTATION = r"""
 module: citus_node
@@ -261,4 +261,4 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    run_main(main)

@@ -3,7 +3,6 @@
 
 import os
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import api, apply
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.apply import set_standby_data_aside
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.drift import (
@@ -15,6 +14,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server.options 
 from ansible_collections.cistern.core.plugins.module_utils.host import fs
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import report_changed_on_failure
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
 
 DOCUMENTATION = r"""
 module: citus_patroni
@@ -180,4 +180,4 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    run_main(main)

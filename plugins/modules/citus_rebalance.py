@@ -4,7 +4,6 @@
 import os
 import time
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
 from ansible_collections.cistern.core.plugins.module_utils.citus import cluster as citus_cluster
 from ansible_collections.cistern.core.plugins.module_utils.citus import shard_moves as citus_moves
@@ -21,6 +20,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance.plan 
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message, strip_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import report_changed_on_failure
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import refuse_unconfirmed_risks
 
 DOCUMENTATION = r"""
@@ -155,4 +155,4 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    run_main(main)

@@ -3,7 +3,6 @@
 
 import os
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal as journals
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.apply import Restore
@@ -14,6 +13,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
     add_default_error_code,
 )
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
 from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner
 
 DOCUMENTATION = r"""
@@ -146,4 +146,4 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    run_main(main)

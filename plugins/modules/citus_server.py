@@ -3,7 +3,6 @@
 
 import os
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import apply as patroni
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.drift import (
     is_cloned_by_patroni,
@@ -35,6 +34,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.converge import 
     make_step_runner,
     report_changed_on_failure,
 )
+from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import refuse_unconfirmed_risks
 
 DOCUMENTATION = r"""
@@ -239,4 +239,4 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    run_main(main)

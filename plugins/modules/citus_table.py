@@ -3,7 +3,6 @@
 
 import os
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
 from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import format_refusal_reasons
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.contract import Step
@@ -21,6 +20,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.converge import 
     report_changed_on_failure,
 )
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import refuse_unconfirmed_risks
 
 DOCUMENTATION = r"""
@@ -119,4 +119,4 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    run_main(main)

@@ -4,8 +4,8 @@
 import os
 import typing
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate
+from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
 
 DOCUMENTATION = r"""
 module: client_certificate
@@ -68,4 +68,4 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    run_main(main)

@@ -3,8 +3,8 @@
 
 import os
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import lease
+from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
 
 DOCUMENTATION = r"""
 module: deployment_lock
@@ -58,4 +58,4 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    run_main(main)

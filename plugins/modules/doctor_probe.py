@@ -6,13 +6,13 @@ import os
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.doctor import application as doctor_app
 from ansible_collections.cistern.core.plugins.module_utils.doctor import citus as doctor_citus
 from ansible_collections.cistern.core.plugins.module_utils.doctor import machine as doctor_machine
 from ansible_collections.cistern.core.plugins.module_utils.doctor import redis as doctor_redis
 from ansible_collections.cistern.core.plugins.module_utils.doctor import sentinel as doctor_sentinel
 from ansible_collections.cistern.core.plugins.module_utils.doctor import service as doctor_unit
+from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
 
 DOCUMENTATION = r"""
@@ -177,4 +177,4 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    run_main(main)

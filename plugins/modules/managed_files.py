@@ -3,9 +3,9 @@
 
 import os
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import directories, files, libraries
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import report_changed_on_failure
+from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
 
 DOCUMENTATION = r"""
 module: managed_files
@@ -84,4 +84,4 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    run_main(main)

@@ -3,7 +3,6 @@
 
 import os
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.options import NODES
 from ansible_collections.cistern.core.plugins.module_utils.citus.options import CATALOG, CONNECTION
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.options import NODE
@@ -11,6 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.tables.options 
 from ansible_collections.cistern.core.plugins.module_utils.etcd.options import MEMBER
 from ansible_collections.cistern.core.plugins.module_utils.host import facts
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
+from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
 from ansible_collections.cistern.core.plugins.module_utils.redis import flavors
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import INSTANCE
@@ -230,4 +230,4 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    run_main(main)

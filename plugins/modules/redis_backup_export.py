@@ -4,13 +4,13 @@
 import os
 import shutil
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import fs
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
     add_context_to_message,
     add_default_error_code,
 )
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
 from ansible_collections.cistern.core.plugins.module_utils.host.programs import MIN_FREE_BYTES, BackupJobRunner
 
 DOCUMENTATION = r"""
@@ -85,4 +85,4 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    run_main(main)

@@ -5,13 +5,13 @@ import contextlib
 import os
 import time
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import fs, lock, safety
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
     add_context_to_message,
     add_default_error_code,
 )
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import is_redis_installed
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import big_keys, functions, gate, hazards
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import rebalance as redis_rebalance
@@ -294,4 +294,4 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    run_main(main)

@@ -4,7 +4,6 @@
 import os
 import typing
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import (
@@ -12,6 +11,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.converge import 
     report_changed_on_failure,
 )
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected, Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis.availability import find_availability_problems
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
@@ -296,4 +296,4 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    run_main(main)

@@ -4,7 +4,6 @@
 import os
 import signal
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import safety
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
     add_context_to_message,
@@ -17,6 +16,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.converge import 
     report_changed_on_failure,
 )
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData, Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import failover as redis_shard
@@ -203,4 +203,4 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    run_main(main)

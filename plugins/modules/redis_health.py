@@ -4,7 +4,7 @@
 import os
 import time
 
-from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
 from ansible_collections.cistern.core.plugins.module_utils.host.recovery import wait_until_no_problems
 from ansible_collections.cistern.core.plugins.module_utils.redis.availability import (
     find_availability_problems,
@@ -90,4 +90,4 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    run_main(main)

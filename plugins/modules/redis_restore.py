@@ -6,7 +6,6 @@ import signal
 import time
 import urllib.parse
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.backup import shrink
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import listing
@@ -17,6 +16,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
     add_default_error_code,
 )
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, LosesData, Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
 from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import CONFIRM_OPTION
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes, modules
@@ -320,4 +320,4 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    run_main(main)

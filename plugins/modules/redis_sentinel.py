@@ -4,7 +4,6 @@
 import os
 import typing
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import (
@@ -12,6 +11,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.converge import 
     make_step_runner,
     report_changed_on_failure,
 )
+from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import connection_checks as redis_prove
@@ -224,4 +224,4 @@ def main():
 
 
 if __name__ == "__main__":
-    main()
+    run_main(main)

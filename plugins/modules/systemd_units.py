@@ -3,7 +3,6 @@
 
 import os
 
-from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.cistern.core.plugins.module_utils.host import facts as machine
 from ansible_collections.cistern.core.plugins.module_utils.host import files, fs, lock, safety
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import conflicts
@@ -14,6 +13,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
 )
 from ansible_collections.cistern.core.plugins.module_utils.host.converge import apply_and_verify_steps, make_step_runner
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
 from ansible_collections.cistern.core.plugins.module_utils.units import health as units_health
 from ansible_collections.cistern.core.plugins.module_utils.units import validate as units_checks
 from ansible_collections.cistern.core.plugins.module_utils.units.apply import apply_unit_step
@@ -177,4 +177,4 @@ def is_non_secret_file_write(step, secret):
 
 
 if __name__ == "__main__":
-    main()
+    run_main(main)

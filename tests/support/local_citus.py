@@ -155,9 +155,7 @@ class LocalCitus(contextlib.ExitStack):
     def kill_when_blocked(self, module, **options):
         """Run a module in a child process and kill it once a session waits for a table lock."""
         arguments = self.coordinator.directory / "arguments.json"
-        arguments.write_text(
-            json.dumps({"ANSIBLE_MODULE_ARGS": self._arguments(module, _ansible_no_log=True, **options)})
-        )
+        arguments.write_text(json.dumps({"ANSIBLE_MODULE_ARGS": self._arguments(module, **options)}))
         command = [sys.executable, "-m", f"{PLUGINS}.modules.{module}", arguments]
         environment = {**os.environ, "PYTHONPATH": str(citus_packages.ROOT / "collections")}
         with subprocess.Popen(command, env=environment) as process:

@@ -43,7 +43,7 @@ def run_module(name, arguments, check=False):
     output, warnings, umask = io.StringIO(), [], os.umask(0o022)
     try:
         with (
-            patch_module_args({**arguments, "_ansible_check_mode": check, "_ansible_no_log": True}),
+            patch_module_args({**arguments, "_ansible_check_mode": check}),
             # Ansible would accumulate warnings for the lifetime of the process.
             mock.patch.object(AnsibleModule, "warn", lambda _module, warning, **_: warnings.append(warning)),
             contextlib.redirect_stdout(output),

@@ -1,0 +1,142 @@
+"""No module writes its arguments to the host's log, or returns a secret in any spelling."""
+
+import ast
+import json
+import re
+import runpy
+import shlex
+import syslog
+from pathlib import Path
+from urllib.parse import quote, quote_plus
+
+import pytest
+import yaml
+from ansible.module_utils import basic
+from ansible.module_utils.testing import patch_module_args
+from ansible_collections.cistern.core.plugins.module_utils.host import module as base
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import conf_syntax
+from messages import Message
+
+PLUGINS = Path(__file__).parents[3] / "plugins"
+# The other files only document an action.
+MODULES = sorted(path for path in PLUGINS.glob("modules/*.py") if "__main__" in path.read_text(encoding="utf-8"))
+SECRET = "Secret7 'a' \"b\" \\n$HOME%41#für€\t\\7terceS"
+SPEC = {
+    "file": {"type": "dict", "options": {"content": {"no_log": True}}},
+    "unmarked": {"type": "dict"},
+    "port": {"type": "int"},
+}
+SPELLINGS = {
+    "plain": str,
+    "repr": repr,
+    "repr of repr": lambda text: repr(repr(text)),
+    "bytes": lambda text: str(text.encode()),
+    "json": json.dumps,
+    "json in UTF-8": lambda text: json.dumps(text, ensure_ascii=False),
+    "url": lambda text: quote(text, safe=""),
+    "form": quote_plus,
+    "shell": shlex.quote,
+    "redis.conf": conf_syntax.quote_argument,
+}
+
+
+@pytest.fixture
+def logged(monkeypatch):
+    """The messages that were sent to the host's log."""
+    messages = []
+    monkeypatch.setattr(basic, "has_journal", False)
+    monkeypatch.setattr(syslog, "syslog", lambda _priority, message: messages.append(message))
+    return messages
+
+
+@pytest.fixture
+def run(capsys):
+    """Run a module's main() as Ansible does by default, and return the result."""
+
+    def run(main, **arguments):
+        arguments = {"file": {"content": SECRET}, "_ansible_no_log": False, **arguments}
+        with patch_module_args(arguments), pytest.raises(SystemExit):
+            base.run_main(main)
+        return json.loads(capsys.readouterr().out)
+
+    return run
+
+
+def has_secret(found):
+    return "Secret7" in str(found) or "7terceS" in str(found)
+
+
+@pytest.mark.parametrize(("kind", "leaks"), [(basic.AnsibleModule, True), (base.AnsibleModule, False)])
+def test_arguments_are_neither_logged_nor_returned(run, logged, kind, leaks):
+    result = run(lambda: kind(SPEC).exit_json(changed=True), unmarked={"key": "another Secret7"})
+    assert result["changed"]
+    assert has_secret(logged) == has_secret(result) == bool(logged) == leaks
+
+
+@pytest.mark.parametrize("spelling", SPELLINGS)
+@pytest.mark.parametrize("finish", ["exit_json", "fail_json"])
+def test_result_hides_escaped_secrets(run, finish, spelling):
+    text = f"before {SPELLINGS[spelling](SECRET)} after"
+    result = run(lambda: getattr(base.AnsibleModule(SPEC), finish)(msg=text, steps=[text]))
+    assert not has_secret(result) and result["msg"].startswith("before") and result["steps"][0].endswith("after")
+
+
+def test_rejected_argument_hides_the_secret(run):
+    result = run(lambda: base.AnsibleModule(SPEC), port=[SECRET])
+    assert result["failed"] and not has_secret(result)
+
+
+def test_unexpected_exception_hides_the_secret(run):
+    def main():
+        raise KeyError(base.AnsibleModule(SPEC).params["file"]["content"])
+
+    result = run(main)
+    assert result["msg"] == Message("HOST_UNEXPECTED_ERROR", "KeyError")
+    assert not has_secret(result)
+
+
+@pytest.mark.parametrize("path", MODULES, ids=lambda path: path.stem)
+def test_every_module_starts_through_the_collection_class(path, monkeypatch):
+    started = []
+    monkeypatch.setattr(base, "run_main", started.append)
+    assert runpy.run_path(str(path), run_name="__main__")["AnsibleModule"] is base.AnsibleModule
+    assert len(started) == 1
+
+
+def test_no_other_file_imports_the_class_of_ansible():
+    for path in set(PLUGINS.rglob("*.py")) - {PLUGINS / "module_utils/host/module.py"}:
+        text = path.read_text(encoding="utf-8")
+        for node in ast.walk(ast.parse(text)) if "basic" in text else ():
+            if isinstance(node, (ast.Import, ast.ImportFrom)):
+                names = [f"{getattr(node, 'module', '')}.{each.name}" for each in node.names]
+                assert not any("module_utils.basic" in name for name in names), path
+
+
+def walk(node):
+    """Yield every mapping in a YAML document."""
+    if isinstance(node, dict):
+        yield node
+    for each in node.values() if isinstance(node, dict) else node if isinstance(node, list) else ():
+        yield from walk(each)
+
+
+def test_modules_of_other_collections_get_secrets_only_in_top_level_no_log_options():
+    """Ansible logs all other options, and sudo logs a task's environment."""
+    uses_secret = re.compile(r"{{[^}]*(password|passphrase|_key\b|secret)").search
+    on_controller = re.compile(r"ansible\.builtin\.(assert|fail|include_|import_)").match
+    found = set()
+    for path in [*PLUGINS.parent.glob("roles/*/tasks/*.yml"), *PLUGINS.parent.glob("playbooks/**/*.yml")]:
+        for task in walk(yaml.load(path.read_text(encoding="utf-8"), yaml.CSafeLoader)):
+            assert not uses_secret(str(task.get("environment"))) and "async" not in task, path
+            for name, options in task.items():
+                if re.match(r"(ansible|community)\.", name) and not on_controller(name):
+                    options = options if isinstance(options, dict) else {"": options}
+                    found |= {(name.split(".")[-1], key) for key, value in options.items() if uses_secret(str(value))}
+    assert found == {
+        ("openssl_privatekey", "passphrase"),
+        ("openssl_csr_pipe", "privatekey_passphrase"),
+        ("x509_certificate", "privatekey_passphrase"),
+        ("x509_certificate_pipe", "ownca_privatekey_content"),
+        ("x509_certificate_pipe", "ownca_privatekey_passphrase"),
+        ("postgresql_user", "password"),
+    }
