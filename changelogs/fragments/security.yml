@@ -36,3 +36,9 @@ security:
   - >-
     Temporary Redis and PostgreSQL servers run in a systemd sandbox, and load only the modules of the inventory and of the package. A line in
     ``redis.conf`` or a command in an append-only file could make them load any library outside the service's sandbox, even in check mode.
+  - >-
+    Modules no longer log their arguments on the hosts or return them with ``-vvv``. With Ansible's default configuration, the journal used to
+    contain passwords and the content of ``.env``. If you ran Cistern without ``no_target_syslog``, rotate these secrets.
+  - >-
+    URLs whose credentials would reach a log or a world-readable file are refused (``APT_URL_HAS_CREDENTIALS``,
+    ``BACKUP_REPOSITORY_LOGIN_INVALID``), and validation errors no longer quote lists, mappings or invalid templates.

@@ -55,6 +55,7 @@ def _run_validation_command(command, root):
         raise Refused(f"[FILE_VALIDATOR_MISSING] {command[0]} is not installed") from error
     if process.returncode:
         lines = [line.strip() for line in (process.stdout + process.stderr).splitlines() if "SUCCESS" not in line]
-        # Quoted text in a parser's error may be a secret.
-        message = re.sub(r"`[^`]*`|\"[^\"]*\"", "(hidden)", " ".join(filter(None, lines)).replace(root, ""))
+        # Quoted text in a parser's error may be a secret. Go escapes double quotes in it, but not backticks.
+        masked = [re.sub(r'`.*`|"(\\.|[^"\\])*"', "(hidden)", line) for line in lines if line]
+        message = " ".join(masked).replace(root, "")
         raise Refused(f"[FILE_VALIDATION_FAILED] {' '.join(command[:-1]).replace(root, '')} failed: {message}")

@@ -7,6 +7,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.spelling import 
 from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import format_source_location
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
+from ansible_collections.cistern.core.plugins.plugin_utils.common.hostvars import describe_template_error
 
 
 class InvalidVariables(ValueError):
@@ -59,10 +60,6 @@ def find_unknown_variables(variables, role):
                 f"[VAR_UNKNOWN] {format_variable_with_location(name, name)}: there is no such "
                 f"variable{format_spelling_hint(name, known)}"
             )
-
-
-def describe_template_error(error):
-    return f"[VAR_TEMPLATE_ERROR] cannot be evaluated: {str(error).splitlines()[0]}"
 
 
 def read_password(inventory, server, name, default=None):

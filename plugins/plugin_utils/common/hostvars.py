@@ -185,7 +185,7 @@ class Inventory(Mapping):
             try:
                 values[variable] = host[variable]
             except AnsibleError as error:
-                broken[variable] = _describe_template_error(error)
+                broken[variable] = describe_template_error(error)
                 continue
             if problems := list(find_unintended_yaml_conversions(values[variable])):
                 broken[variable] = "; ".join(problems)
@@ -372,9 +372,10 @@ def _check_group_names(names, groups):
             )
 
 
-def _describe_template_error(error):
+def describe_template_error(error):
+    """Return the message for an AnsibleError that evaluating a variable raised."""
     text = str(error).splitlines()[0]
-    # A password may contain "{{" or "{%" by chance.
-    is_literal = "Syntax error" in text and " named " not in text
-    hint = "; put !unsafe before a string that is not a template" if is_literal else ""
-    return f"[VAR_TEMPLATE_ERROR] cannot be evaluated: {text.rstrip('.')}{hint}"
+    # A password may contain "{{" or "{%" by chance, and Jinja's message would quote a part of it.
+    if "Syntax error" in text and " named " not in text:
+        text = "invalid template syntax; put !unsafe before a string that is not a template"
+    return f"[VAR_TEMPLATE_ERROR] cannot be evaluated: {text.rstrip('.')}"

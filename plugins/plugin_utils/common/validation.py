@@ -23,7 +23,7 @@ PUBLISHED_PASSWORDS = ("replace-this-example", "development-password-only")
 # The Python type for each type in an argument specification.
 TYPES: dict = {"str": str, "path": str, "dict": dict, "list": list, "bool": bool, "int": int, "float": (int, float)}
 # -e NAME=VALUE and INI inventories pass lists and dictionaries as strings. Only numbers and booleans are converted.
-STRING_HINT = """, which is a string. Define it in YAML, or pass it as JSON: -e '{"name": ...}'"""
+STRING_HINT = """, not a string. Define it in YAML, or pass it as JSON: -e '{"name": ...}'"""
 
 
 class Unverified(str):
@@ -65,8 +65,21 @@ def validate_variables(host, options, home):
                     "for example with the output of `openssl rand -hex 16`. If it is already deployed, "
                     "see docs/troubleshooting.md#an-example-password-is-deployed"
                 )
+            elif name.endswith("_apt_repository"):
+                yield from _reject_url_credentials(format_variable_with_location(host, name), host.values[name])
         elif option.get("required") and name not in host.broken:
             yield f"[VAR_MISSING] {name}: is required. Set it in {home}"
+
+
+def _reject_url_credentials(where, repository):
+    """Yield an error for each URL with credentials, which APT's world-readable files and its logs would contain."""
+    for key, url in repository.items():
+        if re.search(r"://([^/]*|[^/:]*:(?!\d+/).*)@", str(url)):
+            yield (
+                f"[APT_URL_HAS_CREDENTIALS] {where}: {key} contains credentials, which every user of the host could "
+                "read. Put the repository's login in /etc/apt/auth.conf.d/ on the hosts, and its key in a file on the "
+                "controller"
+            )
 
 
 def separate_values_from_type_errors(values, options):
@@ -188,11 +201,12 @@ def validate_value(value, option, is_secret=False):
         # List the choices, because YAML reads an unquoted `yes` as a boolean.
         one_of = " or ".join(map(str, option.get("choices", ())))
         problem = f"[VAR_WRONG_TYPE] must be {one_of or type_names[kind]}"
-        if is_secret:
-            return problem
-        problem += f", not {value!r}"
-        is_text = isinstance(value, str) and value.lstrip().startswith(("[", "{"))
-        return problem + STRING_HINT if kind in ("list", "dict") and is_text else problem
+        # Any list or mapping can contain a secret, such as requirepass in redis_config.
+        if isinstance(value, (list, dict)):
+            return f"{problem}, not {'a list' if isinstance(value, list) else 'a mapping'}"
+        if kind in ("list", "dict") and isinstance(value, str):
+            return problem + (STRING_HINT if value.lstrip().startswith(("[", "{")) else ", not a string")
+        return problem if is_secret else f"{problem}, not {value!r}"
     if kind == "list" and "options" in option:
         found = [
             each for each in (_validate_list_entry(entry, option["options"], is_secret) for entry in value) if each
@@ -219,7 +233,7 @@ def validate_value(value, option, is_secret=False):
 def _validate_list_entry(entry, options, is_secret):
     """Return the error in one entry of a list of mappings, or None."""
     if not isinstance(entry, dict):
-        return "[VAR_WRONG_TYPE] must be a list of mappings" + ("" if is_secret else f", not of {entry!r}")
+        return "[VAR_WRONG_TYPE] must be a list of mappings"
     missing = [key for key, option in options.items() if option.get("required") and key not in entry]
     if missing:
         return f"[VAR_MISSING_KEY] has an entry without the required key {missing[0]}"

@@ -26,7 +26,9 @@ RESERVED_ENVIRONMENT = (
     "RESTIC_PASSWORD_COMMAND",
 )
 # The part before the host may contain credentials. Only in scp syntax is it just a user name.
-_ADDRESS = re.compile(r"((?:sftp|rest|s3):)?(\w*:?//)?([^/]*@)?")
+_ADDRESS = re.compile(r"((?:sftp|rest|s3):|\w+:(?=\w+://))?(\w*:?//)?([^/]*@|(?<=//)[^/:\[]*:(?!\d+/).*@)?")
+# The user information of a URL (RFC 3986), in which restic also accepts @.
+_LOGIN = re.compile(r"([\w.~!$&()*+,;=:@-]|%[\da-f]{2})*", re.ASCII | re.IGNORECASE)
 _SFTP = re.compile(
     r"sftp://([^@/:\s]+@)?(\[[\da-f:.]+\]|[^@/:\s\[\]]+)(:\d+)?/\S+|sftp:([^@/:\s]+@)?[^@/:\s\[\]]+:(?![^/]*@)\S+",
     re.IGNORECASE,
@@ -36,6 +38,11 @@ _SFTP = re.compile(
 def redact_repository_credentials(repository):
     """Return a repository address without its credentials, for logs and world-readable files."""
     return _ADDRESS.sub(_strip_credentials, repository, count=1)
+
+
+def _extract_login(repository):
+    found = _ADDRESS.match(repository)
+    return (found and found[3]) or ""
 
 
 def _strip_credentials(found):
@@ -86,6 +93,17 @@ def _validate_repository(declared, instance):
         )
     elif re.search(r"[\s'\"]", repository):
         yield "[BACKUP_PATH_INVALID_CHARACTER] repository: must not contain spaces or quotes"
+    # restic 0.14 masks the password in its errors only in a valid rest: URL.
+    elif repository.startswith("rest:") and not _LOGIN.fullmatch(_extract_login(repository)):
+        yield (
+            "[BACKUP_REPOSITORY_LOGIN_INVALID] repository: percent-encode the special characters in the user name and "
+            "password, for example / as %2F"
+        )
+    elif repository.startswith("s3:") and _extract_login(repository):
+        yield (
+            "[BACKUP_REPOSITORY_LOGIN_INVALID] repository: must not contain credentials. Set AWS_ACCESS_KEY_ID and "
+            "AWS_SECRET_ACCESS_KEY under `environment`"
+        )
     if repository.startswith("sftp:"):
         if not _SFTP.fullmatch(repository):
             yield (

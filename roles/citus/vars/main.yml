@@ -30,3 +30,4 @@ __citus_local_session:
   PGOPTIONS: >-
     -c citus.enable_ddl_propagation=off
     -c log_statement=none -c log_min_duration_statement=-1 -c log_min_error_statement=panic
+    -c log_min_duration_sample=-1 -c log_transaction_sample_rate=0

@@ -13,6 +13,8 @@ from messages import Message
     [
         ("a{{b-long-enough", "!unsafe"),
         ("long-enough{%-for-all", "!unsafe"),
+        ("a{% geheim-long-enough", "!unsafe"),
+        ("a{{b geheim}}-long-enough", "!unsafe"),
         ("{{ [] | nofilter }}", "nofilter"),
         ("{{ nowhere }}", "nowhere"),
     ],
@@ -24,6 +26,7 @@ def test_variable_with_a_template_error_is_reported_with_a_hint(text, hint):
     inventory.source.create_template_evaluator = lambda variables: Templar(DataLoader(), variables).template
     error = inventory.read("redis1", "redis", ("redis_",), ())["broken"]["redis_password"]
     assert error == Message("VAR_TEMPLATE_ERROR", hint) and ("!unsafe" in error) == (hint == "!unsafe")
+    assert "geheim" not in error
 
 
 HOSTS = {"a": {}, "b": {}, "c": {"redis_password": "of the inventory"}, "s": {}}

@@ -56,9 +56,9 @@ def test_accepts_values_that_match_the_spec(value, option):
         ("1", {"type": "float"}, Message("VAR_WRONG_TYPE", "'1'")),
         ("on", {"type": "bool"}, Message("VAR_WRONG_TYPE", "'on'")),
         (1, {"type": "bool"}, Message("VAR_WRONG_TYPE", "1")),
-        ({}, {"type": "list"}, Message("VAR_WRONG_TYPE", "{}")),
-        ([], {"type": "dict"}, Message("VAR_WRONG_TYPE", "[]")),
-        ("a", {"type": "dict"}, Message("VAR_WRONG_TYPE", "'a'")),
+        ({}, {"type": "list"}, Message("VAR_WRONG_TYPE")),
+        ([], {"type": "dict"}, Message("VAR_WRONG_TYPE")),
+        ("a", {"type": "dict"}, Message("VAR_WRONG_TYPE")),
         ("[a]", {"type": "str", "choices": ["a"]}, Message("VAR_INVALID_CHOICE", "a", "'[a]'")),
         (
             "drop",
@@ -67,7 +67,7 @@ def test_accepts_values_that_match_the_spec(value, option):
         ),
         # YAML parses an unquoted `yes` as a boolean.
         (True, {"type": "str", "choices": ["off", "both"]}, Message("VAR_WRONG_TYPE", "off", "both", True)),
-        (["a"], ENTRIES, Message("VAR_WRONG_TYPE", "'a'")),
+        (["a"], ENTRIES, Message("VAR_WRONG_TYPE")),
         ([{"name": "a"}, {"port": 1}], ENTRIES, Message("VAR_MISSING_KEY", "name")),
         ([{"name": "a"}, {"name": "b", "port": "x"}], ENTRIES, Message("VAR_WRONG_TYPE", "port", "'x'")),
         ({"mdoe": "keep"}, MAPPING, Message("VAR_UNKNOWN_KEY", "mdoe", "mode")),
@@ -210,3 +210,19 @@ def test_rejects_passwords_copied_from_the_published_examples(name, value, is_re
     found = [*variables.validate_variables(host(**{name: value}), {name: {"type": type(value).__name__}}, "group_vars")]
     assert found == [Message("VAR_PASSWORD_PUBLISHED", name)] * is_refused
     assert EXAMPLE not in str(found)
+
+
+@pytest.mark.parametrize("option", [ENTRIES, MAPPING], ids=["list", "mapping"])
+@pytest.mark.parametrize("value", ["{requirepass: geheim}", ["requirepass geheim"], [["geheim"]], {"port": ["geheim"]}])
+def test_type_error_does_not_show_a_container_because_it_may_contain_a_secret(option, value):
+    [error] = variables.validate_variables(host(settings=value), {"settings": option}, home="")
+    assert error == Message("VAR_WRONG_TYPE", "settings") and "geheim" not in error
+
+
+@pytest.mark.parametrize("name", ["redis_apt_repository", "citus_apt_repository", "postgresql_apt_repository"])
+@pytest.mark.parametrize("key", ["uri", "key"])
+@pytest.mark.parametrize("login", ["geheim@", "user:geheim@", "user:a/geheim@", ""])
+def test_rejects_credentials_in_an_apt_repository(name, key, login):
+    values = host(**{name: {key: f"https://{login}apt.example.net/of@alice"}})
+    errors = list(variables.validate_variables(values, {name: {"type": "dict"}}, home=""))
+    assert errors == ([Message("APT_URL_HAS_CREDENTIALS", name, key)] if login else []) and "geheim" not in str(errors)

@@ -129,6 +129,9 @@ def test_every_backup_secret_is_found_for_masking():
     [
         ("rest:https://cistern:geheim@vault/cache/", "rest:https://vault/cache/"),
         ("rest:https://cistern:ge@heim@vault:8000/cache", "rest:https://vault:8000/cache"),
+        ("rest:https://cistern:ge/heim@vault/cache", "rest:https://vault/cache"),
+        ("unknown:https://cistern:geheim@vault/cache", "unknown:https://vault/cache"),
+        ("sftp://vault:2222//srv/of@alice", "sftp://vault:2222//srv/of@alice"),
         ("rest:http://vault/of@alice", "rest:http://vault/of@alice"),
         ("sftp:backup@vault:/srv/of@alice", "sftp:backup@vault:/srv/of@alice"),
         ("sftp://backup@vault:2222//srv/cache", "sftp://vault:2222//srv/cache"),

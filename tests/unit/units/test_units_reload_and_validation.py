@@ -85,6 +85,14 @@ def test_config_validator_error_masks_quoted_values():
         )
 
 
+@pytest.mark.parametrize("quoted", [r'"a\"geheim\"\\"', "`a`geheim`b`", '`a"b`geheim`', '"a`b`geheim"'])
+def test_config_validator_error_masks_values_that_contain_quotes(quoted):
+    with raises(Refused, "FILE_VALIDATION_FAILED", "cannot parse (hidden) here"):
+        units_checks.validate_files_before_install(
+            check(f"printf %s 'cannot parse {quoted} here'; exit 1"), WANTED, False
+        )
+
+
 def test_missing_config_validator_is_tolerated_only_in_check_mode():
     missing = [{"command": ["no-such-program"], "files": ["/etc/p/"]}]
     units_checks.validate_files_before_install(missing, WANTED, True)
