@@ -16,3 +16,12 @@ all:
     monitoring:
       hosts:
         h1:
+    # test_secrets.py runs all roles on these hosts, with an inventory of its own.
+    secrets:
+      hosts:
+        s1: {ansible_host: 10.213.19.21}
+        s2: {ansible_host: 10.213.19.22}
+        s3: {ansible_host: 10.213.19.23}
+    archive:
+      hosts:
+        s3:

@@ -1,18 +1,13 @@
 """The Redis role in someone else's project: installed collection, default ansible.cfg, variables in the play."""
 
-import os
 import re
-import subprocess
-import sys
-from pathlib import Path
 
 import pytest
 import redis
-import yaml
 from messages import Message, extract_messages
+from projects import Project
 from redis.sentinel import Sentinel
 
-ROOT = Path(__file__).resolve().parents[3]
 ADDRESSES = [f"10.213.19.{number}" for number in (11, 12, 13)]
 PASSWORD = "a-{secret}-of-the-project"
 
@@ -27,34 +22,9 @@ def build_sentinel_play(**settings):
     return build_play(redis_mode="sentinel", redis_config={"maxmemory": "64mb", **settings})
 
 
-class Project:
-    def __init__(self, directory, inventory):
-        self.directory, self.inventory = directory, inventory
-        self.call("ansible-galaxy", "collection", "build", ROOT)
-        [tarball] = directory.glob("*.tar.gz")
-        self.call("ansible-galaxy", "collection", "install", "--no-deps", "--offline", "-p", "collections", tarball)
-        (directory / "password").write_text("of the vault")
-        (directory / "vault.yml").write_text(yaml.dump({"vault_redis_password": PASSWORD}))
-        self.call("ansible-vault", "encrypt", "--vault-password-file=password", "vault.yml")
-
-    def call(self, *command, fails=False):
-        path = f"{Path(sys.executable).parent}:{os.defpath}"
-        environment = {"PATH": path, "HOME": str(self.directory), "LC_ALL": "C.UTF-8"}
-        pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
-        done = subprocess.run(command, cwd=self.directory, env=environment, text=True, timeout=900, **pipes)
-        assert bool(done.returncode) == fails, done.stdout
-        assert PASSWORD not in done.stdout
-        return done.stdout
-
-    def run(self, plays, *options, fails=False):
-        (self.directory / "site.yml").write_text(yaml.dump(plays))
-        options = ("-i", self.inventory, "--vault-password-file=password", *options)
-        return self.call("ansible-playbook", "site.yml", *options, fails=fails)
-
-
 @pytest.fixture(scope="module")
 def project(tmp_path_factory, inventory):
-    project = Project(tmp_path_factory.mktemp("project"), inventory)
+    project = Project(tmp_path_factory.mktemp("project"), inventory, {"vault_redis_password": PASSWORD})
     project.first_output = project.run([build_sentinel_play()])
     return project
 
@@ -93,7 +63,7 @@ def test_run_limited_to_one_host_changes_nothing_and_reports_a_healthy_deploymen
 
 def test_default_callback_shows_a_pending_restart_in_check_mode(project):
     output = project.run([build_sentinel_play(databases=4)], "--check", "--diff", "-vvv")
-    assert "+databases 4" in output  # Project.call() has checked that the output contains no password.
+    assert "+databases 4" in output
     assert re.search(r"^  h1: .*databases", output, re.MULTILINE)
     assert connect(ADDRESSES[0]).config_get("databases") == {"databases": "16"}
 
@@ -128,8 +98,6 @@ def test_role_fails_if_a_when_condition_skips_a_deployment_member(project):
     assert Message("ROLE_SKIPPED_ON_MEMBERS", "h3") in extract_messages(output) and count_changes(output) == 0
 
 
-def test_redis_password_is_not_in_the_systemd_journal(project):
-    """By default, modules log their arguments on the host."""
-    task = {"command": "journalctl --no-pager --all", "register": "journal", "changed_when": False}
-    check = {"assert": {"that": ["'redis_config' in journal.stdout", "vault_redis_password not in journal.stdout"]}}
-    project.run([{**build_play(), "roles": [], "gather_facts": False, "tasks": [task, check]}])
+def test_output_of_the_runs_above_contains_no_password(project):
+    log = (project.directory / "ansible.log").read_text()
+    assert "PLAY RECAP" in log and PASSWORD not in log
