@@ -21,6 +21,7 @@ LOCKED = (
 )
 TESTS = (
     "tests/unit/common",
+    "tests/unit/host/test_module.py",
     "tests/unit/test_ansible_doc.py",
     "tests/unit/test_config_layers.py",
     "tests/unit/test_hostile_hosts.py",

@@ -9,12 +9,15 @@ from __future__ import annotations
 import json
 import re
 import shlex
+import sys
+import traceback
 from collections.abc import Callable
 from typing import Any, ClassVar
 from urllib.parse import quote, quote_plus
 
 from ansible.module_utils import basic
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
+from ansible_collections.cistern.core.plugins.module_utils.host.secrets import HIDDEN
 
 
 def list_spellings(secret: str) -> set[str]:
@@ -44,7 +47,6 @@ class AnsibleModule(basic.AnsibleModule):
     """Logs nothing on the host, does not return its arguments, and masks `no_log` values also if they are escaped."""
 
     current: ClassVar[AnsibleModule | None] = None
-    no_log_values: set[str]
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -62,11 +64,26 @@ class AnsibleModule(basic.AnsibleModule):
         super().exit_json(**self._hide_secrets(result))
 
     def fail_json(self, msg: str, **result: Any) -> None:
-        super().fail_json(msg, **self._hide_secrets(result))
+        if sys.exc_info()[1]:
+            # Ansible would add the traceback itself, after the masking.
+            result["exception"] = traceback.format_exc()
+        super().fail_json(**self._hide_secrets({**result, "msg": str(msg)}))
 
     def _hide_secrets(self, result: dict[str, Any]) -> dict[str, Any]:
-        self.no_log_values = {text for secret in self.no_log_values for text in list_spellings(secret)}
-        return {**result, "invocation": {}}
+        # ansible-core 2.22 no longer masks results, only the controller's output.
+        spellings = {text for secret in self.no_log_values if secret for text in list_spellings(secret)}
+        return {**_mask(result, sorted(spellings, key=len, reverse=True)), "invocation": {}}
+
+
+def _mask(value: Any, secrets: list[str]) -> Any:
+    if isinstance(value, dict):
+        return {key: _mask(each, secrets) for key, each in value.items()}
+    if isinstance(value, (list, tuple)):
+        return [_mask(each, secrets) for each in value]
+    for secret in secrets if isinstance(value, str) else ():
+        if secret in value:
+            value = value.replace(secret, HIDDEN)
+    return value
 
 
 def run_main(main: Callable[[], object]) -> None:
@@ -76,5 +93,8 @@ def run_main(main: Callable[[], object]) -> None:
     except Exception as error:
         if AnsibleModule.current is None:
             raise
-        unexpected = f"[HOST_UNEXPECTED_ERROR] {type(error).__name__}: {error}. Rerun with -vvv for a traceback"
+        unexpected = (
+            f"[HOST_UNEXPECTED_ERROR] {type(error).__name__}: {error}. "
+            "For a traceback, rerun with ANSIBLE_DISPLAY_TRACEBACK=error"
+        )
         AnsibleModule.current.fail_json(str(error) if extract_error_code(error) else unexpected)

@@ -135,7 +135,7 @@ def project(tmp_path_factory, hosts):
 
 @pytest.fixture
 def run(project):
-    """Run a playbook of the collection. -vvv prints the arguments and results of all tasks, and tracebacks."""
+    """Run a playbook of the collection. -vvv prints the arguments and results of all tasks."""
 
     def run(name, *options, fails=False, **variables):
         (project.directory / "more.json").write_text(json.dumps(variables))

@@ -57,7 +57,9 @@ def run(capsys):
         arguments = {"file": {"content": SECRET}, "_ansible_no_log": False, **arguments}
         with patch_module_args(arguments), pytest.raises(SystemExit):
             base.run_main(main)
-        return json.loads(capsys.readouterr().out)
+        result = json.loads(capsys.readouterr().out)
+        result.pop("_ansible_new_secrets", None)  # ansible-core 2.22 tells the controller what to mask.
+        return result
 
     return run
 
@@ -66,11 +68,11 @@ def has_secret(found):
     return "Secret7" in str(found) or "7terceS" in str(found)
 
 
-@pytest.mark.parametrize(("kind", "leaks"), [(basic.AnsibleModule, True), (base.AnsibleModule, False)])
-def test_arguments_are_neither_logged_nor_returned(run, logged, kind, leaks):
-    result = run(lambda: kind(SPEC).exit_json(changed=True), unmarked={"key": "another Secret7"})
-    assert result["changed"]
-    assert has_secret(logged) == has_secret(result) == bool(logged) == leaks
+def test_arguments_are_neither_logged_nor_returned(run, logged):
+    result = run(lambda: base.AnsibleModule(SPEC).exit_json(changed=True), unmarked={"key": "another Secret7"})
+    assert result["changed"] and not has_secret(result) and logged == []
+    run(lambda: basic.AnsibleModule(SPEC).exit_json(), unmarked={"key": "another Secret7"})
+    assert has_secret(logged)
 
 
 @pytest.mark.parametrize("spelling", SPELLINGS)
@@ -86,13 +88,15 @@ def test_rejected_argument_hides_the_secret(run):
     assert result["failed"] and not has_secret(result)
 
 
-def test_unexpected_exception_hides_the_secret(run):
+def test_unexpected_exception_hides_the_secret(run, monkeypatch):
+    monkeypatch.setattr(basic._traceback, "is_traceback_enabled", lambda _event: True)
+
     def main():
         raise KeyError(base.AnsibleModule(SPEC).params["file"]["content"])
 
     result = run(main)
     assert result["msg"] == Message("HOST_UNEXPECTED_ERROR", "KeyError")
-    assert not has_secret(result)
+    assert "Traceback" in result["exception"] and not has_secret(result)
 
 
 @pytest.mark.parametrize("path", MODULES, ids=lambda path: path.stem)
