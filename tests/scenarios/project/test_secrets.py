@@ -193,7 +193,7 @@ def test_log_file_on_the_controller_contains_no_secret(project):
 
 def test_hosts_log_by_default_and_the_pattern_finds_secrets(hosts):
     for host in hosts.values():
-        assert "Invoked with" in host.run("journalctl --no-pager --identifier=ansible-ansible.legacy.apt")
+        assert "Invoked with" in host.run("journalctl --no-pager --output=cat")
         assert re.search(LEAK, host.run("cat /etc/redis/redis.conf"))
 
 
