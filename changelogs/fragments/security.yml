@@ -42,3 +42,10 @@ security:
   - >-
     URLs whose credentials would reach a log or a world-readable file are refused (``APT_URL_HAS_CREDENTIALS``,
     ``BACKUP_REPOSITORY_LOGIN_INVALID``), and validation errors no longer quote lists, mappings or invalid templates.
+  - >-
+    PostgreSQL and Patroni run in a systemd sandbox from their next restart, and ``pg_ctlcluster`` no longer starts as root. Declare the
+    directories of tablespaces, ``COPY TO`` and your own ``archive_command`` in ``citus_writable_paths``.
+  - >-
+    The keys of packages.redis.io and apt.postgresql.org are pinned, and the next run replaces the key that Redis has revoked. Other keys need
+    HTTPS, a file on the controller, or ``fingerprints`` (``APT_KEY_INSECURE``).
+  - Runs and the doctor warn about exporters that neither systemd's IP filter nor the firewall protects (``MONITORING_EXPORTER_EXPOSED``).

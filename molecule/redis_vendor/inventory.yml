@@ -5,6 +5,9 @@ all:
     lab_subnet: 10.213.51.0/24
     lab_suite: bookworm
     redis_package_source: redis.io
+    # The imitation has its own key.
+    redis_apt_repository:
+      fingerprints: ["{{ lookup('file', inventory_dir ~ '/../../lab/.state/vendor-archive.fingerprint') }}"]
     redis_password: throw-away-of-molecule
     redis_sentinel_password: throw-away-of-the-sentinels
   children:

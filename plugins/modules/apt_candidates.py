@@ -4,6 +4,8 @@
 import os
 import re
 import subprocess
+from urllib.error import HTTPError
+from urllib.parse import urljoin
 
 from ansible.module_utils.urls import open_url
 from ansible_collections.cistern.core.plugins.module_utils.host import fs
@@ -28,6 +30,8 @@ options:
     description:
       - The repositories. Each has C(name), C(uri), C(suite), C(components), C(key_path) for the signing key on the
         host, and either C(key_content) or C(key_url).
+      - With C(fingerprints), only these primary keys may sign the repository. Without, C(key_url) and all its redirects
+        must use HTTPS. C(variable) is the inventory variable to name in errors.
     type: list
     elements: dict
     required: true
@@ -72,6 +76,7 @@ SPEC = {
 # apt errors that indicate a wrong signing key.
 UNSIGNED = re.compile("NO_PUBKEY|not signed|BADSIG|EXPKEYSIG|REVKEYSIG|no keyring|unsupported")
 KEY = {"owner": "root", "group": "root", "mode": "0644"}
+MAX_REDIRECTS = 10
 
 
 class Missing(Exception):
@@ -82,12 +87,21 @@ def fetch_signing_key(source):
     """Return a repository's signing key, downloading it if necessary."""
     if source.get("key_content"):
         return source["key_content"]
-    try:
-        return open_url(source["key_url"], timeout=30).read().decode("utf-8", "surrogateescape")
-    except OSError as error:
-        raise Missing(
-            f"[APT_KEY_UNAVAILABLE] cannot download the key {source['key_url']} for {source['uri']}: {error}"
-        ) from error
+    url = source["key_url"]
+    for _request in range(MAX_REDIRECTS):
+        if not url.lower().startswith(("https://", "http://") if source.get("fingerprints") else "https://"):
+            raise Missing(
+                f"[APT_KEY_INSECURE] the key {source['key_url']} would come from {url!r}, without HTTPS. "
+                f"Set another key or its fingerprints in {source.get('variable')}"
+            )
+        try:
+            return open_url(url, timeout=30, follow_redirects="none").read().decode("utf-8", "surrogateescape")
+        except OSError as error:
+            problem = str(error)
+            if not (isinstance(error, HTTPError) and error.code // 100 == 3 and error.headers["Location"]):
+                break
+            url = urljoin(url, error.headers["Location"])
+    raise Missing(f"[APT_KEY_UNAVAILABLE] cannot download the key {source['key_url']} for {source['uri']}: {problem}")
 
 
 def download_package_lists(directory, sources, keys):
@@ -99,9 +113,10 @@ def download_package_lists(directory, sources, keys):
         key = f"{directory}/{source['name']}.asc"
         with fs.open(key, "w", encoding="utf-8", errors="surrogateescape") as file:
             file.write(keys[source["name"]])
+        signers = " ".join([key, *source.get("fingerprints", [])])
         text.append(
             f"Types: deb\nURIs: {source['uri']}\nSuites: {source['suite']}\n"
-            f"Components: {' '.join(source['components'])}\nSigned-By: {key}\n"
+            f"Components: {' '.join(source['components'])}\nSigned-By: {signers}\n"
         )
     with fs.open(f"{directory}/parts/wanted.sources", "w", encoding="utf-8") as file:
         file.write("\n".join(text))
@@ -130,6 +145,12 @@ def describe_apt_update_error(output, sources):
         errors = [line for line in lines if source["uri"].rstrip("/") in line]
         if any(UNSIGNED.search(each) for each in errors):
             key = source.get("key_url") or source["key"]
+            if pinned := source.get("fingerprints"):
+                return (
+                    f"[APT_SIGNATURE_INVALID] the repository {source['uri']} is not signed by the key "
+                    f"{' or '.join(pinned)} from {key} ({errors[0]}). If its publisher has announced a new key, set "
+                    f"`fingerprints: [<new fingerprint>]` in {source.get('variable')}, and `key` if its URL has changed"
+                )
             return (
                 f"[APT_SIGNATURE_INVALID] the repository {source['uri']} is not signed by {key}; "
                 f"configure its signing key ({errors[0]})"

@@ -45,7 +45,7 @@ description:
     reloads the server.
   - Memory and connection settings are computed from the hardware and the node count. The inventory overrides them.
   - New settings and libraries are validated by the installed server before they are applied.
-  - The server is restarted only if a changed setting or an upgraded package requires it.
+  - The server is restarted only if a changed setting, an upgraded package or a new writable path requires it.
   - If the server fails with a new configuration, the previous one is restored.
   - Replacing a lost data directory, reducing durability and blocking writes require O(confirm).
   - The action plugin of the same name renders the files.
@@ -97,6 +97,12 @@ options:
       - The node's Patroni service, if the cluster has high availability. Patroni then restarts the server. A
         primary is restarted by a switchover. M(cistern.core.citus_patroni) starts Patroni for the first time.
     type: dict
+  writable_paths:
+    description:
+      - The paths that the server may write in its systemd sandbox, apart from the data directory and its parent.
+        Without this option, the sandbox is not managed.
+    type: list
+    elements: str
   packages: {description: Packages to inspect., type: list, elements: str, default: []}
   upgrades:
     description: Packages that APT is about to upgrade, each with its new version in C(gets).

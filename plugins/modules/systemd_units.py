@@ -84,6 +84,7 @@ options:
     description: Whether to do nothing until all O(packages) are installed.
     type: bool
     default: false
+  checks_exporters: {description: Whether to report exporters that any host can reach., type: bool, default: false}
   packages: {description: Packages to check for., type: list, elements: str, default: []}
   claims: {description: Required ports and other resources. A conflict prevents all changes., type: dict, default: {}}
 """
@@ -98,7 +99,7 @@ EXAMPLES = r"""
 """
 RETURN = r"""
 steps: {description: "The changes that were made, or would be made in check mode.", type: list, returned: always}
-health: {description: Units that have failed., type: list, returned: when observed}
+health: {description: Failed units and exposed exporters., type: list, returned: when observed}
 refused: {description: A message for each conflict with O(claims)., type: list, returned: always}
 missing: {description: The O(packages) that are not installed., type: list, returned: always}
 versions_unknown_reason:
@@ -169,6 +170,7 @@ def apply_unit_changes_and_exit(module, want: Want, have, secret, apt):
         )
     except RuntimeError as error:
         module.fail_json(msg=insert_after_error_code("Failed to", error), steps=result["steps"], **apt)
+    result["health"] += units_health.describe_exposed_exporters(want)
     module.exit_json(changed=bool(steps), **result)
 
 

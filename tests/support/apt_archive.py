@@ -79,9 +79,10 @@ def publish_index(instance, suite):
 
 
 def fetch_key(instance, name):
-    """Save the ASCII-armored public key as lab/.state/`name`, which the inventories refer to."""
+    """Save the ASCII-armored public key as lab/.state/`name`, which the inventories refer to. Return its path."""
     key = instances.ROOT / "lab/.state" / name
     key.write_text(instance.run("cat /root/archive.gpg") + "\n", encoding="utf-8")
+    return key
 
 
 def run_with_input(instance, command, data=b""):

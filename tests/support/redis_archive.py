@@ -145,7 +145,7 @@ set -eu
 mkdir -p /srv/site
 cd /srv/site
 ln -sfn /srv/archive deb
-cp /root/archive.gpg gpg
+install -D -m 0644 /root/archive.gpg keys/deb
 systemctl is-active --quiet vendor-site && exit
 openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=packages.redis.io -addext subjectAltName=DNS:packages.redis.io \\
     -keyout /root/site.key -out /root/site.crt
@@ -233,12 +233,16 @@ def publish(host, clients):
     host.run(PROGRAMS_SCRIPT)
     publish_version(host, read_version(host))
     apt_archive.serve_repository(host, bind="0.0.0.0")
-    apt_archive.fetch_key(host, f"{host.vars['lab_network']}-archive.asc")
+    key = apt_archive.fetch_key(host, f"{host.vars['lab_network']}-archive.asc")
     host.run(HTTPS_SCRIPT)
     certificate = apt_archive.run_with_input(host, "cat /root/site.crt")
     for client in {each.address: each for each in clients}.values():
         apt_archive.run_with_input(client, REDIRECT_SCRIPT.format(address=host.address), certificate)
-    return {"redis_version": SERIES, "redis_package_source": "redis.io"}
+    # The imitation cannot have the vendor's key, so it is used like a vendor that has replaced its key.
+    fingerprint = host.run("gpg --show-keys --with-colons /root/archive.gpg | awk -F: '/^fpr/ { print $10; exit }'")
+    key.with_suffix(".fingerprint").write_text(fingerprint, encoding="utf-8")
+    repository = {"fingerprints": [fingerprint]}
+    return {"redis_version": SERIES, "redis_package_source": "redis.io", "redis_apt_repository": repository}
 
 
 def main(inventory, name):

@@ -200,3 +200,13 @@ def test_citus_tables_are_distributed_as_declared(coordinator):
     for group, colocation_ids in groups.items():
         colocation_ids |= {actual[group]["together"]} if group in actual else set()
         assert len(colocation_ids) == 1, group
+
+
+def test_postgresql_unit_is_sandboxed_and_never_runs_as_root(node):
+    """As root, pg_ctlcluster would act on configuration files that postgres can replace."""
+    assert node.run(f"systemctl show --value --property User {node.unit}") == "postgres"
+    assert "network-online.target" in node.run(f"systemctl show --value --property After {node.unit}").split()
+    score = node.run(f"systemd-analyze security --no-pager {node.unit} | tail -n 1 | grep -o ': [0-9.]*'")
+    assert float(score.removeprefix(": ")) < 3
+    status = node.value("SELECT pg_read_file('/proc/self/status')", "postgres").splitlines()
+    assert {"NoNewPrivs:\t1", "CapBnd:\t0000000000000000"} <= set(status)

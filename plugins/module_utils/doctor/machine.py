@@ -7,8 +7,8 @@ import re
 import stat
 import time
 
+from ansible_collections.cistern.core.plugins.module_utils.host import exporters, fs, kernel
 from ansible_collections.cistern.core.plugins.module_utils.host import facts as machine
-from ansible_collections.cistern.core.plugins.module_utils.host import fs, kernel
 from ansible_collections.cistern.core.plugins.module_utils.host.logs import read_command_output
 
 KERNEL_SETTINGS = ("vm.overcommit_memory", "transparent_hugepage", "net.core.somaxconn")
@@ -29,6 +29,7 @@ def collect_machine_state(directories):
         "killed": list_oom_kills(),
         "clock": read_clock_sync_status(),
         "guarded": list_firewalled_ports(),
+        "unfiltered": {each.unit: each.port for each in exporters.find_unfiltered()},
         "disks": {directory: read_disk_usage(directory) for directory in directories},
     }
 

@@ -33,6 +33,7 @@ class Want(typing.TypedDict):
     ownership_marker: str | None
     checks: list[Check]
     requires_packages: bool
+    checks_exporters: bool
     packages: list[str]
     claims: dict
 

@@ -22,4 +22,5 @@ def detect_unit_drift(params):
     if want["only_if_exists"] and not fs.exists(want["only_if_exists"]):
         return {"differs": False, "notes": []}
     steps = plan_unit_changes(want, read_units_files_and_users(want))
-    return {"differs": bool(steps), "notes": [], "health": health.describe_failed_units(want)}
+    problems = health.describe_failed_units(want) + health.describe_exposed_exporters(want)
+    return {"differs": bool(steps), "notes": [], "health": problems}

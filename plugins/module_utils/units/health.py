@@ -1,6 +1,6 @@
-"""Report failed units, including services that timers start."""
+"""Report failed units, including services that timers start, and exposed exporters."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host import systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import exporters, systemd
 from ansible_collections.cistern.core.plugins.module_utils.units.contract import Want
 
 LINES = 3
@@ -16,6 +16,10 @@ def describe_failed_units(want: Want) -> list[str]:
         for name, state in systemd.read_service_states(names).items()
         if state["active"] == "failed"
     ]
+
+
+def describe_exposed_exporters(want: Want) -> list[str]:
+    return exporters.describe_unfiltered() if want.get("checks_exporters") else []
 
 
 def _list_unit_and_timer_service(name):

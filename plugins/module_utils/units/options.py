@@ -26,6 +26,7 @@ UNITS = {
     "ownership_marker": {"type": "path"},
     "checks": {"type": "list", "elements": "dict", "default": [], "options": CHECK},
     "requires_packages": {"type": "bool", "default": False},
+    "checks_exporters": {"type": "bool", "default": False},
     "packages": {"type": "list", "elements": "str", "default": []},
     "claims": {"type": "dict", "default": {}},
 }

@@ -6,6 +6,7 @@ import re
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import pgbouncer as citus_pgbouncer
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
+from ansible_collections.cistern.core.plugins.plugin_utils.common import paths, repositories
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
     format_variable_with_location,
     parse_integer_or_default,
@@ -51,6 +52,7 @@ def validate_variables(node, options):
     yield from _validate_numeric_ranges(node)
     yield from validate_certificate_names(node, "citus_certificate_names")
     yield from _validate_client_networks(node)
+    yield from _validate_writable_paths(node)
     yield from _validate_hba(node)
     yield from citus_pgbouncer.validate_variables(node, options)
     yield from _validate_apt_repositories(node, options)
@@ -87,6 +89,26 @@ def _validate_numeric_ranges(node):
             )
     if node.values.get("citus_bind") == []:
         yield f"[VAR_EMPTY] {format_variable_with_location(node, 'citus_bind')}: is empty; add at least one address"
+
+
+def is_private_directory(path):
+    """Whether PostgreSQL's sandbox hides an absolute path, or has its own directory there."""
+    hidden = {*paths.HIDDEN_DIRECTORIES} - {"/home"}
+    return any(paths.is_within_directory(paths.normalize_path(path), each) for each in hidden)
+
+
+def _validate_writable_paths(node):
+    listed = node.values.get("citus_writable_paths")
+    values = [("citus_writable_paths", path) for path in (listed if isinstance(listed, list) else ())]
+    for name, path in [*values, ("citus_data_dir", node.values.get("citus_data_dir"))]:
+        label = format_variable_with_location(node, name)
+        if (name, path) in values and not re.fullmatch(r"/[^\x00-\x1f]*", str(path)):
+            yield f"[VAR_INVALID_FORMAT] {label}: must contain absolute paths, not {path!r}"
+        elif isinstance(path, str) and (is_private_directory(path) or paths.normalize_path(path) in ("/", "/home")):
+            yield (
+                f"[CITUS_PATH_OUTSIDE_SANDBOX] {label}: PostgreSQL's systemd sandbox cannot allow {path}. Use another "
+                "directory, for example below /srv"
+            )
 
 
 def _validate_client_networks(node):
@@ -150,7 +172,10 @@ def _validate_apt_repositories(node, options):
         is_citus = variable == "citus_apt_repository"
         wanted = is_citus or node.get("postgresql_package_source", options) == "repository"
         repository = node.get(variable, options)
-        if wanted and isinstance(repository, dict) and (repository or not is_citus):
+        yield from repositories.validate_key(format_variable_with_location(node, variable), repository)
+        if not isinstance(repository, dict) or (is_citus and repositories.is_key_override(repository)):
+            continue
+        if wanted and (repository or not is_citus):
             missing = [key for key in REPOSITORY if not repository.get(key)]
             if missing:
                 where = "" if is_citus else " when postgresql_package_source is repository"

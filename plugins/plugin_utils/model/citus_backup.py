@@ -110,10 +110,28 @@ class BackupModel(ClusterModel):
         command = f"pgbackrest --config={self.config_path} --stanza={self.stanza} archive-push %p"
         return command if self.is_backed_up else ""
 
+    @property
+    def spool_dir(self):
+        return (self.settings["options"] or {}).get("spool-path", "/var/spool/pgbackrest")
+
+    @property
+    def writable_paths(self):
+        """The directories that archive_command writes. It uses the lock and spool directories with archive-async."""
+        if not self.is_backed_up:
+            return []
+        repository = backup.describe_repository(self.settings)["directory"]
+        return [self.paths["lock_dir"], self.spool_dir, *([repository] if repository else [])]
+
     def list_wal_archiving_config_files(self):
-        """Return the file specifications that WAL archiving needs: pgBackRest configuration and SSH files."""
+        """Return the file specifications that WAL archiving needs: pgBackRest configuration, SSH files, directories."""
         config = key = known_hosts = ""
+        directories = []
         if self.is_backed_up:
+            # The server's sandbox allows only the directories that exist when it starts.
+            private = (self.backup_state_dir, self.paths["lock_dir"])
+            directories = [build_file_spec(path, "0700", "postgres") for path in private]
+            if repository := backup.describe_repository(self.settings)["directory"]:
+                directories.append(build_file_spec(repository, "0750", "postgres"))
             config = HEADER + backup.render_pgbackrest_config(self.settings, self.paths)
             key, known_hosts = (self.settings[name] or "" for name in ("ssh_key", "known_hosts"))
         return [
@@ -122,6 +140,7 @@ class BackupModel(ClusterModel):
                 self.paths["ssh_key"], "0600", "postgres", content=f"{key.strip()}\n", secret=True, absent=not key
             ),
             build_file_spec(self.paths["known_hosts"], content=f"{known_hosts.strip()}\n", absent=not known_hosts),
+            *directories,
         ]
 
     def build_systemd_units_args(self):
@@ -139,8 +158,6 @@ class BackupModel(ClusterModel):
                 checks.append({"command": ["systemd-analyze", "calendar", calendar], "files": [path]})
         if self.is_backed_up:
             files += build_python_package_file_specs(PROGRAM_DIR, "backup")
-            if directory := backup.describe_repository(self.settings)["directory"]:
-                files.append(build_file_spec(directory, "0750", "postgres"))
         sweep = [] if is_absent else list_installed_python_module_globs(PROGRAM_DIR)
         return {
             "files": [*files, *self._list_metrics_files()],
@@ -191,7 +208,7 @@ class BackupModel(ClusterModel):
             "state_dir": self.backup_state_dir.removeprefix("/var/lib/"),
             "metrics_dir": METRICS_DIR if self.is_monitored else "",
             "repository_dir": backup.describe_repository(self.settings)["directory"] if self.is_backed_up else "",
-            "spool_dir": (self.settings["options"] or {}).get("spool-path", "/var/spool/pgbackrest"),
+            "spool_dir": self.spool_dir,
             "data_parent_dir": posixpath.dirname(self["citus_data_dir"].rstrip("/")),
         }
         prefix = f"{UNIT_DIR}/{self.backup_unit}"

@@ -3,7 +3,7 @@
 import re
 
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import groups, pending_changes, schema
-from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates
+from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, repositories
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import build_file_spec
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_catalog import CatalogModel
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster import ClusterModel
@@ -14,7 +14,7 @@ CREATECLUSTER_FILE = "/etc/postgresql-common/createcluster.d/cistern.conf"
 
 def attach_signing_key(source):
     """Return an APT repository with its signing key added: `key_url`, or `key_content` for a controller file."""
-    if re.match("https?://", source["key"]):
+    if repositories.is_url(source["key"]):
         return {**source, "key_url": source["key"]}
     return {**source, "key_content": certificates.read_text_file(source["key"])}
 
@@ -81,29 +81,33 @@ class PackageModel(ClusterModel):
         return {"packages": packages, "held": self.server_packages, "hold": self.is_enabled("citus_package_hold")}
 
     def list_apt_repositories(self):
-        """Return the APT repositories, each {name, uri, suite, components, key, key_path}."""
+        """Return the APT repositories, each {name, uri, suite, components, key, fingerprints, variable, key_path}."""
         release, distribution = self.report["facts"]["release"], self.report["facts"]["distribution"].lower()
         pgdg = {
             "uri": "https://apt.postgresql.org/pub/repos/apt",
             "suite": f"{release}-pgdg",
             "components": ["main"],
-            "key": "https://www.postgresql.org/media/keys/ACCC4CF8.asc",
+            **repositories.PGDG_KEY,
         }
         community = {
             "uri": f"https://repos.citusdata.com/community/{distribution}/",
             "suite": release,
             "components": ["main"],
-            "key": "https://repos.citusdata.com/community/gpgkey",
+            **repositories.CITUS_KEY,
         }
-        postgresql = {"pgdg": pgdg, "repository": self["postgresql_apt_repository"]}
-        sources = {
-            "postgresql": postgresql.get(self["postgresql_package_source"]),
-            "citus": self["citus_apt_repository"] or community,
+        vendors = {
+            "postgresql": pgdg if self["postgresql_package_source"] == "pgdg" else None,
+            "citus": None if (self["citus_apt_repository"] or {}).get("uri") else community,
         }
+        if self["postgresql_package_source"] == "distribution":
+            del vendors["postgresql"]
         return [
-            {**source, "name": name, "key_path": f"/etc/apt/keyrings/cistern-{name}.asc"}
-            for name, source in sources.items()
-            if source
+            {
+                **repositories.describe(f"{name}_apt_repository", self[f"{name}_apt_repository"], vendor),
+                "name": name,
+                "key_path": f"/etc/apt/keyrings/cistern-{name}.asc",
+            }
+            for name, vendor in vendors.items()
         ]
 
     def build_apt_candidates_args(self):

@@ -9,12 +9,18 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server.settings
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import groups as citus_groups
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import pending_changes
 from ansible_collections.cistern.core.plugins.plugin_utils.citus.node import LAYERS
+from ansible_collections.cistern.core.plugins.plugin_utils.citus.variables import is_private_directory
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, external_certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.model import citus_package as package_model
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import build_file_spec
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_backup import BackupModel
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_catalog import CatalogModel
-from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster import CHECK, COMMON_NAME, ClusterModel
+from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster import (
+    CHECK,
+    COMMON_NAME,
+    SOCKET_DIR,
+    ClusterModel,
+)
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_pgbouncer import PgBouncerModel
 
 TLS_DIR = "/etc/ssl/cistern-citus"
@@ -119,8 +125,26 @@ class ServerModel(ClusterModel):
                 vars={"has_patroni": self.has_ha},
                 absent=not self.is_enabled("citus_package_hold"),
             ),
+            build_file_spec(
+                f"/etc/systemd/system/{self.unit}.d/cistern.conf",
+                template="etc/systemd/system/postgresql@.service.d/cistern.conf.j2",
+            ),
             *self.backup.list_wal_archiving_config_files(),
             *(self._list_patroni_file_specs() if self.has_ha else []),
+        ]
+
+    @property
+    def writable_paths(self):
+        """The paths outside the data directory that PostgreSQL and its archive_command write."""
+        settings = {str(name).lower(): value for layer in LAYERS for name, value in (self[layer] or {}).items()}
+        sockets = str(settings.get("unix_socket_directories")).split(",")
+        configured = [each.strip(' "') for each in (*sockets, str(settings.get("log_directory")))]
+        return [
+            SOCKET_DIR,
+            "/var/log/postgresql",
+            *(path for path in configured if path.startswith("/") and not is_private_directory(path)),
+            *self.backup.writable_paths,
+            *self["citus_writable_paths"],
         ]
 
     @property
@@ -218,6 +242,7 @@ class ServerModel(ClusterModel):
             "conf": self._describe_config_file("conf.d/50-cistern.conf", "0644"),
             "files": self._list_config_file_specs(),
             "archive_command": self.backup.archive_command,
+            "writable_paths": self.writable_paths,
             "tls": self.tls,
             "database": {"name": self["citus_database"], "roles": self.check["roles"]},
             "password": self["citus_password"],

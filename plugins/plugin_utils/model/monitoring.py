@@ -163,6 +163,7 @@ class Monitoring(Model):
             "units": [unit for _files, units in present for unit in units],
             "remove_unlisted": SWEEP if has_prometheus else [],
             "checks": CHECKS,
+            "checks_exporters": not self.variables.get_optional_boolean("cistern_firewall"),
             **({"ownership_marker": _format_drop_in_path(PROMETHEUS)} if has_prometheus else {}),
         }
 

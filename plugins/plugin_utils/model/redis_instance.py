@@ -7,6 +7,7 @@ import re
 
 from ansible_collections.cistern.core.plugins.module_utils.redis import flavors, modes, trust
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import acl_rules as cache_rights
+from ansible_collections.cistern.core.plugins.plugin_utils.common import repositories
 from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import read_ca_settings
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import (
     Model,
@@ -25,11 +26,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import (
 
 APT_KEY = "/etc/apt/keyrings/cistern-redis.asc"
 # The template fills in the suite, because it is the release that the host reports.
-VENDOR_REPOSITORY = {
-    "uri": "https://packages.redis.io/deb",
-    "components": ["main"],
-    "key": "https://packages.redis.io/gpg",
-}
+VENDOR_REPOSITORY = {"uri": "https://packages.redis.io/deb", "components": ["main"], **repositories.REDIS_KEY}
 DROP_IN_TEMPLATES = "etc/systemd/system/redis-server.service.d"
 TLS_PROTOCOLS = "TLSv1.2 TLSv1.3"
 # The units of packages.redis.io wait for a notification, but leave this directive to the configuration file. Debian's
@@ -200,14 +197,16 @@ class RedisHost(Model):
 
     @property
     def repository(self):
-        """The APT repository for Redis as {uri, suite, components, key}, or {} for the distribution's packages."""
-        sources = {"redis.io": VENDOR_REPOSITORY, "repository": self["redis_apt_repository"]}
-        return sources.get(self["redis_package_source"], {})
+        """The APT repository for Redis (see repositories.describe()), or {} for the distribution's packages."""
+        if self["redis_package_source"] == "distribution":
+            return {}
+        vendor = VENDOR_REPOSITORY if self["redis_package_source"] == "redis.io" else None
+        return repositories.describe("redis_apt_repository", self["redis_apt_repository"], vendor)
 
     @property
     def key_url(self):
         key = self.repository.get("key", "")
-        return key if re.match("https?://", key) else ""
+        return key if repositories.is_url(key) else ""
 
     @property
     def source_pattern(self):
@@ -271,7 +270,14 @@ class RedisHost(Model):
             "installed_version": installed.get(self.flavor.server, {}).get("version", "nothing"),
             "unknown_reason": facts["versions_unknown_reason"],
             "has_current_lists": facts["versions_unknown_reason"] == "" and not self.repository,
-            "key": {"url": self.key_url, "path": APT_KEY},
+            "source": self.repository
+            and {
+                "suite": facts["release"],
+                **self.repository,
+                "name": "redis",
+                "key_path": APT_KEY,
+                "key_url": self.key_url,
+            },
             "files": self.apt_files,
             "source_pattern": self.source_pattern,
             "tasks": "packages_source.yml" if facts["differing_files"] else "packages.yml",

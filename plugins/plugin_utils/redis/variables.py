@@ -9,6 +9,7 @@ import re
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.module_utils.redis import flavors
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import parse_major_minor_version
+from ansible_collections.cistern.core.plugins.plugin_utils.common import repositories
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
 from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import (
     HIDDEN_DIRECTORIES,
@@ -94,6 +95,9 @@ def _validate_variable_formats_and_ranges(instance, options):
                 f"[VAR_OUT_OF_RANGE] {format_variable_with_location(instance, name)}: must be from {low} to {high}, "
                 f"not {number}"
             )
+    yield from repositories.validate_key(
+        format_variable_with_location(instance, "redis_apt_repository"), instance.values.get("redis_apt_repository")
+    )
     if instance.get("redis_package_source", options) == "repository":
         repository = instance.values.get("redis_apt_repository") or {}
         missing = [key for key in ("uri", "suite", "components", "key") if not repository.get(key)]

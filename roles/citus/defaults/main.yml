@@ -16,6 +16,7 @@ citus_address: "{{ ansible_host | default(inventory_hostname) }}"
 citus_port: 5432
 citus_bind: "{{ [citus_address] if citus_ha | bool else ['127.0.0.1', citus_address] }}"
 citus_data_dir: "/var/lib/postgresql/{{ postgresql_version }}/{{ citus_cluster }}"
+citus_writable_paths: []
 citus_node_state: present
 
 # High availability with Patroni, disabled by default. Workers also need citus_group.

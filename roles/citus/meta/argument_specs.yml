@@ -35,8 +35,14 @@ argument_specs:
             type: list
             elements: str
           key:
-            description: Signing key, as a path on the controller or an HTTPS URL.
+            description: ASCII-armored signing key, as a path on the controller or an HTTPS URL. An HTTP URL requires C(fingerprints).
             type: str
+          fingerprints:
+            description:
+              - Fingerprints of the primary keys that may sign the repository. Other keys in the key file are not trusted.
+              - Without C(uri), this option and C(key) replace those of the vendor's repository, for example after a key rotation.
+            type: list
+            elements: str
       citus_version:
         description:
           - Version of Citus. A series such as V(13.2) installs its newest release, and V(13.2.1) installs exactly that release.
@@ -79,6 +85,13 @@ argument_specs:
         description: PostgreSQL data directory.
         type: path
         default: /var/lib/postgresql/<postgresql_version>/<citus_cluster>
+      citus_writable_paths:
+        description:
+          - Additional directories that PostgreSQL may write in its systemd sandbox, for tablespaces, C(COPY TO) or your own C(archive_command).
+          - Create them first, with the owner C(postgres). Adding a directory needs a restart; see O(citus_restart_policy).
+        type: list
+        elements: str
+        default: []
       citus_node_state:
         description:
           - Whether a worker belongs to the cluster. An V(absent) worker is drained, removed from the cluster and stopped.

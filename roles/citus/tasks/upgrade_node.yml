@@ -7,7 +7,6 @@
     - name: Add the repositories and their keys
       cistern.core.managed_files:
         files: "{{ __citus_packages.files }}"
-      when: __citus_packages.upgrades != {}
 
     - name: Install the packages without a restart
       ansible.builtin.apt:

@@ -65,3 +65,4 @@
     - name: Configure the services after installing the packages
       cistern.core.systemd_units:
         service: "{{ __monitoring_units }}"
+      register: __monitoring_configured

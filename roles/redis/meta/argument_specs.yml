@@ -99,8 +99,14 @@ argument_specs:
             type: list
             elements: str
           key:
-            description: Signing key, as a file on the controller or an HTTPS URL.
+            description: ASCII-armored signing key, as a file on the controller or an HTTPS URL. An HTTP URL requires C(fingerprints).
             type: str
+          fingerprints:
+            description:
+              - Fingerprints of the primary keys that may sign the repository. Other keys in the key file are not trusted.
+              - Without C(uri), this option and C(key) replace those of the vendor's repository, for example after a key rotation.
+            type: list
+            elements: str
       redis_version:
         description:
           - Version to pin, such as V(7.0) or V(7.0.15). Directives are checked against it before a host is contacted.

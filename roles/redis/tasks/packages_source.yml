@@ -20,18 +20,18 @@
       Remove that entry and rerun. Cistern then adds its own.
   when: __redis_other_sources.files | default([]) != []
 
-- name: Download the repository's signing key
-  ansible.builtin.get_url:
-    url: "{{ __redis_apt.key.url }}"
-    dest: "{{ __redis_apt.key.path }}"
-    owner: root
-    group: root
-    mode: '0644'
-  when: __redis_apt.key.url != ''
+- name: Verify the repository's signature
+  cistern.core.apt_candidates:
+    sources:
+      - "{{ __redis_apt.source | combine({} if __redis_apt.source.key_url else {'key_content': lookup('ansible.builtin.file', __redis_apt.source.key)}) }}"
+    packages: []
+  register: __redis_signature
+  check_mode: false
+  when: __redis_apt.source != {}
 
-- name: Configure the repository and the version pin
+- name: Configure the repository, its key and the version pin
   cistern.core.managed_files:
-    files: "{{ __redis_apt.files }}"
+    files: "{{ (__redis_signature.key_files if __redis_apt.source.key_url | default('') else []) + __redis_apt.files }}"
 
 - name: Install the packages
   ansible.builtin.import_tasks: packages.yml

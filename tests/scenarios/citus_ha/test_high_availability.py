@@ -87,6 +87,33 @@ def test_max_connections_can_be_raised_and_lowered(playbook, cluster):
     load.assert_nothing_lost()
 
 
+def test_changed_sandbox_reaches_patroni_in_a_rolling_restart(playbook, cluster):
+    """PostgreSQL inherits Patroni's sandbox, so a restart through Patroni is not enough."""
+    nodes, path = cluster.nodes.values(), "/srv/exports"
+    copy, variables = f"COPY (SELECT 1) TO '{path}/marker'", {"citus_writable_paths": [path]}
+
+    def read_patroni_pids():
+        return {(node.name, node.run(f"systemctl show --value --property MainPID {node.unit}")) for node in nodes}
+
+    # An unprivileged container gives the unit no mount namespace, so no path needs a restart there.
+    is_confined = all(node.host.run("unshare --mount true").succeeded for node in nodes)
+    for node in nodes:
+        node.run(f"install -d -o postgres {path}")
+        if is_confined:
+            with pytest.raises(AssertionError, match="Read-only file system"):
+                node.execute(copy, "postgres")
+    before = read_patroni_pids()
+    with cluster.create_load() as load:
+        playbook.run(variables)
+        if not is_confined:
+            playbook.run({**variables, "cistern_target": "chat"}, name="citus_restart")
+    load.assert_nothing_lost()
+    assert not read_patroni_pids() & before
+    for node in nodes:
+        node.execute(copy, "postgres")
+    playbook.run()
+
+
 def test_killed_coordinator_is_replaced_and_returns_as_a_standby(playbook, cluster, primaries):
     primary, standby = cluster.find_roles(COORDINATORS)
     with cluster.create_load() as load:

@@ -4,6 +4,7 @@ The tests run in file order, because the upgrade cannot be undone.
 """
 
 import re
+from pathlib import Path
 
 import pytest
 import redis_archive
@@ -83,6 +84,24 @@ def test_apt_signing_key_is_trusted_only_for_the_redis_repository(machine):
     source = machine.run("cat /etc/apt/sources.list.d/cistern-redis.sources")
     assert "Signed-By: /etc/apt/keyrings/cistern-redis.asc" in source
     assert not machine.host.run("ls /etc/apt/trusted.gpg.d | grep -i cistern").stdout
+
+
+def test_vendor_repository_needs_the_pinned_key_or_its_declared_successor(machine, playbook, inventory):
+    """The imitation of packages.redis.io has a valid certificate and signature, but not the vendor's key."""
+    read_apt_files = "find /etc/apt -type f -exec md5sum {} + | sort"
+    before, vendor = machine.run(read_apt_files), {"redis_package_source": "redis.io"}
+    for options in (["--check"], []):
+        run = playbook.run(vendor, options, fails=True)
+        assert Message("APT_SIGNATURE_INVALID", "redis_apt_repository") in run.messages, run.output
+    assert machine.run(read_apt_files) == before
+
+    fingerprint = (Path(inventory).parents[2] / "lab/.state/repository-archive.fingerprint").read_text()
+    rotated = {**vendor, "redis_apt_repository": {"fingerprints": [fingerprint]}}
+    playbook.run(rotated)
+    assert playbook.run(rotated).changed == 0
+    assert "packages.redis.io" in machine.run("apt-get update -q --error-on=any && apt-cache policy redis-server")
+    assert fingerprint in machine.run("grep Signed-By /etc/apt/sources.list.d/cistern-redis.sources")
+    playbook.run()
 
 
 def test_second_run_changes_nothing_and_only_inspects_the_host(repeated_run):

@@ -12,7 +12,8 @@ PASSWORD = "throw-away-of-the-existing-server"
 # As the vendor's installation guide does it.
 INSTALL = f"""
 set -e
-python3 -c 'import urllib.request as u; u.urlretrieve("https://packages.redis.io/gpg", "/etc/apt/keyrings/redis.asc")'
+cd /etc/apt/keyrings
+python3 -c 'import urllib.request as u; u.urlretrieve("https://packages.redis.io/keys/deb", "redis.asc")'
 echo 'deb [signed-by=/etc/apt/keyrings/redis.asc] https://packages.redis.io/deb bookworm main' \\
     > /etc/apt/sources.list.d/redis.list
 apt-get update -q
@@ -113,7 +114,9 @@ def test_adopted_server_keeps_its_modules_and_their_keys(machines, adopted):
 
 
 def test_refuses_to_add_the_repository_next_to_the_operators_entry(machines, adopted):
-    host, source = machines["existing"], "--extra-vars=redis_package_source=redis.io"
+    host = machines["existing"]
+    repository = {"fingerprints": [(instances.ROOT / "lab/.state/vendor-archive.fingerprint").read_text()]}
+    source = "--extra-vars=" + json.dumps({"redis_package_source": "redis.io", "redis_apt_repository": repository})
     run = adopted(source, fails=True)
     assert Message("APT_SOURCE_DUPLICATE", "/etc/apt/sources.list.d/redis.list") in run.messages, run.output
     host.run("apt-cache policy redis-server && rm /etc/apt/sources.list.d/redis.list")

@@ -1,9 +1,12 @@
 """Package versions in a repository, queried with the real apt against a small signed repository."""
 
+import http.server
 import os
 import shutil
+import ssl
 import subprocess
 import tempfile
+import threading
 from pathlib import Path
 
 import pytest
@@ -166,7 +169,74 @@ def test_reports_missing_repository_suite(archive, lists):
         lists(archive.source(suite="jammy"))
 
 
-def test_reports_signing_key_that_cannot_be_downloaded(tmp_path):
-    source = {**SOURCE, "key_url": f"file://{tmp_path}/none"}
+def test_reports_signing_key_that_cannot_be_downloaded():
+    source = {**SOURCE, "key_url": "https://127.0.0.1:1/none"}
     with raises(apt_candidates.Missing, "APT_KEY_UNAVAILABLE", source["key_url"]):
         apt_candidates.fetch_signing_key(source)
+
+
+@pytest.fixture(scope="module")
+def keys(archive):
+    """(a key file with the repository's key and an unrelated one, the two fingerprints in that order)."""
+    archive.gpg("--passphrase", "", "--quick-generate-key", "vendor@example.org", "ed25519", "sign", "never")
+    rows = [line.split(":") for line in archive.gpg("--with-colons", "--list-keys").splitlines()]
+    return archive.gpg("--armor", "--export"), *(row[9] for row in rows if row[0] == "fpr")
+
+
+@with_apt
+def test_accepts_repository_signed_with_one_of_the_pinned_keys(archive, lists, keys):
+    both, signer, other = keys
+    options = lists(archive.source(key_content=both, fingerprints=[other, signer]))
+    assert apt_candidates.list_versions(options, "cistern-test-15-citus") == ["14.4.0"]
+
+
+@with_apt
+@pytest.mark.parametrize("has_pinned_key", [True, False])
+def test_unpinned_key_in_the_key_file_is_not_trusted(archive, lists, keys, has_pinned_key):
+    both, _signer, pinned = keys
+    content = both if has_pinned_key else archive.key
+    with raises(apt_candidates.Missing, "APT_SIGNATURE_INVALID", pinned, "citus_apt_repository"):
+        lists(archive.source(key_content=content, fingerprints=[pinned], variable="citus_apt_repository"))
+
+
+class Redirects(http.server.BaseHTTPRequestHandler):
+    """Redirects /to/URL to URL, and returns a key for any other path."""
+
+    def do_GET(self):
+        self.send_response(302 if self.path.startswith("/to/") else 200)
+        self.send_header("Location", self.path.removeprefix("/to/"))
+        self.end_headers()
+        self.wfile.write(b"KEY")
+
+
+@pytest.fixture
+def sites(tmp_path, monkeypatch):
+    """{scheme: base URL} of two web servers."""
+    key, certificate = tmp_path / "key.pem", tmp_path / "certificate.pem"
+    request = ["req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=site"]
+    request += ["-addext", "subjectAltName=IP:127.0.0.1"]
+    subprocess.run(["openssl", *request, "-keyout", key, "-out", certificate], check=True, capture_output=True)
+    monkeypatch.setenv("SSL_CERT_FILE", str(certificate))
+    monkeypatch.setenv("no_proxy", "127.0.0.1")
+    servers = {scheme: http.server.HTTPServer(("127.0.0.1", 0), Redirects) for scheme in ("http", "https")}
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(certificate, key)
+    servers["https"].socket = context.wrap_socket(servers["https"].socket, server_side=True)
+    for server in servers.values():
+        threading.Thread(target=server.serve_forever, args=[0.01]).start()
+    yield {scheme: f"{scheme}://127.0.0.1:{server.server_port}" for scheme, server in servers.items()}
+    for server in servers.values():
+        server.shutdown()
+        server.server_close()
+
+
+@pytest.mark.parametrize("url", ["{http}/key", "{https}/to/{http}/key", "{https}/to/{http}/to/{https}/key"])
+def test_key_that_passes_through_http_needs_a_fingerprint(sites, url):
+    source = {**SOURCE, "key_url": url.format(**sites)}
+    with raises(apt_candidates.Missing, "APT_KEY_INSECURE"):
+        apt_candidates.fetch_signing_key(source)
+    assert apt_candidates.fetch_signing_key({**source, "fingerprints": ["A" * 40]}) == "KEY"
+
+
+def test_key_download_follows_https_redirects(sites):
+    assert apt_candidates.fetch_signing_key({**SOURCE, "key_url": f"{sites['https']}/to//key"}) == "KEY"

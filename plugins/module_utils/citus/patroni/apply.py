@@ -178,6 +178,17 @@ def restart_member(want, have):
         wait_until_failover_is_possible(want)
 
 
+def restart_service(want):
+    """Restart Patroni itself, and with it PostgreSQL. A primary first hands over to a standby, if it has one."""
+    group = api.read_group(want)
+    if group.leader == want["host"] and group.streaming:
+        switch_over(want)
+    systemd.run_systemctl("restart", want["patroni"]["unit"])
+    wait_until_member_is_ready(want)
+    if group.streaming:
+        wait_until_failover_is_possible(want)
+
+
 def _wait_until_standbys_have_replayed(want, have, standbys):
     """After this primary has restarted, wait until its standbys have replayed the WAL up to the current position.
 

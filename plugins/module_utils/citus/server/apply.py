@@ -7,6 +7,7 @@ import subprocess
 import time
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
+from ansible_collections.cistern.core.plugins.module_utils.citus import sandbox
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import apply as patroni
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.drift import is_cloned_by_patroni, is_managed
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.observe import read_postmaster_status
@@ -44,6 +45,8 @@ def apply_server_step(step: Step, want: Want, have: Have) -> None:
             citus_server_candidate.validate_settings(want, [])
             rollback.back_up_settings(want, have)
         files.write_managed_file(_find_file_for_step(step, want))
+        if step["path"].startswith(sandbox.UNIT_DIR):
+            systemd.run_systemctl("daemon-reload")
     elif do == "certificate":
         certificate.install_certificate_and_key(want["tls"], USER)
     elif do == "start":
@@ -53,10 +56,22 @@ def apply_server_step(step: Step, want: Want, have: Have) -> None:
     elif do == "restart":
         # After an upgrade, the installed libraries differ from the loaded ones.
         citus_server_candidate.validate_settings(want, [])
+        if want.get("writable_paths"):
+            # An interrupted run may have written a drop-in without this.
+            systemd.run_systemctl("daemon-reload")
         if is_managed(have):
             _restart_through_patroni_or_roll_back(want, have)
+            if _has_outdated_sandbox(want, have):
+                patroni.restart_service(want)
         else:
             _start_or_roll_back("restart", want, have)
+
+
+def _has_outdated_sandbox(want: Want, have: Have) -> bool:
+    """Whether Patroni's sandbox, which PostgreSQL inherits, differs from the one that Patroni would get now."""
+    unit = want["patroni"]["unit"] if want["patroni"] else ""
+    started = systemd.read_service_state(unit)["started"]
+    return bool(have["blocked_paths"]) or files.is_any_modified_after([sandbox.format_drop_in_path(unit)], started)
 
 
 def _restart_through_patroni_or_roll_back(want: Want, have: Have):

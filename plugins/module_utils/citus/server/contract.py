@@ -46,6 +46,8 @@ class Request(typing.TypedDict):
     claims: dict
     # None without high availability.
     patroni: Patroni | None
+    # The paths that the sandbox lets the server write. None if the sandbox is not managed.
+    writable_paths: list[str] | None
 
 
 class Want(Request):
@@ -103,6 +105,10 @@ class Have(typing.TypedDict):
     meant: dict[str, str]
     # {component: (running version, installed version)}
     versions: dict[str, tuple[str, str]]
+    # Tablespace and WAL directories that are not in writable_paths.
+    data_outside: list[str]
+    # The writable_paths that are read-only for the running service.
+    blocked_paths: list[str]
 
 
 class _Do(typing.TypedDict):

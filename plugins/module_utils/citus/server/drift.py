@@ -4,6 +4,7 @@ import typing
 from subprocess import TimeoutExpired
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
+from ansible_collections.cistern.core.plugins.module_utils.citus import sandbox
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.observe import find_group_problems
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import settings as citus_settings
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import validate as citus_server_candidate
@@ -11,6 +12,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.hazards import STEP_HAZARDS
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import (
     find_host_problems,
+    format_unit_name,
     get_config_dir,
     read_server_state,
 )
@@ -49,6 +51,8 @@ def inspect_node(params) -> tuple[Want, Have]:
     """Inspect the node's PostgreSQL server and compute its desired settings. Return (desired, observed) state."""
     merged, _secret = files.merge_secret_content(params["files"])
     params = {**params, "files": merged, "database": {**params["database"], "password": params["password"]}}
+    if params.get("writable_paths") is not None:
+        params = _add_sandbox(params)
     rotates = params["phase"] in ("observe", "change")
     request: Request = typing.cast(
         "Request", {**params, "tls": certificate.disable_rotation_unless_allowed(params["tls"], rotates)}
@@ -60,6 +64,21 @@ def inspect_node(params) -> tuple[Want, Have]:
         names = _find_settings_needing_restart(want, have["running"], on_disk["text"] or "")
         have["meant"] = citus_server_candidate.validate_settings(want, names)
     return want, have
+
+
+def _add_sandbox(params):
+    """Return the module's arguments with the sandbox's drop-ins, which depend on the host's symbolic links."""
+    paths = sandbox.resolve_writable_paths(params["data_dir"], params["writable_paths"])
+    drop_ins = [sandbox.describe_drop_in(format_unit_name(params), sandbox.list_properties(paths))]
+    if patroni := params["patroni"]:
+        # Patroni writes postgresql.conf.
+        paths = sandbox.resolve_writable_paths(params["data_dir"], [*paths, get_config_dir(params)])
+        drop_ins.append(sandbox.describe_drop_in(patroni["unit"], sandbox.list_properties(paths, has_watchdog=True)))
+    # The backup services read the data directory.
+    for unit in ("@.service", "-stanza.service"):
+        drop_in = sandbox.describe_drop_in(f"cistern-citus-backup-{params['cluster']}{unit}", sandbox.VISIBLE_HOME)
+        drop_ins.append({**drop_in, "absent": not (params["archive_command"] and sandbox.uses_home(paths))})
+    return {**params, "writable_paths": paths, "files": [*params["files"], *drop_ins]}
 
 
 def _find_settings_needing_restart(want: Want, running: Running, text) -> list[str]:

@@ -7,7 +7,7 @@ import re
 import subprocess
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
-from ansible_collections.cistern.core.plugins.module_utils.citus import data_directory, membership
+from ansible_collections.cistern.core.plugins.module_utils.citus import data_directory, membership, sandbox
 from ansible_collections.cistern.core.plugins.module_utils.citus import roles as citus_roles
 from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import read_metadata
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import observe as patroni
@@ -72,7 +72,16 @@ def read_server_state(want: Request) -> Have:
         "database": None,
         "meant": {},
         "versions": {},
+        "data_outside": [],
+        "blocked_paths": [],
     }
+    # A directory's time changes with its content.
+    directories_wanted = [file["path"] for file in want["files"] if file["content"] is None]
+    if writable := want.get("writable_paths"):
+        have["data_outside"] = sandbox.find_data_outside(want["data_dir"], writable, USER)
+        # A restart would not make a missing path writable.
+        present = [path for path in writable if fs.exists(path) or path in directories_wanted]
+        have["blocked_paths"] = sandbox.find_blocked_paths(patroni_unit["pid"] or unit["pid"], present)
     if not have["exists"]:
         if not (configured and is_cloned_by_patroni(want, have)):
             # Leftover configuration files are moved away when the cluster is created.
@@ -88,7 +97,7 @@ def read_server_state(want: Request) -> Have:
                 if want["patroni"] and database["library"] and not running["standby"]:
                     have["patroni"]["is_moving_shards"] = patroni.is_moving_shards(connection)
         have["unread"] = files.is_any_modified_after(
-            paths, running["loaded"]
+            {*paths} - {*directories_wanted}, running["loaded"]
         ) or certificate.have_tls_files_changed_since(want["tls"], running["loaded"])
         have["versions"] = _collect_versions(want, have, running, database)
     elif configured != data or data["has_databases"]:

@@ -26,4 +26,5 @@ NODE = {
     "other_files": {"type": "list", "elements": "str", "default": []},
     "claims": {"type": "dict", "default": {}},
     "patroni": {"type": "dict"},
+    "writable_paths": {"type": "list", "elements": "str"},
 }

@@ -58,6 +58,11 @@ def _refuse_unsupported_changes(want: Want, have: Have):
             "manage; promote it, or remove the host from the inventory. If citus_ha is true, stop the standby and "
             "rerun, so that Patroni can take it over"
         )
+    if outside := have.get("data_outside"):
+        raise Refused(
+            f"[CITUS_DATA_OUTSIDE_SANDBOX] {want['host']} has tablespaces or WAL in {outside}, which PostgreSQL "
+            "could not write in its systemd sandbox. If you put them there, add these paths to citus_writable_paths"
+        )
     configured = have["configured_data"]
     if have["exists"] and configured and configured["path"] != have["data"]["path"]:
         raise Refused(
@@ -92,6 +97,7 @@ def find_restart_reasons(want: Want, have: Have, running: Running) -> list[str]:
             reasons.append(f"{name}: {known['shown']} -> {format_value(want['settings'][name])}")
         else:
             reasons.append(f"{name} is no longer {known['shown']}")
+    reasons += [f"the sandbox must allow writing to {path}" for path in have.get("blocked_paths", [])]
     # Packages may also have been upgraded outside Cistern.
     reasons += [
         f"{component}: {active} -> {installed}"

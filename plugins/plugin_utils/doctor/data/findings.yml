@@ -12,6 +12,7 @@ __doctor_findings:
   kernel-somaxconn: {severity: warning, part: Hosts, means: "net.core.somaxconn is below tcp-backlog; a note in a container"}
   clock-unsynchronized: {severity: warning, part: Hosts, means: the clock is not synchronized}
   clock-differs: {severity: warning, part: Hosts, means: the clocks of two hosts differ}
+  exporter-exposed: {severity: warning, part: Hosts, means: "any host can use the exporters, because neither systemd nor the firewall filters their ports"}
   redis-py-missing: {severity: critical, part: Hosts, means: "Redis was not inspected because python3-redis is missing; a warning on an application host"}
   disk-full: {severity: critical, part: Hosts, means: a data or log file system is full}
   disk-low: {severity: warning, part: Hosts, means: a data or log file system is low on space}

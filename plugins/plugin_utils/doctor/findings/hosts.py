@@ -28,9 +28,21 @@ def collect_findings(case):
     for host, machine in case.iter_machines():
         yield from _check_memory(case, host, machine)
         yield from _check_clock_synchronization(case, host, machine)
+        yield from _check_exporters(case, host, machine)
     yield from _check_disks(case)
     yield from _check_clock_skew(case)
     yield from _check_redis_py_is_installed(case)
+
+
+def _check_exporters(case, host, machine):
+    ports = machine.get("unfiltered", {})
+    if exposed := {unit: f"port {port}" for unit, port in ports.items() if port not in machine["guarded"]}:
+        message = (
+            "Any host can use the exporters: systemd's IP filter is not in effect, and Cistern's firewall does not "
+            "protect them. Enable the firewall, and keep `cistern_firewall: true` in the inventory."
+        )
+        fix = case.format_playbook_command("firewall", "-e cistern_firewall=true")
+        yield case.make_finding("exporter-exposed", host, message, exposed, fix)
 
 
 def _check_redis_py_is_installed(case):
