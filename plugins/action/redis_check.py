@@ -77,6 +77,10 @@ class ActionModule(InventoryCheck):
         errors += redis_users.find_removed_application_users(
             redis_deployments.group_by_deployment(instances), self._read_application_redis_settings
         )
+        if self._task.args.get("applications"):
+            warnings += redis_users.find_applications_with_admin_access(
+                redis_deployments.group_by_deployment(instances), self._read_application_redis_settings()
+            )
         if self.is_own_play:
             batch = self.vars["ansible_play_batch"]
             errors += redis_deployments.find_deployments_split_across_serial_batches(

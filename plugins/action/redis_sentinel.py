@@ -15,4 +15,5 @@ class ActionModule(ReportingAction):
     def execute(self, args, task_vars):
         args |= module_args.build_sentinel_args(self, task_vars, args.pop("sentinel"))
         args["failed_hosts"] = RedisHost(hostvars.resolve_host_variables(self._templar, task_vars)).failed_hosts
+        args.setdefault("hosts_in_play", task_vars["ansible_play_hosts"])
         return super().execute(args, task_vars)

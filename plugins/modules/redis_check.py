@@ -12,6 +12,10 @@ description:
 author: Cistern (@cistern)
 version_added: 0.1.0
 options:
+  applications:
+    description: Whether to warn about applications that log in as an administrator.
+    type: bool
+    default: false
   machines:
     description:
       - Whether to also validate the state observed on the hosts.

@@ -122,7 +122,11 @@ options:
         C(names). C(certificate_content) is a new certificate for the key that is staged next to the current one.
     type: dict
     default: {}
-  sentinel_password: {description: Password of the Sentinels., type: str, default: ''}
+  sentinel_passwords:
+    description: Passwords to try on the Sentinels, first for C(cistern-admin) and then for C(default).
+    type: list
+    elements: str
+    default: []
   default_user: {description: Whether the user C(default) is enabled., type: bool, default: true}
   hosts_in_play: {description: "Hosts in the current run, for phase V(verify).", type: list, elements: str, default: []}
 """

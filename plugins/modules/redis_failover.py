@@ -70,7 +70,11 @@ options:
         default: []
   to: {description: The inventory host to promote. Empty selects the best replica., type: str, default: ''}
   password: {description: Password of the instances., type: str, required: true}
-  sentinel_password: {description: Password of the Sentinels., type: str, default: ''}
+  sentinel_passwords:
+    description: Passwords to try on the Sentinels, first for C(cistern-admin) and then for C(default).
+    type: list
+    elements: str
+    default: []
 """
 EXAMPLES = r"""
 - name: Make redis2 primary
@@ -78,7 +82,7 @@ EXAMPLES = r"""
     deployment: "{{ __redis_check.deployments.cache }}"
     to: redis2
     password: "{{ redis_password }}"
-    sentinel_password: "{{ redis_sentinel_password }}"
+    sentinel_passwords: ["{{ redis_sentinel_admin_password }}"]
   run_once: true
 """
 RETURN = r"""
@@ -103,7 +107,7 @@ SPEC = {
     "to": {"type": "str", "default": ""},
     **safety.CONFIRM_OPTION,
     "password": {"type": "str", "required": True, "no_log": True},
-    "sentinel_password": {"type": "str", "default": "", "no_log": True},
+    "sentinel_passwords": {"type": "list", "elements": "str", "default": [], "no_log": True},
 }
 
 
@@ -122,7 +126,7 @@ def switch_over_primary(module):
             f"[SWITCHOVER_UNKNOWN_TARGET] {to} is not an instance of {deployment['name']}; choose one of: "
             f"{', '.join(endpoints)}"
         )
-    servers = Servers(deployment, [module.params["password"]], module.params["sentinel_password"])
+    servers = Servers(deployment, [module.params["password"]], module.params["sentinel_passwords"])
     have, steps = servers.wait_until_ready_and_plan_switchover(endpoints.get(to))
     messages = [describe_step(step, hosts) for step in steps]
     primary = have["primary"] or ""

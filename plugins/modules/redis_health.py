@@ -25,7 +25,11 @@ options:
   addresses: {description: Addresses of the local instance., type: list, elements: str, required: true}
   port: {description: Port of the local instance., type: int, required: true}
   password: {description: Password of the instances., type: str, required: true}
-  sentinel_password: {description: Password of the Sentinels., type: str, default: ''}
+  sentinel_passwords:
+    description: Passwords to try on the Sentinels, first for C(cistern-admin) and then for C(default).
+    type: list
+    elements: str
+    default: []
   deployment: {description: "The deployment's C(name), C(mode), C(nodes) and C(sentinels).", type: dict, default: {}}
   timeout: {description: Seconds to wait for problems to clear., type: int, default: 30}
   wait_for_replicas:
@@ -49,7 +53,7 @@ SPEC = {
     "addresses": {"type": "list", "elements": "str", "required": True},
     "port": {"type": "int", "required": True},
     "password": {"type": "str", "required": True, "no_log": True},
-    "sentinel_password": {"type": "str", "default": "", "no_log": True},
+    "sentinel_passwords": {"type": "list", "elements": "str", "default": [], "no_log": True},
     "deployment": {"type": "dict", "default": {}},
     "timeout": {"type": "int", "default": 30},
     "wait_for_replicas": {"type": "bool", "default": False},

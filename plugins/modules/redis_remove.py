@@ -56,7 +56,11 @@ options:
     type: dict
     default: {}
   password: {description: Password of the instances., type: str, default: ''}
-  sentinel_password: {description: Password of the Sentinels., type: str, default: ''}
+  sentinel_passwords:
+    description: Passwords to try on the Sentinels, first for C(cistern-admin) and then for C(default).
+    type: list
+    elements: str
+    default: []
 """
 EXAMPLES = r"""
 - name: Stop an instance and keep its data
@@ -82,7 +86,7 @@ SPEC = {
     "data_dir": {"type": "path", "default": ""},
     "deployment": {"type": "dict", "default": {}},
     "password": {"type": "str", "default": "", "no_log": True},
-    "sentinel_password": {"type": "str", "default": "", "no_log": True},
+    "sentinel_passwords": {"type": "list", "elements": "str", "default": [], "no_log": True},
 }
 
 

@@ -81,7 +81,11 @@ options:
     default: []
   exclude_patterns: {description: Skip keys that match one of these regexes., type: list, elements: str, default: []}
   password: {description: Password of the instances., type: str, required: true}
-  sentinel_password: {description: Password of the Sentinels., type: str, default: ''}
+  sentinel_passwords:
+    description: Passwords to try on the Sentinels, first for C(cistern-admin) and then for C(default).
+    type: list
+    elements: str
+    default: []
 """
 EXAMPLES = r"""
 - name: Restore the newest backup
@@ -91,7 +95,7 @@ EXAMPLES = r"""
     state: /var/lib/cistern/redis-backup/redis
     backup: latest
     password: "{{ redis_password }}"
-    sentinel_password: "{{ redis_sentinel_password }}"
+    sentinel_passwords: ["{{ redis_sentinel_admin_password }}"]
 """
 RETURN = r"""
 steps: {description: "The steps that were applied, or would be in check mode.", type: list, returned: always}
@@ -123,7 +127,7 @@ SPEC = {
     "include_patterns": {"type": "list", "elements": "str", "default": []},
     "exclude_patterns": {"type": "list", "elements": "str", "default": []},
     "password": {"type": "str", "required": True, "no_log": True},
-    "sentinel_password": {"type": "str", "default": "", "no_log": True},
+    "sentinel_passwords": {"type": "list", "elements": "str", "default": [], "no_log": True},
     **CONFIRM_OPTION,
 }
 
@@ -142,7 +146,7 @@ def list_or_restore_backups(module):
         module.exit_json(changed=False, steps=[], performed=True, snapshots=found["snapshots"], rollback_backup="")
     if modes.get_deployment_mode(params["deployment"]).has_slots:
         restore_cluster(module, programs, source, started)
-    servers = Servers(params["deployment"], [params["password"]], params["sentinel_password"])
+    servers = Servers(params["deployment"], [params["password"]], params["sentinel_passwords"])
     have = read_state_before_restore(servers, params["deployment"]["me"], params["state"])
     if not is_restore_target(params["deployment"]["me"], have):
         hosts = redis_topology.map_endpoints_to_hosts(params["deployment"])

@@ -15,9 +15,10 @@ from ansible_collections.cistern.core.plugins.module_utils.host.module import An
 from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import connection_checks as redis_prove
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import logins
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import observe as redis_sentinel_state
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.apply import apply_sentinel_step
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Step, Want
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.describe import (
     build_diffs,
     describe_pending_restart,
@@ -56,9 +57,13 @@ extends_documentation_fragment:
   - cistern.core.redis_connection.users
 options:
   unit: {description: The systemd unit., type: str, required: true}
-  conf: {description: The file sentinel.conf without its monitors.}
+  conf: {description: The file sentinel.conf without its logins and monitors.}
   files: {description: Other files and directories to manage. An entry without C(content) is a directory.}
-  password: {description: Password of this Sentinel and its peers., type: str, required: true}
+  password:
+    description: Password of the user C(default), which can only discover servers. Empty requires no password.
+    type: str
+    required: true
+  admin_password: {description: Password of the user C(cistern-admin) on all Sentinels., type: str, required: true}
   hooks: {description: "The script path of each hook, or an empty string.", type: dict, default: {}}
   certificate:
     description:
@@ -104,8 +109,8 @@ options:
   phase:
     description:
       - V(change) applies the changes that need no restart, and returns the remaining phases in RV(phases).
-      - V(rotate) starts using a new password, and V(finish) removes the old one. All Sentinels must finish a phase
-        before the next one begins, so that they stay connected.
+      - V(rotate) starts using a new login, and V(finish) revokes the old one. All Sentinels must finish a phase
+        before the next one begins, so that they stay connected. Otherwise the step is left to a later run.
       - V(move) restarts the Sentinel to enable or disable TLS on its outgoing connections, one Sentinel at a time.
       - V(restart) restarts the Sentinel if necessary, as part of a rolling restart.
       - V(reset) removes the previous addresses of replicas. Run it on one Sentinel at a time.
@@ -115,7 +120,7 @@ options:
     type: str
     choices: [change, rotate, move, restart, reset, finish, forget, verify]
     default: change
-  hosts_in_play: {description: "Hosts in the current run, for phase V(verify).", type: list, elements: str, default: []}
+  hosts_in_play: {description: Hosts in the current run., type: list, elements: str, default: []}
 """
 EXAMPLES = r"""
 - name: Configure the Sentinel
@@ -126,9 +131,10 @@ steps: {description: "The steps that were applied, or would be in check mode.", 
 pending: {description: Changes that require a restart., type: list, returned: always}
 phases: {description: Later phases that have pending steps., type: list, returned: always}
 has_old_password:
-  description: Whether it accepts a password that is not in the inventory.
+  description: Whether it accepts a client password that is not in the inventory.
   type: bool
   returned: always
+has_old_admin_password: {description: The same for C(cistern-admin)., type: bool, returned: always}
 notes: {description: "Notices, for example about members that are not in the inventory.", type: list, returned: always}
 version: {description: The running Sentinel version., type: str, returned: always}
 health: {description: Health problems by deployment., type: dict, returned: in phase verify}
@@ -143,13 +149,14 @@ SPEC = {
 STEP_FAILURES = (redis_server.RedisError, OSError, RuntimeError)
 
 
-def select_steps_for_phase(steps: list[Step], phase) -> list[Step]:
-    """Return the planned Sentinel changes that belong to `phase`, such as "change" or "restart".
+def select_steps_for_phase(steps: list[Step], want: Want, have: Have) -> list[Step]:
+    """Return the planned Sentinel changes that belong to the current phase, such as "change" or "restart".
 
     File removals are left out while a restart is pending, because the running Sentinel may still use the files.
     """
     is_restart_pending = any(step["do"] == "restart" for step in steps)
-    return [step for step in steps if step["phase"] == phase and not (is_restart_pending and step["do"] == "remove")]
+    due = [step for step in steps if step["phase"] == want["phase"] and not logins.explain_deferral(step, want, have)]
+    return [step for step in due if not (is_restart_pending and step["do"] == "remove")]
 
 
 def apply_sentinel_changes_for_phase(module, want: Want):
@@ -160,10 +167,11 @@ def apply_sentinel_changes_for_phase(module, want: Want):
     phase = want["phase"]
     link = redis_server.Link()
     have, steps = read_state_and_plan_changes(want, link)
-    actions = select_steps_for_phase(steps, phase)
+    actions = select_steps_for_phase(steps, want, have)
+    deferred = {logins.explain_deferral(step, want, have) for step in steps if step["phase"] == phase} - {""}
     result = {
         "diff": build_diffs(actions, want, have),
-        "notes": list_operator_warnings(want, have) + have["uninspected"],
+        "notes": list_operator_warnings(want, have) + have["uninspected"] + sorted(deferred),
         "steps": [describe_step(step) for step in actions],
     }
     if actions and not module.check_mode:
@@ -173,10 +181,11 @@ def apply_sentinel_changes_for_phase(module, want: Want):
         )
         done = {"certificate": certificate.disable_rotation_unless_allowed(want["certificate"], False)}
         have, steps = read_state_and_plan_changes(typing.cast("Want", {**want, **done}), link)
-        fail_unless_converged(module, select_steps_for_phase(steps, phase), describe_step, result)
+        fail_unless_converged(module, select_steps_for_phase(steps, want, have), describe_step, result)
     later = [step for step in steps if PHASES.index(step["phase"]) > PHASES.index(phase)]
     result["phases"] = [each for each in PHASES if any(step["phase"] == each for step in later)]
     result["has_old_password"] = do_steps_revoke_password(later)
+    result["has_old_admin_password"] = any(step["do"] == "admin only" for step in later)
     result["pending"] = [describe_pending_restart(step) for step in later if step["phase"] == "restart"]
     unmonitored = [text for name, text in have["unknown"].items() if name not in have["monitors"]]
     problems = [*have["blocked"].values(), *unmonitored]
@@ -215,8 +224,8 @@ def main():
         module.fail_json(
             msg=(
                 f"[SENTINEL_PASSWORD_REJECTED] {want['unit']} rejects both the inventory's password and the ones in "
-                f"sentinel.conf ({error}). Set redis_sentinel_password to the Sentinel's current password and rerun, "
-                "then change the password."
+                f"sentinel.conf ({error}). Set redis_sentinel_admin_password to the current password of cistern-admin "
+                "(before Redis 6.2, set redis_sentinel_password) and rerun, then change the password."
             )
         )
     except FAILURES as error:

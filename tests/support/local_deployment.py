@@ -21,6 +21,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import options as sentinel_options
 from ansible_collections.cistern.core.plugins.plugin_utils.common import health
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis import SPECS
+from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import RedisHost
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import (
     candidates,
     deployments,
@@ -73,7 +74,9 @@ class _Managed(Server):
 
     def configure(self, phase="change", check=False, **options):
         """Run one phase of the module and return its result, or raise ModuleFailed."""
-        playing = {"hosts_in_play": list(self.deployment.hostvars)} if phase == "verify" else {}
+        playing = (
+            {"hosts_in_play": list(self.deployment.hostvars)} if phase == "verify" or self.kind == "sentinel" else {}
+        )
         return self.host.run(self.module, {**self.arguments(), "phase": phase, **playing, **options}, check)
 
 
@@ -104,7 +107,7 @@ class ManagedInstance(_Managed):
 
 
 class ManagedSentinel(_Managed, Sentinel):
-    module, kind = "redis_sentinel", "sentinel"
+    module, kind, username = "redis_sentinel", "sentinel", "cistern-admin"
 
     @property
     def port(self):
@@ -112,7 +115,12 @@ class ManagedSentinel(_Managed, Sentinel):
 
     @property
     def password(self):
-        return self.hostvars.get("redis_sentinel_password", self.hostvars["redis_password"])
+        return self.passwords[0]
+
+    @property
+    def passwords(self):
+        """[password of cistern-admin, password of the clients]. client() logs in as cistern-admin."""
+        return RedisHost(self.role_variables()).get_sentinel_passwords(self.deployment.describe())
 
     def observe(self):
         parameters = ArgumentSpecValidator(sentinel_options.SENTINEL).validate(self.arguments()).validated_parameters
@@ -211,7 +219,7 @@ class Deployment:
 
         A run waits up to 30 seconds for transient problems to clear.
         """
-        names, hosts = ("host", "addresses", "port", "password", "sentinel_password", "deployment"), {}
+        names, hosts = ("host", "addresses", "port", "password", "sentinel_passwords", "deployment"), {}
         for instance in self.instances if self.variables["redis_mode"] == "standalone" else self.instances[-1:]:
             arguments = {name: value for name, value in instance.arguments().items() if name in names}
             result = instance.host.run("redis_health", {**arguments, "timeout": timeout})

@@ -63,7 +63,7 @@ class SentinelDeployment(Deployment):
     def create_load(self):
         """Return a Load that finds the primary through the Sentinels."""
         instance, endpoints = self.instances[0], [(sentinel.address, sentinel.port) for sentinel in self.sentinels]
-        return Load(endpoints, self.monitor, instance.password, self.sentinels[0].password, user=instance.username)
+        return Load(endpoints, self.monitor, instance.password, self.sentinels[0].passwords[1], user=instance.username)
 
     def switchover_arguments(self, target=None):
         declared = self.describe()
@@ -71,7 +71,7 @@ class SentinelDeployment(Deployment):
             "deployment": {key: declared[key] for key in ("name", "monitor", "mode", "initial", "nodes", "sentinels")},
             "to": target.name if target else "",
             "password": self.instances[0].password,
-            "sentinel_password": self.sentinels[0].password,
+            "sentinel_passwords": self.sentinels[0].passwords,
         }
 
     def switch_over(self, target=None, check=False):

@@ -4,6 +4,7 @@ from ansible_collections.cistern.core.plugins.module_utils.doctor import redis_q
 from ansible_collections.cistern.core.plugins.module_utils.doctor import service as doctor_unit
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis import flavors
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf as sentinel_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import observe as redis_sentinel_state
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import normalize_endpoint
 
@@ -28,7 +29,9 @@ def collect_sentinel_state(want, sockets):
         "why": "",
         "monitors": {},
     }
-    passwords = list(dict.fromkeys([want["password"], redis_conf.get_directive_value(text, "requirepass", "")]))
+    fallback = sentinel_conf.parse_config(text)["own"].get("sentinel-pass")
+    passwords = [want["password"], fallback or redis_conf.get_directive_value(text, "requirepass", "")]
+    passwords = list(dict.fromkeys(passwords))
     for address in want["addresses"]:
         found["endpoints"][f"{address} {want['port']}"] = redis_queries.probe_endpoint(
             found, address, want["port"], passwords, _query_running_sentinel_state
@@ -55,7 +58,13 @@ def _query_running_sentinel_state(connection: redis_queries.Connection):
             "replicas": _parse_flags_by_endpoint(connection.call("SENTINEL", "REPLICAS", name)),
             "sentinels": _parse_flags_by_endpoint(connection.call("SENTINEL", "SENTINELS", name)),
         }
-    return {"version": flavors.get_server_version(read), "tilt": read.get("sentinel_tilt") == "1", "monitors": monitors}
+    return {
+        "version": flavors.get_server_version(read),
+        "tilt": read.get("sentinel_tilt") == "1",
+        "monitors": monitors,
+        # The discovery login may not run this command, and Sentinel 6.0 lacks it.
+        "unrestricted": connection.call_or_none("ACL", "WHOAMI") == "default",
+    }
 
 
 def _parse_flags_by_endpoint(entries):

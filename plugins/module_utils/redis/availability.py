@@ -104,7 +104,7 @@ def _find_reasons_writes_would_fail(host, client, info):
 
 def _query_sentinel(node, deployment, params):
     """Query a Sentinel and return its state. `quorum` is the reason why it cannot lead a failover, or empty."""
-    name, passwords = topology.get_monitor_name(deployment), [params["sentinel_password"]]
+    name, passwords = topology.get_monitor_name(deployment), params["sentinel_passwords"]
     state = topology.query_sentinel_state(node, name, passwords)
     if not state["primary"]:
         return {**state, "quorum": state.get("why", f"does not monitor {name}")}

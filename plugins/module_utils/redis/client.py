@@ -11,12 +11,10 @@ import typing
 from ..host import fs
 from ..host.endpoint import convert_to_connect_address
 from . import flavors, modules
-from .connection import Client, RedisError, parse_pairs
+from .connection import ADMIN_USER, Client, RedisError, parse_pairs
 
 # Error prefixes that show a successful login to a server that is temporarily unable to serve requests.
 LOGGED_IN_ERRORS = ("MISCONF", "MASTERDOWN", "BUSY", "LOADING", "Redis is loading", "Valkey is loading")
-# A Sentinel's password always belongs to `default`, even if that user is disabled on its servers.
-SENTINEL_USER = ""
 BINARY, SENTINEL = map(flavors.LOCAL.format_program_path, ("server", "sentinel"))
 USER = flavors.LOCAL.name
 
@@ -79,8 +77,8 @@ def connect_remote(host, port, passwords, seconds, sentinel=False):
 
     Raises WrongPassword if it rejects all passwords, and ConnectionError if it does not respond.
     """
-    options = {"connect_seconds": seconds, "seconds": seconds, "username": SENTINEL_USER if sentinel else None}
-    client = _connect_to_first_available([(host, int(port))], list(dict.fromkeys(passwords)), **options)
+    options = {"connect_seconds": seconds, "seconds": seconds}
+    client = _connect_to_first_available([(host, int(port))], _list_logins(passwords, sentinel), **options)
     if client is None:
         raise ConnectionError(f"no response from {host} port {port}")
     return client
@@ -97,9 +95,7 @@ def connect_to_server(addresses, ports, passwords, seconds=10, sentinel=False):
     endpoints = list(dict.fromkeys(itertools.product(map(convert_to_connect_address, addresses), map(int, ports))))
     deadline = time.monotonic() + seconds
     while True:
-        client = _connect_to_first_available(
-            endpoints, list(dict.fromkeys(passwords)), username=SENTINEL_USER if sentinel else None
-        )
+        client = _connect_to_first_available(endpoints, _list_logins(passwords, sentinel))
         if client:
             return client
         if time.monotonic() > deadline:
@@ -107,19 +103,37 @@ def connect_to_server(addresses, ports, passwords, seconds=10, sentinel=False):
         time.sleep(0.1)
 
 
-def _connect_to_first_available(endpoints, passwords, **options):
+def require_sentinel_admin(client):
+    """Return a Sentinel's client, or raise WrongPassword if its login can only discover servers."""
+    try:
+        client.execute_command("ACL", "WHOAMI")
+    except RedisError as error:
+        # Sentinel 6.0 lacks the command, and allows all others.
+        if str(error).startswith("NOPERM"):
+            raise WrongPassword(f"the Sentinel rejects the password of {ADMIN_USER}") from error
+    return client
+
+
+def _list_logins(passwords, sentinel):
+    """Return the (user, password) pairs to try. On a Sentinel, `default` ("") is last: it may have few permissions."""
+    pairs = itertools.product([ADMIN_USER, ""] if sentinel else [None], dict.fromkeys(passwords))
+    return [(user, password) for user, password in pairs if password or not user]
+
+
+def _connect_to_first_available(endpoints, logins, **options):
     login_error = None
-    for (host, port), password in itertools.product(endpoints, passwords):
-        client = Client(host, port, password=password or None, **options)
-        try:
-            client.execute_command("PING")
-            return client
-        except RedisError as error:
-            if is_error_after_successful_login(error):
+    for host, port in endpoints:
+        for user, password in logins:
+            client = Client(host, port, user, password or None, **options)
+            try:
+                client.execute_command("PING")
                 return client
-            login_error = error
-        except OSError:
-            continue
+            except RedisError as error:
+                if is_error_after_successful_login(error):
+                    return client
+                login_error = error
+            except OSError:
+                break
     if login_error:
         raise WrongPassword(str(login_error))
     return None

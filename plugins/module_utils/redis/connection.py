@@ -27,7 +27,7 @@ CONNECT_TIMEOUT_SECONDS = 5
 # Shorter than any sensible `timeout` setting of a server.
 IDLE_SECONDS = 5
 SNAPSHOT_BLOCK_BYTES = 1 << 18
-# The ACL user that has redis_password if `default` is disabled.
+# The ACL user that has redis_password if `default` is disabled. On a Sentinel, it always exists with its own password.
 ADMIN_USER = "cistern-admin"
 CONFIG_FILES = f"{flavors.LOCAL.config_directory}/*.conf"
 # Client repeats these commands once if the connection is lost before the reply arrives.
@@ -361,6 +361,7 @@ class Client:
             "seconds": options.get("seconds", COMMAND_TIMEOUT_SECONDS),
             "connect_seconds": options.get("connect_seconds", CONNECT_TIMEOUT_SECONDS),
         }
+        self.login = (username, password)
         self._connection: typing.Any = None
         self._in_transaction = False
 

@@ -67,7 +67,7 @@ def map_endpoints_to_hosts(deployment: Deployment) -> dict[str, str]:
 # -- Observation
 
 
-def query_deployment_state(deployment: Deployment, passwords, sentinel_password, own=None) -> View:
+def query_deployment_state(deployment: Deployment, passwords, sentinel_passwords, own=None) -> View:
     """Query all instances and Sentinels in parallel.
 
     `own` is the NodeState of the local instance, which is not queried, or None if it is stopped.
@@ -77,7 +77,7 @@ def query_deployment_state(deployment: Deployment, passwords, sentinel_password,
         states = pool.map(lambda node: query_instance_state(node, passwords), nodes)
         sentinels = pool.map(
             # During a password change, a Sentinel may still use the instances' password.
-            lambda each: query_sentinel_state(each, get_monitor_name(deployment), [sentinel_password, *passwords]),
+            lambda each: query_sentinel_state(each, get_monitor_name(deployment), [*sentinel_passwords, *passwords]),
             deployment["sentinels"],
         )
         found = {get_endpoint(node): state for node, state in zip(nodes, states)}

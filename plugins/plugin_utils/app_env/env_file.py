@@ -4,6 +4,7 @@ import re
 from pathlib import Path
 from urllib.parse import quote
 
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import is_loopback
 from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
@@ -23,7 +24,10 @@ from ansible_collections.cistern.core.plugins.plugin_utils.app_env.inputs import
     read_password,
     read_role_variables,
 )
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env.login import select_credentials
+from ansible_collections.cistern.core.plugins.plugin_utils.app_env.login import (
+    reject_admin_passwords,
+    select_credentials,
+)
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normalize_path
 from ansible_collections.cistern.core.plugins.plugin_utils.common.yaml_literals import find_unintended_yaml_conversions
@@ -180,6 +184,8 @@ def _build_redis_env_values(host, variables, inventory, deployments):
         **values,
         **select_credentials(variables["app_env_redis_user"], deployment["nodes"][0], inventory, values),
     }
+    if variables["app_env_redis_user"]:
+        reject_admin_passwords(variables["app_env_redis_user"], values, inventory, deployments)
     if values["REDIS_PASSWORD"] is None:
         notes = [
             *notes,
@@ -242,18 +248,25 @@ def _build_sentinel_env_values(name, deployment, _host, chosen, inventory):
     nodes, sentinels = deployment["nodes"], deployment["sentinels"]
     endpoints = ",".join(map(format_endpoint, sentinels))
     secret = read_password(inventory, nodes[0], "redis_password")
-    # The default of redis_sentinel_password cannot be evaluated on a host without redis_password.
-    sentinel_secret = read_password(inventory, sentinels[0], "redis_password", secret)
-    if inventory[sentinels[0]["host"]].select_user_defined_variables("redis_sentinel_password"):
-        sentinel_secret = read_password(inventory, sentinels[0], "redis_sentinel_password", sentinel_secret)
     values = {
         "REDIS_URL": f"redis+sentinel://{endpoints}/{quote(get_monitor_name(deployment), safe='')}/0",
         "REDIS_PASSWORD": secret,
         "REDIS_SENTINELS": endpoints,
         "REDIS_SENTINEL_MASTER": get_monitor_name(deployment),
-        "REDIS_SENTINEL_PASSWORD": sentinel_secret,
+        "REDIS_SENTINEL_PASSWORD": _read_discovery_password(inventory, sentinels[0], secret),
     }
     return values, []
+
+
+def _read_discovery_password(inventory, sentinel, fallback):
+    """Return the password of a Sentinel's clients, or "" for anonymous discovery."""
+    if boolean(read_host_variable(inventory, sentinel["host"], "redis_sentinel_anonymous_discovery"), strict=False):
+        return ""
+    # The default of redis_sentinel_password cannot be evaluated on a host without redis_password.
+    secret = read_password(inventory, sentinel, "redis_password", fallback)
+    if inventory[sentinel["host"]].select_user_defined_variables("redis_sentinel_password"):
+        return read_password(inventory, sentinel, "redis_sentinel_password", secret)
+    return secret
 
 
 def _build_cluster_env_values(name, deployment, _host, chosen, inventory):

@@ -50,9 +50,22 @@ def select_credentials(name, node, inventory, values):
     problem = "" if by_certificate else env.validate_value(secret)
     if problem:
         raise InvalidVariables(add_context_to_message(f"{label}: the password of {name} in redis_users", problem))
-    if values.get("REDIS_SENTINEL_PASSWORD") == values["REDIS_PASSWORD"]:
-        raise InvalidVariables(
-            f"[APP_SENTINEL_PASSWORD_SHARED] {label}: the Sentinels use redis_password, so the .env file would reveal "
-            "that administrator password to the application; set a separate redis_sentinel_password"
-        )
     return dict.fromkeys(CREDENTIAL_KEYS) if by_certificate else dict(zip(CREDENTIAL_KEYS, (name, secret)))
+
+
+def reject_admin_passwords(name, values, inventory, deployments):
+    """Raise InvalidVariables if the .env settings `values` of the ACL user `name` contain any redis_password."""
+    label = format_variable_with_location("app_env_redis_user", name)
+    for deployment, each in deployments.items():
+        secret = read_host_variable(inventory, each["nodes"][0]["host"], "redis_password")
+        if secret and secret == values.get("REDIS_SENTINEL_PASSWORD"):
+            raise InvalidVariables(
+                f"[APP_SENTINEL_PASSWORD_SHARED] {label}: the Sentinels use the redis_password of {deployment}, so the "
+                ".env file would reveal that administrator password to the application; set a separate "
+                "redis_sentinel_password"
+            )
+        if secret and secret == values["REDIS_PASSWORD"]:
+            raise InvalidVariables(
+                f"[ACL_ADMIN_PASSWORD_REUSED] {label}: the password of {name} is the redis_password of {deployment}, "
+                "which grants all permissions; use a separate password"
+            )

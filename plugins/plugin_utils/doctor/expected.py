@@ -72,13 +72,14 @@ def _format_module_lines(variables):
 
 
 def describe_expected_sentinel(variables, uses_tls):
+    is_anonymous = boolean(variables["redis_sentinel_anonymous_discovery"], strict=False)
     return {
         "unit": _get_flavor(variables).sentinel_unit,
         "conf": _get_flavor(variables).sentinel_conf,
         "log": variables["redis_sentinel_log_file"],
         "addresses": list_connect_addresses(variables["redis_sentinel_bind"]),
         "port": int(variables["redis_sentinel_tls_port" if uses_tls else "redis_sentinel_port"]),
-        "password": variables["redis_sentinel_password"],
+        "password": "" if is_anonymous else variables["redis_sentinel_password"],
     }
 
 

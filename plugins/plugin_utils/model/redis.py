@@ -65,7 +65,7 @@ def list_required_deployment_locks(variables):
 
 
 def describe_switchover(variables):
-    """Return the host that runs a Redis switchover and the passwords it needs: {host, password, sentinel_password}.
+    """Return the host that runs a Redis switchover and the passwords it needs: {host, password, sentinel_passwords}.
 
     This function does not validate the request. The redis_failover action plugin does.
     """
@@ -74,7 +74,7 @@ def describe_switchover(variables):
     members, candidate = [node["host"] for node in deployment.get("nodes", [])], variables.get("redis_failover_to")
     name = candidate if candidate in members else next(iter(members), host.host)
     password = host.inventory[name]["redis_password"]
-    return {"host": name, "password": password, "sentinel_password": host.get_sentinel_password(deployment)}
+    return {"host": name, "password": password, "sentinel_passwords": host.get_sentinel_passwords(deployment)}
 
 
 def has_failed_upgrade(variables):
@@ -118,7 +118,7 @@ def build_uninstall_options(variables):
             "delete_conf": purges and not deployment,
             "files": [file["path"] for file in instance.list_service_files()],
             "deployment": {**deployment, "me": node["endpoint"]} if deployment and instance.mode.linked else {},
-            "sentinel_password": instance.sentinel_password if deployment and instance.mode.replicated else "",
+            "sentinel_passwords": instance.sentinel_passwords if deployment and instance.mode.replicated else [],
         }
         removal["backup"] = instance.describe_systemd_units(is_removed=True) if instance.is_backed_up else {}
     if instance.host in leaving["sentinels"]:
@@ -143,16 +143,15 @@ def describe_password_rotation_progress(variables):
     instances = host.collect_registered_results("__redis_rotated").values()
     # The users that still accept a password that the inventory no longer has
     users = [user for result in instances for user in result.get("users_with_old_password", [])]
-    has_sentinels = any(
-        result.get("has_old_password")
-        for result in host.collect_registered_results("__redis_sentinel_rotated").values()
-    )
+    sentinels = host.collect_registered_results("__redis_sentinel_rotated").values()
+    has_sentinels = any(result.get("has_old_password") for result in sentinels)
+    has_admin = any(result.get("has_old_admin_password") for result in sentinels)
     applications = check_env_files_are_deployed(
         host.inventory, host.select_deployments(variables["ansible_play_hosts_all"])
     )
     is_timed = str(variables.get("redis_rotate_grace_seconds", "")) != ""
     return {
-        "has_changes": bool(users) or has_sentinels or any(result.get("changed") for result in instances),
+        "has_changes": bool(users) or has_sentinels or has_admin or any(result.get("changed") for result in instances),
         "affects_clients": has_sentinels or any(not user.startswith("cistern-") for user in users),
         "grace_seconds": int(variables["redis_rotate_grace_seconds"]) if is_timed else DEFAULT_GRACE_SECONDS,
         "is_timed": is_timed,

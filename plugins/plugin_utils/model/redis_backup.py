@@ -286,7 +286,7 @@ class Backup(RedisInstance):
             "modules": self.modules,
             "include_patterns": families["include_patterns"],
             "exclude_patterns": families["exclude_patterns"],
-            "sentinel_password": self.sentinel_password if self.mode.replicated else "",
+            "sentinel_passwords": self.sentinel_passwords if self.mode.replicated else [],
             "is_per_member": is_per_member,
             "listings": listings if is_per_member else None,
             "prints_listing": not self.mode.linked or self.is_leader,

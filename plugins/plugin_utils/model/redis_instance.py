@@ -5,6 +5,7 @@ import hashlib
 import os.path
 import re
 
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.redis import flavors, modes, trust
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import acl_rules as cache_rights
 from ansible_collections.cistern.core.plugins.plugin_utils.common import repositories
@@ -122,9 +123,17 @@ class RedisHost(Model):
         get_machine = self.inventory.get_ssh_address_and_port
         return [name for name in hosts if get_machine(name) == get_machine(self.host)]
 
-    def get_sentinel_password(self, deployment):
-        sentinels = deployment.get("sentinels")
-        return self.inventory[sentinels[0]["host"] if sentinels else self.host]["redis_sentinel_password"]
+    def get_sentinel_passwords(self, deployment):
+        """Return [password of cistern-admin, password of default] for a deployment's Sentinels, or [] without any."""
+        if not deployment.get("sentinels"):
+            return []
+        variables = self.inventory[deployment["sentinels"][0]["host"]]
+        related = users.select_deployments_sharing_sentinels(deployment, self.deployments.values())
+        admin = variables["redis_sentinel_admin_password"] or users.derive_sentinel_admin_password(
+            self.inventory[each["nodes"][0]["host"]]["redis_password"] for each in related
+        )
+        is_anonymous = boolean(variables["redis_sentinel_anonymous_discovery"], strict=False)
+        return [admin, "" if is_anonymous else variables["redis_sentinel_password"]]
 
     def list_hosts_pending_restart(self, register):
         """Return the hosts that need a restart according to their registered result `register`."""
@@ -341,8 +350,8 @@ class RedisInstance(RedisHost):
         return bool(self["redis_backup"])
 
     @property
-    def sentinel_password(self):
-        return self.get_sentinel_password(self.deployment)
+    def sentinel_passwords(self):
+        return self.get_sentinel_passwords(self.deployment)
 
     @property
     def replication_password(self):
@@ -643,7 +652,7 @@ class RedisInstance(RedisHost):
             "default_user": self.is_enabled("redis_default_user"),
             "remove_users": users.list_users_to_remove(self["redis_users"], self["redis_users_policy"]),
             "deployment": {**self.deployment, "me": self.node["endpoint"]} if self.mode.linked else {},
-            "sentinel_password": self.sentinel_password,
+            "sentinel_passwords": self.sentinel_passwords,
         }
 
     def build_connection_args(self):
@@ -655,7 +664,7 @@ class RedisInstance(RedisHost):
             "is_linked": self.mode.linked,
             "is_cluster": self.mode.has_slots,
             "is_leader": self.is_leader,
-            "sentinel_password": self.sentinel_password,
+            "sentinel_passwords": self.sentinel_passwords,
             "replication_password": self.replication_password,
         }
 

@@ -92,8 +92,8 @@ class Sentinel(RedisHost):
         settings = {
             "bind": self["redis_sentinel_bind"],
             "port": 0 if self.uses_tls else self["redis_sentinel_port"],
-            "protected-mode": True,
-            "requirepass": self["redis_sentinel_password"],
+            # Protected mode rejects all remote connections while `default` has no password.
+            "protected-mode": not self.is_enabled("redis_sentinel_anonymous_discovery"),
             "dir": self.flavor.data_directory,
             "logfile": self["redis_sentinel_log_file"],
             "pidfile": f"/run/sentinel/{self.flavor.sentinel}.pid",
@@ -119,7 +119,6 @@ class Sentinel(RedisHost):
         peers = [each["address"] for one in self.monitored for each in [*one["nodes"], *one["sentinels"]]]
         uses_names = "no" if all(map(is_ip_address, [self["redis_address"], *peers])) else "yes"
         return {
-            "sentinel-pass": self["redis_sentinel_password"],
             "announce-ip": announced["address"],
             "announce-port": announced["port"],
             "resolve-hostnames": uses_names,
@@ -221,6 +220,7 @@ class Sentinel(RedisHost):
         The result names the configuration templates. The action plugins render them later.
         """
         values = {"settings": self.settings, "options": self.global_options}
+        admin_password, password = self.get_sentinel_passwords(self.monitored[0])
         has_exporter = self.is_monitored and self.is_enabled("monitoring_scrape_sentinels")
         return {
             "unit": self.flavor.sentinel_unit,
@@ -228,7 +228,8 @@ class Sentinel(RedisHost):
                 self.flavor.sentinel_conf, "0640", self.flavor.name, template="etc/redis/sentinel.conf.j2", vars=values
             ),
             "files": self.files,
-            "password": self["redis_sentinel_password"],
+            "password": password,
+            "admin_password": admin_password,
             "users": [describe_local_service_acl_user("cistern-exporter", EXPORTER_RULES)] if has_exporter else [],
             "certificate": self.certificate,
             "hooks": {directive: path if self[variable] else "" for directive, (variable, path) in HOOKS.items()},

@@ -239,8 +239,8 @@ def _describe_monitor(hosts, sentinels, addresses, primary, notes):
             )
         if own[host]["own"].get("sentinel-user"):
             raise Refused(
-                f"[ADOPT_TOPOLOGY_UNSUPPORTED] {host} sets sentinel-user, but Cistern's Sentinels log in to each other "
-                "as default. Remove sentinel-user and sentinel-pass"
+                f"[ADOPT_TOPOLOGY_UNSUPPORTED] {host} sets sentinel-user, but adoption requires Sentinels that log in "
+                "to each other as default. Remove sentinel-user and sentinel-pass"
             )
         notes += [
             f"[ADOPT_NOT_EXPRESSED] {host}: {option} is {monitor[option]}. The first run sets {first[option]}, "
@@ -417,7 +417,11 @@ def _describe_sentinel(host, sentinel, notes):
         "redis_sentinel_port": _get_sentinel_port(sentinel),
         **({"redis_sentinel_announce_port": announced} if announced else {}),
         "redis_sentinel_bind": _describe_bind(host, settings.get("bind", []), sentinel["version"], notes),
-        "redis_sentinel_password": _describe_password(host, "redis_sentinel_password", sentinel, notes),
+        **(
+            {"redis_sentinel_password": _describe_password(host, "redis_sentinel_password", sentinel, notes)}
+            if sentinel["password"] or not sentinel_conf.supports_runtime_config_changes(sentinel["version"])
+            else {"redis_sentinel_anonymous_discovery": True}
+        ),
         "redis_sentinel_log_file": "".join(settings.get("logfile", [])),
     }
 

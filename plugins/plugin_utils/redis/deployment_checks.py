@@ -12,6 +12,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.validation imp
     format_variable_with_location,
     parse_integer_or_default,
 )
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import users
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import cluster_checks as redis_cluster_checks
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import replication_checks as redis_links
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
@@ -201,14 +202,27 @@ def _validate_sentinels(deployment, members, by_name):
             f"[SENTINEL_COUNT_EVEN] {count} Sentinels tolerate no more failures than {count - 1} Sentinels do. Use an "
             "odd number",
         )
-    if len({str(each.get_sentinel_auth_password()) for each in hosts}) > 1:
+    logins = {
+        "redis_sentinel_password": [each.get_sentinel_auth_password() for each in hosts],
+        "redis_sentinel_admin_password": [each.values.get("redis_sentinel_admin_password") or "" for each in hosts],
+    }
+    for variable, values in logins.items():
+        if len({*map(str, values)}) > 1:
+            name = "redis_sentinel_anonymous_discovery" if "" in values and "admin" not in variable else variable
+            yield (
+                True,
+                f"[VAR_DIFFERS_BETWEEN_HOSTS] {name} differs between its Sentinels. Set it once, in group_vars/all",
+            )
+    secrets = {"redis_password": members[0].values.get("redis_password")}
+    secrets |= {variable: next(iter(values), None) for variable, values in logins.items()}
+    others = [secrets["redis_password"], secrets["redis_sentinel_password"], *users.list_passwords(members[0])]
+    if secrets["redis_sentinel_admin_password"] and secrets["redis_sentinel_admin_password"] in others:
         yield (
             True,
-            "[VAR_DIFFERS_BETWEEN_HOSTS] redis_sentinel_password differs between its Sentinels. Set it once, "
-            "in group_vars/all",
+            "[SENTINEL_ADMIN_PASSWORD_SHARED] redis_sentinel_admin_password equals redis_password, "
+            "redis_sentinel_password or a password in redis_users, so a client could reconfigure the Sentinels. Use a "
+            "separate password, or remove the variable",
         )
-    secrets = {"redis_password": members[0].values.get("redis_password")}
-    secrets["redis_sentinel_password"] = hosts[0].get_sentinel_auth_password() if hosts else None
     for variable, secret in secrets.items():
         if re.search(r"[\s\"']", str(secret)):
             yield (

@@ -2,6 +2,7 @@
 
 import typing
 
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.redis import flavors, modes
 from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import get_default_ca_dir
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
@@ -193,6 +194,9 @@ class Instance(typing.NamedTuple):
             return 0
 
     def get_sentinel_auth_password(self):
+        """Return the password of the Sentinel's clients: "" for anonymous discovery, or None if it is missing."""
+        if boolean(self.values.get("redis_sentinel_anonymous_discovery"), strict=False):
+            return ""
         return self.values.get("redis_sentinel_password", self.values.get("redis_password"))
 
     def get_directives_by_config_variable(self):

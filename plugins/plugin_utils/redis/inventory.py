@@ -55,6 +55,8 @@ def validate_inventory(
             *reject_redis_downgrade(instance),
             *(instance.facts or {}).get("wrong", []),
         ]
+        for text in redis_users.find_users_that_can_redirect_sentinels(instance):
+            warnings.setdefault(text, []).append(instance.name)
         # An installed server has already decided.
         problems = [text for text in problems if not (is_installed and isinstance(text, Unverified))]
         is_invalid = not all(isinstance(text, Unverified) for text in problems)

@@ -7,9 +7,11 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code, insert_after_error_code
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
+from ansible_collections.cistern.core.plugins.module_utils.redis.client import parse_major_minor_version
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_variable_with_location
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis_directives
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import privileges
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables import (
     get_redis_version,
     mark_unverified,
@@ -40,6 +42,20 @@ INTERNAL_USER_RULES = {
 def derive_replication_or_sentinel_password(password, user):
     """Derive the password of the replication or Sentinel ACL user from redis_password with a one-way hash."""
     return hashlib.sha256(f"{user} {password}".encode()).hexdigest()
+
+
+def select_deployments_sharing_sentinels(deployment, deployments):
+    """Return a deployment and all `deployments` that share a Sentinel with it, directly or through others."""
+    found, others = [deployment], [each for each in deployments if each["name"] != deployment["name"]]
+    for current in found:
+        hosts = {sentinel["host"] for sentinel in current["sentinels"]}
+        found += [each for each in others if each not in found and hosts & {one["host"] for one in each["sentinels"]}]
+    return found
+
+
+def derive_sentinel_admin_password(passwords):
+    """Derive the default password of the Sentinels' administrator from each redis_password, with a one-way hash."""
+    return hashlib.sha256("\n".join(["Sentinel administrator", *sorted({*map(str, passwords)})]).encode()).hexdigest()
 
 
 def build_internal_users(password, mode):
@@ -118,6 +134,40 @@ def validate_users(instance, schema):
     yield from _find_removed_replication_or_sentinel_users(instance, select_present_users(declared), where)
 
 
+def _list_valid_users(instance):
+    declared = instance.values.get(VARIABLE)
+    return select_present_users(filter(_has_name, declared)) if isinstance(declared, list) else []
+
+
+def list_passwords(instance):
+    """Return the current and previous passwords in an instance's redis_users."""
+    return [user.get(key) for user in _list_valid_users(instance) for key in ("password", "previous_password")]
+
+
+def find_users_that_can_redirect_sentinels(instance):
+    """Yield a warning for each user that can obtain the Sentinels' password for Redis by announcing a false primary.
+
+    Users with administrative commands are omitted, because they gain nothing.
+    """
+    if not modes.get_mode_by_name(instance.get_redis_mode()).has_sentinels:
+        return
+    version = get_redis_version(instance)
+    series = parse_major_minor_version(version) if version else [7, 0]
+    default = instance.get_merged_directives().get("acl-pubsub-default") or ("allchannels" if series < [7, 0] else "")
+    for user in _list_valid_users(instance):
+        rules = str(user.get("rules", ""))
+        # Redis 6.0 has no channel rules.
+        effective = f"{rules} allchannels" if series < [6, 2] else rules
+        is_open = privileges.can_announce_primary(effective, str(default).lower() == "allchannels")
+        if is_open and not privileges.list_admin_commands(rules):
+            yield (
+                f"[ACL_USER_CAN_REDIRECT_SENTINELS] {format_variable_with_location(instance, VARIABLE)}: "
+                f"{user['name']!r} may publish to {privileges.HELLO_CHANNEL}, so it can redirect all clients and obtain "
+                "the Sentinels' password for Redis. End its rules with `-publish` or, from Redis 6.2, with "
+                "`resetchannels` and its own channels, such as `&chat:*`"
+            )
+
+
 def _has_name(user):
     """Whether a redis_users entry is a mapping with a name. Malformed entries are reported elsewhere."""
     return isinstance(user, dict) and isinstance(user.get("name"), str)
@@ -142,6 +192,40 @@ def find_removed_application_users(members_of, applications):
                     f"{name!r} would be removed, but the application on {host} connects as this user. Change "
                     "app_env_redis_user for that host and run playbooks/app_env.yml first"
                 )
+
+
+def find_applications_with_admin_access(members_of, applications):
+    """Yield a warning for each administrative login that .env files receive.
+
+    `members_of` is {deployment: its instances}, and `applications` is {host: {app_env_deployment, app_env_redis_user}}.
+    """
+    hosts_by_warning: dict = {}
+    for host, uses in applications.items():
+        deployment = str(uses.get("app_env_deployment") or (len(members_of) == 1 and next(iter(members_of))))
+        if deployment not in members_of:
+            continue
+        if text := _describe_admin_access(uses.get("app_env_redis_user"), deployment, members_of[deployment][0]):
+            hosts_by_warning.setdefault(text, []).append(host)
+    yield from (f"{text} [{', '.join(hosts)}]" for text, hosts in hosts_by_warning.items())
+
+
+def _describe_admin_access(name, deployment, instance):
+    has_sentinels = modes.get_mode_by_name(instance.get_redis_mode()).has_sentinels
+    target = f"{deployment} and its Sentinels" if has_sentinels else deployment
+    if not name:
+        return (
+            "[APP_REDIS_ADMIN_LOGIN] app_env_redis_user: is not set, so the .env file contains redis_password, which "
+            f"gives the application full control of {target}. Add a user to redis_users, and set app_env_redis_user "
+            "to its name"
+        )
+    rules = next((str(user.get("rules", "")) for user in _list_valid_users(instance) if user["name"] == name), "")
+    if commands := privileges.list_admin_commands(rules):
+        return (
+            f"[APP_REDIS_ADMIN_LOGIN] {format_variable_with_location(instance, VARIABLE)}: the application's user "
+            f"{name!r} may run {', '.join(commands)}, and can therefore gain full control of {target}. End its rules "
+            "with `-@admin`"
+        )
+    return ""
 
 
 def _validate_name(name, names):

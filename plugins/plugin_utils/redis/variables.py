@@ -58,6 +58,8 @@ def validate_instance_variables(instance, options):
     yield from variables.validate_variables(instance, options, home="group_vars/<deployment>")
     for name in ("redis_password", "redis_sentinel_password"):
         yield from variables.validate_password(instance, name)
+    if instance.values.get("redis_sentinel_admin_password"):
+        yield from variables.validate_password(instance, "redis_sentinel_admin_password")
     yield from _validate_variable_formats_and_ranges(instance, options)
 
 

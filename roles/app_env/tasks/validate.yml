@@ -1,6 +1,6 @@
 ---
 - name: Validate the Redis variables
-  cistern.core.redis_check:
+  cistern.core.redis_check: {applications: true}
   register: __redis_check
   run_once: true
   check_mode: false

@@ -57,6 +57,8 @@ redis_sentinel_port: 26379
 redis_sentinel_announce_port: 0
 redis_sentinel_bind: "{{ ['127.0.0.1', redis_address] }}"
 redis_sentinel_password: "{{ redis_password }}"
+redis_sentinel_anonymous_discovery: false
+redis_sentinel_admin_password: ''
 redis_sentinel_log_file: "/var/log/{{ redis_flavor }}/{{ redis_flavor }}-sentinel.log"
 redis_sentinel_notification_script: ''
 redis_sentinel_reconfig_script: ''

@@ -297,11 +297,25 @@ argument_specs:
         default: 127.0.0.1 and redis_address
       redis_sentinel_password:
         description:
-          - Password that the Sentinels require from clients and from each other. It must be the same on all Sentinels of a deployment.
+          - Password that the Sentinels require from clients. From Redis 6.2, it allows only discovery. It must be the same on all
+            Sentinels of a deployment.
           - It must not contain spaces or quotes, because Sentinel saves it unquoted. The same applies to O(redis_password) in
             Sentinel mode.
         type: str
         default: redis_password
+      redis_sentinel_anonymous_discovery:
+        description:
+          - Whether clients discover the servers without a Sentinel password. Sentinel then rejects C(AUTH) without a user name, and
+            O(redis_sentinel_password) is unused. Requires Redis 6.2.
+        type: bool
+        default: false
+      redis_sentinel_admin_password:
+        description:
+          - Password of the Sentinels' user C(cistern-admin), with which Cistern and the Sentinels log in. It must differ from all
+            other passwords, and must not contain spaces or quotes.
+          - Empty derives it from the O(redis_password) of all deployments that share the Sentinels.
+        type: str
+        default: ''
       redis_sentinel_log_file:
         description: File the Sentinel logs to, rotated by logrotate. Empty logs to the journal.
         type: str

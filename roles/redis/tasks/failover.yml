@@ -17,7 +17,7 @@
     to: "{{ redis_failover_to | default('') }}"
     confirm: "{{ cistern_confirm | default([]) }}"
     password: "{{ __redis_switchover.password }}"
-    sentinel_password: "{{ __redis_switchover.sentinel_password }}"
+    sentinel_passwords: "{{ __redis_switchover.sentinel_passwords }}"
   register: __redis_switched
   run_once: true
   delegate_to: "{{ __redis_switchover.host }}"

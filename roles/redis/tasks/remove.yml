@@ -58,7 +58,7 @@
     data_dir: "{{ redis_data_dir }}"
     deployment: "{{ __redis_removal.instance.deployment }}"
     password: "{{ redis_password }}"
-    sentinel_password: "{{ __redis_removal.instance.sentinel_password }}"
+    sentinel_passwords: "{{ __redis_removal.instance.sentinel_passwords }}"
   register: __redis_removed
   when: inventory_hostname in __redis_check.leaving.instances
   ignore_unreachable: true

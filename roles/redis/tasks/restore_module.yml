@@ -14,6 +14,6 @@
     include_patterns: "{{ __redis_restore.include_patterns }}"
     exclude_patterns: "{{ __redis_restore.exclude_patterns }}"
     password: "{{ redis_password }}"
-    sentinel_password: "{{ __redis_restore.sentinel_password }}"
+    sentinel_passwords: "{{ __redis_restore.sentinel_passwords }}"
     confirm: "{{ cistern_confirm | default([]) }}"
   register: __redis_restored

@@ -39,7 +39,7 @@ def write_env_file(deployment, directory, **overrides):
     }
     secrets = {
         "REDIS_PASSWORD": deployment.instances[0].password,
-        "REDIS_SENTINEL_PASSWORD": deployment.sentinels[0].password,
+        "REDIS_SENTINEL_PASSWORD": deployment.sentinels[0].passwords[1],
     }
     path = directory / ".env"
     path.write_text("".join(f"{name}={value}\n" for name, value in (values | secrets | overrides).items()))

@@ -62,7 +62,7 @@ def test_replica_can_be_added_and_removed_after_a_switchover(cache):
         "conf": str(added.config_file),
         "deployment": {**cache.describe(), "me": added.endpoint},
         "password": added.password,
-        "sentinel_password": cache.sentinels[0].password,
+        "sentinel_passwords": cache.sentinels[0].passwords,
     }
     assert Message("UNIT_STOP", added.unit) in added.host.run("redis_remove", arguments)["steps"]
     assert not added.service.pid and not added.config_file.exists()

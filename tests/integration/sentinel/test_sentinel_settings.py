@@ -76,18 +76,21 @@ def test_sentinel_stops_monitoring_a_master_that_is_not_in_the_inventory_only_on
 
 
 def test_keeps_quorum_while_sentinel_password_changes(cache):
-    pids, old, new = read_pids(cache), cache.sentinels[0].password, r"another\one#of$the%Sentinels{}ä|=!"
-    cache.variables["redis_sentinel_password"] = new
-    clients = {each.name: [each.client(password=old), each.client(password=new)] for each in cache.sentinels}
+    pids, old, new = read_pids(cache), cache.sentinels[0].passwords[1], r"another\one#of$the%Sentinels{}ä|=!"
+    old_admin = cache.sentinels[0].password
+    cache.variables.update(redis_sentinel_password=new, redis_sentinel_admin_password=new[::-1])
+    clients = {each.name: [each.client(username=None, password=one) for one in (old, new)] for each in cache.sentinels}
     with QuorumProbe(clients, ["cache"]) as probe:
-        assert check_and_apply(cache) == [[Message("SENTINEL_ADD_PASSWORD")]] * 3
+        assert check_and_apply(cache) == [[Message("SENTINEL_SET_ADMIN"), Message("SENTINEL_ADD_PASSWORD")]] * 3
         assert check_and_apply(cache, "rotate") == [[Message("SENTINEL_SET_CONFIG", "sentinel-pass")]] * 3
-        assert check_and_apply(cache, "finish") == [[Message("SENTINEL_REMOVE_OLD_PASSWORDS")]] * 3
+        revoked = [Message("SENTINEL_REMOVE_OLD_PASSWORDS"), Message("SENTINEL_REMOVE_OLD_ADMIN_PASSWORDS")]
+        assert check_and_apply(cache, "finish") == [revoked] * 3
     assert probe.checks > 0 and probe.failures == []
     assert read_pids(cache) == pids
     for sentinel in cache.sentinels:
-        with pytest.raises(redis.AuthenticationError):
-            sentinel.client(password=old).ping()
+        for user, password in ((None, old), ("cistern-admin", old_admin)):
+            with pytest.raises(redis.AuthenticationError):
+                sentinel.client(username=user, password=password).ping()
     assert_change_survives_restart(cache)
 
 

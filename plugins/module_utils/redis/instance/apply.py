@@ -148,7 +148,7 @@ def _switch_over_to_replica(want: Want, have: Have):
         return
     from ansible_collections.cistern.core.plugins.module_utils.redis.switchover import apply as redis_switchover
 
-    redis_switchover.switch_over_to_replica(deployment, have["passwords"], want["sentinel_password"])
+    redis_switchover.switch_over_to_replica(deployment, have["passwords"], want["sentinel_passwords"])
 
 
 def _wait_for_replicas_earlier_in_inventory(deployment, primary, passwords):
@@ -171,7 +171,7 @@ def _suspend_sentinel_reconfiguration(want: Want):
             try:
                 address, port = endpoint.rsplit(" ", 1)
                 client = redis_server.connect_remote(
-                    address, port, [want["sentinel_password"], want["password"]], 2, True
+                    address, port, [*want["sentinel_passwords"], want["password"]], 2, True
                 )
                 client.execute_command(
                     "SENTINEL",

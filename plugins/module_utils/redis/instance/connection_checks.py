@@ -47,7 +47,7 @@ def list_instance_connections_to_test(want, have, hosts):
 def list_sentinel_connections_to_test(want, have):
     """Return the connections to test: from this Sentinel to the monitored instances and to the other Sentinels."""
     connections = []
-    own = have["own"].get("sentinel-user", "")
+    own = have["own"].get("sentinel-user", ""), have["own"].get("sentinel-pass") or want["password"]
     for each in want["deployments"]:
         login = have["monitors"].get(each["name"], {}).get("auth-user", "")
         deployment = {**each, "me": want["me"]}
@@ -56,9 +56,7 @@ def list_sentinel_connections_to_test(want, have):
                 _build_connection_parameters("a Sentinel", node["address"], node["port"], login, each["auth_pass"])
             )
         for other in _list_peers(deployment, "sentinels", want["hosts_in_play"]):
-            connections.append(
-                _build_connection_parameters("a Sentinel", other["address"], other["port"], own, want["password"])
-            )
+            connections.append(_build_connection_parameters("a Sentinel", other["address"], other["port"], *own))
     return connections
 
 

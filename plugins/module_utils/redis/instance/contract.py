@@ -42,7 +42,7 @@ class Want(typing.TypedDict):
     deployment: Deployment
     # empty without TLS
     certificate: Certificate | None
-    sentinel_password: str
+    sentinel_passwords: list[str]
     # whether the user `default` is enabled
     default_user: bool
     # whether this run has enabled it again

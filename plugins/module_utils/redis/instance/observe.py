@@ -206,7 +206,7 @@ def query_instances_and_sentinels(want: Want, have: Have, link: Link) -> View:
     """Query all members of the deployment, using the existing connection for the local instance."""
     own = redis_topology.parse_node_state(link.client.info()) if link.client else None
     have["state"] = own
-    return redis_topology.query_deployment_state(want["deployment"], have["passwords"], want["sentinel_password"], own)
+    return redis_topology.query_deployment_state(want["deployment"], have["passwords"], want["sentinel_passwords"], own)
 
 
 def _parse_existing_config(text, content, wanted):

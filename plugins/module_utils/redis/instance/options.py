@@ -33,7 +33,7 @@ INSTANCE = {
     "deployment": {"type": "dict", "default": {}},
     "certificate": {"type": "dict", "default": {}},
     "default_user": {"type": "bool", "default": True},
-    "sentinel_password": {"type": "str", "default": "", "no_log": True},
+    "sentinel_passwords": {"type": "list", "elements": "str", "default": [], "no_log": True},
 }
 
 

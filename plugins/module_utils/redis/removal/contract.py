@@ -20,7 +20,7 @@ class Want(typing.TypedDict):
     # as it will be without the instance
     deployment: Deployment
     password: str
-    sentinel_password: str
+    sentinel_passwords: list[str]
     # For a Sentinel, the monitor names of the inventory's deployments.
     monitors: list[str]
     host: str

@@ -70,7 +70,7 @@ def read_state_before_removal(want: Want) -> Have:
         have["primary"] = _query_shard_primary(want["deployment"], passwords, view.get("id"))
     elif want["deployment"]:
         seen, decision = redis_topology.wait_for_primary(
-            lambda: _query_instances_and_sentinels(want["deployment"], passwords, want["sentinel_password"]),
+            lambda: _query_instances_and_sentinels(want["deployment"], passwords, want["sentinel_passwords"]),
             want["deployment"],
         )
         have["decision"] = decision
@@ -155,14 +155,14 @@ def _refuse_during_tls_migration(deployment: Deployment, conf):
         )
 
 
-def _query_instances_and_sentinels(deployment: Deployment, passwords, sentinel_password):
+def _query_instances_and_sentinels(deployment: Deployment, passwords, sentinel_passwords):
     """Query the deployment's members, including the instance being removed, which may still be the primary."""
     whole: Deployment = {
         **deployment,
         "me": None,
         "nodes": [*deployment["nodes"], _build_local_instance_entry(deployment)],
     }
-    return redis_topology.query_deployment_state(whole, passwords, sentinel_password)
+    return redis_topology.query_deployment_state(whole, passwords, sentinel_passwords)
 
 
 def wait_for_aof_rewrite_before_stop(want: Want) -> None:

@@ -9,7 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import conf as 
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import Link
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf, logins
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Have, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.forget import reset_monitor
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.observe import (
@@ -34,9 +34,7 @@ def apply_sentinel_step(step: Step, want: Want, have: Have, link: Link):
         files.write_managed_file(
             {
                 **want["conf"],
-                "content": conf.build_initial_config(
-                    _get_config_for_installed_version(want, have), step["monitors"], want["hooks"]
-                ),
+                "content": conf.build_initial_config(logins.build_config(want, have), step["monitors"], want["hooks"]),
             }
         )
     elif do == "edit":
@@ -62,13 +60,16 @@ def apply_sentinel_step(step: Step, want: Want, have: Have, link: Link):
     elif do in ("user", "remove user"):
         redis_users.apply_acl_user_step(step, want["users"], link.client)
         link.client.execute_command("SENTINEL", "FLUSHCONFIG")
+    elif do in logins.STEPS:
+        logins.apply_step(step, want, have, link.client)
     elif do == "forget":
         _forget_removed_replicas_and_sentinels(step, want, have, link)
     else:
-        log = _get_log_path(want) if conf.version_logs_passwords(have["running_version"] or have["version"]) else ""
+        reveals_password = conf.version_logs_passwords(have["running_version"] or have["version"])
+        log = _get_log_path(want) if reveals_password else ""
         before = fs.stat(log).st_size if log and fs.exists(log) else 0
         try:
-            _apply_step_to_running_sentinel(step, want, link.client)
+            _apply_step_to_running_sentinel(step, link.client, reveals_password)
         finally:
             # The password is logged even if a later argument of the command is rejected.
             mask_logged_password(log, before, step.get("set", step.get("want", {})).get("auth-pass"))
@@ -97,37 +98,35 @@ def _forget_removed_replicas_and_sentinels(step: Step, want: Want, have: Have, l
     reset_monitor(link.client, step["name"], replicas, peers, step["endpoints"])
 
 
-def _apply_step_to_running_sentinel(step: Step, want: Want, client):
-    """Apply a step to a running Sentinel. Sentinel rewrites sentinel.conf automatically, except after ACL changes."""
+def _apply_step_to_running_sentinel(step: Step, client, reveals_password: bool):
+    """Apply a step to a running Sentinel. Sentinel rewrites sentinel.conf automatically."""
     do = step["do"]
     if do == "unmonitor":
         client.execute_command("SENTINEL", "REMOVE", step["name"])
     elif do == "monitor":
         client.execute_command("SENTINEL", "MONITOR", step["name"], step["address"], step["port"], step["quorum"])
-        client.execute_command("SENTINEL", "SET", step["name"], *_flatten_pairs(step["set"]))
+        _set_monitor_options(client, step["name"], step["set"], reveals_password)
     elif do == "set":
-        client.execute_command("SENTINEL", "SET", step["name"], *_flatten_pairs(step["want"]))
+        _set_monitor_options(client, step["name"], step["want"], reveals_password)
     elif do == "set own":
-        for name, value in step["want"].items():
-            client.execute_command("SENTINEL", "CONFIG", "SET", name, value)
-    elif do in ("accept", "accept only"):
-        rules = ["on", ">" + want["password"]]
-        client.execute_command("ACL", "SETUSER", "default", *(["resetpass"] if do == "accept only" else []), *rules)
-        client.execute_command("SENTINEL", "FLUSHCONFIG")
+        # One pipeline, so that the Sentinel does not connect with the new user and the old password.
+        client.execute_pipeline([("SENTINEL", "CONFIG", "SET", *pair) for pair in step["want"].items()])
     elif do == "flush":
         client.execute_command("SENTINEL", "FLUSHCONFIG")
 
 
-def _flatten_pairs(pairs):
-    return [word for pair in pairs.items() for word in pair]
+def _set_monitor_options(client, name, options, reveals_password):
+    """Run SENTINEL SET. If its event `+set` would contain auth-pass, first disconnect the subscribers.
+
+    Sentinel runs a pipeline without serving other clients in between, and subscribers reconnect.
+    """
+    disconnect = [("CLIENT", "KILL", "TYPE", "pubsub")] if reveals_password and "auth-pass" in options else []
+    words = [word for pair in options.items() for word in pair]
+    client.execute_pipeline([*disconnect, ("SENTINEL", "SET", name, *words)])
 
 
 def _get_log_path(want: Want):
     return conf.get_log_file(want["conf"]["content"])
-
-
-def _get_config_for_installed_version(want: Want, have: Have):
-    return conf.adapt_to_version(want["conf"]["content"], have["version"])
 
 
 def _update_config_file(want: Want, have: Have):
@@ -141,9 +140,7 @@ def _update_config_file(want: Want, have: Have):
     original = path + ".before-cistern"
     if on_disk and redis_conf.HEADER_MARKER not in text and not fs.lexists(original):
         fs.copy(path, original, 0o640)
-    content = conf.update_config(
-        text, _get_config_for_installed_version(want, have), want["deployments"], want["hooks"]
-    )
+    content = conf.update_config(text, logins.build_config(want, have), want["deployments"], want["hooks"])
     files.write_managed_file({**want["conf"], "content": content})
     return text
 

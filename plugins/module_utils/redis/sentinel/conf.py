@@ -7,6 +7,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host import secrets
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import Endpoint, is_loopback
 from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
 from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import ADMIN_USER
 
 # Global options, written as `sentinel NAME VALUE`. All other `sentinel` lines belong to a monitor.
 GLOBAL_OPTIONS = (
@@ -31,7 +32,9 @@ TLS = (
 )
 HOOKS = ("notification-script", "client-reconfig-script")
 # Sentinel 6.0 supports none of these options, nor SENTINEL CONFIG SET or ACLs.
-SINCE_6_2 = ("sentinel-pass", "announce-hostnames", "resolve-hostnames")
+SINCE_6_2 = ("announce-hostnames", "resolve-hostnames")
+# The ACL flag of a user that needs no password.
+NO_PASSWORD = "nopass"
 # Sentinel's defaults for a monitor.
 DEFAULTS = {
     "down-after-milliseconds": "30000",
@@ -66,7 +69,7 @@ def uses_bind_address_as_source_address(version):
 
 
 def version_logs_passwords(version):
-    """Whether this Sentinel version writes the password to its log when auth-pass is set (redis/redis#9652)."""
+    """Whether this Sentinel version may log and publish the password when auth-pass is set (redis/redis#9652)."""
     return not _is_version_at_least(version, [7, 0])
 
 
@@ -136,6 +139,16 @@ def _extract_password_hashes(rules):
     return [rule[1:] if rule[0] == "#" else hash_password(rule[1:]) for rule in rules if rule[:1] in ("#", ">")]
 
 
+def _is_login_line(name, args):
+    is_user = name == "user" and args[:1] in (["default"], [ADMIN_USER])
+    return is_user or name in ("requirepass", "sentinel sentinel-user", "sentinel sentinel-pass")
+
+
+def select_login_lines(text):
+    """Return the lines of sentinel.conf that define the Sentinel's two logins and its login to other Sentinels."""
+    return [line for name, args, line in _parse_lines(text) if _is_login_line(name, args)]
+
+
 def adapt_to_version(text, version):
     """Return sentinel.conf adapted to a Redis version: unsupported options removed, and bind addresses reordered."""
     refused = [] if supports_runtime_config_changes(version) else [f"sentinel {option}" for option in SINCE_6_2]
@@ -190,7 +203,7 @@ def update_config(text, content, deployments, hooks):
     """Return an updated sentinel.conf: Cistern's new settings, followed by the state that Sentinel has saved.
 
     * text: the existing sentinel.conf
-    * content: Cistern's new settings, in sentinel.conf syntax
+    * content: Cistern's new settings and logins, in sentinel.conf syntax
     * deployments: the monitored deployments; their servers' ports are updated after a switch to or from TLS
     * hooks: {Sentinel option: script path}, the notification and reconfiguration scripts for these deployments
 
@@ -200,11 +213,10 @@ def update_config(text, content, deployments, hooks):
     current_endpoints = redis_tls.map_tls_and_plaintext_endpoints_to_inventory(
         [server for each in deployments for server in each["nodes"] + each["sentinels"]]
     )
-    managed = {name for name, _args, _line in _parse_lines(content)} | {"requirepass", *TLS}
+    managed = {name for name, _args, _line in _parse_lines(content) if name != "user"} | {*TLS}
     kept, present, servers = [], [], set()
     for name, args, line in _parse_lines(text):
         hook = name[len("sentinel ") :] in HOOKS and args[:1] and args[0] in names
-        user = name == "user" and args[:1] == ["default"]
         if name.partition(" ")[2] in ("monitor", *MEMBER_OPTIONS):
             line = _replace_endpoint_in_config_line(name, args, line, current_endpoints)
             if line in servers:  # The member was listed under both of its ports.
@@ -213,7 +225,7 @@ def update_config(text, content, deployments, hooks):
         option, value = redis_tls.MIGRATION_FAILOVER_TIMEOUT
         if name == f"sentinel {option}" and args[1] == value and args[0] in names:
             line = f"{name} {args[0]} {names[args[0]].get(option, DEFAULTS[option])}"
-        if name not in managed and not hook and not user:
+        if name not in managed and not hook and not _is_login_line(name, args):
             kept.append(line)
         if name == "sentinel monitor":
             present.append(args[0])

@@ -26,12 +26,34 @@ class MonitoredDeployment(typing.TypedDict):
     sentinels: list[Node]
 
 
+class Login(typing.TypedDict):
+    """An ACL user of the Sentinel."""
+
+    # SHA-256 hashes, or conf.NO_PASSWORD
+    passwords: list[str]
+    # logins.FULL, logins.DISCOVERY or logins.OTHER
+    access: str
+
+
+class Peer(typing.TypedDict):
+    """Another Sentinel that responds."""
+
+    # the inventory host, or else the endpoint
+    name: str
+    has_acl: bool
+    # whether it accepts cistern-admin with the inventory's password, and whether it logs in to its peers with them
+    accepts: bool
+    uses: bool
+
+
 class Want(typing.TypedDict):
     unit: str
-    # everything but the monitors
+    # everything but the logins and the monitors
     conf: WantedFile
     files: list[WantedFile]
+    # the password of `default`, or "" for anonymous discovery; and that of cistern-admin
     password: str
+    admin_password: str
     # {option: path or ''}
     hooks: dict[str, str]
     me: str
@@ -62,15 +84,16 @@ class Have(typing.TypedDict):
     own: dict[str, str]
     # settings of each monitor
     monitors: dict[str, dict[str, str]]
-    # hashes of the accepted passwords
-    passwords: list[str]
-    passwords_on_disk: list[str]
+    # the users `default` and cistern-admin
+    client: Login
+    admin: Login
+    peers: list[Peer]
     # per monitor: {kind: known endpoints}, the primary's flags, the quorum error, {kind: unreachable endpoints}
     knows: dict[str, dict[str, list[str]]]
     flags: dict[str, list[str]]
     quorum: dict[str, str]
     lost: dict[str, dict[str, list[str]]]
-    # addresses at which the Sentinel accepts commands without a password
+    # addresses at which the Sentinel accepts commands without a password, unless the inventory allows them
     open: list[str]
     # per monitor: {kind: endpoints in the inventory}
     expected: dict[str, dict[str, set[str]]]

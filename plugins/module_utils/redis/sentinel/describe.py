@@ -2,7 +2,7 @@
 
 from ansible_collections.cistern.core.plugins.module_utils.host import files, secrets
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import USER_MESSAGES
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf, logins
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Have, Reason, Step, Want
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import (
     PASSWORD,
@@ -69,6 +69,10 @@ def describe_step(step: Step) -> str:
     messages = {
         "accept": "[SENTINEL_ADD_PASSWORD] accept the new Sentinel password in addition to the old one",
         "accept only": "[SENTINEL_REMOVE_OLD_PASSWORDS] remove the old Sentinel passwords",
+        "admin": "[SENTINEL_SET_ADMIN] let cistern-admin log in with all permissions and the new administrator password",
+        "admin only": "[SENTINEL_REMOVE_OLD_ADMIN_PASSWORDS] remove the old passwords of cistern-admin",
+        "restrict": "[SENTINEL_RESTRICT_CLIENTS] allow the Sentinel's user default only to discover servers",
+        "share": "[SENTINEL_SHARE_LOGIN] give the Sentinel's user default all permissions, which Sentinel 6.0 needs",
         "attributes": f"[FILE_SET_PERMISSIONS] set owner and mode of {step.get('path')}",
         "flush": f"[SENTINEL_FLUSH_CONFIG] save the Sentinel's configuration to {step.get('path')}",
         "write": f"[FILE_WRITE] write {step.get('path')}",
@@ -86,20 +90,28 @@ def describe_pending_restart(step: Step) -> str:
 
 
 def do_steps_revoke_password(steps: list[Step]) -> bool:
-    """Whether the planned steps make the Sentinel stop accepting one of its current passwords."""
+    """Whether the planned steps make the Sentinel stop accepting a password of its clients."""
     reasons = [reason["name"] for step in steps if step["do"] == "restart" for reason in step["why"]]
     return PASSWORD in reasons or any(step["do"] == "accept only" for step in steps)
 
 
 def list_operator_warnings(want: Want, have: Have) -> list[str]:
-    """Return warnings about monitors and servers outside the inventory, and users that this Sentinel cannot create."""
+    """Return warnings about monitors and servers outside the inventory, and limits of Sentinel 6.0."""
     found = [
         f"[SENTINEL_UNMANAGED_MONITOR] the Sentinel also monitors {name}, which is not in the inventory and is left "
         "unchanged"
         for name in list_unmanaged_monitors(want, have)
     ]
     version = have["running_version"] or have["version"]
-    if not conf.supports_runtime_config_changes(version):
+    has_acl = conf.supports_runtime_config_changes(version)
+    if not has_acl or logins.is_shared(have):
+        old = [peer["name"] for peer in have["peers"] if not peer["has_acl"]] if has_acl else ["this host"]
+        found.append(
+            f"[SENTINEL_CLIENTS_UNRESTRICTED] Sentinel 6.0 on {', '.join(old)} has no ACLs, so any client with "
+            "redis_sentinel_password can redirect other clients and obtain the Sentinels' password for Redis. Upgrade "
+            "all Sentinels to 6.2 or later, and then run cistern.core.redis again"
+        )
+    if not has_acl:
         found += [
             f"[SENTINEL_ACL_UNSUPPORTED] Sentinel {version} does not support ACLs, so the user {user['name']} is not "
             "created"
@@ -134,7 +146,7 @@ def build_diffs(steps: list[Step], want: Want, have: Have) -> list[dict]:
 
 
 def _diff_config_file(step: Step, want: Want, have: Have):
-    content = conf.adapt_to_version(want["conf"]["content"], have["version"])
+    content = logins.build_config(want, have)
     if "monitors" in step:
         text = conf.build_initial_config(content, step["monitors"], want["hooks"])
     else:

@@ -7,7 +7,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import data_fil
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import Link
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import UNINSPECTED, LibraryMissing
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf, logins
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import observe as redis_sentinel_state
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import (
     Have,
@@ -53,7 +53,7 @@ def detect_sentinel_drift(want: Want) -> dict:
             "running": have["running_version"] is not None,
             "tls_port": "".join(have["settings"].get("tls-port", [])),
             "announced": [have["own"]["announce-ip"], have["own"]["announce-port"]],
-            "accepts_login": conf.hash_password(want["password"]) in have["passwords"],
+            "accepts_login": logins.accepts_cistern(want, have),
             "monitors": {each["deployment"]: _summarize_monitor(have, each) for each in monitored},
         }
     except FAILURES as error:

@@ -11,9 +11,9 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import tls as r
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
 from ansible_collections.cistern.core.plugins.module_utils.redis.client import Link
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import parse_pairs
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import ADMIN_USER, parse_pairs
 from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment, View
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf, logins
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import (
     Have,
     MonitoredDeployment,
@@ -47,8 +47,9 @@ def read_sentinel_state(want: Want, link: Link) -> Have:
         "settings": reported["settings"],
         "own": {**conf.GLOBAL_DEFAULTS, **reported["own"]},
         "monitors": reported["monitors"],
-        "passwords": reported["passwords"],
-        "passwords_on_disk": reported["passwords"],
+        "client": {"passwords": reported["passwords"], "access": logins.FULL},
+        "admin": logins.parse_login(""),
+        "peers": [],
         "knows": {},
         "flags": {},
         "quorum": {},
@@ -83,6 +84,9 @@ def read_sentinel_state(want: Want, link: Link) -> Have:
         have["monitors"] = {}
     if have["version"] and conf.supports_runtime_config_changes(have["running_version"] or have["version"]):
         _read_acl_user_rules(want, have, link)
+        have["peers"] = logins.query_peers(want, have)
+    if not want["password"] and have["client"]["access"] == logins.DISCOVERY:
+        have["open"] = []
     return have
 
 
@@ -118,20 +122,23 @@ def _find_stale_replicas(want: Want, have: Have, each: MonitoredDeployment) -> l
 def query_instances_and_sentinels(want: Want, each: MonitoredDeployment) -> View:
     """Query all instances and Sentinels of a monitored deployment."""
     deployment: Deployment = {"name": each["name"], "me": None, "nodes": each["nodes"], "sentinels": each["sentinels"]}
-    return redis_topology.query_deployment_state(deployment, [each["password"]], want["password"])
+    return redis_topology.query_deployment_state(deployment, [each["password"]], _list_passwords(want))
+
+
+def _list_passwords(want: Want) -> list[str]:
+    return [want["admin_password"], want["password"]]
 
 
 def _read_acl_user_rules(want: Want, have: Have, link: Link):
-    """Add the wanted and the running ACL rules of the Sentinel's managed users to `have`.
+    """Add the Sentinel's logins, and the wanted and running ACL rules of its other managed users, to `have`.
 
     The rules are normalized. "" means that a user is absent.
     """
     in_file = redis_users.parse_users(have["text"] or "")
     running = redis_users.read_users(link.client) if link.client else {}
-    names = redis_users.list_managed_users([*running, *in_file], want["users"])
-    if not names:
-        return
+    names = redis_users.list_managed_users({*running, *in_file} - {ADMIN_USER}, want["users"])
     rules = {("wanted", user["name"]): redis_users.build_rules(user) for user in want["users"]}
+    rules["wanted", logins.DEFAULT] = ["on", *logins.list_discovery_rules(have["version"])]
     normalized = redis_shadow.normalize_sentinel_rules(
         {**rules, **{("file", name): words for name, words in in_file.items()}}
     )
@@ -139,6 +146,12 @@ def _read_acl_user_rules(want: Want, have: Have, link: Link):
         running = {name: normalized["file", name] for name in in_file}
     # If the running version differs from the installed one, it normalizes rules differently.
     is_comparable = not link.client or have["running_version"] == have["version"]
+    if logins.DEFAULT in running:
+        discovery = normalized["wanted", logins.DEFAULT] if is_comparable else ""
+        have["client"] = logins.parse_login(running[logins.DEFAULT], discovery)
+    have["admin"] = logins.parse_login(running.get(ADMIN_USER, ""))
+    for name in (logins.DEFAULT, ADMIN_USER) if is_comparable else ():
+        have["users_on_disk"] &= normalized.get(("file", name)) == running.get(name)
     for name in names:
         wanted = normalized.get(("wanted", name), "") + (
             redis_users.NO_PASSWORD_SUFFIX if name in have["no_password"] else ""
@@ -154,16 +167,17 @@ def connect_to_local_sentinel(want: Want, reported, seconds=10):
     """Connect to the local Sentinel, trying the addresses and passwords from both sentinel.conf and the inventory."""
     wanted = conf.parse_config(want["conf"]["content"])["settings"]
     current = reported["settings"]
-    old = [reported["own"].get("sentinel-pass"), " ".join(current.get("requirepass", [])), ""]
+    old = [reported["own"].get("sentinel-pass"), " ".join(current.get("requirepass", []))]
     ports = [port for each in (current, wanted) for name in ("port", "tls-port") for port in each.get(name, [])]
-    return redis_server.connect_to_server(
+    client = redis_server.connect_to_server(
         current.get("bind", [])[:1] + wanted["bind"][:1],
         # Port 0 is disabled.
         [port for port in ports if int(port)],
-        [want["password"], *[each for each in old if each is not None]],
+        [want["admin_password"], *filter(None, old), want["password"], ""],
         seconds,
         sentinel=True,
     )
+    return redis_server.require_sentinel_admin(client)
 
 
 def _read_running_sentinel_state(want: Want, have: Have, reported, link: Link):
@@ -182,8 +196,6 @@ def _read_running_sentinel_state(want: Want, have: Have, reported, link: Link):
     if conf.supports_runtime_config_changes(have["running_version"]):
         own = parse_pairs(client.execute_command("SENTINEL", "CONFIG", "GET", "*"))
         have["own"] = {**have["own"], **{name: str(value) for name, value in own.items()}}
-        user = parse_pairs(client.execute_command("ACL", "GETUSER", "default"))
-        have["passwords"] = list(user["passwords"])
     have["monitors"] = {}
     for entry in client.execute_command("SENTINEL", "MASTERS"):
         master = parse_pairs(entry)
@@ -265,7 +277,7 @@ def look_up_current_primaries(want: Want, have: Have, names, seconds=30):
         nodes = list(dict.fromkeys([each["password"], each["auth_pass"], old_password]))
 
         def query_deployment_state(deployment=deployment, nodes=nodes):
-            return redis_topology.query_deployment_state(deployment, nodes, want["password"])
+            return redis_topology.query_deployment_state(deployment, nodes, _list_passwords(want))
 
         seen, decision = redis_topology.wait_for_primary(query_deployment_state, deployment, seconds)
         all_flags = [state["flags"] for state in seen["sentinels"].values()]

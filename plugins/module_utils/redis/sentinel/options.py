@@ -13,6 +13,7 @@ SENTINEL = {
     "conf": {"type": "dict", "required": True, "options": files.SECRET_OPTIONS},
     "files": {"type": "list", "elements": "dict", "default": [], "options": FILE},
     "password": {"type": "str", "required": True, "no_log": True},
+    "admin_password": {"type": "str", "required": True, "no_log": True},
     "hooks": {"type": "dict", "default": {}},
     "me": {"type": "str", "default": ""},
     "deployments": {
@@ -43,6 +44,7 @@ def build_desired_state(params, phase, check=False) -> Want:
     conf = {**params["conf"], "content": params["conf"]["secret_content"]}
     found = {
         "failed_hosts": [],
+        "hosts_in_play": [],
         **params,
         "conf": conf,
         "certificate": certificate.disable_rotation_unless_allowed(

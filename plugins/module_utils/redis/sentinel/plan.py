@@ -1,7 +1,7 @@
 """Plan the changes that make a Sentinel match the inventory. Does no I/O.
 
 Each step belongs to a phase, and all Sentinels finish a phase before the next one begins. This keeps them connected
-during a password change: all accept both passwords, then all use the new one, then all remove the old one.
+while their login changes: all accept both logins, then all use the new one, then all revoke the old one.
 """
 
 import typing
@@ -10,7 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host import files
 from ansible_collections.cistern.core.plugins.module_utils.host.contract import WantedFile
 from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
 from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf, logins
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import (
     Have,
     Monitor,
@@ -29,7 +29,7 @@ PASSWORD = "requirepass"
 def plan_sentinel_changes(want: Want, have: Have) -> list[Step]:
     """Return the ordered steps that make the Sentinel match the inventory, or [] if it already does."""
     validate_settings(want, have)
-    steps = _plan_steps(want, have)
+    steps = sorted(_plan_steps(want, have), key=lambda step: PHASES.index(step["phase"]))
     if not has_failed_instance_or_sentinel(want):
         return steps
     # After a failure, only the monitors of unaffected deployments change. They may need the Sentinel to be started.
@@ -68,31 +68,27 @@ def _plan_steps(want: Want, have: Have) -> list[Step]:
     enable = [] if have["unit"]["enabled"] == "enabled" else [_build_step("enable", unit=want["unit"])]
     if have["running_version"] is None:
         start = [_build_step("start", unit=want["unit"])]
+        is_written = (have["first"] or bool(why)) and not logins.must_keep_in_file(want, have)
+        users = _plan_user_changes(want, logins.predict_state_after_write(want, have) if is_written else have)
         if have["first"]:
             names = [name for name in _list_monitors_without_failures(want) if _can_add_monitor(name, have)]
             monitors = [_build_monitor_definition(each, have) for each in want["deployments"] if each["name"] in names]
             steps.append(_build_step("write", path=want["conf"]["path"], monitors=monitors))
-            return steps + start + enable + _plan_acl_user_changes(want, have)
+            return steps + start + enable + users
         edit = (
             [_build_step("edit", path=want["conf"]["path"], why=why)]
             if why
             else _plan_config_file_permissions(want, have)
         )
-        return steps + edit + start + enable + changes + _plan_acl_user_changes(want, have)
+        return steps + edit + start + enable + changes + users
     if why and not have["blocked"]:
         phase = "move" if "tls-replication" in at_start else "restart"
         steps.append(_build_step("restart", phase, unit=want["unit"], why=why))
-    steps += (
-        _plan_config_file_permissions(want, have)
-        + changes
-        + enable
-        + _plan_acl_user_changes(want, have)
-        + _plan_password_rotation(want, have, wanted)
-    )
+    steps += _plan_config_file_permissions(want, have) + changes + enable + _plan_user_changes(want, have)
     steps += _plan_file_removal(want, have) + (
         _plan_reset_for_servers_not_in_inventory(want, have) if want["forget"] else _plan_stale_replica_removal(have)
     )
-    return sorted(steps, key=lambda step: PHASES.index(step["phase"]))
+    return steps
 
 
 def list_monitors_to_query(want: Want, have: Have) -> list[str]:
@@ -212,7 +208,7 @@ def _find_restart_reasons(want: Want, have: Have, wanted) -> list[Reason]:
     why += [
         _build_restart_reason(name, have["settings"].get(name), args)
         for name, args in wanted["settings"].items()
-        if name != PASSWORD and not conf.is_same_setting(name, args, have["settings"].get(name), have["version"])
+        if not conf.is_same_setting(name, args, have["settings"].get(name), have["version"])
     ]
     surplus = [name for name in conf.TLS if name in have["settings"] and name not in wanted["settings"]]
     why += [_build_restart_reason(name, have["settings"][name], []) for name in surplus]
@@ -223,7 +219,7 @@ def _find_restart_reasons(want: Want, have: Have, wanted) -> list[Reason]:
         if have["own"].get(option) != value
         and (not is_live_configurable or (moved and option.startswith("announce-") and option != "announce-hostnames"))
     ]
-    if not is_live_configurable and have["passwords"] != [conf.hash_password(want["password"])]:
+    if not is_live_configurable and _must_write_logins(want, have):
         why.append({"name": PASSWORD, "have": "", "want": ""})
     for each in want["deployments"]:
         monitor = have["monitors"].get(each["name"], {})
@@ -233,6 +229,13 @@ def _find_restart_reasons(want: Want, have: Have, wanted) -> list[Reason]:
             if monitor.get(option, "") != path
         ]
     return why + _find_unit_restart_reasons(want, have)
+
+
+def _must_write_logins(want: Want, have: Have) -> bool:
+    """Whether the logins in sentinel.conf must be replaced, for a Sentinel that is stopped or has no ACLs."""
+    if not conf.supports_runtime_config_changes(have["running_version"] or have["version"]):
+        return have["client"]["passwords"] != [conf.hash_password(want["password"])]
+    return bool(logins.plan_changes(want, have)) and not logins.must_keep_in_file(want, have)
 
 
 def _build_restart_reason(name, before, after) -> Reason:
@@ -289,7 +292,7 @@ def _plan_live_changes(want: Want, have: Have, wanted, at_start) -> list[Step]:
     own = {
         option: value
         for option, value in wanted["own"].items()
-        if have["own"].get(option) != value and option != "sentinel-pass" and option not in at_start
+        if have["own"].get(option) != value and option not in at_start
     }
     if own:
         steps.append(_build_step("set own", have={option: have["own"].get(option) for option in own}, want=own))
@@ -327,24 +330,11 @@ def _plan_monitor_settings(each: MonitoredDeployment, monitor, deferred) -> list
     ]
 
 
-def _plan_acl_user_changes(want: Want, have: Have) -> list[Step]:
-    """Return the steps that create, update or remove the Sentinel's ACL users and save them to sentinel.conf."""
-    steps = [_build_step(**step) for step in redis_users.plan_acl_user_changes(have["users"], have["users_running"])]
-    return steps if steps or have["users_on_disk"] else [_build_step("flush", path=want["conf"]["path"])]
-
-
-def _plan_password_rotation(want: Want, have: Have, wanted) -> list[Step]:
-    """Return the steps that rotate the Sentinel's own password, if its version supports that at runtime."""
-    if not conf.supports_runtime_config_changes(have["running_version"]):
+def _plan_user_changes(want: Want, have: Have) -> list[Step]:
+    """Return the steps that change the Sentinel's logins and other ACL users, and save them to sentinel.conf."""
+    if not conf.supports_runtime_config_changes(have["running_version"] or have["version"]):
         return []
-    new, steps = conf.hash_password(want["password"]), []
-    if new not in have["passwords"]:
-        steps.append(_build_step("accept"))
-    elif sorted(have["passwords"]) != sorted(have["passwords_on_disk"]):
-        steps.append(_build_step("flush", path=want["conf"]["path"]))
-    if have["own"].get("sentinel-pass") != wanted["own"]["sentinel-pass"]:
-        pair = {"sentinel-pass": have["own"].get("sentinel-pass")}
-        steps.append(_build_step("set own", phase="rotate", have=pair, want={"sentinel-pass": want["password"]}))
-    if [each for each in have["passwords"] if each != new]:
-        steps.append(_build_step("accept only", phase="finish"))
-    return steps
+    steps = [_build_step(**step) for step in redis_users.plan_acl_user_changes(have["users"], have["users_running"])]
+    steps += logins.plan_changes(want, have)
+    is_saved = have["users_on_disk"] or any(step["phase"] == "change" for step in steps)
+    return steps if is_saved else [_build_step("flush", path=want["conf"]["path"]), *steps]

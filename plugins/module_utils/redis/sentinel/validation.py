@@ -1,14 +1,15 @@
 """Reject settings with which a Sentinel cannot run. Does no I/O."""
 
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf, logins
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Have, Want
 
 
 def validate_settings(want: Want, have: Have) -> None:
     """Raise Refused if a password or setting cannot work with this Sentinel version."""
     for variable, password in [
-        ("redis_sentinel_password", want["password"]),
+        *([("redis_sentinel_password", want["password"])] if want["password"] else []),
+        ("redis_sentinel_admin_password", want["admin_password"]),
         *[(f"redis_password of {each['name']}", each["auth_pass"]) for each in want["deployments"]],
     ]:
         if not conf.is_password_safe_without_quotes(password):
@@ -24,6 +25,17 @@ def validate_settings(want: Want, have: Have) -> None:
         raise Refused(
             f"[SENTINEL_HOSTNAMES_UNSUPPORTED] Sentinel {version} does not support host names. Set redis_address to "
             "IP addresses, or install Redis 6.2 or later."
+        )
+    if not want["password"] and (not conf.supports_runtime_config_changes(version) or logins.is_shared(have)):
+        raise Refused(
+            "[SENTINEL_ANONYMOUS_UNSUPPORTED] redis_sentinel_anonymous_discovery requires Redis 6.2 or later on all "
+            "Sentinels, because Sentinel 6.0 would allow every command without a password. Upgrade the Sentinels, or "
+            "remove the variable and give the clients redis_sentinel_password."
+        )
+    if "".join(have["settings"].get("aclfile", [])):
+        raise Refused(
+            f"[SENTINEL_ACL_FILE_UNSUPPORTED] {want['conf']['path']} sets aclfile, so a restart would undo the "
+            "Sentinel's logins. Stop the Sentinel, replace that line with the lines of the ACL file, and start it."
         )
     if conf.version_logs_passwords(version) and not have["first"] and not conf.get_log_file(want["conf"]["content"]):
         for each in want["deployments"]:

@@ -44,9 +44,11 @@ AGREEMENT_TIMEOUT_SECONDS, SYNC_TIMEOUT_SECONDS = 10, 60
 FAILOVER_TIMEOUT_SECONDS = 300
 
 
-def switch_over_to_replica(deployment: Deployment, passwords, sentinel_password, target=None, report=lambda text: None):
+def switch_over_to_replica(
+    deployment: Deployment, passwords, sentinel_passwords, target=None, report=lambda text: None
+):
     """Promote the replica `target`, or the best replica if none is given. Return the endpoint of the new primary."""
-    servers = Servers(deployment, passwords, sentinel_password)
+    servers = Servers(deployment, passwords, sentinel_passwords)
     try:
         have, steps = servers.wait_until_ready_and_plan_switchover(target)
     except (Refused, *ERRORS) as error:

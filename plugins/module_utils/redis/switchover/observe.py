@@ -21,12 +21,12 @@ ERRORS = (redis_server.RedisError, redis_server.WrongPassword, OSError)
 class Servers:
     """Network connections to the instances and Sentinels of a deployment, by endpoint."""
 
-    def __init__(self, deployment: Deployment, passwords, sentinel_password):
+    def __init__(self, deployment: Deployment, passwords, sentinel_passwords):
         self.deployment: Deployment = {**deployment, "me": None}
         self.hosts = redis_topology.map_endpoints_to_hosts(deployment)
         self.sentinels = {redis_topology.get_endpoint(each): each["host"] for each in deployment["sentinels"]}
         self._passwords = passwords
-        self._sentinel_password = sentinel_password
+        self._sentinel_passwords = sentinel_passwords
         self._clients: dict = {}
 
     def wait_until_ready_and_plan_switchover(self, target, seconds=20) -> tuple[Have, list[Step]]:
@@ -53,9 +53,10 @@ class Servers:
 
     def connect(self, endpoint, seconds, sentinel=False):
         """Return a new connection with a timeout of `seconds`."""
-        passwords = [self._sentinel_password] if sentinel else self._passwords
+        passwords = self._sentinel_passwords if sentinel else self._passwords
         address, port = endpoint.rsplit(" ", 1)
-        return redis_server.connect_remote(address, port, passwords, seconds, sentinel)
+        client = redis_server.connect_remote(address, port, passwords, seconds, sentinel)
+        return redis_server.require_sentinel_admin(client) if sentinel else client
 
     def _call_with_retry(self, endpoint, sentinel, command):
         """Call `command(client)`, and retry once on a new connection. A role change closes client connections."""
@@ -123,7 +124,7 @@ class Servers:
     # -- The whole deployment
 
     def query_deployment_state(self) -> View:
-        return redis_topology.query_deployment_state(self.deployment, self._passwords, self._sentinel_password)
+        return redis_topology.query_deployment_state(self.deployment, self._passwords, self._sentinel_passwords)
 
     def query_state_after_pending_failover(self, seconds=30) -> Have:
         """Return the state of all instances and Sentinels, after waiting up to `seconds` for any failover to finish."""

@@ -100,6 +100,7 @@ __doctor_findings:
   sentinel-protected: {severity: warning, part: Sentinel, means: protected mode rejects remote clients}
   sentinel-conf-broken: {severity: warning, part: Sentinel, means: sentinel.conf is unreadable or invalid}
   sentinel-conf-open: {severity: warning, part: Sentinel, means: sentinel.conf is accessible to all users}
+  sentinel-unrestricted: {severity: warning, part: Sentinel, means: the clients' login allows more than discovery}
   sentinel-password-refused: {severity: critical, part: Sentinel, means: the server rejects the inventory's password}
   sentinel-open: {severity: warning, part: Sentinel, means: the server requires no password}
   sentinel-restart-pending: {severity: warning, part: Sentinel, means: the server has not been restarted since an upgrade}

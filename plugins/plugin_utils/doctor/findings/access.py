@@ -66,6 +66,9 @@ def _check_server_authentication(case, part, host, want, state):
         yield case.make_finding(
             "redis-busy", host, "A script is blocking the server.", {"reply": state.get("words")}, fix
         )
+    elif state.get("unrestricted"):
+        text = "The Sentinel's clients can reconfigure it and obtain its password for Redis."
+        yield case.make_finding("sentinel-unrestricted", host, text, {}, case.format_playbook_command("redis"))
     elif connects and not state["answers"]:
         yield case.make_finding(
             f"{part}-hangs",
