@@ -49,3 +49,11 @@ security:
     The keys of packages.redis.io and apt.postgresql.org are pinned, and the next run replaces the key that Redis has revoked. Other keys need
     HTTPS, a file on the controller, or ``fingerprints`` (``APT_KEY_INSECURE``).
   - Runs and the doctor warn about exporters that neither systemd's IP filter nor the firewall protects (``MONITORING_EXPORTER_EXPOSED``).
+    The Sentinel password in an application's ``.env`` allows only discovery on Redis 6.2 and later. It used to allow every command, with which a
+    client could obtain ``redis_password``. Cistern and the Sentinels log in as ``cistern-admin`` (``redis_sentinel_admin_password``), and so must
+    scripts that change a Sentinel. The next run converts existing Sentinels without a restart. ``redis_sentinel_anonymous_discovery`` allows
+    discovery without a password, so that such Sentinels can be adopted. The modules' option ``sentinel_password`` is now the list
+    ``sentinel_passwords``, except in ``redis_inspect``.
+  - >-
+    Runs warn if ``.env`` gets an administrative Redis login (``APP_REDIS_ADMIN_LOGIN``), and if an ACL user can redirect the Sentinels
+    (``ACL_USER_CAN_REDIRECT_SENTINELS``). The example inventories give the application its own user.

@@ -14,6 +14,7 @@ all:
           vars:
             redis_deployment: cache
             redis_mode: sentinel
+            redis_users: [{name: chat, cache: true, rules: +eval +scan, password: 'throw-away#5 of "the" chat'}]
             redis_sentinel_config: {down-after-milliseconds: 2000}
           hosts:
             # These two share their machines with the application.
@@ -48,6 +49,7 @@ all:
     app:
       vars:
         app_example: true
+        app_env_redis_user: chat
         app_env_owner: chat
         app_env_group: chat
         app_env_restart: chat.service

@@ -166,6 +166,13 @@ class Instance:
         """Return a client of the Sentinel on the instance's machine."""
         return self.direct(self.sentinel_port, "redis_sentinel_password", seconds)
 
+    def sentinel_admin(self, seconds=2):
+        """Return a client of the Sentinel on the instance's machine, with the login that its peers use."""
+        client = self.sentinel(seconds)
+        password = self.run(f"awk '$2 == \"sentinel-pass\" {{print $3}}' /etc/{self.flavor}/sentinel.conf")
+        client.connection_pool.connection_kwargs.update(username="cistern-admin", password=password.strip('"'))
+        return client
+
     def role(self):
         """Return "master" or "slave", or "" if the server does not respond."""
         try:

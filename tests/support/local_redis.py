@@ -92,10 +92,11 @@ def start_replica(network, primary, directives=None, name=None):
     return replica
 
 
-def start_sentinels(hosts, primary, name="cache", settings=None):
+def start_sentinels(hosts, primary, name="cache", settings=None, password=PASSWORD):
     """Start a Sentinel on each host and wait until each has discovered the others and the replicas."""
     settings = {"auth-pass": primary.password, "down-after-milliseconds": 2000, **(settings or {})}
     directives = {f"sentinel monitor {name}": f"{primary.endpoint} {len(hosts) // 2 + 1}"}
+    directives["requirepass"] = password
     directives |= {f"sentinel {key} {name}": value for key, value in settings.items()}
     sentinels = [
         _configure_and_start(Sentinel(host), {**directives, "sentinel announce-ip": host.address}) for host in hosts

@@ -96,7 +96,8 @@ class Sentinel:
             port_variable = {"redis_tls_port" if self.host.requires_tls else "redis_port": port}
             host_vars = {**self.vars, "redis_bind": self.vars["redis_sentinel_bind"], **port_variable}
             self._tunnel_instances[port] = instances.Instance(self.name, host_vars)
-        password = self.vars["redis_sentinel_password"] if password is None else password
+        if password is None:
+            password = "" if self.vars["redis_sentinel_anonymous_discovery"] else self.vars["redis_sentinel_password"]
         return self._tunnel_instances[port].redis(password=password, socket_timeout=5)
 
     def pid(self):

@@ -26,12 +26,27 @@ def close_tunnels(pytestconfig):
     suite.close_tunnels(getattr(pytestconfig, "_sentinels", {}))
 
 
+def is_anonymous(sentinel):
+    return sentinel.vars["redis_sentinel_anonymous_discovery"]
+
+
 def test_sentinel_accepts_the_configured_password(sentinel):
     assert sentinel.redis().ping()
 
 
+def test_sentinel_clients_can_only_discover_servers(sentinel):
+    client = sentinel.redis()
+    if client.info("server")["redis_version"].startswith("6.0."):
+        pytest.skip("Sentinel 6.0 has no ACLs")
+    for command in (["PUBLISH", "cistern:probe", "x"], ["SENTINEL", "REMOVE", "cistern:probe"], ["ACL", "WHOAMI"]):
+        with pytest.raises(redis.exceptions.NoPermissionError):
+            client.execute_command(*command)
+
+
 @pytest.mark.parametrize("password", ["", "not the password"])
 def test_sentinel_rejects_missing_or_wrong_password(sentinel, password):
+    if is_anonymous(sentinel):
+        pytest.skip("redis_sentinel_anonymous_discovery is set")
     with pytest.raises(
         (redis.AuthenticationError, redis.ResponseError),
         match="NOAUTH|WRONGPASS|Authentication required|invalid username-password",
@@ -127,6 +142,8 @@ def test_logrotate_keeps_twelve_rotated_sentinel_log_files(sentinel):
 
 @pytest.mark.parametrize("place", LEAK_SOURCES)
 def test_sentinel_password_does_not_leak(sentinel, place):
+    if is_anonymous(sentinel):
+        pytest.skip("redis_sentinel_anonymous_discovery is set")
     # Encode the password so that this test does not expose it in the process list.
     pattern = base64.b64encode(sentinel.vars["redis_sentinel_password"].encode()).decode()
     found = sentinel.host.host.run(

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import privileges
 from messages import Message, extract_messages
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -16,7 +17,12 @@ ENVIRONMENTS = sorted(path.name for path in ROOT.glob("inventories/*") if path.i
 SPEED = {name: [] if name == "production" else [pytest.mark.slow] for name in ENVIRONMENTS}
 EACH_ENVIRONMENT = [pytest.param(name, marks=SPEED[name]) for name in ENVIRONMENTS]
 PLAYBOOKS = sorted(f"playbooks/{path.name}" for path in ROOT.glob("playbooks/*.yml"))
-OWN_PASSWORDS = json.dumps({"redis_password": "not-published-anywhere", "citus_password": "not-published-anywhere"})
+OWN_PASSWORDS = json.dumps(
+    {
+        **{f"{name}_password": f"not-published-{name}" for name in ("redis", "redis_sentinel", "citus")},
+        "redis_users": [{"name": "chat", "rules": "+ping", "password": "not-published-anywhere"}],
+    }
+)
 
 
 @pytest.fixture
@@ -64,6 +70,16 @@ def test_production_inventory_has_a_standby_in_every_citus_group():
     members = [host for group in groups["citus"]["children"].values() for host in group["hosts"].values()]
     assert variables["citus_ha"] and len(groups["citus_etcd"]["hosts"]) == 3
     assert sorted(host.get("citus_group", 0) for host in members) == [0, 0, 1, 1, 2, 2]
+
+
+@pytest.mark.parametrize("environment", ENVIRONMENTS)
+def test_application_has_its_own_user_without_administrative_commands(environment):
+    variables = {}
+    for path in ROOT.glob(f"inventories/{environment}/group_vars/*/*.yml"):
+        variables |= yaml.safe_load(path.read_text(encoding="utf-8")) if path.parent.name in ("app", "cache") else {}
+    [user] = [each for each in variables["redis_users"] if each["name"] == variables["app_env_redis_user"]]
+    assert not privileges.list_admin_commands(user["rules"])
+    assert not privileges.can_announce_primary(user["rules"], True)
 
 
 @pytest.mark.parametrize("environment", EACH_ENVIRONMENT)

@@ -12,10 +12,10 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.validation imp
     format_variable_with_location,
     parse_integer_or_default,
 )
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import users
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import cluster_checks as redis_cluster_checks
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import replication_checks as redis_links
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import users
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import (
     group_by_deployment,
     select_replicated_deployments,

@@ -162,9 +162,9 @@ def find_users_that_can_redirect_sentinels(instance):
         if is_open and not privileges.list_admin_commands(rules):
             yield (
                 f"[ACL_USER_CAN_REDIRECT_SENTINELS] {format_variable_with_location(instance, VARIABLE)}: "
-                f"{user['name']!r} may publish to {privileges.HELLO_CHANNEL}, so it can redirect all clients and obtain "
-                "the Sentinels' password for Redis. End its rules with `-publish` or, from Redis 6.2, with "
-                "`resetchannels` and its own channels, such as `&chat:*`"
+                f"{user['name']!r} may publish to {privileges.HELLO_CHANNEL}, so it can redirect all clients and "
+                "obtain the Sentinels' password for Redis. End its rules with `-publish` or, from Redis 6.2, "
+                "with `resetchannels` and its own channels, such as `&chat:*`"
             )
 
 

@@ -12,6 +12,7 @@ from pathlib import Path
 from unittest import mock
 
 import pytest
+import redis
 import tally_module
 from adopted_inventory import read_host_variables
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
@@ -151,14 +152,14 @@ def test_first_run_keeps_settings_users_and_keys_of_a_standalone_server(network)
     assert not deployment.configure()[0]["changed"]
 
 
-def test_first_run_keeps_settings_keys_and_the_monitor_of_a_sentinel_deployment(network):
+@pytest.mark.parametrize("password", [PASSWORD, pytest.param(None, marks=pytest.mark.slow)], ids=["auth", "anonymous"])
+def test_first_run_keeps_settings_keys_and_the_monitor_of_a_sentinel_deployment(network, password):
     directives = {"save": "900 1", "maxmemory-policy": "volatile-ttl"}
     primary = start_server(network, directives)
     replicas = [start_replica(network, primary, directives | {"replica-priority": number}) for number in (10, 20)]
     servers = [*replicas, primary]
-    sentinels = start_sentinels(
-        [each.host for each in servers], primary, "Legacy.Main", {"down-after-milliseconds": 20000, "parallel-syncs": 2}
-    )
+    settings = {"down-after-milliseconds": 20000, "parallel-syncs": 2}
+    sentinels = start_sentinels([each.host for each in servers], primary, "Legacy.Main", settings, password)
     wait_for(lambda: all(is_healthy(each.client(), "Legacy.Main") for each in sentinels), 60)
     primary.call("SET", "key", "kept")
 
@@ -185,6 +186,9 @@ def test_first_run_keeps_settings_keys_and_the_monitor_of_a_sentinel_deployment(
     assert read_state() == before
     assert [server.call("GET", "key") for server in servers] == ["kept"] * 3
     assert [each.configure(check=True)["steps"] for each in deployment.instances + deployment.sentinels] == [[]] * 6
+    for sentinel in sentinels:
+        with pytest.raises(redis.exceptions.NoPermissionError):
+            sentinel.call("SENTINEL", "REMOVE", "Legacy.Main")
 
 
 def test_first_run_keeps_the_nodes_and_slots_of_a_cluster_created_with_redis_cli(network):

@@ -158,7 +158,8 @@ def test_conversion_does_not_wait_for_a_stopped_sentinel(cache):
 def test_reverts_manual_changes_to_the_client_login(cache, rule):
     sentinel = cache.sentinels[0]
     sentinel.call("ACL", "SETUSER", "default", rule)
-    assert any([sentinel.configure(phase)["changed"] for phase in ("change", "finish")])
+    assert sentinel.observe()["differs"]
+    run_phases(cache, ("change", "finish"))
     assert call(connect(sentinel), "PING")
     for password in (None, "another"):
         with pytest.raises(redis.AuthenticationError):

@@ -93,7 +93,7 @@ def test_switchover_rolls_back_when_the_target_replica_hangs(cache):
                 switch_over_to_replica(
                     cache.describe(),
                     [primary.password],
-                    cache.sentinels[0].password,
+                    cache.sentinels[0].passwords,
                     target.endpoint,
                     freeze_during_pause,
                 )

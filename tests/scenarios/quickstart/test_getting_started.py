@@ -61,9 +61,9 @@ def count_changes_per_run(output):
     return [sum(map(int, re.findall(r"changed=(\d+)", recap))) for recap in recaps]
 
 
-def read_password(home, project):
+def read_password(home, project, name):
     vault = run_shell("ansible-vault view inventory/group_vars/redis/vault.yml", home, home / project)
-    return yaml.safe_load(vault)["vault_redis_password"]
+    return yaml.safe_load(vault)[f"vault_{name}_password"]
 
 
 @pytest.fixture(scope="module")
@@ -85,10 +85,10 @@ def test_quickstart_installs_a_password_protected_server(home):
     dry_run, first_run, second_run, doctor = count_changes_per_run(output)
     assert dry_run and first_run and not second_run and not doctor, output
 
-    password = read_password(home, "redis-project")
+    password = read_password(home, "redis-project", "app")
     assert password not in output
     ssh = shlex.join(["ssh", *SSH_OPTIONS, "{SSH_USER}@{SERVER}".format(**PARAMETERS)])
-    assert "PONG" in run_shell(f"echo {password} | {ssh} redis-cli --askpass ping", home, home)
+    assert "PONG" in run_shell(f"echo {password} | {ssh} redis-cli --user app --askpass ping", home, home)
     assert "NOAUTH" in run_shell(f"{ssh} redis-cli ping", home, home)
 
 
@@ -97,9 +97,12 @@ def test_sentinel_tutorial_ends_with_the_second_host_promoted_to_primary(home):
     first_run, switchover, second_run = count_changes_per_run(output)
     assert first_run and switchover and not second_run, output
 
-    options = {"password": read_password(home, "sentinel-project"), "protocol": 2, "socket_timeout": 30}
+    options, discovery = (
+        {"password": read_password(home, "sentinel-project", name), "protocol": 2, "socket_timeout": 30}
+        for name in ("app", "sentinel")
+    )
     addresses = [(PARAMETERS[f"SERVER{number}"], 26379) for number in (1, 2, 3)]
-    sentinels = Sentinel(addresses, min_other_sentinels=2, sentinel_kwargs=options, **options)
+    sentinels = Sentinel(addresses, min_other_sentinels=2, sentinel_kwargs=discovery, username="app", **options)
     assert sentinels.discover_master("cache") == (PARAMETERS["SERVER2"], 6379)
     primary = sentinels.master_for("cache")
-    assert primary.set("key", "value") and primary.info("replication")["connected_slaves"] == 2
+    assert primary.set("key", "value") and len(sentinels.discover_slaves("cache")) == 2

@@ -53,7 +53,8 @@ def test_changes_passwords_and_settings_without_restart(inventory, all_instances
             assert client.config_get("maxmemory") == {"maxmemory": str(90 * 1024**2)}
             assert client.config_get("slowlog-log-slower-than") == {"slowlog-log-slower-than": "4321"}
             assert instance.pid() == pids[name], "the instance was restarted"
-        assert playbook.run(changed).changed == 0
+        run = playbook.run(changed)
+        assert run.changed == 0 and "[SENTINEL_CLIENTS_UNRESTRICTED]" in run.output
     finally:
         playbook.run()
 

@@ -268,7 +268,7 @@ def test_broken_deployment_does_not_block_changes_to_another_deployment(playbook
     configured = primary.redis().config_get("slowlog-log-slower-than")
     for instance in cache.values():
         instance.redis().config_set("slowlog-log-slower-than", 4321)
-    sentinel = primary.sentinel(seconds=10)
+    sentinel = primary.sentinel_admin(seconds=10)
     for monitor in MONITORS:
         sentinel.execute_command("SENTINEL", "SET", monitor, "parallel-syncs", 7)
     try:

@@ -232,6 +232,25 @@ def test_sentinel_password_in_the_env_file_comes_from_the_first_sentinel_host():
     assert values(*arguments)["REDIS_PASSWORD"] == "of the first"
 
 
+def test_env_file_has_no_sentinel_password_with_anonymous_discovery():
+    arguments = inventory("sentinel")
+    arguments[1]["redis1"]["redis_sentinel_anonymous_discovery"] = "yes"
+    assert values(*arguments)["REDIS_SENTINEL_PASSWORD"] == ""
+
+
+@pytest.mark.parametrize(
+    ("secret", "code"),
+    [("of the Sentinels", "APP_SENTINEL_PASSWORD_SHARED"), ("of the cart", "ACL_ADMIN_PASSWORD_REUSED")],
+)
+def test_env_file_of_an_acl_user_never_contains_the_password_of_another_deployment(secret, code):
+    arguments = inventory("sentinel", app_env_redis_user="cart", app_env_deployment="cache")
+    _host, hostvars, deployments, _baseline = arguments
+    hostvars["redis1"]["redis_users"] = [{"name": "cart", "password": "of the cart"}]
+    hostvars["redis1"]["redis_sentinel_password"] = "of the Sentinels"
+    deployments["sessions"], hostvars["other"] = {"nodes": [{"host": "other"}]}, {"redis_password": secret}
+    assert collect_errors(arguments) == [Message(code, "sessions")]
+
+
 def test_env_file_lists_all_nodes_in_cluster_mode():
     arguments = inventory("cluster")
     ends = "10.0.0.1:6379,10.0.0.2:6379,10.0.0.3:6379"

@@ -65,8 +65,14 @@ def test_sentinel_without_bind_gets_wildcards_that_it_keeps_in_its_file():
     assert adopt().hosts["old1"]["redis_sentinel_bind"] == ["0.0.0.0", "-::"]
 
 
-def test_sentinel_without_password_does_not_silently_get_that_of_the_servers():
+def test_sentinel_without_password_keeps_anonymous_discovery():
     adopted = adopt(**{name: {"sentinel": {"password": ""}} for name in ("old1", "old2", "old3")})
+    assert (adopted.notes, adoption.validate_variables(adopted)) == ([], [])
+    assert adopted.hosts["old1"]["redis_sentinel_anonymous_discovery"] is True
+
+
+def test_sentinel_6_0_without_password_does_not_silently_get_that_of_the_servers():
+    adopted = adopt(**{name: {"sentinel": {"password": "", "version": "6.0.16"}} for name in ("old1", "old2", "old3")})
     assert Message("VAR_PASSWORD_TOO_SHORT", "redis_sentinel_password") in adoption.validate_variables(adopted)
 
 

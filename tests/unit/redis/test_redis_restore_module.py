@@ -20,7 +20,7 @@ from messages import Message, raises
 NOON = 1795867200  # 2026-11-28 12:00 UTC
 R1, R2 = "192.0.2.11 6379", "192.0.2.12 6379"
 S1 = "192.0.2.11 26379"
-SECRETS = {"password": "geheim-one", "sentinel_password": "geheim-two"}
+SECRETS = {"password": "geheim-one", "sentinel_passwords": ["geheim-two"]}
 
 # -- Module
 
@@ -111,7 +111,7 @@ def module(monkeypatch, tmp_path):
         with pytest.raises(ModuleExit) as ended:
             redis_restore.main()
         [result] = ended.value.args
-        assert not [secret for secret in SECRETS.values() if secret in str(result)]
+        assert "geheim" not in str(result)
         return result
 
     return run

@@ -9,7 +9,7 @@ import copy
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import apply as redis_sentinel_apply
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf, logins
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.describe import (
     build_diffs,
     describe_pending_restart,
@@ -30,10 +30,8 @@ CONTENT = """# Written by Cistern
 bind 127.0.0.1 10.0.0.1
 port 26379
 protected-mode yes
-requirepass sesame
 dir /var/lib/redis
 logfile /var/log/redis/redis-sentinel.log
-sentinel sentinel-pass sesame
 sentinel announce-ip 10.0.0.1
 sentinel announce-port 26379
 sentinel resolve-hostnames no
@@ -54,6 +52,7 @@ def usual():
         "conf": file,
         "files": [drop_in, hook],
         "password": "sesame",
+        "admin_password": "secret",
         "forget": False,
         "failed_hosts": [],
         "retired": [],
@@ -76,10 +75,11 @@ def usual():
         "version": "7.0.15",
         "running_version": "7.0.15",
         "settings": parsed["settings"],
-        "own": {**conf.GLOBAL_DEFAULTS, **parsed["own"]},
+        "own": {**conf.GLOBAL_DEFAULTS, **parsed["own"], "sentinel-user": "cistern-admin", "sentinel-pass": "secret"},
         "monitors": {"cache": {**conf.DEFAULTS, **OPTIONS, "quorum": "2", "auth-pass": "open", "flags": "master"}},
-        "passwords": [HASH],
-        "passwords_on_disk": [HASH],
+        "client": {"passwords": [HASH], "access": "discovery"},
+        "admin": {"passwords": [conf.hash_password("secret")], "access": "full"},
+        "peers": [],
         "knows": {"cache": {"replica": ["10.0.0.2 6379"], "sentinel": ["10.0.0.2 26379"]}},
         "open": [],
         "expected": {"cache": {"replica": ["10.0.0.1 6379", "10.0.0.2 6379"], "sentinel": ["10.0.0.2 26379"]}},
@@ -247,7 +247,15 @@ def test_auth_pass_value_is_masked_in_the_sentinel_log_and_other_lines_are_uncha
 def test_omits_sentinel_directives_that_redis_6_0_does_not_support():
     assert conf.adapt_to_version(CONTENT, "7.0.15") == CONTENT
     old = conf.adapt_to_version(CONTENT, "6.0.16")
-    assert "sentinel announce-ip" in old and "sentinel-pass" not in old and "hostnames" not in old
+    assert "sentinel announce-ip" in old and "hostnames" not in old
+
+
+@pytest.mark.parametrize("installed", ["6.0.16", "7.0.15"])
+def test_sentinel_6_0_restarts_with_one_login_for_clients_and_peers(installed):
+    want, have = usual()
+    have |= {"running_version": "6.0.16", "version": installed}
+    [line] = logins.format_config_lines({**want, "password": "a\\b"}, have)
+    assert conf.parse_config(line)["passwords"] == [conf.hash_password("a\\b")]
 
 
 @pytest.mark.parametrize(
@@ -299,10 +307,10 @@ def test_sentinel_conf_diff_masks_passwords():
         [found] = build_diffs([{"do": do, "path": want["conf"]["path"]}], want, have)
         assert (found["before_header"], found["before"]) == (want["conf"]["path"], conf.mask_secrets(REWRITTEN))
         assert found["after"] == conf.mask_secrets(
-            conf.update_config(REWRITTEN, CONTENT, want["deployments"], want["hooks"])
+            conf.update_config(REWRITTEN, logins.build_config(want, have), want["deployments"], want["hooks"])
         )
     # No diff once the file is up to date.
-    have["text"] = conf.update_config(REWRITTEN, CONTENT, want["deployments"], want["hooks"])
+    have["text"] = conf.update_config(REWRITTEN, logins.build_config(want, have), want["deployments"], want["hooks"])
     assert build_diffs([{"do": "restart"}], want, have) == []
 
 
@@ -316,7 +324,7 @@ def test_initial_sentinel_conf_diff_includes_monitors():
     ]
     [found] = build_diffs([step], want, have)
     assert found["before"] == "" and "sentinel monitor cache 10.0.0.2 6379 2\n" in found["after"]
-    assert "sesame" not in found["after"] and "sentinel auth-pass cache (hidden)\n" in found["after"]
+    assert "secret" not in found["after"] and "sentinel auth-pass cache (hidden)\n" in found["after"]
 
 
 def test_sentinel_diff_includes_auxiliary_files_that_are_written_or_removed():

@@ -98,7 +98,7 @@ def test_topology_discovery_from_a_non_member_host_queries_every_redis_server_an
     deployment = {"name": "cache", "me": None, "nodes": [node], "sentinels": [{**node, "port": 26379}]}
     monkeypatch.setattr(topology, "query_instance_state", lambda _node, passwords: {"asked with": passwords})
     monkeypatch.setattr(topology, "query_sentinel_state", lambda _each, name, passwords: {name: passwords})
-    assert topology.query_deployment_state(deployment, ["one", "other"], "new") == {
+    assert topology.query_deployment_state(deployment, ["one", "other"], ["new"]) == {
         "nodes": {"10.0.0.1 6379": {"asked with": ["one", "other"]}},
         "sentinels": {"10.0.0.1 26379": {"cache": ["new", "one", "other"]}},
     }

@@ -2,6 +2,7 @@
 # The example application, examples/chat. Its session key is a throwaway, like the lab's passwords.
 app_example: true
 app_env_deployment: cache
+app_env_redis_user: chat
 app_env_owner: chat
 app_env_group: chat
 app_env_restart: chat.service

@@ -4,3 +4,11 @@ redis_deployment: cache
 redis_mode: sentinel
 # Sentinel cannot store a password that contains spaces or quotes.
 redis_password: 'lab-only#1\für$dich{}'
+# Clients use this password to discover the primary.
+redis_sentinel_password: 'lab-only#6\für$die{Sentinels}'
+# The application's login. It can use the cache keys, and cannot administer Redis.
+redis_users:
+  - name: chat
+    cache: true
+    rules: +eval +scan
+    password: 'lab "only" #7 \ it''s für den Chat'

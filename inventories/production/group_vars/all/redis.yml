@@ -1,6 +1,8 @@
 ---
 # redis_config overrides the baseline for all of production, in redis.conf syntax.
 redis_password: "{{ vault_redis_password }}"
+# Clients use this password to discover the primary.
+redis_sentinel_password: "{{ vault_redis_sentinel_password }}"
 redis_package_hold: true
 redis_config:
   slowlog-log-slower-than: 5000

@@ -69,7 +69,7 @@ def describe_step(step: Step) -> str:
     messages = {
         "accept": "[SENTINEL_ADD_PASSWORD] accept the new Sentinel password in addition to the old one",
         "accept only": "[SENTINEL_REMOVE_OLD_PASSWORDS] remove the old Sentinel passwords",
-        "admin": "[SENTINEL_SET_ADMIN] let cistern-admin log in with all permissions and the new administrator password",
+        "admin": "[SENTINEL_SET_ADMIN] let cistern-admin log in with all permissions and its new password",
         "admin only": "[SENTINEL_REMOVE_OLD_ADMIN_PASSWORDS] remove the old passwords of cistern-admin",
         "restrict": "[SENTINEL_RESTRICT_CLIENTS] allow the Sentinel's user default only to discover servers",
         "share": "[SENTINEL_SHARE_LOGIN] give the Sentinel's user default all permissions, which Sentinel 6.0 needs",

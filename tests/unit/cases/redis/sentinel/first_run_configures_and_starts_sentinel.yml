@@ -8,8 +8,7 @@ have:
   settings: {}
   monitors: {}
   knows: {}
-  passwords: []
-  passwords_on_disk: []
+  client: {passwords: []}
 steps:
   - [FILE_WRITE, /etc/x.d/cistern.conf]
   - UNIT_DAEMON_RELOAD

@@ -9,4 +9,5 @@ steps:
   - [UNIT_RESTART, redis-sentinel.service, [version, 6.0.16, 7.0.15]]
 phases: [restart]
 notes:
+  - [SENTINEL_CLIENTS_UNRESTRICTED, redis_sentinel_password]
   - [SENTINEL_ACL_UNSUPPORTED, 6.0.16, cistern-exporter]

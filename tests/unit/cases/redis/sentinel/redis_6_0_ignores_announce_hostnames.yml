@@ -5,3 +5,5 @@ have:
   own: {sentinel-pass: '', announce-hostnames: 'yes'}
   settings: {bind: [10.0.0.1, 127.0.0.1]}
 steps: []
+notes:
+  - [SENTINEL_CLIENTS_UNRESTRICTED, redis_sentinel_password]

@@ -1,6 +1,5 @@
 have:
-  passwords: [0ld]
-  passwords_on_disk: [0ld]
+  client: {passwords: [0ld]}
   settings: {logfile: [/var/log/old.log]}
 steps:
   - SENTINEL_ADD_PASSWORD

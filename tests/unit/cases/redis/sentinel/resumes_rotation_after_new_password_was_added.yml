@@ -1,7 +1,7 @@
 # A run was interrupted after the first phase.
 have:
-  passwords: [0ld, d0c04f4b1951e4aeaaec8223ed2039e542f3aae805a6fa7f6d794e5afff5d272]
-  passwords_on_disk: [0ld]
+  client: {passwords: [0ld, d0c04f4b1951e4aeaaec8223ed2039e542f3aae805a6fa7f6d794e5afff5d272]}
+  users_on_disk: false
   own: {sentinel-pass: old}
 steps:
   - [SENTINEL_FLUSH_CONFIG, /etc/redis/sentinel.conf]

@@ -1,7 +1,6 @@
 # A run was interrupted before the last phase.
 have:
-  passwords: [d0c04f4b1951e4aeaaec8223ed2039e542f3aae805a6fa7f6d794e5afff5d272, 0ld]
-  passwords_on_disk: [d0c04f4b1951e4aeaaec8223ed2039e542f3aae805a6fa7f6d794e5afff5d272, 0ld]
+  client: {passwords: [d0c04f4b1951e4aeaaec8223ed2039e542f3aae805a6fa7f6d794e5afff5d272, 0ld]}
 steps:
   - SENTINEL_REMOVE_OLD_PASSWORDS
 phases: [finish]

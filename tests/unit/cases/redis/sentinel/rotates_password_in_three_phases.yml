@@ -1,7 +1,9 @@
-have: {passwords: [0ld], passwords_on_disk: [0ld], own: {sentinel-pass: old}}
+have: {client: {passwords: [0ld]}, admin: {passwords: [0ld]}, own: {sentinel-pass: old}}
 steps:
+  - SENTINEL_SET_ADMIN
   - SENTINEL_ADD_PASSWORD
   - [SENTINEL_SET_CONFIG, [sentinel-pass, (hidden), (hidden)]]
   - SENTINEL_REMOVE_OLD_PASSWORDS
+  - SENTINEL_REMOVE_OLD_ADMIN_PASSWORDS
 phases: [change, rotate, finish]
 observed: []

@@ -5,12 +5,10 @@ want:
       bind 127.0.0.1 10.0.0.1
       port 0
       protected-mode yes
-      requirepass sesame
       dir /var/lib/redis
       logfile /var/log/redis/redis-sentinel.log
       tls-port 27379
       tls-replication yes
-      sentinel sentinel-pass sesame
       sentinel announce-ip 10.0.0.1
       sentinel announce-port 27379
       sentinel resolve-hostnames no

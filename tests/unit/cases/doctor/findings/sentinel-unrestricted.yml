@@ -1,0 +1,14 @@
+fires:
+  have:
+    redis2:
+      sentinel:
+        unrestricted: true
+  findings:
+    - redis2 sentinel-unrestricted
+  finding:
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml
+quiet:
+  have:
+    redis2:
+      sentinel:
+        unrestricted: false

@@ -1,0 +1,13 @@
+common:
+  redis_password: long.enough.for.all
+  redis_mode: sentinel
+  redis_version: "6.2"
+  redis_users:
+    - {name: events, rules: '+@pubsub', password: another.long.enough}
+    - {name: chat, rules: 'resetchannels &chat:* +@pubsub', password: another.long.enough}
+hosts:
+  a: {machine: 10.0.0.1}
+  b: {machine: 10.0.0.2}
+  c: {machine: 10.0.0.3}
+warnings:
+  - [ACL_USER_CAN_REDIRECT_SENTINELS, redis_users, events]

@@ -1,3 +1,0 @@
-have: {passwords_on_disk: [0ld]}
-steps:
-  - [SENTINEL_FLUSH_CONFIG, /etc/redis/sentinel.conf]

@@ -1,0 +1,36 @@
+"""No login of an application or a local service leads to an administrator's."""
+
+import pytest
+from ansible_collections.cistern.core.plugins.plugin_utils.cache import acl_rules
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import privileges, schema, users
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
+from messages import Message
+
+
+@pytest.mark.parametrize(
+    ("user", "expected"),
+    [
+        (None, [Message("APP_REDIS_ADMIN_LOGIN", "app_env_redis_user", "cache", "[app1]")]),
+        ("wide", [Message("APP_REDIS_ADMIN_LOGIN", "wide", "CONFIG GET", "REPLICAOF", "[app1]")]),
+        ("narrow", []),
+    ],
+)
+def test_warns_if_an_application_gets_an_administrative_login(user, expected):
+    declared = [{"name": "wide", "rules": "~* +@all"}, {"name": "narrow", "rules": "~* +@all -@admin"}]
+    instance = Instance("a", ("a", 22), {"redis_users": declared}, {}, {}, **schema.load_default_redis_settings())
+    applications = {"app1": {"app_env_redis_user": user}}
+    assert list(users.find_applications_with_admin_access({"cache": [instance]}, applications)) == expected
+
+
+@pytest.mark.parametrize("rules", [acl_rules.build_application_rules({}, True), acl_rules.WARMING])
+def test_cache_users_cannot_become_administrators_on_any_version(rules):
+    assert not privileges.list_admin_commands(rules) and not privileges.can_announce_primary(rules, True)
+
+
+def test_deployments_that_share_sentinels_indirectly_have_one_sentinel_administrator():
+    hosts = {"a": "12", "b": "23", "c": "34", "d": "56"}
+    deployments = [{"name": name, "sentinels": [{"host": host} for host in text]} for name, text in hosts.items()]
+    groups = [users.select_deployments_sharing_sentinels(each, deployments) for each in deployments]
+    assert ["".join(sorted(each["name"] for each in group)) for group in groups] == ["abc", "abc", "abc", "d"]
+    passwords = [users.derive_sentinel_admin_password(each) for each in ("xy", "yxx", "x", "y")]
+    assert passwords[0] == passwords[1] and len({*passwords}) == 3
