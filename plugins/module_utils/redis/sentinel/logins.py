@@ -32,7 +32,7 @@ _DISCOVERY_RULES = (
     "+client|getname +client|setname +sentinel|get-master-addr-by-name +sentinel|master +sentinel|masters "
     "+sentinel|replicas +sentinel|slaves +sentinel|sentinels +sentinel|myid +sentinel|ckquorum"
 )
-_VALKEY_8_RULES = "+client|capa +sentinel|get-primary-addr-by-name +sentinel|primary +sentinel|primaries"
+_VALKEY_8_RULES = "+sentinel|get-primary-addr-by-name +sentinel|primary +sentinel|primaries"
 STEPS = ("admin", "admin only", "accept", "accept only", "restrict", "share")
 
 
