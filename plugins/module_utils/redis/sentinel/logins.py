@@ -30,16 +30,20 @@ FULL_RULES = ("~*", "&*", "+@all")
 _DISCOVERY_RULES = (
     "&* +auth +hello +ping +role +info +command +subscribe +unsubscribe +psubscribe +punsubscribe +client|id "
     "+client|getname +client|setname +sentinel|get-master-addr-by-name +sentinel|master +sentinel|masters "
-    "+sentinel|replicas +sentinel|slaves +sentinel|sentinels +sentinel|myid +sentinel|ckquorum"
+    "+sentinel|replicas +sentinel|sentinels +sentinel|myid +sentinel|ckquorum"
 )
 _VALKEY_8_RULES = "+sentinel|get-primary-addr-by-name +sentinel|primary +sentinel|primaries"
 STEPS = ("admin", "admin only", "accept", "accept only", "restrict", "share")
 
 
 def list_discovery_rules(version: str) -> list[str]:
-    """Return the ACL rules of `default`. A Sentinel does not start if a rule names a command that it lacks."""
+    """Return the ACL rules of `default`. A Sentinel does not start if a rule names a command that it lacks.
+
+    The versions are from src/commands/*.json of each release.
+    """
     series = redis_server.parse_major_minor_version(version or "0.0")
-    rules = [_DISCOVERY_RULES, "+client|setinfo" if series >= [7, 2] else ""]
+    rules = [_DISCOVERY_RULES, "" if version == "7.0.0" else "+sentinel|slaves"]
+    rules += ["+client|setinfo"] if series >= [7, 2] else []
     rules += [_VALKEY_8_RULES] if flavors.LOCAL == flavors.VALKEY and series >= [8, 0] else []
     return " ".join(rules).split()
 
