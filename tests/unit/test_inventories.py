@@ -76,7 +76,7 @@ def test_production_inventory_has_a_standby_in_every_citus_group():
 def test_application_has_its_own_user_without_administrative_commands(environment):
     variables = {}
     for path in ROOT.glob(f"inventories/{environment}/group_vars/*/*.yml"):
-        variables |= yaml.safe_load(path.read_text(encoding="utf-8")) if path.parent.name in ("app", "cache") else {}
+        variables |= yaml.safe_load(path.read_text(encoding="utf-8")) if path.name != "vault.yml" else {}
     [user] = [each for each in variables["redis_users"] if each["name"] == variables["app_env_redis_user"]]
     assert not privileges.list_admin_commands(user["rules"])
     assert not privileges.can_announce_primary(user["rules"], True)

@@ -247,3 +247,23 @@ def test_user_that_may_publish_on_an_instance_obtains_the_password(network):
         connection, _address = listener.accept()
         with connection:
             assert cache.instances[0].password.encode() in connection.recv(4096)
+
+
+@pytest.mark.slow
+def test_user_that_may_replicate_obtains_the_password(network):
+    """A documented limit: the backup job has these permissions."""
+    users = [{"name": "copy", "rules": "+sync +replconf", "password": "the-backup-job's-own"}]
+    cache = SentinelDeployment(network, redis_users=users).converge().wait_until_healthy()
+    with (
+        socket.create_server((f"{network.prefix}.200", 0)) as listener,
+        socket.create_connection((cache.primary.address, cache.primary.port), 60) as replica,
+    ):
+        listener.settimeout(60)
+        announce = "REPLCONF ip-address {} listening-port {}".format(*listener.getsockname())
+        replica.sendall(f'AUTH copy "{users[0]["password"]}"\r\n{announce}\r\n'.encode())
+        with replica.makefile("rb") as replies:
+            assert [replies.readline(), replies.readline()] == [b"+OK\r\n"] * 2
+        replica.sendall(b"SYNC\r\n")
+        connection, _address = listener.accept()
+        with connection:
+            assert cache.instances[0].password.encode() in connection.recv(4096)

@@ -52,7 +52,7 @@ def parse_login(rules: str, discovery: str = "") -> Login:
     """Parse a user's normalized ACL rules, which are "" if the user is absent.
 
     `discovery` is the normalized form of `on` and list_discovery_rules(). If it is "", any user qualifies whose rules
-    allow single commands other than PUBLISH.
+    start from -@all and do not add PUBLISH.
     """
     words = rules.split()
     passwords = [word.lstrip("#") for word in words if word[0] == "#" or word == conf.NO_PASSWORD]
