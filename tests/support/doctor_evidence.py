@@ -189,6 +189,7 @@ def make_healthy_deployment():
                 "placements": {"0": "102008 102009"},
                 "sole_copies": {"0": 2},
                 "shard_tables": "102008 102009",
+                "is_rebalancing": False,
             },
             "endpoints": {"192.0.2.15 5432": {"connects": True}},
             "certificates": {"/etc/ssl/cistern-citus/node.crt": {"exists": True, "ends": 1000000 + 300 * 86400}},

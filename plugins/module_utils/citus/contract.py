@@ -62,12 +62,14 @@ class Metadata(typing.TypedDict):
     group: int
     # {address, port, group, id, synced} for each row of pg_dist_node.
     nodes: list[dict]
-    # {group: shard IDs}, on the coordinator only.
+    # {group: shard IDs}. A worker reports only its own group.
     placements: dict[str, str]
     # {group: number of shards that have no other placement}
     sole_copies: dict[str, int]
     # IDs of the shard tables that exist on this node.
     shard_tables: str
+    # Whether a background job moves shards. Only the coordinator has such jobs.
+    is_rebalancing: bool
 
 
 class Cluster(Server):

@@ -19,7 +19,9 @@ METADATA_QUERY = """SELECT pg_catalog.json_build_object(
         FROM pg_catalog.pg_dist_node WHERE noderole::pg_catalog.text OPERATOR(pg_catalog.=) 'primary') n),
     'placements', (SELECT coalesce(pg_catalog.json_object_agg(groupid, ids), '{}') FROM (
         SELECT groupid, pg_catalog.string_agg(shardid::pg_catalog.text, ' ') AS ids FROM pg_catalog.pg_dist_placement
-        WHERE own.groupid OPERATOR(pg_catalog.=) 0 GROUP BY 1) p),
+        WHERE own.groupid OPERATOR(pg_catalog.=) ANY (ARRAY[0, groupid]) GROUP BY 1) p),
+    'is_rebalancing', EXISTS (SELECT FROM pg_catalog.pg_dist_background_job
+        WHERE state::pg_catalog.text OPERATOR(pg_catalog.=) ANY ('{scheduled,running,cancelling,failing}')),
     'sole_copies', (SELECT coalesce(pg_catalog.json_object_agg(groupid, shards), '{}') FROM (
         SELECT groupid, pg_catalog.count(*) AS shards FROM (
             SELECT pg_catalog.min(groupid) AS groupid FROM pg_catalog.pg_dist_placement
@@ -29,7 +31,14 @@ METADATA_QUERY = """SELECT pg_catalog.json_build_object(
         FROM pg_catalog.pg_type WHERE typtype OPERATOR(pg_catalog.=) 'c')
 ) FROM pg_catalog.pg_dist_local_group own"""
 # A node without a database cluster, the database or the extension.
-EMPTY: Metadata = {"group": 0, "nodes": [], "placements": {}, "sole_copies": {}, "shard_tables": ""}
+EMPTY: Metadata = {
+    "group": 0,
+    "nodes": [],
+    "placements": {},
+    "sole_copies": {},
+    "shard_tables": "",
+    "is_rebalancing": False,
+}
 RESTORE = (
     "Restore the cluster to a restore point from before the loss with playbooks/citus_restore.yml. "
     "docs/citus-recovery.md has the steps, with and without a backup."
@@ -127,8 +136,12 @@ def _check_unregistered_worker(worker: Member, cluster: Metadata) -> Risk | None
 
 
 def _check_for_missing_shards(member: Member, cluster: Metadata) -> Risk | None:
-    expected = cluster["placements"].get(str(member.metadata["group"]), "").split()
-    missing = sorted(set(expected) - set(member.metadata["shard_tables"].split()), key=int)
+    group = str(member.metadata["group"])
+    expected = set(cluster["placements"].get(group, "").split())
+    if cluster["is_rebalancing"]:
+        # The nodes share no snapshot, so a shard may have moved between the queries.
+        expected &= set(member.metadata["placements"].get(group, "").split())
+    missing = sorted(expected - set(member.metadata["shard_tables"].split()), key=int)
     if not missing:
         return None
     return Risk(

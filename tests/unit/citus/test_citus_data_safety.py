@@ -23,7 +23,7 @@ def member(group, addresses=HOSTS, **changes):
         {"address": name, "port": 5432, "group": n, "id": n + 1, "synced": True} for n, name in enumerate(addresses)
     ]
     shards = {"placements": PLACEMENTS, "sole_copies": {"1": 2, "2": 2}, "shard_tables": PLACEMENTS.get(str(group), "")}
-    return {"group": group, "nodes": nodes, **shards, **changes}
+    return {"group": group, "nodes": nodes, "is_rebalancing": False, **shards, **changes}
 
 
 def check(changes, operation="converge", confirm=(), absent=()):
@@ -73,6 +73,14 @@ def test_missing_shard_blocks_maintenance_operations_but_not_provisioning():
     damaged = {"w1": member(1, shard_tables="1 2")}
     assert check(damaged) == check(damaged, "maintenance", absent=HOSTS) == ([], [])
     assert check(damaged, "maintenance")[0] == [Message("CITUS_SHARDS_MISSING", "w1", 3)]
+
+
+def test_shard_that_a_rebalance_moves_while_the_nodes_are_read_is_not_missing():
+    moved, rebalancing = member(1, shard_tables="1 2", placements={"1": "1 2"}), member(0, is_rebalancing=True)
+    assert check({"c": rebalancing, "w1": moved}, "maintenance") == ([], [])
+    missing = [Message("CITUS_SHARDS_MISSING", "w1", 3)]
+    assert check({"w1": moved}, "maintenance")[0] == missing
+    assert check({"c": rebalancing, "w1": member(1, shard_tables="1 2")}, "maintenance")[0] == missing
 
 
 def assess(want, have, *confirm):
