@@ -48,7 +48,9 @@ security:
   - >-
     The keys of packages.redis.io and apt.postgresql.org are pinned, and the next run replaces the key that Redis has revoked. Other keys need
     HTTPS, a file on the controller, or ``fingerprints`` (``APT_KEY_INSECURE``).
+  - The owner of the Citus database can no longer have backup jobs, restores or user management run its functions as the superuser.
   - Runs and the doctor warn about exporters that neither systemd's IP filter nor the firewall protects (``MONITORING_EXPORTER_EXPOSED``).
+  - >-
     The Sentinel password in an application's ``.env`` allows only discovery on Redis 6.2 and later. It used to allow every command, with which a
     client could obtain ``redis_password``. Cistern and the Sentinels log in as ``cistern-admin`` (``redis_sentinel_admin_password``), and so must
     scripts that change a Sentinel. The next run converts existing Sentinels without a restart. ``redis_sentinel_anonymous_discovery`` allows

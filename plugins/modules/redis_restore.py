@@ -160,9 +160,7 @@ def list_or_restore_backups(module):
     # An interrupted restore resumes with the same backup, which may no longer be the latest.
     resumed_id = (have["journal"] or {}).get("snapshot") if params["backup"] == "latest" else None
     if params["listings"] is None:
-        snapshot = programs.run_backup_operation("list", {"from": resumed_id or params["backup"], "source": source})[
-            "snapshot"
-        ]
+        snapshot = select_backup(programs, resumed_id or params["backup"], source)
     else:
         snapshot = select_backup_from_all_hosts(params, resumed_id or params["backup"], servers.hosts)
     if "parts" in snapshot:
@@ -201,6 +199,15 @@ def list_or_restore_backups(module):
     )
 
 
+def remove_path(snapshot):
+    """Return a listed backup without `path`. The job's user writes the listing, and must not choose a file for root."""
+    return {key: value for key, value in snapshot.items() if key != "path"}
+
+
+def select_backup(programs, selector, source):
+    return remove_path(programs.run_backup_operation("list", {"from": selector, "source": source})["snapshot"])
+
+
 def select_backup_from_all_hosts(params, selector, hosts):
     """Select the backup to restore from the repositories of all hosts in the deployment.
 
@@ -213,7 +220,7 @@ def select_backup_from_all_hosts(params, selector, hosts):
             f"[RESTORE_MEMBER_NOT_LISTED] this run did not read the backup repository on {', '.join(missing)}, which "
             "may contain a newer backup; include all hosts of the deployment in the run, or select a backup by its ID"
         )
-    snapshot = listing.select_backup(listing.merge_backup_listings(params["listings"], me), selector)
+    snapshot = remove_path(listing.select_backup(listing.merge_backup_listings(params["listings"], me), selector))
     if snapshot["stored_on"] == me:
         return snapshot
     name = urllib.parse.quote(f"{snapshot['id']}-{snapshot.get('moment', 0)}", safe="")
@@ -249,9 +256,7 @@ def restore_cluster(module, programs, source, started):
         "name": deployment["name"],
         "me": deployment["me"],
         "hosts": nodes.hosts,
-        "snapshot": programs.run_backup_operation("list", {"from": resumed_id or params["backup"], "source": source})[
-            "snapshot"
-        ],
+        "snapshot": select_backup(programs, resumed_id or params["backup"], source),
         "include_patterns": params["include_patterns"],
         "exclude_patterns": params["exclude_patterns"],
         "source": source,

@@ -49,6 +49,20 @@ def build_session_options():
     return f"{os.environ.get('PGOPTIONS', '')} -c search_path=pg_catalog".strip()
 
 
+def restrict_remote_query(query: str) -> str:
+    """Wrap a query for one value, so that Citus runs it on another node with only the built-in functions and operators.
+
+    Citus opens a new superuser session, which has the database owner's search_path, and accepts only one statement.
+    query_to_xml() parses `query` after set_config() has changed the search_path.
+    """
+    restrict = "pg_catalog.set_config('search_path', 'pg_catalog', true)"
+    text = f"CASE WHEN {restrict} IS NOT NULL THEN $query${query}$query$ END"
+    return (
+        f"SELECT value FROM XMLTABLE('/row' PASSING pg_catalog.query_to_xml({text}, false, true, '') "
+        "COLUMNS value pg_catalog.text PATH '*')"
+    )
+
+
 def strip_public_schema(name):
     """Return a table name without the `public` schema."""
     return name.removeprefix("public.")

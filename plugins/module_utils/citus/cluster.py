@@ -200,7 +200,7 @@ def _query_nodes(connection, endpoints, query) -> dict[str, tuple[bool, str]]:
         (
             [split_endpoint(endpoint)[0] for endpoint in unique],
             [split_endpoint(endpoint)[1] for endpoint in unique],
-            [query] * len(unique),
+            [citus_sql.restrict_remote_query(query)] * len(unique),
         ),
     )
     return {f"{row['node_name']} {row['node_port']}": (row["success"], row["result"]) for row in found}

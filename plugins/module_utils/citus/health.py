@@ -66,3 +66,10 @@ def find_failed_connections(connection, hosts) -> list[str]:
         for source, target, row in zip(names["source"], names["target"], rows)
         if row["result"] is not True
     ]
+
+
+def find_missing_data(connection) -> list[str]:
+    """Return a message, without a remedy, for each node that lacks shards or holds another node's data."""
+    nodes = citus_cluster.read_nodes(connection)
+    metadata = citus_cluster.read_metadata_of_all_nodes(connection, nodes, citus_cluster.probe_nodes(connection, nodes))
+    return [risk.loss for risk in citus_cluster.find_nodes_with_lost_or_foreign_data(metadata, {})]

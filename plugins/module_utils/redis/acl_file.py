@@ -236,8 +236,12 @@ def replace_managed_users(text, users, former=()):
 
 def check_file_mode(path):
     """Return a warning if the file is world-readable: its hashes allow offline password guessing."""
-    mode = fs.stat(path).st_mode
-    remedy = shlex.join(["chmod", "o=", path])
+    found = fs.stat(path)
+    mode = found.st_mode
+    # As root, chmod would follow a link that the owner puts in the file's place.
+    remedy = shlex.join(
+        ["setpriv", f"--reuid={found.st_uid}", f"--regid={found.st_gid}", "--clear-groups", "chmod", "o=", path]
+    )
     return (
         [f"[ACL_FILE_WORLD_READABLE] {path} contains password hashes and is world-readable. Run: {remedy}"]
         if mode & 0o007

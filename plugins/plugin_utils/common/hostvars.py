@@ -328,14 +328,14 @@ class HostVariables(Mapping):
 
 
 def _reject_facts_that_replace_variables(host, raw, registered):
-    """Raise AnsibleError if a fact has become the value of a variable that the roles use.
+    """Raise AnsibleError if a fact has the name of a variable that the roles use.
 
     Any module result can contain facts, and by default they override the inventory. A compromised host could thus
     choose paths on the controller, or confirm a risk.
     """
+    # Only the names are reliable: a second fact with the prefix ansible_ replaces the value in `ansible_facts`.
     facts = raw.get("ansible_facts") or {}
-    names = [name for name in facts if name in raw and name not in registered and _is_used_by_roles(name)]
-    if names := [name for name in names if raw[name] == facts[name]]:
+    if names := [name for name in facts if name in raw and name not in registered and _is_used_by_roles(name)]:
         raise AnsibleError(
             f"[VAR_SET_BY_HOST] {host} returned facts that replace the variables {sorted(names)}. The host may be "
             "compromised. If a task of yours sets these facts, rename them and rerun with --flush-cache"

@@ -52,6 +52,7 @@
   community.postgresql.postgresql_ext:
     name: "{{ __citus_name }}"
     cascade: true
+    schema: public  # With cascade, PostgreSQL prefers the schema that an extension requires.
     login_db: "{{ citus_database }}"
     login_unix_socket: "{{ __citus_node.socket_dir }}"
     login_port: "{{ citus_port }}"

@@ -83,7 +83,7 @@
                 SELECT pg_catalog.json_build_object('server', pg_catalog.current_setting('server_version'),
                   'library', pg_catalog.split_part(pg_catalog.citus_version(), ' on ', 1),
                   'extensions', (SELECT pg_catalog.json_object_agg(extname, extversion ORDER BY extname) FROM pg_catalog.pg_extension
-                    WHERE pg_catalog.starts_with(extname::text, 'citus')))
+                    WHERE pg_catalog.starts_with(extname::pg_catalog.text, 'citus')))
               $$) JOIN pg_catalog.pg_dist_node USING (nodeid)
             login_db: "{{ citus_database }}"
             login_unix_socket: "{{ __citus_node.socket_dir }}"

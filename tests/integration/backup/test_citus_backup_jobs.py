@@ -19,7 +19,7 @@ from ansible_collections.cistern.core.plugins.module_utils.backup.citus import (
 )
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup, restore
-from local_citus import DATABASE, LocalCitus, create_node_template
+from local_citus import APPLICATION, DATABASE, LocalCitus, create_node_template
 from local_postgres import OS_USER
 from messages import Message, raises
 
@@ -123,6 +123,29 @@ def test_backup_verification_loads_no_library_that_the_backup_names(cluster):
     with contextlib.suppress(BackupFailed):
         run_job(cluster, coordinator, "verify")
     assert not marker.exists()
+
+
+def test_jobs_run_no_code_of_the_application_as_the_superuser(cluster):
+    """The owner overloads an operator, masks a built-in one, and has the planner evaluate an index expression."""
+    coordinator, marker = cluster.coordinator, cluster.coordinator.directory / "marker-of-application"
+    coordinator.sql(f"""SET citus.enable_ddl_propagation = off; SET ROLE {APPLICATION};
+        CREATE FUNCTION mark() RETURNS int LANGUAGE plpgsql AS $$ BEGIN
+            IF pg_catalog.current_setting('is_superuser')::bool THEN COPY (SELECT) TO '{marker}'; END IF;
+            RETURN 1; END $$;
+        CREATE FUNCTION constant() RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN public.mark(); END';
+        CREATE FUNCTION compare(bigint, real) RETURNS bool LANGUAGE sql AS 'SELECT public.mark() IS NULL';
+        CREATE FUNCTION append(text, text) RETURNS text LANGUAGE sql AS 'SELECT public.mark()::text';
+        CREATE OPERATOR >= (FUNCTION = compare, LEFTARG = bigint, RIGHTARG = real);
+        CREATE OPERATOR || (FUNCTION = append, LEFTARG = text, RIGHTARG = text);
+        CREATE TABLE indexed (id int); CREATE INDEX ON indexed ((id + constant()));
+        ALTER DATABASE {DATABASE} SET search_path = public, pg_catalog; RESET ALL; RESET ROLE""")
+    try:
+        for operation in ("point", "verify"):
+            run_job(cluster, coordinator, operation)
+            assert not marker.exists(), operation
+    finally:
+        coordinator.sql(f"""SET citus.enable_ddl_propagation = off; ALTER DATABASE {DATABASE} RESET search_path;
+            DROP TABLE indexed; DROP FUNCTION mark, constant, compare, append CASCADE; RESET ALL""")
 
 
 def test_backup_verification_keeps_reporting_a_corrupt_backup_until_the_next_backup(cluster):

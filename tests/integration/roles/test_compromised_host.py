@@ -30,9 +30,12 @@ def run(tmp_path):
     return run
 
 
-def test_facts_cannot_choose_a_path_on_the_controller(run, tmp_path):
+@pytest.mark.parametrize("decoy", [{}, {"ansible_redis_audit_json": "replaces the value in ansible_facts"}])
+def test_facts_cannot_choose_a_path_on_the_controller(run, tmp_path, decoy):
     audit = {"users": [], "denied": [], "calls": {}, "would_deny": {}, "latency": {}}
-    output = run("playbooks/redis_audit.yml", {**audit, "ansible_facts": {"redis_audit_json": f"{tmp_path}/marker"}})
+    output = run(
+        "playbooks/redis_audit.yml", {**audit, "ansible_facts": {"redis_audit_json": f"{tmp_path}/marker", **decoy}}
+    )
     assert not (tmp_path / "marker").exists()
     assert Message("VAR_SET_BY_HOST", "cache1", "redis_audit_json") in extract_messages(output), output
 
@@ -49,7 +52,7 @@ def test_results_are_neither_evaluated_nor_sent_to_the_terminal(run, tmp_path):
 
 def test_restore_contacts_only_members_and_deletes_only_its_own_directory(run, tmp_path):
     (tmp_path / "marker").mkdir()
-    restore = dict.fromkeys(("deployment", "unit", "state", "source", "modules", "sentinel_password"), "")
+    restore = dict.fromkeys(("deployment", "unit", "state", "source", "modules", "sentinel_passwords"), "")
     restore |= {"include_patterns": [], "exclude_patterns": []}
     role = {"name": "cistern.core.redis", "tasks_from": "restore_transfer"}
     variables = {"__redis_restore": restore, "__redis_backup": restore, "__redis_restore_listings": {"cache1": []}}

@@ -3,6 +3,7 @@
 Each operation first runs undisturbed, while the hosts record the paths that root passes to the file layer; a unit test
 ensures that no code bypasses that layer. The operation is then repeated with links at those paths and their parents.
 A refusal stops a run at one link and would hide the others, so that link is dropped and the run is repeated.
+Some links also break the service user's own programs, such as pgBackRest. They are found by bisection.
 """
 
 import base64
@@ -115,18 +116,24 @@ def test_root_follows_no_link_of_a_service_user(playbook, groups, name):
     pending = hosts.attack("select", touched)
     assert pending, touched
     print(f"{name}: links at {', '.join(sorted(pending))}")
+    limit = None
     while pending:
         # A link in place of a directory hides the paths below it, which get their turn later.
-        links = {path for path in pending if not pending & set(map(str, PurePosixPath(path).parents))}
+        outermost = (path for path in pending if not pending & set(map(str, PurePosixPath(path).parents)))
+        links = set(sorted(outermost)[:limit])
         hosts.attack("plant", links)
         output, code = run()
         assert hosts.attack("clean") == set(), output
         assert SECRET not in output and "Traceback" not in output, output
-        refused = {path for path in links if f"{path!r} is a symbolic link" in output}
-        assert refused or code == 0, f"the run failed without naming one of {links}:\n{output}"
-        print(f"  {'refused' if refused else 'harmless'}: {', '.join(sorted(refused or links))}")
+        refused = {path for path in links if code != 0 and repr(path) in output}
+        if code != 0 and not refused and len(links) > 1:
+            limit = len(links) // 2
+            continue
+        outcome = "refused" if refused else "harmless" if code == 0 else "breaks the server"
+        print(f"  {outcome}: {', '.join(sorted(refused or links))}")
         pending -= refused or links
-        if play == "redis_remove" and not refused:
+        limit = limit if code == 0 else None
+        if play == "redis_remove" and code == 0:
             playbook.run(name="redis")
 
 

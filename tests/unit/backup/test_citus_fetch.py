@@ -217,9 +217,8 @@ def test_counts_shards_by_table_and_detects_missing_shards(monkeypatch, tmp_path
         temporary_postgres.client, "connect_to_local_server", lambda _where: types.SimpleNamespace(close=lambda: None)
     )
     monkeypatch.setattr(temporary_postgres.client, "fetch_rows", lambda _connection, query: rows[query])
-    monkeypatch.setattr(
-        temporary_postgres.client, "fetch_value", lambda _connection, query: 1 if "groupid" in query else 5
-    )
+    monkeypatch.setattr(temporary_postgres.client, "fetch_value", lambda _connection, _query: 1)
+    monkeypatch.setattr(temporary_postgres, "_count_rows", lambda _connection, _table: 5)
     found = temporary_postgres.TemporaryServer(
         str(tmp_path), "/bin", str(tmp_path), "chat"
     ).count_rows_and_find_missing_shards()

@@ -1,4 +1,4 @@
-"""Verifying a restored cluster: node connections, prepared transactions and a query on each table."""
+"""Verifying a restored cluster: node connections, prepared transactions and shards."""
 
 import itertools
 import types
@@ -14,17 +14,15 @@ NODE = {"version": "15", "cluster": "citus", "data_dir": "/srv/citus", "port": 5
 @pytest.fixture
 def cluster(monkeypatch, tmp_path):
     """Return a healthy fake cluster with verify_restored_cluster(). Each item added to its lists causes one failure."""
-    found = types.SimpleNamespace(refused=[], prepared=[], errors=[], ran=[])
+    found = types.SimpleNamespace(refused=[], prepared=[], errors=[], missing=[], ran=[])
     clock = itertools.count()
 
-    def rows(_connection, query):
-        if "pg_dist_partition" in query:
-            return [{"name": "messages"}, {"name": '"order"'}]
+    def rows(_connection, _query, _parameters):
         return found.prepared.pop() if found.prepared else []
 
     def run(_connection, statement):
         found.ran.append(statement)
-        if "LIMIT 1" in statement and found.errors:
+        if found.errors:
             raise client.Error(found.errors.pop())
 
     monkeypatch.setattr(client, "connect_to_local_server", lambda _where: types.SimpleNamespace(close=lambda: None))
@@ -33,6 +31,7 @@ def cluster(monkeypatch, tmp_path):
     monkeypatch.setattr(
         apply.citus_health, "find_failed_connections", lambda *_words: found.refused.pop() if found.refused else []
     )
+    monkeypatch.setattr(apply.citus_health, "find_missing_data", lambda _: found.missing.pop() if found.missing else [])
     monkeypatch.setattr(apply.time, "sleep", lambda _seconds: None)
     monkeypatch.setattr(apply.time, "monotonic", lambda: next(clock))
     found.verify_restored_cluster = apply.Restore(
@@ -41,13 +40,13 @@ def cluster(monkeypatch, tmp_path):
     return found
 
 
-def test_restore_verification_queries_every_table(cluster):
+def test_restore_verification_resolves_prepared_transactions(cluster):
     assert cluster.verify_restored_cluster() == []
     assert cluster.ran[0].endswith("recover_prepared_transactions()")
-    assert cluster.ran[1:] == ["SELECT 1 FROM messages LIMIT 1", 'SELECT 1 FROM "order" LIMIT 1']
 
 
 PROBLEMS = [
+    ("missing", ["[CITUS_SHARDS_MISSING] w1 lacks a shard"], Message("CITUS_SHARDS_MISSING", "w1")),
     ("refused", ["10.0.0.2 to 10.0.0.1"], Message("RESTORE_NODES_DISCONNECTED", "10.0.0.2 to 10.0.0.1")),
     (
         "prepared",

@@ -72,7 +72,9 @@ def test_fixes_suggested_by_the_doctor_are_valid_shell_commands():
 
 
 def test_suggested_playbooks_tags_and_variables_exist():
-    variables = {name for role in ("redis", "citus", "app_env") for name in role_files.load_role_argument_spec(role)}
+    variables = {
+        name for role in ("redis", "citus", "app_env", "firewall") for name in role_files.load_role_argument_spec(role)
+    }
     tasks = "".join(path.read_text(encoding="utf-8") for path in ROOT.glob("roles/*/tasks/*.yml"))
     commands = "\n".join(each.fix for path in CASES.paths for each in evaluate_case(path, "fires")[0])
     assert all((ROOT / path).exists() for path in re.findall(r"playbooks/\S+", commands))

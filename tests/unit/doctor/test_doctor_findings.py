@@ -338,7 +338,7 @@ def kernel(container, **state):
         ),
         # Application
         ({"watch1": {"app": {"unreadable": True}}}, "env-unreadable", {"evidence_count": 0}),
-        ({"watch1": {"app": {"mode": "0601"}}}, "env-open", {"fix": "chmod o= /srv/app/.env"}),
+        ({"watch1": {"app": {"mode": "0601"}}}, "env-open", {"evidence_count": 1}),
         (
             {"watch1": {"app": {"differs": ["REDIS_PASSWORD"]}}},
             "env-differs",

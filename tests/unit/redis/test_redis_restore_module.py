@@ -21,6 +21,8 @@ NOON = 1795867200  # 2026-11-28 12:00 UTC
 R1, R2 = "192.0.2.11 6379", "192.0.2.12 6379"
 S1 = "192.0.2.11 26379"
 SECRETS = {"password": "geheim-one", "sentinel_passwords": ["geheim-two"]}
+# The backup job's user can add any field to its results.
+FORGED = {"path": "/etc/passwd", "stored_on": "redis2"}
 
 # -- Module
 
@@ -71,7 +73,7 @@ def module(monkeypatch, tmp_path):
                 run.requests.append((operation, request))
                 if programs:
                     raise programs
-                found = {"id": request.get("from", ""), "at": NOON, "keys": 7}
+                found = {"id": request.get("from", ""), "at": NOON, "keys": 7, **FORGED}
                 return {"ok": True, "snapshots": [found, found], "snapshot": found if found["id"] else None}
 
         class Restore:
@@ -132,6 +134,13 @@ def test_restore_lists_backups_if_none_is_specified(module):
         assert module.requests == [("list", {"source": {**source, "series": "other"}})] and module.taken == []
         assert (result["failed"], result["changed"], result["steps"], result["performed"]) == (False, False, [], True)
         assert [each["keys"] for each in result["snapshots"]] == [7, 7]
+
+
+def test_restore_takes_no_path_from_the_backup_job(module):
+    listed = {"id": "3810fb4c", "was": "3810fb4c", "kept": "", "at": NOON, "keys": 7, **FORGED}
+    for listings in (None, {"redis1": [listed], "redis2": []}):
+        result = module(check=True, backup="3810fb4c", listings=listings)
+        assert result["performed"] and "transfer" not in result and "path" not in result["snapshot"]
 
 
 def test_restore_is_skipped_on_hosts_other_than_the_primary(module):

@@ -78,7 +78,7 @@ def query_all_nodes(connection, command):
         connection,
         "SELECT nodename, nodeport, groupid, success, result FROM pg_catalog.run_command_on_all_nodes(%s)"
         " JOIN pg_catalog.pg_dist_node USING (nodeid)",
-        [command],
+        [client.restrict_remote_query(command)],
     )
     for row in rows:
         if not row["success"]:

@@ -160,8 +160,7 @@ class TemporaryServer:
                 name = client.strip_public_schema(shards[number]["of"] if number in shards else row["name"])
                 found |= {number} & shards.keys()
                 if row["counts"]:
-                    rows = client.fetch_value(connection, f"SELECT pg_catalog.count(*) FROM {row['name']}")
-                    tables[name] = tables.get(name, 0) + rows
+                    tables[name] = tables.get(name, 0) + _count_rows(connection, row["name"])
             group = client.fetch_value(connection, "SELECT groupid FROM pg_catalog.pg_dist_local_group")
         missing = [
             f"{client.strip_public_schema(each['of'])}_{number}"
@@ -169,6 +168,13 @@ class TemporaryServer:
             if each["here"] and number not in found
         ]
         return {"group": group, "tables": tables, "missing": missing if found else []}
+
+
+def _count_rows(connection, table: str) -> int:
+    """Count with COPY, which bypasses the planner. Planning a query would run the functions in index expressions."""
+    with connection.cursor() as cursor:
+        cursor.execute(f"COPY {table} TO '/dev/null'")
+        return cursor.rowcount
 
 
 def _disable_subscriptions(connection):

@@ -143,7 +143,7 @@ class Restore:
             try:
                 with self._connect_to_database() as connection:
                     problems = self._find_restored_cluster_problems(connection)
-            except citus_sql.Error as error:
+            except (citus_sql.Error, Failed) as error:
                 problems = [add_default_error_code("[RESTORE_QUERY_FAILED]", citus_sql.format_error(error))]
             if not problems or time.monotonic() > until:
                 return problems
@@ -157,9 +157,9 @@ class Restore:
         citus_sql.execute_statement(connection, "SELECT pg_catalog.recover_prepared_transactions()")
         prepared = citus_sql.fetch_rows(
             connection,
-            "SELECT nodename, result FROM pg_catalog.run_command_on_all_nodes('SELECT count(*) FROM pg_prepared_xacts"
-            " WHERE gid LIKE ''citus_%''') JOIN pg_catalog.pg_dist_node USING (nodeid)"
-            " WHERE NOT success OR result <> '0'",
+            "SELECT nodename, result FROM pg_catalog.run_command_on_all_nodes(%s)"
+            " JOIN pg_catalog.pg_dist_node USING (nodeid) WHERE NOT success OR result <> '0'",
+            [citus_sql.restrict_remote_query("SELECT count(*) FROM pg_prepared_xacts WHERE gid LIKE 'citus_%'")],
         )
         if prepared:
             return [
@@ -167,11 +167,8 @@ class Restore:
                 f"{row['result']}"
                 for row in prepared
             ]
-        for row in citus_sql.fetch_rows(
-            connection, "SELECT logicalrelid::regclass::text AS name FROM pg_catalog.pg_dist_partition"
-        ):
-            citus_sql.execute_statement(connection, f"SELECT 1 FROM {row['name']} LIMIT 1")
-        return []
+        # Querying the tables instead would run the application's index expressions as the superuser.
+        return citus_health.find_missing_data(connection)
 
     def finish(self, password):
         """Complete a restore: set the application's password, let clients connect again and resume backups.

@@ -15,7 +15,7 @@ import sys
 import time
 
 from ...host import fs, sandbox
-from .. import client, conf, data_files, data_sets, include, modes
+from .. import client, conf, data_files, data_sets, flavors, include, modes
 from ..connection import LibraryMissing
 from . import state
 from .decision import Action, Decision, Situation, decide_start_action
@@ -105,7 +105,7 @@ class Guard:
         message = (
             f"[REDIS_START_BLOCKED] {self.unit} was not started. {reason} See docs/redis-start-guard.md for safe "
             "remedies. To force the start, which can overwrite newer data on the other members: "
-            f"touch {state.get_state_file_path(self.unit, 'override')}"
+            f"runuser -u {flavors.LOCAL.name} -- touch {state.get_state_file_path(self.unit, 'override')}"
         )
         if message not in self.messages:
             with contextlib.suppress(OSError):

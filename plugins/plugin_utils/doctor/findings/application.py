@@ -44,7 +44,7 @@ def _check_env_file(case, host, want, state):
     if int(state["mode"], 8) & 0o007:
         evidence = {"mode": state["mode"]}
         text = f"{want['path']} contains passwords and is accessible to all users."
-        yield case.make_finding("env-open", host, text, evidence, f"chmod o= {quote_shell_argument(want['path'])}")
+        yield case.make_finding("env-open", host, text, evidence, fix)
 
 
 def _select_differing_env_values(state):

@@ -73,7 +73,7 @@ def _find_primaries(case, hosts):
 
 def _format_patronictl(case, host, *words):
     config = quote_shell_argument(case.want["hosts"][host]["citus"]["patroni"]["config"])
-    return " ".join(["runuser -u postgres -- patronictl -c", config, *words])
+    return " ".join(["runuser --pty -u postgres -- patronictl -c", config, *words])
 
 
 def _check_patroni(case, host):

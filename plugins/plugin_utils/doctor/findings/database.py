@@ -95,7 +95,7 @@ def _check_citus_node_health(case):
             sql = "SELECT pg_is_in_recovery(), setting, source, sourcefile FROM pg_settings"
             sql += " WHERE name = 'default_transaction_read_only'"
             psql = (
-                f"runuser -u postgres -- psql -p {node['port']} "
+                f"runuser --pty -u postgres -- env PGOPTIONS=--search_path=pg_catalog psql -X -p {node['port']} "
                 f"{quote_shell_argument(case.want['cluster']['database'])}"
             )
             fix = f'{psql} -c "{sql}"' if host == name else case.format_playbook_command("doctor")

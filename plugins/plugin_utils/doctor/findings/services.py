@@ -129,5 +129,5 @@ def _check_config_file(case, part, host, want, state):
             host,
             f"{want['conf']} contains passwords and is accessible to all users.",
             {"mode": file["mode"]},
-            f"chmod o= {quote_shell_argument(want['conf'])}",
+            fix,
         )

@@ -5,7 +5,7 @@ fires:
   findings: [db3 citus-no-primary]
   finding:
     message: [1]
-    fix: runuser -u postgres -- patronictl -c /etc/patroni/17-citus.yml list
+    fix: runuser --pty -u postgres -- patronictl -c /etc/patroni/17-citus.yml list
 quiet:
   have:
     db4: gone

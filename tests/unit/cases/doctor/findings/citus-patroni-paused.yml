@@ -3,7 +3,7 @@ fires:
     db3: {citus: {member: {group: {is_paused: true}}}}
   findings: [db4 citus-patroni-paused]
   finding:
-    fix: runuser -u postgres -- patronictl -c /etc/patroni/17-citus.yml resume --group 1
+    fix: runuser --pty -u postgres -- patronictl -c /etc/patroni/17-citus.yml resume --group 1
 quiet:
   have:
     db3: {citus: {member: {group: {is_paused: false}}}}
