@@ -84,7 +84,7 @@ def inspect_instance(unit, path, password):
                 "is_saved": on_disk.get(users.KEY + name) == running[name] or saved.get(name) == rules,
                 "passwords": _list_plaintext_passwords(saved.get(name, [])),
             }
-            for _user, name, *rules in map(str.split, client.execute_command("ACL", "LIST"))
+            for _user, name, *rules in (line.split(" ") for line in client.execute_command("ACL", "LIST"))
         },
         "state": topology.parse_node_state(info),
         "cluster": cluster,

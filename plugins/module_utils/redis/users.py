@@ -120,7 +120,7 @@ def read_users(client):
     """Return {name: normalized rules} for a server's users."""
     found = {}
     for entry in client.execute_command("ACL", "LIST"):
-        _user, name, *words = entry.split()
+        _user, name, *words = entry.split(" ")
         found[name] = _normalize_rules(words)
     return found
 

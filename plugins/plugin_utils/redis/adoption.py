@@ -137,7 +137,8 @@ def _select_monitors(hosts, instances):
             if monitor["runid"] not in run_ids:
                 notes.append(
                     f"[SENTINEL_UNMANAGED_MONITOR] {host}: the monitor {name} belongs to other servers or to the "
-                    "package's example. The inventory omits it, and Sentinel keeps it"
+                    "package's example. The inventory omits it, and Sentinel keeps it. Anyone who controls its servers "
+                    "can obtain the Sentinels' password, so run SENTINEL REMOVE for it unless you need it"
                 )
             elif host in found:
                 raise Refused(

@@ -230,6 +230,13 @@ def test_refuses_user_that_exists_only_in_memory_unless_its_password_is_given(ne
     assert adopt([server]).notes == [Message("ADOPT_USER_UNMANAGED", "orders")]
 
 
+def test_adopts_a_saved_user_whose_name_contains_unicode_whitespace(network):
+    server = start_server(network)
+    server.call("ACL", "SETUSER", "a\u2029b", "off")
+    server.call("CONFIG REWRITE")
+    assert adopt([server]).notes == [Message("ADOPT_USER_UNMANAGED")]
+
+
 def test_needs_the_password_if_the_acl_file_has_only_its_hash(network):
     path = network.directory / "users.acl"
     path.write_text(f"user default on #{hashlib.sha256(PASSWORD.encode()).hexdigest()} ~* &* +@all\n")

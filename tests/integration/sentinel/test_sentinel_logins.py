@@ -98,12 +98,34 @@ def test_client_login_allows_only_discovery(cache):
             sentinel.client(username=user, password=password).ping()
 
 
+def test_client_login_receives_no_event_with_a_password(cache):
+    sentinel, events = cache.sentinels[0], connect(cache.sentinels[0]).pubsub()
+    events.psubscribe("*")
+    try:
+        assert events.get_message(timeout=30)["type"] == "psubscribe"
+    except redis.exceptions.NoPermissionError:
+        assert sentinel.client().info()["redis_version"].startswith("6.")
+        return
+    sentinel.call("SENTINEL", "SET", "cache", "auth-pass", cache.primary.password)
+    event = wait_for(lambda: (message := events.get_message(timeout=0.1)) and message["channel"] == "+set" and message)
+    assert cache.primary.password not in event["data"]
+
+
+def test_reports_a_user_that_is_not_in_the_inventory(cache):
+    sentinel = cache.sentinels[0]
+    sentinel.call("ACL", "SETUSER", "planted", "on", ">secret", "+@all")
+    assert extract_codes(sentinel.configure()["notes"]) == ["SENTINEL_UNMANAGED_USER"]
+    sentinel.call("ACL", "DELUSER", "planted")
+    sentinel.call("SENTINEL", "FLUSHCONFIG")
+    assert sentinel.configure()["notes"] == []
+
+
 def test_conversion_keeps_clients_and_quorum_and_resumes(cache):
     share_login(cache)
     assert all(sentinel.observe()["accepts_login"] for sentinel in cache.sentinels)
     first, pids = cache.sentinels[0], [sentinel.service.pid for sentinel in cache.sentinels]
     events = connect(first).pubsub()
-    events.psubscribe("*")
+    events.subscribe("+switch-master")
     subscriber = events.connection._sock
     with QuorumProbe({each.name: [connect(each)] for each in cache.sentinels}, ["cache"]) as probe:
         # As with --limit, or after an interruption, the other Sentinels are not ready for the next phase.

@@ -85,7 +85,7 @@ class Have(typing.TypedDict):
     # settings of each monitor
     monitors: dict[str, dict[str, str]]
     # the users `default` and cistern-admin
-    client: Login
+    default: Login
     admin: Login
     peers: list[Peer]
     # per monitor: {kind: known endpoints}, the primary's flags, the quorum error, {kind: unreachable endpoints}
@@ -109,6 +109,8 @@ class Have(typing.TypedDict):
     users: dict[str, str]
     users_running: dict[str, str]
     users_on_disk: bool
+    # enabled ACL users that Cistern neither manages nor removes
+    unmanaged_users: list[str]
     # why each certificate must be issued, or ""; and whether the certificate has changed since the Sentinel started
     certificate: str
     client_certificate: str

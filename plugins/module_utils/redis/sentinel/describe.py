@@ -99,8 +99,14 @@ def list_operator_warnings(want: Want, have: Have) -> list[str]:
     """Return warnings about monitors and servers outside the inventory, and limits of Sentinel 6.0."""
     found = [
         f"[SENTINEL_UNMANAGED_MONITOR] the Sentinel also monitors {name}, which is not in the inventory and is left "
-        "unchanged"
+        "unchanged. Anyone who controls its servers can obtain the Sentinels' password. If you do not know it, run "
+        "SENTINEL REMOVE for it as cistern-admin, and change redis_sentinel_admin_password"
         for name in list_unmanaged_monitors(want, have)
+    ]
+    found += [
+        f"[SENTINEL_UNMANAGED_USER] the Sentinel has the ACL user {name}, which is not in the inventory and keeps its "
+        "permissions. If you do not know it, run ACL DELUSER for it and then SENTINEL FLUSHCONFIG, as cistern-admin"
+        for name in have["unmanaged_users"]
     ]
     version = have["running_version"] or have["version"]
     has_acl = conf.supports_runtime_config_changes(version)

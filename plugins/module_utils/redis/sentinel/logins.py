@@ -26,9 +26,14 @@ DEFAULT = "default"
 # Values of Login["access"]
 FULL, DISCOVERY, OTHER = "full", "discovery", "other"
 FULL_RULES = ("~*", "&*", "+@all")
-# Clients subscribe to patterns such as *, which only &* allows. The channels are read-only without +publish.
+# Sentinel 6.2 publishes a new auth-pass in the event +set (sentinelSetCommand in src/sentinel.c), so there, clients may
+# subscribe only to events about servers. The names are from the section "Pub/Sub messages" of Sentinel's manual.
+_SERVER_EVENTS = (
+    "+switch-master +sdown -sdown +odown -odown +slave +sentinel -dup-sentinel +reset-master +slave-reconf-done "
+    "+convert-to-slave +failover-end +failover-end-for-timeout +new-epoch +try-failover +elected-leader +tilt -tilt"
+)
 _DISCOVERY_RULES = (
-    "&* +auth +hello +ping +role +info +command +subscribe +unsubscribe +psubscribe +punsubscribe +client|id "
+    "+auth +hello +ping +role +info +command +subscribe +unsubscribe +psubscribe +punsubscribe +client|id "
     "+client|getname +client|setname +sentinel|get-master-addr-by-name +sentinel|master +sentinel|masters "
     "+sentinel|replicas +sentinel|sentinels +sentinel|myid +sentinel|ckquorum"
 )
@@ -42,7 +47,9 @@ def list_discovery_rules(version: str) -> list[str]:
     The versions are from src/commands/*.json of each release.
     """
     series = redis_server.parse_major_minor_version(version or "0.0")
-    rules = [_DISCOVERY_RULES, "" if version == "7.0.0" else "+sentinel|slaves"]
+    # Clients subscribe to patterns such as *, which only &* allows. The channels are read-only without +publish.
+    channels = ["&*"] if series >= [7, 0] else ["resetchannels", *(f"&{name}" for name in _SERVER_EVENTS.split())]
+    rules = [*channels, _DISCOVERY_RULES, "" if version == "7.0.0" else "+sentinel|slaves"]
     rules += ["+client|setinfo"] if series >= [7, 2] else []
     rules += [_VALKEY_8_RULES] if flavors.LOCAL == flavors.VALKEY and series >= [8, 0] else []
     return " ".join(rules).split()
@@ -72,7 +79,7 @@ def accepts_cistern(want: Want, have: Have) -> bool:
     """Whether a password in the inventory grants all commands on this Sentinel."""
     candidates = (
         (have["admin"], conf.hash_password(want["admin_password"])),
-        (have["client"], hash_client_password(want)),
+        (have["default"], hash_client_password(want)),
     )
     return any(login["access"] == FULL and digest in login["passwords"] for login, digest in candidates)
 
@@ -125,17 +132,18 @@ def plan_changes(want: Want, have: Have) -> list[Step]:
 
     All Sentinels accept a login (phase `change`), then use it (`rotate`), then revoke the previous one (`finish`).
     """
-    client, admin, shared = have["client"], have["admin"], is_shared(have)
+    client, admin, shared = have["default"], have["admin"], is_shared(have)
     digest, admin_digest = hash_client_password(want), conf.hash_password(want["admin_password"])
-    needed = [
-        ("admin", "change", admin_digest not in admin["passwords"] or admin["access"] != FULL),
-        ("accept", "change", bool(want["password"]) and digest not in client["passwords"]),
-        ("share", "change", shared and client["access"] != FULL),
-        ("restrict", "finish", not shared and client["access"] != DISCOVERY),
-        ("accept only", "finish", _has_other_password(client, digest) or not (want["password"] or client["passwords"])),
-        ("admin only", "finish", _has_other_password(admin, admin_digest)),
+    is_locked = not (want["password"] or client["passwords"])
+    needed: list[tuple[Step, bool]] = [
+        ({"do": "admin", "phase": "change"}, admin_digest not in admin["passwords"] or admin["access"] != FULL),
+        ({"do": "accept", "phase": "change"}, bool(want["password"]) and digest not in client["passwords"]),
+        ({"do": "share", "phase": "change"}, shared and client["access"] != FULL),
+        ({"do": "restrict", "phase": "finish"}, not shared and client["access"] != DISCOVERY),
+        ({"do": "accept only", "phase": "finish"}, _has_other_password(client, digest) or is_locked),
+        ({"do": "admin only", "phase": "finish"}, _has_other_password(admin, admin_digest)),
     ]
-    steps: list[Step] = [{"do": do, "phase": phase} for do, phase, is_needed in needed if is_needed]
+    steps = [step for step, is_needed in needed if is_needed]
     user, password = ("", want["password"]) if shared else (ADMIN_USER, want["admin_password"])
     outgoing = {"sentinel-user": user, "sentinel-pass": password}
     if drift := {option: value for option, value in outgoing.items() if have["own"].get(option) != value}:
@@ -155,7 +163,7 @@ def predict_state_after_write(want: Want, have: Have) -> Have:
         "Have",
         {
             **have,
-            "client": {"passwords": [hash_client_password(want)], "access": DISCOVERY},
+            "default": {"passwords": [hash_client_password(want)], "access": DISCOVERY},
             "admin": {"passwords": [conf.hash_password(want["admin_password"])], "access": FULL},
             "own": {**have["own"], "sentinel-user": ADMIN_USER, "sentinel-pass": want["admin_password"]},
         },

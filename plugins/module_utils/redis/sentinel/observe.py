@@ -47,7 +47,7 @@ def read_sentinel_state(want: Want, link: Link) -> Have:
         "settings": reported["settings"],
         "own": {**conf.GLOBAL_DEFAULTS, **reported["own"]},
         "monitors": reported["monitors"],
-        "client": {"passwords": reported["passwords"], "access": logins.FULL},
+        "default": {"passwords": reported["passwords"], "access": logins.FULL},
         "admin": logins.parse_login(""),
         "peers": [],
         "knows": {},
@@ -66,6 +66,7 @@ def read_sentinel_state(want: Want, link: Link) -> Have:
         "users": {},
         "users_running": {},
         "users_on_disk": True,
+        "unmanaged_users": [],
         "certificate": "",
         "client_certificate": "",
         "unread": False,
@@ -85,7 +86,7 @@ def read_sentinel_state(want: Want, link: Link) -> Have:
     if have["version"] and conf.supports_runtime_config_changes(have["running_version"] or have["version"]):
         _read_acl_user_rules(want, have, link)
         have["peers"] = logins.query_peers(want, have)
-    if not want["password"] and have["client"]["access"] == logins.DISCOVERY:
+    if not want["password"] and have["default"]["access"] == logins.DISCOVERY:
         have["open"] = []
     return have
 
@@ -144,11 +145,13 @@ def _read_acl_user_rules(want: Want, have: Have, link: Link):
     )
     if not link.client:
         running = {name: normalized["file", name] for name in in_file}
+    others = {*running} - {*names, logins.DEFAULT, ADMIN_USER}
+    have["unmanaged_users"] = sorted(name for name in others if "on" in running[name].split(" "))
     # If the running version differs from the installed one, it normalizes rules differently.
     is_comparable = not link.client or have["running_version"] == have["version"]
     if logins.DEFAULT in running:
         discovery = normalized["wanted", logins.DEFAULT] if is_comparable else ""
-        have["client"] = logins.parse_login(running[logins.DEFAULT], discovery)
+        have["default"] = logins.parse_login(running[logins.DEFAULT], discovery)
     have["admin"] = logins.parse_login(running.get(ADMIN_USER, ""))
     for name in (logins.DEFAULT, ADMIN_USER) if is_comparable else ():
         have["users_on_disk"] &= normalized.get(("file", name)) == running.get(name)

@@ -234,7 +234,7 @@ def _find_restart_reasons(want: Want, have: Have, wanted) -> list[Reason]:
 def _must_write_logins(want: Want, have: Have) -> bool:
     """Whether the logins in sentinel.conf must be replaced, for a Sentinel that is stopped or has no ACLs."""
     if not conf.supports_runtime_config_changes(have["running_version"] or have["version"]):
-        return have["client"]["passwords"] != [conf.hash_password(want["password"])]
+        return have["default"]["passwords"] != [conf.hash_password(want["password"])]
     return bool(logins.plan_changes(want, have)) and not logins.must_keep_in_file(want, have)
 
 

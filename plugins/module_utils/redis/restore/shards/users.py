@@ -12,12 +12,12 @@ USER = "cistern-restore"
 
 def read_user_rules(nodes: Nodes, endpoint: str) -> dict[str, list[str]]:
     """Return {name: rules} for a node's users, in a form that ACL SETUSER accepts."""
-    lines = [line.split() for line in nodes.command(endpoint, "ACL", "LIST")]
+    lines = [line.split(" ") for line in nodes.command(endpoint, "ACL", "LIST")]
     return {name: rules for _user, name, *rules in lines if name != USER}
 
 
 def is_write_blocked(nodes: Nodes, endpoint: str) -> bool:
-    return any(line.split()[1] == USER for line in nodes.command(endpoint, "ACL", "LIST"))
+    return any(line.split(" ")[1] == USER for line in nodes.command(endpoint, "ACL", "LIST"))
 
 
 class WriteBlock:

@@ -2,7 +2,7 @@ have:
   unit: {active: inactive}
   running_version: null
   settings: {port: ['26380']}
-  client: {passwords: [0ld]}
+  default: {passwords: [0ld]}
   monitors: {cache: {quorum: '1'}}
 steps:
   - [SENTINEL_EDIT_CONFIG, /etc/redis/sentinel.conf, [port, 26380, 26379], [requirepass, (hidden), (hidden)]]

@@ -8,7 +8,7 @@ have:
   settings: {}
   monitors: {}
   knows: {}
-  client: {passwords: []}
+  default: {passwords: []}
 steps:
   - [FILE_WRITE, /etc/x.d/cistern.conf]
   - UNIT_DAEMON_RELOAD

@@ -8,7 +8,7 @@ have:
   settings: {}
   monitors: {}
   knows: {}
-  client: {passwords: []}
+  default: {passwords: []}
   unknown: {cache: why}
 steps:
   - [FILE_WRITE, /etc/redis/sentinel.conf]

@@ -1,7 +1,7 @@
 have:
   version: 6.0.16
   running_version: 6.0.16
-  client: {passwords: [0ld]}
+  default: {passwords: [0ld]}
   own: {announce-ip: ''}
   settings: {bind: [10.0.0.1, 127.0.0.1]}
   monitors: {cache: {quorum: '1'}}

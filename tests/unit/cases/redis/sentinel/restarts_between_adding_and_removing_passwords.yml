@@ -1,5 +1,5 @@
 have:
-  client: {passwords: [0ld]}
+  default: {passwords: [0ld]}
   settings: {logfile: [/var/log/old.log]}
 steps:
   - SENTINEL_ADD_PASSWORD

@@ -1,6 +1,6 @@
 # A run was interrupted after the first phase.
 have:
-  client: {passwords: [0ld, d0c04f4b1951e4aeaaec8223ed2039e542f3aae805a6fa7f6d794e5afff5d272]}
+  default: {passwords: [0ld, d0c04f4b1951e4aeaaec8223ed2039e542f3aae805a6fa7f6d794e5afff5d272]}
   users_on_disk: false
   own: {sentinel-pass: old}
 steps:

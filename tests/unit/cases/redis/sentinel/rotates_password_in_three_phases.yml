@@ -1,4 +1,4 @@
-have: {client: {passwords: [0ld]}, admin: {passwords: [0ld]}, own: {sentinel-pass: old}}
+have: {default: {passwords: [0ld]}, admin: {passwords: [0ld]}, own: {sentinel-pass: old}}
 steps:
   - SENTINEL_SET_ADMIN
   - SENTINEL_ADD_PASSWORD

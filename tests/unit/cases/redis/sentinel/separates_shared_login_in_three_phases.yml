@@ -1,5 +1,5 @@
 have:
-  client: {access: full}
+  default: {access: full}
   admin: {passwords: [], access: other}
   own: {sentinel-user: '', sentinel-pass: sesame}
 steps:
