@@ -3,18 +3,18 @@
 import os
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import hash_tags
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import warming as cache_warming
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
-from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
-from ansible_collections.cistern.core.plugins.plugin_utils.common.check import InventoryCheck
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import parse_integer_or_default
-from ansible_collections.cistern.core.plugins.plugin_utils.model import cache  # noqa: F401 - compiled before forking
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance as redis_instance
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
+
+from ..module_utils.redis import modes
+from ..plugin_utils.cache import hash_tags, warming
+from ..plugin_utils.cache import policy as cache_policy
+from ..plugin_utils.citus import node as citus_node
+from ..plugin_utils.citus import schema as citus_schema
+from ..plugin_utils.common import role_files
+from ..plugin_utils.common.check import InventoryCheck
+from ..plugin_utils.common.validation import parse_integer_or_default
+from ..plugin_utils.model import cache  # noqa: F401 - compiled before forking
+from ..plugin_utils.redis import instance as redis_instance
+from ..plugin_utils.redis import schema as redis_schema
 
 
 class ActionModule(InventoryCheck):
@@ -45,7 +45,7 @@ class ActionModule(InventoryCheck):
                     name: {"instances": [host.name for host in hosts if host.deployment == name]} for name in policies
                 },
                 "databases": {
-                    host.name: cache_warming.resolve_source_database_settings(host.values, cluster)
+                    host.name: warming.resolve_source_database_settings(host.values, cluster)
                     for host in hosts
                     if host.deployment in policies
                 },

@@ -1,7 +1,7 @@
 """Resolve an invalidation request to a deployment and key patterns, then run the module of the same name."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import invalidation as cache_events
-from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
+from ..plugin_utils.cache import invalidation
+from ..plugin_utils.common.action import ReportingAction
 
 
 class ActionModule(ReportingAction):
@@ -14,9 +14,9 @@ class ActionModule(ReportingAction):
 
     def execute(self, args, task_vars):
         policies, instances = args.pop("policies"), args.pop("instances")
-        arguments = cache_events.list_event_arguments(policies)
-        variables = {name: self._read_variable(name, task_vars) for name in {*cache_events.VARIABLES, *arguments}}
-        request, errors = cache_events.resolve_key_patterns_to_delete(variables, policies)
+        arguments = invalidation.list_event_arguments(policies)
+        variables = {name: self._read_variable(name, task_vars) for name in {*invalidation.VARIABLES, *arguments}}
+        request, errors = invalidation.resolve_key_patterns_to_delete(variables, policies)
         if errors:
             return {
                 "failed": True,

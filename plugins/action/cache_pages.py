@@ -3,12 +3,11 @@
 import json
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.quoting import escape_unprintable
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployments as cache_members
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import report as cache_pages
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import report_html as cache_html
-from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction, write_report
+from ..module_utils.host.codes import add_default_error_code
+from ..module_utils.host.quoting import escape_unprintable
+from ..plugin_utils.cache import deployments, report_html
+from ..plugin_utils.cache import report as cache_pages
+from ..plugin_utils.common.action import ReportingAction, write_report
 
 
 class ActionModule(ReportingAction):
@@ -21,12 +20,12 @@ class ActionModule(ReportingAction):
     _supports_check_mode = True
 
     def execute(self, args, task_vars):
-        deployment, errors = cache_members.select_deployment(args["deployment"], args["policies"])
+        deployment, errors = deployments.select_deployment(args["deployment"], args["policies"])
         if errors:
             return {"failed": True, "msg": "; ".join(errors)}
         reported = {
             node["host"]: _get_scan_result(args["results"].get(node["host"]))
-            for node in cache_members.list_nodes(deployment, args["instances"])
+            for node in deployments.list_nodes(deployment, args["instances"])
         }
         try:
             report = cache_pages.build_report(deployment, args["policies"][deployment], reported)
@@ -53,7 +52,7 @@ class ActionModule(ReportingAction):
 
     def _write_report(self, report, base, template):
         _write_report_file(f"{base}.json", json.dumps(report, indent=2, ensure_ascii=False) + "\n")
-        page = cache_html.render_page(report, self._loader.get_real_file(self._find_needle("templates", template)))
+        page = report_html.render_page(report, self._loader.get_real_file(self._find_needle("templates", template)))
         _write_report_file(f"{base}.html", page)
 
 

@@ -1,7 +1,7 @@
 """Select the deployment to report on, then run the module of the same name on its hosts."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployments as cache_members
-from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
+from ..plugin_utils.cache import deployments
+from ..plugin_utils.common.action import ReportingAction
 
 
 class ActionModule(ReportingAction):
@@ -12,7 +12,7 @@ class ActionModule(ReportingAction):
 
     def execute(self, args, task_vars):
         policies, instances = args.pop("policies"), args.pop("instances")
-        deployment, errors = cache_members.select_deployment(args.pop("deployment"), policies)
+        deployment, errors = deployments.select_deployment(args.pop("deployment"), policies)
         for name, minimum in (("rate", 1000), ("sample_seconds", 1)):
             if isinstance(args[name], bool) or not isinstance(args[name], int) or args[name] < minimum:
                 errors.append(
@@ -31,7 +31,7 @@ class ActionModule(ReportingAction):
         args.update(
             policy=policies[deployment],
             host=host,
-            nodes=cache_members.list_nodes(deployment, instances),
+            nodes=deployments.list_nodes(deployment, instances),
             addresses=instance["addresses"],
             port=instance["port"],
         )

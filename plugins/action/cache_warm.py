@@ -1,9 +1,10 @@
 """Run the module of the same name until cache warming finishes, and print its progress."""
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.module_utils.cache.warm import sources
-from ansible_collections.cistern.core.plugins.module_utils.cache.warm.job import build_keys_for_first_rows
-from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import PollingAction
+
+from ..module_utils.cache.warm import sources
+from ..module_utils.cache.warm.job import build_keys_for_first_rows
+from ..plugin_utils.common.polling import PollingAction
 
 
 class ActionModule(PollingAction):

@@ -1,7 +1,7 @@
 """Upload the cache warming data files that are missing or outdated on a host."""
 
-from ansible_collections.cistern.core.plugins.module_utils.cache.warm.sources import hash_file
-from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
+from ..module_utils.cache.warm.sources import hash_file
+from ..plugin_utils.common.action import ReportingAction
 
 
 class ActionModule(ReportingAction):

@@ -8,24 +8,22 @@ import uuid
 
 from ansible.module_utils.common.validation import check_type_list
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.module_utils.citus import roles as citus_roles
-from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import data_safety, etcd
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import groups as citus_groups
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory as citus_inventory
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import pending_changes as citus_due
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import removal as citus_removal
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
-from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates
-from ansible_collections.cistern.core.plugins.plugin_utils.common.check import InventoryCheck
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_variable_with_location
-from ansible_collections.cistern.core.plugins.plugin_utils.host import checks as host_checks
-from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
-from ansible_collections.cistern.core.plugins.plugin_utils.host import opt_in
-from ansible_collections.cistern.core.plugins.plugin_utils.model import citus  # noqa: F401 - compiled before forking
-from ansible_collections.cistern.core.plugins.plugin_utils.model import citus_cluster as cluster_model
-from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_server import HOST_CA
+
+from ..module_utils.citus import roles
+from ..module_utils.citus.restore import journal
+from ..plugin_utils.citus import data_safety, etcd, inventory, pending_changes, removal, schema
+from ..plugin_utils.citus import groups as citus_groups
+from ..plugin_utils.citus import node as citus_node
+from ..plugin_utils.common import certificates
+from ..plugin_utils.common.check import InventoryCheck
+from ..plugin_utils.common.validation import format_variable_with_location
+from ..plugin_utils.host import checks, opt_in
+from ..plugin_utils.host import claims as host_claims
+from ..plugin_utils.model import (
+    citus,  # noqa: F401 - compiled before forking
+    citus_cluster,
+)
+from ..plugin_utils.model.citus_server import HOST_CA
 
 # cistern_confirm does not let these operations continue after a node has lost its data.
 MAINTENANCE = ("citus_remove", "citus_restart", "citus_switchover", "citus_rebuild")
@@ -46,11 +44,11 @@ class ActionModule(InventoryCheck):
         coordinators = groups.get("citus_coordinator", [])
         names = [*coordinators, *[name for name in groups.get("citus", []) if name not in coordinators]]
         nodes = [citus_node.read_node_from_inventory(self.inventory, name) for name in names]
-        options = citus_schema.load_role_argument_spec()
-        known = citus_schema.load_known_settings()
-        errors, warnings = citus_inventory.validate_inventory(nodes, options, known, groups["citus_etcd"])
+        options = schema.load_role_argument_spec()
+        known = schema.load_known_settings()
+        errors, warnings = inventory.validate_inventory(nodes, options, known, groups["citus_etcd"])
         if self.is_own_play:
-            errors += citus_inventory.check_nodes_share_serial_batch(names, self.vars)
+            errors += inventory.check_nodes_share_serial_batch(names, self.vars)
         errors = [*errors, *self._validate_target_variable(nodes, options)]
         is_removal = self.operation == "citus_remove"
         removed = self.target if is_removal else ""
@@ -73,10 +71,10 @@ class ActionModule(InventoryCheck):
             left_out = self.list_excluded_hosts() & {*claims}
             if not self.operation and not errors:
                 left_out |= {each["name"] for each in members} - etcd_reports.keys()
-            observed = host_checks.collect_observed_resource_usage(
+            observed = checks.collect_observed_resource_usage(
                 claims, self.vars["hostvars"], self._get_observation_variable_name(), "node"
             )
-            host_errors, risks = host_checks.check_citus_host_conflicts_and_dns(claims, observed, nodes)
+            host_errors, risks = checks.check_citus_host_conflicts_and_dns(claims, observed, nodes)
             host_errors += [text for node in nodes for text in self._find_node_errors(node)]
             host_errors += opt_in.find_services_installed_without_opt_in(
                 self.inventory, self.vars["ansible_play_hosts_all"], [self._get_observation_variable_name()]
@@ -95,7 +93,7 @@ class ActionModule(InventoryCheck):
             if not boolean(self._task.args.get("upgrading", False)):
                 host_errors += [text for node in nodes for text in self._check_installed_citus_version(node, options)]
             errors, warnings = [*errors, *host_errors, *no_ca], [*warnings, *risks, *new_ca]
-            if failed := cluster_model.find_failed_hosts(names, self.vars):
+            if failed := citus_cluster.find_failed_hosts(names, self.vars):
                 warnings.append(
                     f"[CITUS_NODE_FAILED] {', '.join(failed)} failed earlier in this play, so the role does not "
                     "configure any Citus node. Fix the failure, or exclude the host with --limit"
@@ -127,7 +125,7 @@ class ActionModule(InventoryCheck):
                 "no ca.key. Restore the key or set citus_ca_key. If the CA key is not available, run etcd yourself "
                 "and list its members in citus_etcd_endpoints"
             )
-        has_failed_node = cluster_model.find_failed_hosts([node.name for node in nodes], self.vars)
+        has_failed_node = citus_cluster.find_failed_hosts([node.name for node in nodes], self.vars)
         return etcd.NO_CHANGES if has_failed_node else plan, errors
 
     def _validate_target_variable(self, nodes, options):
@@ -135,14 +133,14 @@ class ActionModule(InventoryCheck):
         database = nodes[0].get("citus_database", options) if nodes else ""
         is_required = self.operation in ("citus_rotate", "citus_upgrade")
         if self.operation == "citus_remove":
-            yield from citus_removal.validate_target(nodes, options, self.target)
+            yield from removal.validate_target(nodes, options, self.target)
             if nodes and self.target == database:
                 yield from self.require_removal_confirmation(database, "citus_remove_data")
         elif self.operation in ("citus_switchover", "citus_rebuild"):
-            yield from citus_removal.validate_member_target(nodes, self.target)
+            yield from removal.validate_member_target(nodes, self.target)
             yield from self._require_targets_in_play([self.target])
         elif self.operation == "citus_restart":
-            hosts = citus_removal.select_hosts(nodes, options, self.target)
+            hosts = removal.select_hosts(nodes, options, self.target)
             if not hosts:
                 yield (
                     f"[CITUS_TARGET_REQUIRED] cistern_target: must be the database name {database}, or Citus hosts "
@@ -188,7 +186,7 @@ class ActionModule(InventoryCheck):
         )
 
     def _describe_cluster(self, nodes, options, removed, claims):
-        leaving = citus_removal.select_hosts(nodes, options, removed)
+        leaving = removal.select_hosts(nodes, options, removed)
         states = {name: {"state": "absent"} for name in leaving}
         endpoints = [{**node.describe_endpoint(options), **states.get(node.name, {})} for node in nodes]
         cluster = {"database": nodes[0].get("citus_database", options), "role": nodes[0].get("citus_user", options)}
@@ -198,8 +196,8 @@ class ActionModule(InventoryCheck):
             coordinator=citus_groups.select_primaries(endpoints, {})[0],
             claims=claims,
             pgbouncer_ports={node.name: port for node in nodes if (port := node.get_pgbouncer_port(options))},
-            roles=citus_roles.derive_role_names(cluster["role"]),
-            names=citus_inventory.list_external_certificate_common_names(nodes),
+            roles=roles.derive_role_names(cluster["role"]),
+            names=inventory.list_external_certificate_common_names(nodes),
         )
         reports = self._collect_node_reports(endpoints) if self._task.args.get("machines") else {}
         primaries = citus_groups.select_primaries(endpoints, reports)
@@ -220,8 +218,8 @@ class ActionModule(InventoryCheck):
         observed = [self.inventory.get_registered_result(name, self._get_observation_variable_name()) for name in hosts]
         applies = self.will_apply_tagged_tasks(("citus", "citus_topology", "citus_tables", "citus_configure"))
         return (
-            citus_due.choose_health_check_host(nodes, hosts)
-            if applies or citus_due.has_problem_that_role_cannot_repair(observed)
+            pending_changes.choose_health_check_host(nodes, hosts)
+            if applies or pending_changes.has_problem_that_role_cannot_repair(observed)
             else ""
         )
 
@@ -232,7 +230,7 @@ class ActionModule(InventoryCheck):
         observed = self.inventory.get_registered_result(node.name, self._get_observation_variable_name())
         yield from (f"{text} [{node.name}]" for text in observed.get("catalog", {}).get("errors", []))
         if any(path.endswith(f"/{journal.CLOSED}") for path in facts.get("files", {})):
-            database = node.get("citus_database", citus_schema.load_role_argument_spec())
+            database = node.get("citus_database", schema.load_role_argument_spec())
             yield (
                 f"[CITUS_RESTORE_IN_PROGRESS] {node.name} is being restored and rejects clients. Finish the restore: "
                 f"playbooks/citus_restore.yml -e cistern_target={database} -e citus_restore_to=latest"
@@ -256,8 +254,8 @@ class ActionModule(InventoryCheck):
         return report and (report.get("node") or {}).get("tls", {}).get("why", "")
 
     def _get_facts(self, node):
-        return host_checks.get_facts(self.vars["hostvars"], node.name, self._get_observation_variable_name(), "node")
+        return checks.get_facts(self.vars["hostvars"], node.name, self._get_observation_variable_name(), "node")
 
     def _get_observation_variable_name(self):
         """Return the name of the registered variable that contains each host's result of the observe module."""
-        return self._task.args.get("observed", cluster_model.OBSERVED)
+        return self._task.args.get("observed", citus_cluster.OBSERVED)

@@ -1,6 +1,6 @@
 """Run the module of the same name until the shards have moved, and print its progress."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import PollingAction
+from ..plugin_utils.common.polling import PollingAction
 
 
 class ActionModule(PollingAction):

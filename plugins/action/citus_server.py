@@ -1,7 +1,7 @@
 """Render the files of a Citus node and run the module of the same name."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import module_args
-from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
+from ..plugin_utils.citus import module_args
+from ..plugin_utils.common.action import ReportingAction
 
 
 class ActionModule(ReportingAction):

@@ -14,8 +14,9 @@ from urllib.parse import quote
 from ansible import constants, context
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.utils.display import Display
-from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars, locking
-from ansible_collections.cistern.core.plugins.plugin_utils.common.action import Action
+
+from ..plugin_utils.common import hostvars, locking
+from ..plugin_utils.common.action import Action
 
 # With two leases, runs still exclude each other when one machine reboots, joins or is unreachable for one of them.
 LEASES_PER_LOCK = 2

@@ -5,11 +5,10 @@ import os
 import shlex
 import time
 
-from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars
-from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction, write_report
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor import checks as doctor_evaluation
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor import report as doctor_report
-from ansible_collections.cistern.core.plugins.plugin_utils.model.doctor import Doctor
+from ..plugin_utils.common import hostvars
+from ..plugin_utils.common.action import ReportingAction, write_report
+from ..plugin_utils.doctor import checks, report
+from ..plugin_utils.model.doctor import Doctor
 
 
 class ActionModule(ReportingAction):
@@ -33,16 +32,16 @@ class ActionModule(ReportingAction):
             host: _extract_host_diagnostics(doctor.get_registered_result("__doctor_probe_result", host))
             for host in hosts
         }
-        findings = doctor_evaluation.collect_findings(want, evidence)
+        findings = checks.collect_findings(want, evidence)
         if args["json"]:
             when = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
-            document = doctor_report.build_json_report(findings, evidence, when)
+            document = report.build_json_report(findings, evidence, when)
             write_report(os.path.expanduser(args["json"]), json.dumps(document, indent=2) + "\n")
         return {
             "changed": False,
-            "counts": doctor_report.count_by_severity(findings),
-            "summary": doctor_report.format_summary(findings, evidence),
-            "report": doctor_report.format_report(findings, evidence),
+            "counts": report.count_by_severity(findings),
+            "summary": report.format_summary(findings, evidence),
+            "report": report.format_report(findings, evidence),
         }
 
 

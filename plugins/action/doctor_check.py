@@ -1,9 +1,9 @@
 """Validate the doctor's variables, before any host is contacted."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
-from ansible_collections.cistern.core.plugins.plugin_utils.common.check import InventoryCheck
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor import variables as doctor_variables
-from ansible_collections.cistern.core.plugins.plugin_utils.model import doctor  # noqa: F401 - compiled before forking
+from ..plugin_utils.common import role_files
+from ..plugin_utils.common.check import InventoryCheck
+from ..plugin_utils.doctor import variables
+from ..plugin_utils.model import doctor  # noqa: F401 - compiled before forking
 
 
 class ActionModule(InventoryCheck):
@@ -13,10 +13,10 @@ class ActionModule(InventoryCheck):
 
     def validate(self):
         hosts = [
-            doctor_variables.Host(name, **self.inventory.read(name, "doctor", ("doctor_",), ("doctor_thresholds",)))
+            variables.Host(name, **self.inventory.read(name, "doctor", ("doctor_",), ("doctor_thresholds",)))
             for name in self.vars["ansible_play_hosts_all"]
         ]
-        errors = doctor_variables.validate_doctor_variables(
+        errors = variables.validate_doctor_variables(
             hosts, role_files.load_role_argument_spec("doctor"), self._task.args["thresholds"]
         )
         return errors, [], None

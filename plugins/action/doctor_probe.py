@@ -3,10 +3,11 @@
 import time
 
 from ansible.errors import AnsibleError
-from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars
-from ansible_collections.cistern.core.plugins.plugin_utils.common.action import Action
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor import expected
-from ansible_collections.cistern.core.plugins.plugin_utils.model.doctor import Doctor
+
+from ..plugin_utils.common import hostvars
+from ..plugin_utils.common.action import Action
+from ..plugin_utils.doctor import expected
+from ..plugin_utils.model.doctor import Doctor
 
 
 class ActionModule(Action):

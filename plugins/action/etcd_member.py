@@ -1,7 +1,7 @@
 """Render the files of an etcd member and run the module of the same name."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
-from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering import render_file_templates
+from ..plugin_utils.common.action import ReportingAction
+from ..plugin_utils.common.rendering import render_file_templates
 
 
 class ActionModule(ReportingAction):

@@ -1,18 +1,18 @@
 """Validate the firewall variables on the controller, before any host is changed."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import etcd
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
-from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
-from ansible_collections.cistern.core.plugins.plugin_utils.common.check import InventoryCheck
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import parse_integer_or_default
-from ansible_collections.cistern.core.plugins.plugin_utils.firewall import port_rules as firewall_ports
-from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
-from ansible_collections.cistern.core.plugins.plugin_utils.model import firewall  # noqa: F401 - compiled before forking
-from ansible_collections.cistern.core.plugins.plugin_utils.monitoring import host as monitoring_host
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments as redis_deployments
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance as redis_instance
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
+from ..plugin_utils.citus import etcd
+from ..plugin_utils.citus import node as citus_node
+from ..plugin_utils.citus import schema as citus_schema
+from ..plugin_utils.common import role_files
+from ..plugin_utils.common.check import InventoryCheck
+from ..plugin_utils.common.validation import parse_integer_or_default
+from ..plugin_utils.firewall import port_rules
+from ..plugin_utils.host import claims as host_claims
+from ..plugin_utils.model import firewall  # noqa: F401 - compiled before forking
+from ..plugin_utils.monitoring import host as monitoring_host
+from ..plugin_utils.redis import deployments as redis_deployments
+from ..plugin_utils.redis import instance as redis_instance
+from ..plugin_utils.redis import schema as redis_schema
 
 # Protect both the plain and the TLS port: a server may use either while TLS is being enabled or disabled.
 TLS_COUNTERPARTS = {
@@ -57,10 +57,10 @@ class ActionModule(InventoryCheck):
         play_hosts = servers.keys() & self.vars["ansible_play_hosts"]
 
         def build_result():
-            machines = firewall_ports.build_port_rules(hosts, options, play_hosts)
+            machines = port_rules.build_port_rules(hosts, options, play_hosts)
             return {"machines": {name: machine for name, machine in machines.items() if name in servers}}
 
-        return firewall_ports.validate_firewall_variables(hosts, options), [], build_result
+        return port_rules.validate_firewall_variables(hosts, options), [], build_result
 
     def _read_etcd_members(self):
         """Return {host: etcd member settings}, or {} if Cistern does not provision etcd.
@@ -133,7 +133,7 @@ class ActionModule(InventoryCheck):
             if port := node.get_pgbouncer_port(options):
                 ports.append({"variable": "citus_pgbouncer_port", "port": port})
                 networks["citus_pgbouncer_port"] = node.values.get("citus_client_networks") or []
-        return firewall_ports.Host(
+        return port_rules.Host(
             name=name,
             machine=self.inventory.get_ssh_address_and_port(name),
             addresses=addresses,

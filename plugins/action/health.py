@@ -1,9 +1,10 @@
 """Report the health verdict and a summary of each deployment at the end of a run. Contacts no host."""
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.plugin_utils.common import health, hostvars
-from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
-from ansible_collections.cistern.core.plugins.plugin_utils.model import site, summary  # noqa: F401 - compiled once, before Ansible forks
+
+from ..plugin_utils.common import health, hostvars
+from ..plugin_utils.common.action import ReportingAction
+from ..plugin_utils.model import site, summary  # noqa: F401 - compiled once, before Ansible forks
 
 
 class ActionModule(ReportingAction):

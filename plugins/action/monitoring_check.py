@@ -3,25 +3,24 @@
 import re
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import is_loopback
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import groups as citus_groups
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
-from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
-from ansible_collections.cistern.core.plugins.plugin_utils.common.check import InventoryCheck
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import parse_integer_or_default
-from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
-from ansible_collections.cistern.core.plugins.plugin_utils.model.monitoring import THRESHOLDS
-from ansible_collections.cistern.core.plugins.plugin_utils.monitoring import host as monitoring_host
-from ansible_collections.cistern.core.plugins.plugin_utils.monitoring import inventory as monitoring_inventory
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates as redis_certificates
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments as redis_deployments
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis_directives
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance as redis_instance
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
+
+from ..module_utils.host.endpoint import is_loopback
+from ..module_utils.redis import modes
+from ..plugin_utils.cache import policy as cache_policy
+from ..plugin_utils.citus import groups as citus_groups
+from ..plugin_utils.citus import node as citus_node
+from ..plugin_utils.citus import schema as citus_schema
+from ..plugin_utils.common import role_files
+from ..plugin_utils.common.check import InventoryCheck
+from ..plugin_utils.common.validation import parse_integer_or_default
+from ..plugin_utils.host import claims
+from ..plugin_utils.model.monitoring import THRESHOLDS
+from ..plugin_utils.monitoring import host as monitoring_host
+from ..plugin_utils.monitoring import inventory
+from ..plugin_utils.redis import certificates, directives, tls
+from ..plugin_utils.redis import deployments as redis_deployments
+from ..plugin_utils.redis import instance as redis_instance
+from ..plugin_utils.redis import schema as redis_schema
 
 
 class ActionModule(InventoryCheck):
@@ -53,22 +52,22 @@ class ActionModule(InventoryCheck):
         names = self.inventory.servers
         hosts = [
             self._read_host_monitoring_settings(name, instances, sentinels, levels)._replace(
-                shown=redis_certificates.find_client_certificate(name, deployments)
+                shown=certificates.find_client_certificate(name, deployments)
             )
             for name in names
         ]
         options = role_files.load_role_argument_spec("monitoring")
-        errors = monitoring_inventory.validate_monitoring_variables(hosts, options, THRESHOLDS)
-        warnings = monitoring_inventory.list_warnings(hosts, self.vars["ansible_play_hosts_all"])
+        errors = inventory.validate_monitoring_variables(hosts, options, THRESHOLDS)
+        warnings = inventory.list_warnings(hosts, self.vars["ansible_play_hosts_all"])
         return (
             errors,
             warnings,
             lambda: {
-                "machines": monitoring_inventory.assign_monitoring_services_to_hosts(
+                "machines": inventory.assign_monitoring_services_to_hosts(
                     hosts, options, self.vars["ansible_play_hosts_all"]
                 ),
-                "claims": host_claims.list_required_monitoring_resources(hosts, options),
-                "targets": monitoring_inventory.build_scrape_targets(hosts, options),
+                "claims": claims.list_required_monitoring_resources(hosts, options),
+                "targets": inventory.build_scrape_targets(hosts, options),
                 "prometheus_addresses": sorted({host.get_address() for host in hosts if host.watches}),
                 "deployments": [self._describe_deployment(name, each, instances) for name, each in deployments.items()],
                 "instances": [{"host": host.name, **host.instance} for host in hosts if host.instance],
@@ -102,14 +101,14 @@ class ActionModule(InventoryCheck):
         bind = instance.values.get("redis_sentinel_bind")
         address = monitoring_host.format_url_host_from_bind_addresses(bind if isinstance(bind, list) else [])
         options = redis_schema.load_role_argument_spec()
-        if redis_tls.has_tls_between_servers(level):
+        if tls.has_tls_between_servers(level):
             address = _select_tls_address(instance, instance.list_sentinel_bind_addresses())
             return f"rediss://{address}:{instance.get_sentinel_tls_port(options)}"
         return f"redis://{address}:{instance.get('redis_sentinel_port', options)}"
 
     def _read_host_monitoring_settings(self, name, instances, sentinels, levels):
         instance, host_vars = instances.get(name), self.vars["hostvars"][name]
-        level = levels.get(instance.values["redis_deployment"], redis_tls.OFF) if instance else ""
+        level = levels.get(instance.values["redis_deployment"], tls.OFF) if instance else ""
         machine, defined = (
             self.inventory.get_ssh_address_and_port(name),
             host_vars.select_user_defined_variables(("redis_address", "citus_address")),
@@ -130,7 +129,7 @@ class ActionModule(InventoryCheck):
         settings, options = instance.get_merged_directives(), redis_schema.load_role_argument_spec()
         address = monitoring_host.format_url_host_from_bind_addresses(instance.list_bind_addresses())
         uri = f"redis://{address}:{instance.get('redis_port', options)}"
-        if redis_tls.has_tls_between_servers(level):
+        if tls.has_tls_between_servers(level):
             tls_address = _select_tls_address(instance, instance.list_bind_addresses())
             uri = f"rediss://{tls_address}:{instance.get_tls_port(options)}"
         return {
@@ -166,7 +165,7 @@ class ActionModule(InventoryCheck):
         scraped = mode.has_sentinels and all(map(self._is_sentinel_scraped, hosts))
         schema = redis_schema.load_directives()
         settings = {
-            redis_directives.get_canonical_name(key, schema): value
+            directives.get_canonical_name(key, schema): value
             for key, value in members[0].get_merged_directives().items()
         }
         return {

@@ -1,14 +1,14 @@
 """Render the files of all components of a host, then inspect the host with one module call."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host import facts
-from ansible_collections.cistern.core.plugins.module_utils.host.files import differs_from_fingerprint
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import UNINSPECTED
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import module_args as citus
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import pending_changes as citus_due
-from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
-from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering import render_file_templates
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import module_args as redis
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import packages
+from ..module_utils.host import facts
+from ..module_utils.host.files import differs_from_fingerprint
+from ..module_utils.redis.connection import UNINSPECTED
+from ..plugin_utils.citus import module_args as citus
+from ..plugin_utils.citus import pending_changes
+from ..plugin_utils.common.action import ReportingAction
+from ..plugin_utils.common.rendering import render_file_templates
+from ..plugin_utils.redis import module_args as redis
+from ..plugin_utils.redis import packages
 
 
 def _make_systemd_file_renderer(role):
@@ -44,7 +44,7 @@ CHANGE_PREDICATES = {
     "packages": packages.needs_package_changes,
     "instance": packages.needs_instance_changes,
     "sentinel": packages.needs_sentinel_changes,
-    "node": citus_due.needs_changes,
+    "node": pending_changes.needs_changes,
     "etcd": lambda observed, _args: observed["etcd"]["differs"],
     "cache": lambda observed, args: args["has_files"] or observed["cache"]["differs"],
     "backup": lambda observed, _args: observed["backup"]["differs"],
@@ -70,7 +70,7 @@ def _select_health_checks(args, task_vars):
     if (
         "node" in args
         and "cluster" not in args
-        and host == citus_due.choose_health_check_host(task_vars["__citus_check"]["nodes"], batch)
+        and host == pending_changes.choose_health_check_host(task_vars["__citus_check"]["nodes"], batch)
     ):
         options["citus_health"] = {"database": args["node"]["database"]["name"], "port": args["node"]["port"]}
     return options

@@ -3,13 +3,13 @@
 import json
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.quoting import escape_unprintable
-from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import get_vault
-from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars, run_variables
-from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import adoption, adoption_files
+from ..module_utils.host.codes import add_context_to_message
+from ..module_utils.host.errors import Refused
+from ..module_utils.host.quoting import escape_unprintable
+from ..plugin_utils.ansible_compat import get_vault
+from ..plugin_utils.common import hostvars, run_variables
+from ..plugin_utils.common.action import ReportingAction
+from ..plugin_utils.redis import adoption, adoption_files
 
 
 def _read_hosts(inventory, register, task_vars, vault):

@@ -4,9 +4,9 @@ import json
 import os
 import time
 
-from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars
-from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction, write_report
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import audit
+from ..plugin_utils.common import hostvars
+from ..plugin_utils.common.action import ReportingAction, write_report
+from ..plugin_utils.redis import audit
 
 
 def _read_previous_audit(path):

@@ -2,23 +2,27 @@
 
 import uuid
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.plugin_utils.common.check import InventoryCheck
-from ansible_collections.cistern.core.plugins.plugin_utils.host import checks as host_checks
-from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
-from ansible_collections.cistern.core.plugins.plugin_utils.host import opt_in
-from ansible_collections.cistern.core.plugins.plugin_utils.model import redis  # noqa: F401 - compiled before forking
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import candidates as redis_candidates
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates as redis_certificates
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import clusters as redis_clusters
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments as redis_deployments
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import flavor_checks, rollout, stopped_members, upgrade
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance as redis_instance
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import inventory as redis_inventory
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import users as redis_users
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.host_selection import (
+from ..module_utils.redis import modes
+from ..plugin_utils.common.check import InventoryCheck
+from ..plugin_utils.host import checks, opt_in
+from ..plugin_utils.host import claims as host_claims
+from ..plugin_utils.model import redis  # noqa: F401 - compiled before forking
+from ..plugin_utils.redis import (
+    candidates,
+    certificates,
+    clusters,
+    flavor_checks,
+    inventory,
+    rollout,
+    schema,
+    stopped_members,
+    tls,
+    upgrade,
+    users,
+)
+from ..plugin_utils.redis import deployments as redis_deployments
+from ..plugin_utils.redis import instance as redis_instance
+from ..plugin_utils.redis.host_selection import (
     select_health_check_hosts,
     select_hosts_to_change,
     select_hosts_to_upgrade,
@@ -46,7 +50,7 @@ class ActionModule(InventoryCheck):
         instances = [self._read_instance(name) for name in groups["redis"]]
         known = {instance.name: instance for instance in instances}
         sentinel_hosts = [known.get(name) or self._read_instance(name) for name in groups.get("redis_sentinel", [])]
-        options = redis_schema.load_role_argument_spec()
+        options = schema.load_role_argument_spec()
         target, is_removal = self.target, self.operation == "redis_remove"
         is_targeted = self.operation in TARGETED_OPERATIONS and not self._task.args.get("machines")
         # Several cluster hosts can be removed in one run, so that slots move only once.
@@ -54,11 +58,8 @@ class ActionModule(InventoryCheck):
         staying, left = redis_deployments.split_remaining_and_removed_servers(
             instances, sentinel_hosts, targets, options
         )
-        errors, warnings = redis_inventory.validate_inventory(
-            schema=redis_schema.load_directives(),
-            options=options,
-            offline=bool(self._task.args.get("offline")),
-            **staying,
+        errors, warnings = inventory.validate_inventory(
+            schema=schema.load_directives(), options=options, offline=bool(self._task.args.get("offline")), **staying
         )
         is_upgrade = self.operation == "redis_upgrade"
         if is_targeted or is_upgrade or (self.operation == "redis_audit" and target):
@@ -74,11 +75,11 @@ class ActionModule(InventoryCheck):
             errors += redis_deployments.check_password_rotation_includes_all_hosts(
                 target, all_deployments, applications, play_hosts
             )
-        errors += redis_users.find_removed_application_users(
+        errors += users.find_removed_application_users(
             redis_deployments.group_by_deployment(instances), self._read_application_redis_settings
         )
         if self._task.args.get("applications"):
-            warnings += redis_users.find_applications_with_admin_access(
+            warnings += users.find_applications_with_admin_access(
                 redis_deployments.group_by_deployment(instances), self._read_application_redis_settings()
             )
         if self.is_own_play:
@@ -87,12 +88,12 @@ class ActionModule(InventoryCheck):
                 staying["deployments"], batch, self.vars["ansible_play_hosts"]
             )
         if is_removal:
-            errors += redis_clusters.check_node_removal_includes_remaining_node(staying["deployments"], play_hosts)
+            errors += clusters.check_node_removal_includes_remaining_node(staying["deployments"], play_hosts)
             for name in sorted(left["deployments"]):
                 errors += self.require_removal_confirmation(name, "redis_remove_data")
             errors += redis_deployments.validate_uninstall(all_deployments, left["deployments"], play_hosts)
         remaining = (staying["instances"], staying["sentinel_hosts"], staying["deployments"])
-        servers = [*staying["instances"], *redis_inventory.list_sentinel_only_hosts(*remaining)]
+        servers = [*staying["instances"], *inventory.list_sentinel_only_hosts(*remaining)]
         reached = (*remaining[:2], redis_deployments.select_replicated_deployments(staying["deployments"]))
         claims = {} if is_targeted else host_claims.list_required_redis_resources(*reached, options)
         scope = {each.name for each in [*instances, *sentinel_hosts]}
@@ -105,15 +106,15 @@ class ActionModule(InventoryCheck):
                 states = {name: self.find_observed_host_state(name, register) for name in scope}
                 upgrades, upgrade_errors, notices = upgrade.plan_upgrades(instances, staying["deployments"], states)
                 errors, warnings = [*errors, *upgrade_errors], [*warnings, *notices]
-            observed = host_checks.collect_observed_resource_usage(
+            observed = checks.collect_observed_resource_usage(
                 claims, self.vars["hostvars"], self._get_observation_variable_name()
             )
-            host_errors, risks = host_checks.check_redis_host_conflicts_and_dns(claims, observed, *reached)
+            host_errors, risks = checks.check_redis_host_conflicts_and_dns(claims, observed, *reached)
             if any(map(flavor_checks.has_other_flavor_installed, servers)):
                 # The run is refused anyway, and these errors would advise stopping the deployment's own servers.
                 host_errors = []
             errors, warnings = [*errors, *host_errors], [*warnings, *risks]
-            self._clusters, cluster_errors, risks = redis_clusters.compare_clusters_with_inventory(
+            self._clusters, cluster_errors, risks = clusters.compare_clusters_with_inventory(
                 staying["deployments"], self._collect_observed_host_states()
             )
             errors += opt_in.find_services_installed_without_opt_in(
@@ -124,13 +125,11 @@ class ActionModule(InventoryCheck):
             errors += stopped_members.find_data_loss_risks_on_start(
                 staying["deployments"], self._collect_observed_host_states()
             )
-            errors += redis_candidates.find_split_brain_errors(
-                staying["deployments"], self._collect_observed_host_states()
-            )
-            steps = redis_tls.describe_unfinished_tls_migrations(
+            errors += candidates.find_split_brain_errors(staying["deployments"], self._collect_observed_host_states())
+            steps = tls.describe_unfinished_tls_migrations(
                 redis_deployments.group_by_deployment(staying["instances"]), staying["deployments"]
             )
-            partial_ca_change = redis_certificates.check_ca_change_includes_all_hosts(
+            partial_ca_change = certificates.check_ca_change_includes_all_hosts(
                 staying["deployments"], self._collect_observed_host_states(), self.list_excluded_hosts()
             )
             lost, new = self._check_controller_has_cas(servers, staying["deployments"])
@@ -149,7 +148,7 @@ class ActionModule(InventoryCheck):
             lambda: {
                 # Identifies the first check, so that a later play does not use this play's result of the second.
                 "id": self.vars["__redis_check"]["id"] if self._task.args.get("machines") else uuid.uuid4().hex,
-                "machines": redis_inventory.describe_machine_wide_settings(
+                "machines": inventory.describe_machine_wide_settings(
                     {each.name: each for each in [*instances, *sentinel_hosts]}.values(), play_hosts
                 ),
                 "deployments": staying["deployments"],
@@ -202,7 +201,7 @@ class ActionModule(InventoryCheck):
         }
         authorities = {each.name: each.get_ca_directory_and_certificate() for each in servers}
         reached = {name: report for name, report in reports.items() if report}
-        return redis_certificates.check_controller_has_cas(deployments, authorities, reached)
+        return certificates.check_controller_has_cas(deployments, authorities, reached)
 
     def _read_application_redis_settings(self):
         """Return {host: {app_env_deployment, app_env_redis_user}} for the application hosts."""

@@ -1,7 +1,7 @@
 """Render the files of a Redis instance and run the module of the same name."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import module_args
+from ..plugin_utils.common.action import ReportingAction
+from ..plugin_utils.redis import module_args
 
 
 class ActionModule(ReportingAction):

@@ -1,8 +1,8 @@
 """Validate a switchover request, then run the module of the same name."""
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments as redis_deployments
+from ..module_utils.redis import modes
+from ..plugin_utils.common.action import ReportingAction
+from ..plugin_utils.redis import deployments as redis_deployments
 
 KEYS = ("name", "monitor", "mode", "initial", "nodes", "sentinels")
 

@@ -2,9 +2,9 @@
 
 import base64
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
-from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import get_vault
-from ansible_collections.cistern.core.plugins.plugin_utils.common.action import Action
+from ..module_utils.host.codes import add_default_error_code
+from ..plugin_utils.ansible_compat import get_vault
+from ..plugin_utils.common.action import Action
 
 
 class ActionModule(Action):

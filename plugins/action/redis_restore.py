@@ -1,6 +1,6 @@
 """Run the module of the same name, print its steps, and check the host from which it asks to copy a backup."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
+from ..plugin_utils.common.action import ReportingAction
 
 
 class ActionModule(ReportingAction):

@@ -1,9 +1,9 @@
 """Render the files of a Sentinel and run the module of the same name."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars
-from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
-from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import RedisHost
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import module_args
+from ..plugin_utils.common import hostvars
+from ..plugin_utils.common.action import ReportingAction
+from ..plugin_utils.model.redis_instance import RedisHost
+from ..plugin_utils.redis import module_args
 
 
 class ActionModule(ReportingAction):

@@ -1,7 +1,8 @@
 """Ansible's default output, with each host's steps below its status line."""
 
 from ansible.plugins.callback.default import CallbackModule as Default
-from ansible_collections.cistern.core.plugins.plugin_utils.common.action import format_task_result_lines
+
+from ..plugin_utils.common.action import format_task_result_lines
 
 DOCUMENTATION = r"""
 name: steps

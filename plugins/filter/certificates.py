@@ -1,6 +1,6 @@
 """Filters for certificates and certificate authorities."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates
+from ..plugin_utils.common import certificates
 
 
 class FilterModule:

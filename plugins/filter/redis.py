@@ -1,6 +1,6 @@
 """The filter that the configuration templates use."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives, schema
+from ..plugin_utils.redis import directives, schema
 
 
 def redis_lines(settings):

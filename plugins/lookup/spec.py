@@ -36,7 +36,8 @@ _raw:
 import importlib  # noqa: E402 - ansible-test requires the documentation first
 
 from ansible.plugins.lookup import LookupBase  # noqa: E402 - see above
-from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars  # noqa: E402 - see above
+
+from ..plugin_utils.common import hostvars  # noqa: E402 - see above
 
 
 class LookupModule(LookupBase):

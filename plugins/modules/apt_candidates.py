@@ -8,12 +8,10 @@ from urllib.error import HTTPError
 from urllib.parse import urljoin
 
 from ansible.module_utils.urls import open_url
-from ansible_collections.cistern.core.plugins.module_utils.host import fs
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
-    add_context_to_message,
-    add_default_error_code,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
+
+from ..module_utils.host import fs
+from ..module_utils.host.codes import add_context_to_message, add_default_error_code
+from ..module_utils.host.module import AnsibleModule, run_main
 
 DOCUMENTATION = r"""
 module: apt_candidates

@@ -3,14 +3,13 @@
 
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.cache import invalidate
-from ansible_collections.cistern.core.plugins.module_utils.cache import node as cache_node
-from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.survey import list_databases
-from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Pattern
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import report_changed_on_failure
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
-from ansible_collections.cistern.core.plugins.module_utils.redis import connection
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
+from ..module_utils.cache import invalidate, node
+from ..module_utils.cache.inspect.survey import list_databases
+from ..module_utils.cache.key_patterns import Pattern
+from ..module_utils.host.converge import report_changed_on_failure
+from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.redis import connection
+from ..module_utils.redis.cluster import slots
 
 DOCUMENTATION = r"""
 module: cache_invalidate
@@ -89,7 +88,7 @@ def invalidate_cache_keys(module):
         return connection.connect_to_first_address(*connection_args, db=number, seconds=TIMEOUT)
 
     client = connect_to_redis_database(0)
-    ownership = cache_node.query_slot_ownership(client)
+    ownership = node.query_slot_ownership(client)
     if client.execute_command("ROLE")[0] != b"master":
         module.exit_json(changed=False, steps=[], role="replica", dropped={})
     steps, dropped = [], {}
@@ -102,7 +101,7 @@ def invalidate_cache_keys(module):
             client.flushdb(asynchronous=True)
     targets = options["targets"]
     for database in list_databases(client) if targets else ():
-        client = cache_node.Node(client, ownership) if ownership else connect_to_redis_database(database)
+        client = node.Node(client, ownership) if ownership else connect_to_redis_database(database)
         for index, target in enumerate(targets):
             if module.check_mode:
                 number, examples = invalidate.count_keys(client, target, targets[:index])
@@ -120,8 +119,8 @@ def invalidate_cache_keys(module):
         steps=steps,
         role="primary",
         dropped=dropped,
-        slots=redis_slots.convert_to_ranges(ownership.own if ownership else range(redis_slots.COUNT)),
-        moved=not module.check_mode and ownership != cache_node.query_slot_ownership(connect_to_redis_database(0)),
+        slots=slots.convert_to_ranges(ownership.own if ownership else range(slots.COUNT)),
+        moved=not module.check_mode and ownership != node.query_slot_ownership(connect_to_redis_database(0)),
     )
 
 

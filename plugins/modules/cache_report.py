@@ -4,11 +4,11 @@
 import os
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.cache.inspect import server_facts as facts
-from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.survey import scan_databases
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
-from ansible_collections.cistern.core.plugins.module_utils.redis import connection
-from ansible_collections.cistern.core.plugins.module_utils.redis.election import (
+from ..module_utils.cache.inspect import server_facts
+from ..module_utils.cache.inspect.survey import scan_databases
+from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.redis import connection
+from ..module_utils.redis.election import (
     elect_instance_to_scan,
     make_replica_sync_check,
     query_shard_members,
@@ -87,9 +87,9 @@ def collect_cache_statistics(module):
 
     client = connect_to_redis_database(0)
     started = time.monotonic()
-    before = facts.read_info_with_timestamp(client)
+    before = server_facts.read_info_with_timestamp(client)
     # Read it first, to exclude the scan's own commands.
-    slow_log = facts.read_slow_log(client)
+    slow_log = server_facts.read_slow_log(client)
     shard = query_shard_members(client)
     nodes = select_shard_nodes(options["nodes"], shard)
     election = elect_instance_to_scan(
@@ -101,10 +101,10 @@ def collect_cache_statistics(module):
         divisor = PRIMARY_RATE_DIVISOR if election.role == "primary" else 1
         found["keyspace"] = scan_databases(connect_to_redis_database, options["policy"], options["rate"] / divisor)
     time.sleep(max(0, started + options["sample_seconds"] - time.monotonic()))
-    statistics = facts.compute_stats_from_info_samples(before, facts.read_info_with_timestamp(client))
+    statistics = server_facts.compute_stats_from_info_samples(before, server_facts.read_info_with_timestamp(client))
     statistics["slow_log"] = slow_log
-    statistics["latency"] = facts.measure_latency(client)
-    statistics["snapshots"] = facts.read_setting(client, "save")
+    statistics["latency"] = server_facts.measure_latency(client)
+    statistics["snapshots"] = server_facts.read_setting(client, "save")
     module.exit_json(
         changed=False, role=election.role, scanned=election.mine, reason=election.why, facts=statistics, **found
     )

@@ -4,24 +4,15 @@
 import os
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.cache.warm import checkpoint
-from ansible_collections.cistern.core.plugins.module_utils.cache.warm import job as warm_job
-from ansible_collections.cistern.core.plugins.module_utils.cache.warm import worker as warm_worker
-from ansible_collections.cistern.core.plugins.module_utils.cache.warm.describe import (
-    describe_plan,
-    describe_progress,
-    describe_result,
-    would_replace_keys,
-)
-from ansible_collections.cistern.core.plugins.module_utils.cache.warm.slots import Slots
-from ansible_collections.cistern.core.plugins.module_utils.host import fs
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
-    add_context_to_message,
-    add_default_error_code,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import report_changed_on_failure
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
-from ansible_collections.cistern.core.plugins.module_utils.redis import connection as redis_connection
+from ..module_utils.cache.warm import checkpoint, worker
+from ..module_utils.cache.warm import job as warm_job
+from ..module_utils.cache.warm.describe import describe_plan, describe_progress, describe_result, would_replace_keys
+from ..module_utils.cache.warm.slots import Slots
+from ..module_utils.host import fs
+from ..module_utils.host.codes import add_context_to_message, add_default_error_code
+from ..module_utils.host.converge import report_changed_on_failure
+from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.redis import connection as redis_connection
 
 DOCUMENTATION = r"""
 module: cache_warm
@@ -202,7 +193,7 @@ def start_or_poll_warming_job(module, job, directory):
     found = (
         _finish_timed_out_job(module, directory, name)
         if has_timed_out
-        else warm_worker.poll_job_state(directory, name, until)
+        else worker.poll_job_state(directory, name, until)
     )
     if not found["ended"]:
         return {"steps": [], "progress": {"message": describe_progress(found["reports"]), "follow": {"follow": name}}}
@@ -229,10 +220,10 @@ def start_or_poll_warming_job(module, job, directory):
 
 def _finish_timed_out_job(module, directory, name):
     """Return the final state of a job that has timed out, stopping it if needed. Fails if it does not stop."""
-    found = warm_worker.poll_job_state(directory, name, time.monotonic() + 2)
+    found = worker.poll_job_state(directory, name, time.monotonic() + 2)
     if not found["ended"]:
-        warm_worker.request_job_stop(directory, name)
-        found = warm_worker.poll_job_state(directory, name, time.monotonic() + 10)
+        worker.request_job_stop(directory, name)
+        found = worker.poll_job_state(directory, name, time.monotonic() + 10)
     if not found["ended"]:
         reason = (
             "cache_warm_timeout expired; the job was signalled to stop but is still waiting for its source or for Redis"
@@ -259,7 +250,7 @@ def _try_start_job(job, directory, until):
     """
     while True:
         try:
-            return warm_worker.start_background_job(job, directory)
+            return worker.start_background_job(job, directory)
         except warm_job.Busy:
             if time.monotonic() >= until:
                 return None
@@ -274,15 +265,15 @@ def main():
     try:
         # Stopping must work even if the server does not respond.
         if module.params["stop"] and not module.params["follow"]:
-            names = warm_worker.list_running_jobs(directory)
+            names = worker.list_running_jobs(directory)
             if not module.check_mode:
-                warm_worker.stop_and_wait(directory, names)
+                worker.stop_and_wait(directory, names)
             steps = ["[CACHE_WARM_STOP] stop the running cache warming job"] if names else []
             module.exit_json(primary=True, steps=steps, changed=bool(names), reports=[])
         if module.check_mode:
             exit_with_check_mode_preview(module, job)
         module.exit_json(**{"changed": False, "primary": True, **start_or_poll_warming_job(module, job, directory)})
-    except (redis_connection.ErrorReply, redis_connection.LibraryMissing, warm_worker.JobLost, OSError) as error:
+    except (redis_connection.ErrorReply, redis_connection.LibraryMissing, worker.JobLost, OSError) as error:
         module.fail_json(msg=add_default_error_code("[CACHE_WARM_FAILED]", f"{error}."), steps=[])
 
 

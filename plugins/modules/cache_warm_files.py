@@ -6,8 +6,8 @@ import hashlib
 import os
 import shutil
 
-from ansible_collections.cistern.core.plugins.module_utils.host import fs
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.host import fs
+from ..module_utils.host.module import AnsibleModule, run_main
 
 DOCUMENTATION = r"""
 module: cache_warm_files

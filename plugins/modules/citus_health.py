@@ -3,10 +3,10 @@
 
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.health import find_cluster_health_problems
-from ansible_collections.cistern.core.plugins.module_utils.citus.options import CONNECTION
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
-from ansible_collections.cistern.core.plugins.module_utils.host.recovery import wait_until_no_problems
+from ..module_utils.citus.health import find_cluster_health_problems
+from ..module_utils.citus.options import CONNECTION
+from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.host.recovery import wait_until_no_problems
 
 DOCUMENTATION = r"""
 module: citus_health

@@ -5,19 +5,14 @@ import os
 import time
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
-from ansible_collections.cistern.core.plugins.module_utils.citus import cluster as citus_cluster
-from ansible_collections.cistern.core.plugins.module_utils.citus import health as citus_health
-from ansible_collections.cistern.core.plugins.module_utils.citus import shard_moves as citus_moves
-from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import format_endpoint, format_refusal_reasons
-from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.drift import (
-    read_nodes_and_shard_balance,
-    use_current_primary_addresses,
-)
-from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.hazards import plan_and_check_data_safety
-from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.options import NODES
-from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.plan import (
+from ..module_utils.citus import client, cluster, shard_moves
+from ..module_utils.citus import health as citus_health
+from ..module_utils.citus.cluster import format_endpoint, format_refusal_reasons
+from ..module_utils.citus.nodes.contract import Have, Step, Want
+from ..module_utils.citus.nodes.drift import read_nodes_and_shard_balance, use_current_primary_addresses
+from ..module_utils.citus.nodes.hazards import plan_and_check_data_safety
+from ..module_utils.citus.nodes.options import NODES
+from ..module_utils.citus.nodes.plan import (
     collect_node_warnings,
     describe_step,
     format_nodes,
@@ -26,13 +21,10 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.plan impo
     plan_node_changes,
     predict_node_states_after_plan,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message, strip_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import (
-    fail_unless_converged,
-    report_changed_on_failure,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.host.codes import add_context_to_message, strip_error_code
+from ..module_utils.host.converge import fail_unless_converged, report_changed_on_failure
+from ..module_utils.host.errors import Failed, Refused
+from ..module_utils.host.module import AnsibleModule, run_main
 
 DOCUMENTATION = r"""
 module: citus_node
@@ -110,40 +102,40 @@ ROUNDS = 4
 
 def apply_node_change(connection, step: Step, want: Want, until):
     """Apply one planned node change. Return the progress if shard moves are still running, otherwise None."""
-    do, address = step["do"], citus_cluster.split_endpoint(step["endpoint"]) if "endpoint" in step else None
+    do, address = step["do"], cluster.split_endpoint(step["endpoint"]) if "endpoint" in step else None
     if do == "coordinator":
-        citus_sql.execute_statement(connection, "SELECT pg_catalog.citus_set_coordinator_host(%s, %s)", address)
+        client.execute_statement(connection, "SELECT pg_catalog.citus_set_coordinator_host(%s, %s)", address)
         wait_for_metadata_sync(connection)
     elif do == "sync":
         wait_for_metadata_sync(connection)
     elif do == "add":
         group = next(node["group"] for node in want["nodes"] if format_endpoint(node) == step["endpoint"])
         # With -1, Citus assigns the next group number.
-        arguments = [*citus_cluster.split_endpoint(step["endpoint"]), group or -1]
-        citus_sql.execute_statement(connection, "SELECT pg_catalog.citus_add_node(%s, %s, %s)", arguments)
+        arguments = [*cluster.split_endpoint(step["endpoint"]), group or -1]
+        client.execute_statement(connection, "SELECT pg_catalog.citus_add_node(%s, %s, %s)", arguments)
     elif do == "activate":
-        citus_sql.execute_statement(connection, "SELECT pg_catalog.citus_activate_node(%s, %s)", address)
+        client.execute_statement(connection, "SELECT pg_catalog.citus_activate_node(%s, %s)", address)
     elif do in ("take_shards", "drain"):
-        citus_moves.set_should_have_shards(connection, step["endpoint"], do == "take_shards")
+        shard_moves.set_should_have_shards(connection, step["endpoint"], do == "take_shards")
     elif do == "move":
-        citus_moves.start_rebalance(connection, want["shard_transfer_mode"], drain_only=not step["rebalance"])
+        shard_moves.start_rebalance(connection, want["shard_transfer_mode"], drain_only=not step["rebalance"])
     elif do == "wait":
-        job = citus_cluster.find_rebalance_job(connection)
+        job = cluster.find_rebalance_job(connection)
         pause = time.monotonic() + want["poll"]
         return (
-            citus_moves.wait_for_rebalance(connection, job["id"], until, pause, map_endpoints_to_hosts(want))
+            shard_moves.wait_for_rebalance(connection, job["id"], until, pause, map_endpoints_to_hosts(want))
             if job
             else None
         )
     elif do == "forget":
-        citus_sql.execute_statement(
+        client.execute_statement(
             connection, "SELECT pg_catalog.citus_disable_node(%s, %s, synchronous := true)", address
         )
-        citus_sql.execute_statement(connection, "SELECT pg_catalog.citus_remove_node(%s, %s)", address)
+        client.execute_statement(connection, "SELECT pg_catalog.citus_remove_node(%s, %s)", address)
     elif do == "remove":
         # Shards that a move left on this node cannot be deleted after its removal.
-        citus_sql.execute_statement(connection, "CALL pg_catalog.citus_cleanup_orphaned_resources()")
-        citus_sql.execute_statement(connection, "SELECT pg_catalog.citus_remove_node(%s, %s)", address)
+        client.execute_statement(connection, "CALL pg_catalog.citus_cleanup_orphaned_resources()")
+        client.execute_statement(connection, "SELECT pg_catalog.citus_remove_node(%s, %s)", address)
     return None
 
 
@@ -154,7 +146,7 @@ def _has_unsynced_metadata(node):
 def wait_for_metadata_sync(connection, seconds=60):
     """Wait for metadata to sync to all active nodes. Citus rejects node changes until then."""
     until = time.monotonic() + seconds
-    while late := [name for name, node in citus_cluster.read_nodes(connection).items() if _has_unsynced_metadata(node)]:
+    while late := [name for name, node in cluster.read_nodes(connection).items() if _has_unsynced_metadata(node)]:
         if time.monotonic() > until:
             raise Failed(f"[CITUS_METADATA_SYNC_TIMEOUT] metadata did not sync to {', '.join(late)} within {seconds} s")
         time.sleep(0.2)
@@ -162,12 +154,12 @@ def wait_for_metadata_sync(connection, seconds=60):
 
 def cancel_node_drain(connection, want: Want):
     """Cancel the shard moves off the nodes being drained, and let those nodes receive shards of new tables again."""
-    citus_moves.cancel_rebalance(connection)
-    found = citus_cluster.read_nodes(connection)
+    shard_moves.cancel_rebalance(connection)
+    found = cluster.read_nodes(connection)
     for node in want["nodes"]:
         endpoint = format_endpoint(node)
         if node["state"] == "absent" and endpoint in found and not found[endpoint]["takes"]:
-            citus_moves.set_should_have_shards(connection, endpoint, True)
+            shard_moves.set_should_have_shards(connection, endpoint, True)
 
 
 def reconcile_cluster_nodes(module, connection, want: Want):
@@ -192,13 +184,13 @@ def reconcile_cluster_nodes(module, connection, want: Want):
             result["steps"] += [] if text in result["steps"] else [text]
             try:
                 moving = apply_node_change(connection, step, want, until)
-            except (citus_sql.Error, Failed) as error:
+            except (client.Error, Failed) as error:
                 undone = ""
                 if step["do"] in ("drain", "move", "wait"):
                     cancel_node_drain(connection, want)
                     undone = " The moves were cancelled. Completed moves remain; rerun to continue."
                 problem = add_context_to_message(
-                    f"Failed to {strip_error_code(text)}", citus_sql.format_error_with_code(error)
+                    f"Failed to {strip_error_code(text)}", client.format_error_with_code(error)
                 )
                 module.fail_json(msg=f"{problem}.{undone}", **result)
             if moving:
@@ -240,11 +232,11 @@ def main():
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     want = typing.cast("Want", {**module.params, "check": module.check_mode})
     try:
-        with citus_sql.connect_with_advisory_lock(module) as connection:
+        with client.connect_with_advisory_lock(module) as connection:
             want = use_current_primary_addresses(connection, want)
             result = reconcile_cluster_nodes(module, connection, want)
             verify_inter_node_connections(module, connection, want, result)
-    except citus_sql.Absent as error:
+    except client.Absent as error:
         if not module.check_mode:
             module.fail_json(msg=add_context_to_message("The cluster is not available", f"{error}."), steps=[])
         have = make_empty_cluster_state(want)
@@ -255,8 +247,8 @@ def main():
         result["notes"] = [f"[CITUS_NOT_PROVISIONED] the cluster does not exist yet: {strip_error_code(error)}"]
     except Refused as error:
         module.fail_json(msg=format_refusal_reasons(error), steps=[])
-    except (citus_sql.Error, citus_sql.Busy, Failed, OSError, RuntimeError) as error:
-        module.fail_json(msg=f"{citus_sql.format_error_with_code(error)}.", steps=[])
+    except (client.Error, client.Busy, Failed, OSError, RuntimeError) as error:
+        module.fail_json(msg=f"{client.format_error_with_code(error)}.", steps=[])
     module.exit_json(changed=bool(result["steps"]), **result)
 
 

@@ -4,12 +4,12 @@
 import os
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
-from ansible_collections.cistern.core.plugins.module_utils.citus import roles as citus_roles
-from ansible_collections.cistern.core.plugins.module_utils.citus.options import CONNECTION
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import apply_and_verify_steps
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import refuse_unconfirmed_risks
+from ..module_utils.citus import client
+from ..module_utils.citus import roles as citus_roles
+from ..module_utils.citus.options import CONNECTION
+from ..module_utils.host.converge import apply_and_verify_steps
+from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.host.safety import refuse_unconfirmed_risks
 
 DOCUMENTATION = r"""
 module: citus_password
@@ -78,9 +78,9 @@ def report_active_login_role(module):
     The application has two login roles, and each password rotation switches to the other one.
     """
     params = module.params
-    connection = citus_sql.connect_to_local_server(params)
+    connection = client.connect_to_local_server(params)
     have = citus_roles.read_role_login_state(connection, params["roles"], params["password"])
-    [server] = citus_sql.fetch_rows(connection, "SELECT NOT pg_is_in_recovery() AS is_primary")
+    [server] = client.fetch_rows(connection, "SELECT NOT pg_is_in_recovery() AS is_primary")
     state = citus_roles.determine_password_rotation_state(params["roles"], have)
     module.exit_json(changed=False, steps=[], role=state["name"] if state else "", is_primary=server["is_primary"])
 
@@ -96,7 +96,7 @@ def create_roles_and_set_passwords(module):
         return steps
 
     try:
-        with citus_sql.connect_with_advisory_lock(module) as connection:
+        with client.connect_with_advisory_lock(module) as connection:
 
             def plan_remaining_role_changes():
                 return plan_role_changes(citus_roles.read_role_login_state(connection, roles, password))
@@ -110,7 +110,7 @@ def create_roles_and_set_passwords(module):
             apply_and_verify_steps(
                 module, steps, apply_role_changes, plan_remaining_role_changes, citus_roles.describe_step, result
             )
-    except citus_sql.Absent:
+    except client.Absent:
         if not module.check_mode:
             raise
         result = {"steps": [citus_roles.describe_step(step) for step in plan_role_changes({})]}
@@ -126,7 +126,7 @@ def wait_for_old_role_to_be_unused(module):
     params, left = module.params, []
     others = [name for name in params["roles"] if name != params["role"]]
     began = seen = time.monotonic()
-    connection = None if module.check_mode else citus_sql.connect_to_local_server(params)
+    connection = None if module.check_mode else client.connect_to_local_server(params)
     while connection:
         left, now = citus_roles.list_client_sessions(connection, others, params["nodes"]), time.monotonic()
         seen = now if left else seen
@@ -146,8 +146,8 @@ def main():
             "add": create_roles_and_set_passwords,
             "wait": wait_for_old_role_to_be_unused,
         }[module.params["phase"]](module)
-    except (citus_sql.Absent, citus_sql.Error, citus_sql.Busy, OSError, RuntimeError) as error:
-        module.fail_json(msg=f"{citus_sql.format_error_with_code(error)}.")
+    except (client.Absent, client.Error, client.Busy, OSError, RuntimeError) as error:
+        module.fail_json(msg=f"{client.format_error_with_code(error)}.")
 
 
 if __name__ == "__main__":

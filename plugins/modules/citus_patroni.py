@@ -3,18 +3,14 @@
 
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import api, apply
-from ansible_collections.cistern.core.plugins.module_utils.citus.restore.apply import set_standby_data_aside
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.drift import (
-    FAILURES,
-    format_node_error,
-    inspect_node,
-)
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.options import NODE
-from ansible_collections.cistern.core.plugins.module_utils.host import fs
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import report_changed_on_failure
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.citus.patroni import api, apply
+from ..module_utils.citus.restore.apply import set_standby_data_aside
+from ..module_utils.citus.server.drift import FAILURES, format_node_error, inspect_node
+from ..module_utils.citus.server.options import NODE
+from ..module_utils.host import fs
+from ..module_utils.host.converge import report_changed_on_failure
+from ..module_utils.host.errors import Refused
+from ..module_utils.host.module import AnsibleModule, run_main
 
 DOCUMENTATION = r"""
 module: citus_patroni

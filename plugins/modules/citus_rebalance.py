@@ -4,24 +4,22 @@
 import os
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
-from ansible_collections.cistern.core.plugins.module_utils.citus import cluster as citus_cluster
-from ansible_collections.cistern.core.plugins.module_utils.citus import shard_moves as citus_moves
-from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import format_refusal_reasons
-from ansible_collections.cistern.core.plugins.module_utils.citus.options import CONNECTION, TRANSFER_MODES
-from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance.plan import (
+from ..module_utils.citus import client, cluster, shard_moves
+from ..module_utils.citus.cluster import format_refusal_reasons
+from ..module_utils.citus.options import CONNECTION, TRANSFER_MODES
+from ..module_utils.citus.rebalance.contract import Have, Step, Want
+from ..module_utils.citus.rebalance.plan import (
     STEP_HAZARDS,
     describe_shard_distribution,
     describe_step,
     map_endpoints_to_hosts,
     plan_shard_rebalance,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message, strip_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import report_changed_on_failure
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import refuse_unconfirmed_risks
+from ..module_utils.host.codes import add_context_to_message, strip_error_code
+from ..module_utils.host.converge import report_changed_on_failure
+from ..module_utils.host.errors import Failed, Refused
+from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.host.safety import refuse_unconfirmed_risks
 
 DOCUMENTATION = r"""
 module: citus_rebalance
@@ -83,30 +81,24 @@ ROUNDS = 4
 
 
 def read_rebalance_state(connection, want: Want) -> Have:
-    have = citus_cluster.read_cluster_state(connection, [])
+    have = cluster.read_cluster_state(connection, [])
     can_plan = (
-        have["group"] == 0
-        and citus_cluster.are_all_nodes_up_with_their_shards(have)
-        and not have["job"]
-        and not want["stop"]
+        have["group"] == 0 and cluster.are_all_nodes_up_with_their_shards(have) and not have["job"] and not want["stop"]
     )
-    return {
-        **have,
-        "moves": citus_cluster.read_rebalance_plan(connection, want["strategy"] or None) if can_plan else [],
-    }
+    return {**have, "moves": cluster.read_rebalance_plan(connection, want["strategy"] or None) if can_plan else []}
 
 
 def apply_rebalance_step(connection, step: Step, want: Want, until):
     """Apply one rebalance step. Return the progress if shard moves are still running, otherwise None."""
     if step["do"] == "start":
-        citus_moves.start_rebalance(connection, want["shard_transfer_mode"], want["strategy"] or None)
+        shard_moves.start_rebalance(connection, want["shard_transfer_mode"], want["strategy"] or None)
     elif step["do"] == "stop":
-        citus_moves.cancel_rebalance(connection)
+        shard_moves.cancel_rebalance(connection)
     elif step["do"] == "wait":
-        job = citus_cluster.find_rebalance_job(connection)
+        job = cluster.find_rebalance_job(connection)
         pause = time.monotonic() + want["poll"]
         return (
-            citus_moves.wait_for_rebalance(connection, job["id"], until, pause, map_endpoints_to_hosts(want))
+            shard_moves.wait_for_rebalance(connection, job["id"], until, pause, map_endpoints_to_hosts(want))
             if job
             else None
         )
@@ -130,10 +122,10 @@ def run_rebalance(module, connection, want: Want):
         for step in steps:
             try:
                 moving = apply_rebalance_step(connection, step, want, until)
-            except (citus_sql.Error, Failed) as error:
-                citus_moves.cancel_rebalance(connection)
+            except (client.Error, Failed) as error:
+                shard_moves.cancel_rebalance(connection)
                 problem = add_context_to_message(
-                    f"Failed to {strip_error_code(describe_step(step, hosts))}", citus_sql.format_error_with_code(error)
+                    f"Failed to {strip_error_code(describe_step(step, hosts))}", client.format_error_with_code(error)
                 )
                 module.fail_json(msg=f"{problem}. The moves were cancelled.", **result)
             if moving:
@@ -145,12 +137,12 @@ def main():
     os.umask(0o022)  # A stricter inherited umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     try:
-        with citus_sql.connect_with_advisory_lock(module) as connection:
+        with client.connect_with_advisory_lock(module) as connection:
             result = run_rebalance(module, connection, module.params)
     except Refused as error:
         module.fail_json(msg=format_refusal_reasons(error), steps=[])
-    except (citus_sql.Absent, citus_sql.Error, citus_sql.Busy, Failed, OSError, RuntimeError) as error:
-        module.fail_json(msg=f"{citus_sql.format_error_with_code(error)}.", steps=[])
+    except (client.Absent, client.Error, client.Busy, Failed, OSError, RuntimeError) as error:
+        module.fail_json(msg=f"{client.format_error_with_code(error)}.", steps=[])
     module.exit_json(changed=bool(result["steps"]), **result)
 
 

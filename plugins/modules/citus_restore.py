@@ -3,18 +3,15 @@
 
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
-from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal as journals
-from ansible_collections.cistern.core.plugins.module_utils.citus.restore.apply import Restore
-from ansible_collections.cistern.core.plugins.module_utils.citus.restore.describe import PHASES, describe_phase
-from ansible_collections.cistern.core.plugins.module_utils.citus.restore.disk import read_free_space_and_mount_status
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
-    add_context_to_message,
-    add_default_error_code,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
-from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner
+from ..module_utils.citus import client
+from ..module_utils.citus.restore import journal
+from ..module_utils.citus.restore.apply import Restore
+from ..module_utils.citus.restore.describe import PHASES, describe_phase
+from ..module_utils.citus.restore.disk import read_free_space_and_mount_status
+from ..module_utils.host.codes import add_context_to_message, add_default_error_code
+from ..module_utils.host.errors import Failed, Refused
+from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.host.programs import BackupJobRunner
 
 DOCUMENTATION = r"""
 module: citus_restore
@@ -83,7 +80,7 @@ SPEC = {
     "hba": {"type": "dict", "default": {}},
     "problems": {"type": "list", "elements": "str", "default": []},
 }
-ERRORS = (Refused, Failed, RuntimeError, OSError, citus_sql.Error, citus_sql.Absent)
+ERRORS = (Refused, Failed, RuntimeError, OSError, client.Error, client.Absent)
 
 
 def read_restore_state(params, programs):
@@ -91,7 +88,7 @@ def read_restore_state(params, programs):
 
     A repository error is returned in `repository_error`.
     """
-    found = {"journal": journals.read_journal(params["state"]), "points": [], "backups": {}, "repository_error": ""}
+    found = {"journal": journal.read_journal(params["state"]), "points": [], "backups": {}, "repository_error": ""}
     found["disk"] = read_free_space_and_mount_status(params["node"]["data_dir"])
     try:
         listed = programs.run_backup_operation("list", {"source": params["source"]})
@@ -133,7 +130,7 @@ def main():
             module.exit_json(changed=bool(steps), steps=steps, problem="", journal={})
         result["steps"], result["notes"], result["problem"] = run_restore_phase(params, programs)
     except ERRORS as error:
-        reason = citus_sql.format_error(error) if isinstance(error, citus_sql.Error) else error
+        reason = client.format_error(error) if isinstance(error, client.Error) else error
         result["problem"] = add_default_error_code("[RESTORE_FAILED]", reason)
         if params["phase"] == "observe":
             module.fail_json(msg=add_context_to_message("Nothing was changed", result["problem"]), steps=[])
@@ -142,7 +139,7 @@ def main():
                 msg=f"{result['problem']}. [RESTORE_INCOMPLETE] Rerun the playbook to resume", changed=True, steps=[]
             )
     # A phase that failed may have stopped the server or moved its data.
-    module.exit_json(changed=True, journal=journals.read_journal(params["state"]), **result)
+    module.exit_json(changed=True, journal=journal.read_journal(params["state"]), **result)
 
 
 if __name__ == "__main__":

@@ -3,39 +3,20 @@
 
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import apply as patroni
-from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.drift import (
-    is_cloned_by_patroni,
-    would_restart_lower_limits,
-)
-from ansible_collections.cistern.core.plugins.module_utils.citus.server import rollback
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.apply import (
-    apply_server_step,
-    get_old_data_directory_prefix,
-    revert_settings,
-)
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Step
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.drift import (
-    FAILURES,
-    format_node_error,
-    inspect_node,
-)
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.hazards import STEP_HAZARDS
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import get_config_dir
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.options import NODE
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import (
-    collect_overridden_setting_warnings,
-    describe_step,
-    plan_server_changes,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host import files
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import (
-    fail_unless_converged,
-    make_step_runner,
-    report_changed_on_failure,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import refuse_unconfirmed_risks
+from ..module_utils.citus.patroni import apply as patroni
+from ..module_utils.citus.patroni.drift import is_cloned_by_patroni, would_restart_lower_limits
+from ..module_utils.citus.server import rollback
+from ..module_utils.citus.server.apply import apply_server_step, get_old_data_directory_prefix, revert_settings
+from ..module_utils.citus.server.contract import Step
+from ..module_utils.citus.server.drift import FAILURES, format_node_error, inspect_node
+from ..module_utils.citus.server.hazards import STEP_HAZARDS
+from ..module_utils.citus.server.observe import get_config_dir
+from ..module_utils.citus.server.options import NODE
+from ..module_utils.citus.server.plan import collect_overridden_setting_warnings, describe_step, plan_server_changes
+from ..module_utils.host import files
+from ..module_utils.host.converge import fail_unless_converged, make_step_runner, report_changed_on_failure
+from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.host.safety import refuse_unconfirmed_risks
 
 DOCUMENTATION = r"""
 module: citus_server

@@ -3,25 +3,22 @@
 
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
-from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import format_refusal_reasons
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables.contract import Step
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables.drift import read_tables_on_coordinator
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables.options import TABLES
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables.plan import (
+from ..module_utils.citus import client
+from ..module_utils.citus.cluster import format_refusal_reasons
+from ..module_utils.citus.tables.contract import Step
+from ..module_utils.citus.tables.drift import read_tables_on_coordinator
+from ..module_utils.citus.tables.options import TABLES
+from ..module_utils.citus.tables.plan import (
     STEP_HAZARDS,
     collect_table_warnings,
     describe_step,
     plan_table_distribution,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message, strip_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import (
-    fail_unless_converged,
-    report_changed_on_failure,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import refuse_unconfirmed_risks
+from ..module_utils.host.codes import add_context_to_message, strip_error_code
+from ..module_utils.host.converge import fail_unless_converged, report_changed_on_failure
+from ..module_utils.host.errors import Refused
+from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.host.safety import refuse_unconfirmed_risks
 
 DOCUMENTATION = r"""
 module: citus_table
@@ -71,13 +68,13 @@ SPEC = TABLES
 def distribute_table(connection, step: Step):
     """Create one distributed or reference table, in a separate transaction."""
     for name, value in step["settings"].items():
-        citus_sql.execute_statement(connection, "SELECT pg_catalog.set_config(%s, %s, false)", (name, value))
+        client.execute_statement(connection, "SELECT pg_catalog.set_config(%s, %s, false)", (name, value))
     if step["do"] == "reference":
-        citus_sql.execute_statement(
+        client.execute_statement(
             connection, "SELECT pg_catalog.create_reference_table(%s::oid::regclass)", (step["oid"],)
         )
         return
-    citus_sql.execute_statement(
+    client.execute_statement(
         connection,
         "SELECT pg_catalog.create_distributed_table(%s::oid::regclass, %s, colocate_with := %s, shard_count := %s)",
         (step["oid"], step["column"], step["with"], step["shards"]),
@@ -89,7 +86,7 @@ def main():
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     want, done = module.params["tables"], []
     try:
-        with citus_sql.connect_with_advisory_lock(module) as connection:
+        with client.connect_with_advisory_lock(module) as connection:
             have = read_tables_on_coordinator(connection)
             steps = plan_table_distribution(want, have)
             refuse_unconfirmed_risks(steps, STEP_HAZARDS, module.params, have)
@@ -100,7 +97,7 @@ def main():
             if steps and not module.check_mode:
                 have = read_tables_on_coordinator(connection)
                 fail_unless_converged(module, plan_table_distribution(want, have), describe_step, {"steps": done})
-    except citus_sql.Absent as error:
+    except client.Absent as error:
         if not module.check_mode:
             module.fail_json(msg=add_context_to_message("The cluster is not available", f"{error}."), steps=[])
         module.exit_json(
@@ -108,8 +105,8 @@ def main():
         )
     except Refused as error:
         module.fail_json(msg=format_refusal_reasons(error), steps=done)
-    except (citus_sql.Error, citus_sql.Busy, OSError, RuntimeError) as error:
-        problem = f"{citus_sql.format_error_with_code(error)}."
+    except (client.Error, client.Busy, OSError, RuntimeError) as error:
+        problem = f"{client.format_error_with_code(error)}."
         if done:
             problem = add_context_to_message(f"Failed to {strip_error_code(done[-1])}", problem)
         module.fail_json(msg=problem, steps=done)

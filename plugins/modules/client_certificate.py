@@ -4,8 +4,8 @@
 import os
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.host import certificate
+from ..module_utils.host.module import AnsibleModule, run_main
 
 DOCUMENTATION = r"""
 module: client_certificate

@@ -3,8 +3,8 @@
 
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.host import lease
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.host import lease
+from ..module_utils.host.module import AnsibleModule, run_main
 
 DOCUMENTATION = r"""
 module: deployment_lock

@@ -6,14 +6,10 @@ import os
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from ansible_collections.cistern.core.plugins.module_utils.doctor import application as doctor_app
-from ansible_collections.cistern.core.plugins.module_utils.doctor import citus as doctor_citus
-from ansible_collections.cistern.core.plugins.module_utils.doctor import machine as doctor_machine
-from ansible_collections.cistern.core.plugins.module_utils.doctor import redis as doctor_redis
-from ansible_collections.cistern.core.plugins.module_utils.doctor import sentinel as doctor_sentinel
-from ansible_collections.cistern.core.plugins.module_utils.doctor import service as doctor_unit
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
+from ..module_utils.doctor import application, citus, machine, sentinel, service
+from ..module_utils.doctor import redis as doctor_redis
+from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.redis.connection import LibraryMissing
 
 DOCUMENTATION = r"""
 module: doctor_probe
@@ -149,16 +145,16 @@ SPEC = {
 def collect_host_diagnostics(params):
     """Collect diagnostics from the host's components concurrently, so that their timeouts do not add up."""
     begun = time.time()
-    sockets = doctor_unit.list_listening_sockets()
-    parts = {"machine": lambda: doctor_machine.collect_machine_state(params["directories"])}
+    sockets = service.list_listening_sockets()
+    parts = {"machine": lambda: machine.collect_machine_state(params["directories"])}
     if params["redis"]:
         parts["redis"] = lambda: doctor_redis.collect_instance_state(params["redis"], sockets)
     if params["sentinel"]:
-        parts["sentinel"] = lambda: doctor_sentinel.collect_sentinel_state(params["sentinel"], sockets)
+        parts["sentinel"] = lambda: sentinel.collect_sentinel_state(params["sentinel"], sockets)
     if params["citus"]:
-        parts["citus"] = lambda: doctor_citus.collect_citus_node_state(params["citus"], sockets)
+        parts["citus"] = lambda: citus.collect_citus_node_state(params["citus"], sockets)
     # This probe forks, which is unsafe while other threads run.
-    app = {"app": doctor_app.check_env_file_and_connections(params["app"])} if params["app"] else {}
+    app = {"app": application.check_env_file_and_connections(params["app"])} if params["app"] else {}
     with ThreadPoolExecutor(max_workers=len(parts)) as pool:
         futures = {name: pool.submit(part) for name, part in parts.items()}
         skipped = [name for name, future in futures.items() if isinstance(future.exception(), LibraryMissing)]

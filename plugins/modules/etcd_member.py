@@ -3,11 +3,11 @@
 
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.etcd import apply, plan
-from ansible_collections.cistern.core.plugins.module_utils.etcd.options import MEMBER
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import report_changed_on_failure
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.etcd import apply, plan
+from ..module_utils.etcd.options import MEMBER
+from ..module_utils.host.codes import add_default_error_code
+from ..module_utils.host.converge import report_changed_on_failure
+from ..module_utils.host.module import AnsibleModule, run_main
 
 DOCUMENTATION = r"""
 module: etcd_member

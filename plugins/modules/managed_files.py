@@ -3,9 +3,9 @@
 
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.host import directories, files, libraries
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import report_changed_on_failure
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.host import directories, files, libraries
+from ..module_utils.host.converge import report_changed_on_failure
+from ..module_utils.host.module import AnsibleModule, run_main
 
 DOCUMENTATION = r"""
 module: managed_files

@@ -3,25 +3,21 @@
 
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.options import NODES
-from ansible_collections.cistern.core.plugins.module_utils.citus.options import CATALOG, CONNECTION
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.options import NODE
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables.options import TABLES
-from ansible_collections.cistern.core.plugins.module_utils.etcd.options import MEMBER
-from ansible_collections.cistern.core.plugins.module_utils.host import facts
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
-from ansible_collections.cistern.core.plugins.module_utils.redis import flavors
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import INSTANCE
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import (
-    build_desired_state as wanted_instance,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.options import SENTINEL
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.options import (
-    build_desired_state as wanted_sentinel,
-)
-from ansible_collections.cistern.core.plugins.module_utils.units.options import UNITS
+from ..module_utils.citus.nodes.options import NODES
+from ..module_utils.citus.options import CATALOG, CONNECTION
+from ..module_utils.citus.server.options import NODE
+from ..module_utils.citus.tables.options import TABLES
+from ..module_utils.etcd.options import MEMBER
+from ..module_utils.host import facts
+from ..module_utils.host.codes import add_default_error_code
+from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.redis import flavors
+from ..module_utils.redis.connection import LibraryMissing
+from ..module_utils.redis.instance.options import INSTANCE
+from ..module_utils.redis.instance.options import build_desired_state as wanted_instance
+from ..module_utils.redis.sentinel.options import SENTINEL
+from ..module_utils.redis.sentinel.options import build_desired_state as wanted_sentinel
+from ..module_utils.units.options import UNITS
 
 DOCUMENTATION = r"""
 module: observe
@@ -111,23 +107,19 @@ SPEC = {
 
 
 def inspect_redis_instance(params, _check):
-    from ansible_collections.cistern.core.plugins.module_utils.redis.instance.drift import detect_instance_drift
+    from ..module_utils.redis.instance.drift import detect_instance_drift
 
     return detect_instance_drift(wanted_instance(params, "observe"))
 
 
 def inspect_sentinel(params, check):
-    from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.drift import detect_sentinel_drift
+    from ..module_utils.redis.sentinel.drift import detect_sentinel_drift
 
     return detect_sentinel_drift(wanted_sentinel(params, "observe", check))
 
 
 def inspect_citus_node(params, _check):
-    from ansible_collections.cistern.core.plugins.module_utils.citus.server.drift import (
-        FAILURES,
-        detect_server_drift,
-        format_node_error,
-    )
+    from ..module_utils.citus.server.drift import FAILURES, detect_server_drift, format_node_error
 
     try:
         return detect_server_drift(params)
@@ -136,43 +128,43 @@ def inspect_citus_node(params, _check):
 
 
 def inspect_citus_membership(params, _check):
-    from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.drift import detect_membership_drift
+    from ..module_utils.citus.nodes.drift import detect_membership_drift
 
     return detect_membership_drift(params)
 
 
 def inspect_citus_tables(params, _check):
-    from ansible_collections.cistern.core.plugins.module_utils.citus.tables.drift import detect_table_drift
+    from ..module_utils.citus.tables.drift import detect_table_drift
 
     return detect_table_drift(params)
 
 
 def inspect_citus_catalog(params, _check):
-    from ansible_collections.cistern.core.plugins.module_utils.citus.catalog import detect_catalog_drift
+    from ..module_utils.citus.catalog import detect_catalog_drift
 
     return detect_catalog_drift(params)
 
 
 def inspect_citus_health(params, _check):
-    from ansible_collections.cistern.core.plugins.module_utils.citus.health import find_cluster_health_problems
+    from ..module_utils.citus.health import find_cluster_health_problems
 
     return {"health": find_cluster_health_problems({**params, "nodes": []}), "notes": []}
 
 
 def inspect_etcd_member(params, _check):
-    from ansible_collections.cistern.core.plugins.module_utils.etcd.observe import detect_member_drift
+    from ..module_utils.etcd.observe import detect_member_drift
 
     return detect_member_drift(params)
 
 
 def check_redis_deployment_health(params):
-    from ansible_collections.cistern.core.plugins.module_utils.redis.availability import find_availability_problems
+    from ..module_utils.redis.availability import find_availability_problems
 
     return find_availability_problems(params)
 
 
 def inspect_systemd_units(params, _check):
-    from ansible_collections.cistern.core.plugins.module_utils.units.drift import detect_unit_drift
+    from ..module_utils.units.drift import detect_unit_drift
 
     return detect_unit_drift(params)
 

@@ -3,12 +3,11 @@
 
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import client_list
-from ansible_collections.cistern.core.plugins.module_utils.redis import commands as redis_commands
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing, parse_pairs
+from ..module_utils.host.codes import add_default_error_code
+from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.redis import client as redis_server
+from ..module_utils.redis import client_list, commands
+from ..module_utils.redis.connection import LibraryMissing, parse_pairs
 
 DOCUMENTATION = r"""
 module: redis_audit
@@ -92,9 +91,7 @@ def count_calls_by_command(client):
     found = {name[len("cmdstat_") :].lower(): each["calls"] for name, each in client.info("commandstats").items()}
     # A command that was always denied has a count of 0.
     return {
-        name: count
-        for name, count in found.items()
-        if count and _strip_subcommand(name) not in redis_commands.ADMINISTRATION
+        name: count for name, count in found.items() if count and _strip_subcommand(name) not in commands.ADMINISTRATION
     }
 
 
@@ -131,7 +128,7 @@ def main():
             changed=False,
             users=list_acl_users(client),
             denied=list_denied_requests(client),
-            calls=select_disallowed_command_counts(counts, list_allowed_commands(client, redis_commands.CLIENTS)),
+            calls=select_disallowed_command_counts(counts, list_allowed_commands(client, commands.CLIENTS)),
             would_deny=select_disallowed_command_counts(counts, allowed_commands) if allowed_commands else {},
             latency=latency,
         )

@@ -4,14 +4,11 @@
 import json
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.host import fs, systemd
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
-    add_context_to_message,
-    add_default_error_code,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
-from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import CONFIRM_OPTION
+from ..module_utils.host import fs, systemd
+from ..module_utils.host.codes import add_context_to_message, add_default_error_code
+from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.host.programs import BackupJobRunner
+from ..module_utils.host.safety import CONFIRM_OPTION
 
 DOCUMENTATION = r"""
 module: redis_backup

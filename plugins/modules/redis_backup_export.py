@@ -4,14 +4,11 @@
 import os
 import shutil
 
-from ansible_collections.cistern.core.plugins.module_utils.host import fs
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
-    add_context_to_message,
-    add_default_error_code,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
-from ansible_collections.cistern.core.plugins.module_utils.host.programs import MIN_FREE_BYTES, BackupJobRunner
+from ..module_utils.host import fs
+from ..module_utils.host.codes import add_context_to_message, add_default_error_code
+from ..module_utils.host.errors import Refused
+from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.host.programs import MIN_FREE_BYTES, BackupJobRunner
 
 DOCUMENTATION = r"""
 module: redis_backup_export

@@ -5,29 +5,25 @@ import contextlib
 import os
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import fs, lock, safety
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
-    add_context_to_message,
-    add_default_error_code,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
-from ansible_collections.cistern.core.plugins.module_utils.redis.client import is_redis_installed
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import big_keys, functions, gate, hazards
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import rebalance as redis_rebalance
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.apply import Run
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import select_reachable_nodes
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.describe import describe_step
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import (
+from ..module_utils.host import fs, lock, safety
+from ..module_utils.host.codes import add_context_to_message, add_default_error_code
+from ..module_utils.host.errors import Failed, Refused
+from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.redis.client import is_redis_installed
+from ..module_utils.redis.cluster import big_keys, functions, gate, hazards, rebalance
+from ..module_utils.redis.cluster import slots as redis_slots
+from ..module_utils.redis.cluster.apply import Run
+from ..module_utils.redis.cluster.cluster_state import select_reachable_nodes
+from ..module_utils.redis.cluster.contract import Have, Step, Want
+from ..module_utils.redis.cluster.describe import describe_step
+from ..module_utils.redis.cluster.observe import (
     ERRORS,
     Nodes,
     predict_state_after_configuring_nodes,
     predict_state_after_starting_nodes,
 )
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.plan import plan_cluster_changes
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import UNINSPECTED, LibraryMissing
+from ..module_utils.redis.cluster.plan import plan_cluster_changes
+from ..module_utils.redis.connection import UNINSPECTED, LibraryMissing
 
 DOCUMENTATION = r"""
 module: redis_cluster
@@ -109,7 +105,7 @@ SPEC = {
         },
     },
     "password": {"type": "str", "required": True, "no_log": True},
-    "balance": {"type": "str", "choices": ["", *redis_rebalance.METRICS], "default": ""},
+    "balance": {"type": "str", "choices": ["", *rebalance.METRICS], "default": ""},
     "stop": {"type": "bool", "default": False},
     "poll": {"type": "int", "default": 10},
     "timeout": {"type": "int", "default": 86400},
@@ -150,9 +146,9 @@ class Convergence:
             )
         steps = plan_cluster_changes(self.want, expected)
         if not steps and self.options["balance"]:
-            weight = redis_rebalance.measure_slot_weights(self.nodes, have, self.options["balance"])
+            weight = rebalance.measure_slot_weights(self.nodes, have, self.options["balance"])
             steps = functions.add_library_copy_steps(
-                redis_rebalance.plan_rebalance(redis_rebalance.map_primaries_to_slots(have), weight), have
+                rebalance.plan_rebalance(rebalance.map_primaries_to_slots(have), weight), have
             )
         if count_moved_slots(steps):
             self.nodes.add_acl_users_and_slot_key_counts(have)
@@ -212,7 +208,7 @@ class Convergence:
         if not self.check_mode:
             fs.unlink(self.running, missing_ok=True)
         if self.options["balance"]:
-            self.result["notes"] += redis_rebalance.describe_load_per_primary(have, self.nodes.hosts)
+            self.result["notes"] += rebalance.describe_load_per_primary(have, self.nodes.hosts)
 
     def create_step_executor(self, have: Have, until) -> Run:
         ids = {endpoint: view["id"] for endpoint, view in select_reachable_nodes(have).items()}

@@ -4,40 +4,24 @@
 import os
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import (
-    fail_unless_converged,
-    report_changed_on_failure,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected, Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis.availability import find_availability_problems
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import connection_checks as redis_prove
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import persistence, rollback
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.apply import (
-    STEP_FAILURES,
-    apply_steps,
-    wait_for_replica_link,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import (
-    build_diffs,
-    describe_step,
-    list_operator_warnings,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.drift import (
-    UNUSABLE,
-    read_state_and_plan_changes,
-    summarize_replication_role,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.observe import read_instance_state
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import INSTANCE, build_desired_state
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import select_restart_steps
-from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard import state as start_guard
+from ..module_utils.host import certificate
+from ..module_utils.host.codes import add_default_error_code
+from ..module_utils.host.converge import fail_unless_converged, report_changed_on_failure
+from ..module_utils.host.errors import ConfigRejected, Refused
+from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.redis import client
+from ..module_utils.redis.availability import find_availability_problems
+from ..module_utils.redis.connection import LibraryMissing
+from ..module_utils.redis.instance import connection_checks, persistence, rollback
+from ..module_utils.redis.instance import health as redis_health
+from ..module_utils.redis.instance.apply import STEP_FAILURES, apply_steps, wait_for_replica_link
+from ..module_utils.redis.instance.contract import Want
+from ..module_utils.redis.instance.describe import build_diffs, describe_step, list_operator_warnings
+from ..module_utils.redis.instance.drift import UNUSABLE, read_state_and_plan_changes, summarize_replication_role
+from ..module_utils.redis.instance.observe import read_instance_state
+from ..module_utils.redis.instance.options import INSTANCE, build_desired_state
+from ..module_utils.redis.instance.plan import select_restart_steps
+from ..module_utils.redis.start_guard import state
 
 DOCUMENTATION = r"""
 module: redis_config
@@ -160,7 +144,7 @@ SPEC = {
     "force_restart": {"type": "bool", "default": False},
     "hosts_in_play": {"type": "list", "elements": "str", "default": []},
 }
-FAILURES = (*UNUSABLE, Refused, ConfigRejected, redis_server.WrongPassword, *STEP_FAILURES)
+FAILURES = (*UNUSABLE, Refused, ConfigRejected, client.WrongPassword, *STEP_FAILURES)
 
 
 def copy_data_files_before_change(module, have, link):
@@ -181,7 +165,7 @@ def apply_instance_changes_for_phase(module, want: Want):
 
     Changes that need a restart are applied only if the module option `phase` is "restart".
     """
-    link = redis_server.Link()
+    link = client.Link()
     have, steps = read_state_and_plan_changes(want, link)
     if want["restart"]:
         # In check mode, the change phase has already reported the file without writing it.
@@ -198,10 +182,7 @@ def apply_instance_changes_for_phase(module, want: Want):
         report_changed_on_failure(module)
         apply_steps(actions, want, have, read_state_and_plan_changes, link)
         if any(step["do"] == "start" for step in actions):
-            result["notes"] = [
-                *result["notes"],
-                *(start_guard.read_state_file(want["unit"], "report") or "").splitlines(),
-            ]
+            result["notes"] = [*result["notes"], *(state.read_state_file(want["unit"], "report") or "").splitlines()]
         done = {
             "force_restart": False,
             "certificate": certificate.disable_rotation_unless_allowed(want["certificate"], False),
@@ -219,7 +200,7 @@ def apply_instance_changes_for_phase(module, want: Want):
     if link.client and not want["deployment"] and not module.check_mode:
         # A standalone instance has no peers to wait for. Verify it now to save a module call.
         try:
-            redis_prove.verify_connections(redis_prove.list_instance_connections_to_test(want, have, []))
+            connection_checks.verify_connections(connection_checks.list_instance_connections_to_test(want, have, []))
         except Refused as error:
             module.fail_json(msg=str(error), **result)
         result["health"] = redis_health.check_instance(want, have)
@@ -237,13 +218,13 @@ def wait_for_replication(module, want: Want):
 
     If the module runs with `phase: verify`, also test that this server can connect to its peers.
     """
-    link = redis_server.Link()
+    link = client.Link()
     have = read_instance_state(want, link)
     if link.client and not module.check_mode:
         wait_for_replica_link(link.client)
         if want["phase"] == "verify":
-            redis_prove.verify_connections(
-                redis_prove.list_instance_connections_to_test(want, have, want["hosts_in_play"])
+            connection_checks.verify_connections(
+                connection_checks.list_instance_connections_to_test(want, have, want["hosts_in_play"])
             )
             have = read_instance_state(want, link)
     module.exit_json(changed=False, health=redis_health.check_instance(want, have))
@@ -251,7 +232,7 @@ def wait_for_replication(module, want: Want):
 
 def revert_pending_config_changes(module, want: Want):
     """Undo the configuration file changes that await a restart, because another instance failed to start."""
-    link = redis_server.Link()
+    link = client.Link()
     # Do not query the other members, because the primary may be down. As for a forced restart, compare the server with
     # the redis.conf on disk instead of the inventory.
     want = typing.cast("Want", {**want, "deployment": {}, "force_restart": True})
@@ -286,7 +267,7 @@ def main():
             msg=f"[REDIS_CONFIG_REJECTED] The installed Redis rejects the new {want['conf']['path']}, so the file was "
             f"not replaced: {error}"
         )
-    except redis_server.WrongPassword as error:
+    except client.WrongPassword as error:
         module.fail_json(
             msg=f"[REDIS_PASSWORD_REJECTED] {want['unit']} rejects both the inventory's password and the one in "
             f"redis.conf ({error}). Set redis_password to the server's current password and rerun, then change "

@@ -4,30 +4,25 @@
 import os
 import signal
 
-from ansible_collections.cistern.core.plugins.module_utils.host import safety
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
+from ..module_utils.host import safety
+from ..module_utils.host.codes import (
     add_context_to_message,
     add_default_error_code,
     extract_error_code,
     strip_error_code,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import (
-    fail_unless_converged,
-    report_changed_on_failure,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData, Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import failover as redis_shard
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import gate as redis_gate
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.describe import describe_step as describe_shard
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import Nodes
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
-from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.apply import Failed, apply_steps
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.observe import ERRORS, Servers
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import describe_step, plan_switchover
+from ..module_utils.host.converge import fail_unless_converged, report_changed_on_failure
+from ..module_utils.host.errors import LosesData, Refused
+from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.redis import modes, topology
+from ..module_utils.redis.cluster import failover, gate
+from ..module_utils.redis.cluster.describe import describe_step as describe_shard
+from ..module_utils.redis.cluster.observe import Nodes
+from ..module_utils.redis.connection import LibraryMissing
+from ..module_utils.redis.contract import Deployment
+from ..module_utils.redis.switchover.apply import Failed, apply_steps
+from ..module_utils.redis.switchover.observe import ERRORS, Servers
+from ..module_utils.redis.switchover.plan import describe_step, plan_switchover
 
 DOCUMENTATION = r"""
 module: redis_failover
@@ -118,7 +113,7 @@ def raise_exception_on_signal(number, _frame):
 
 def switch_over_primary(module):
     deployment: Deployment = {**module.params["deployment"], "me": None}
-    hosts = redis_topology.map_endpoints_to_hosts(deployment)
+    hosts = topology.map_endpoints_to_hosts(deployment)
     endpoints = {host: endpoint for endpoint, host in hosts.items()}
     to = module.params["to"]
     if to and to not in endpoints:
@@ -151,21 +146,21 @@ def switch_over_cluster_shard(module):
     to = module.params["to"]
     endpoint = next(endpoint for endpoint, host in nodes.hosts.items() if host == to)
     have = nodes.query_all_nodes()
-    primary = redis_shard.find_primary(have, endpoint, nodes.hosts)
-    takeover = redis_shard.plan_takeover(have, endpoint, primary)
+    primary = failover.find_primary(have, endpoint, nodes.hosts)
+    takeover = failover.plan_takeover(have, endpoint, primary)
     want = {"name": module.params["deployment"]["name"], "hosts": nodes.hosts, "confirm": module.params["confirm"]}
-    is_forced = bool(safety.refuse_unconfirmed_risks(takeover, redis_shard.STEP_HAZARDS, want, have))
+    is_forced = bool(safety.refuse_unconfirmed_risks(takeover, failover.STEP_HAZARDS, want, have))
     steps = [describe_shard({"do": "fail over", "at": endpoint, "of": primary}, nodes.hosts)] if primary else []
     if steps and not module.check_mode:
         report_changed_on_failure(module)
         try:
-            redis_shard.promote_replica(nodes, endpoint, primary, takeover[0]["how"])
+            failover.promote_replica(nodes, endpoint, primary, takeover[0]["how"])
         except Failed as error:
             module.fail_json(msg=format_error(error), steps=steps)
         if not is_forced:
-            redis_gate.wait_until_healthy(nodes)
+            gate.wait_until_healthy(nodes)
     notes = (
-        redis_shard.warn_if_primaries_share_machine(have, module.params["deployment"]["nodes"], endpoint, primary)
+        failover.warn_if_primaries_share_machine(have, module.params["deployment"]["nodes"], endpoint, primary)
         if primary
         else []
     )

@@ -4,13 +4,10 @@
 import os
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
-from ansible_collections.cistern.core.plugins.module_utils.host.recovery import wait_until_no_problems
-from ansible_collections.cistern.core.plugins.module_utils.redis.availability import (
-    find_availability_problems,
-    is_synchronizing,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
+from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.host.recovery import wait_until_no_problems
+from ..module_utils.redis.availability import find_availability_problems, is_synchronizing
+from ..module_utils.redis.connection import LibraryMissing
 
 DOCUMENTATION = r"""
 module: redis_health

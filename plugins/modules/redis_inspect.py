@@ -5,12 +5,12 @@ import base64
 import json
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.host import packages
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected, Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
-from ansible_collections.cistern.core.plugins.module_utils.redis import adoption
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing, RedisError
+from ..module_utils.host import packages
+from ..module_utils.host.codes import add_default_error_code
+from ..module_utils.host.errors import ConfigRejected, Refused
+from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.redis import adoption
+from ..module_utils.redis.connection import LibraryMissing, RedisError
 
 DOCUMENTATION = r"""
 module: redis_inspect

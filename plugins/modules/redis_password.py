@@ -4,16 +4,14 @@
 import os
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import files, safety
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import apply_and_verify_steps
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
-from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import client_list
-from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing, parse_pairs
+from ..module_utils.host import files, safety
+from ..module_utils.host.codes import add_default_error_code
+from ..module_utils.host.converge import apply_and_verify_steps
+from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.redis import acl_file, client_list, conf
+from ..module_utils.redis import client as redis_server
+from ..module_utils.redis import users as redis_users
+from ..module_utils.redis.connection import LibraryMissing, parse_pairs
 
 DOCUMENTATION = r"""
 module: redis_password
@@ -95,11 +93,8 @@ FAILURES = (redis_server.RedisError, redis_server.WrongPassword, OSError, Runtim
 
 def connect_with_old_or_new_password(params, text):
     """Connect to Redis with the old or the new password, whichever works. `text` is the content of redis.conf."""
-    ports = [int(redis_conf.get_directive_value(text, name, 0)) for name in ("port", "tls-port")]
-    passwords = [
-        redis_conf.get_directive_value(text, "requirepass", ""),
-        redis_conf.get_directive_value(text, "masterauth", ""),
-    ]
+    ports = [int(conf.get_directive_value(text, name, 0)) for name in ("port", "tls-port")]
+    passwords = [conf.get_directive_value(text, "requirepass", ""), conf.get_directive_value(text, "masterauth", "")]
     return redis_server.connect_to_server(
         params["addresses"][:1], [port for port in [*ports, params["port"]] if port], [params["password"], *passwords]
     )
@@ -110,7 +105,7 @@ def list_inventory_users(params):
 
     Service users with generated passwords, such as the exporter's, are omitted.
     """
-    default = {"name": redis_users.DEFAULT, "rules": "", "digests": [redis_acl_file.hash_password(params["password"])]}
+    default = {"name": redis_users.DEFAULT, "rules": "", "digests": [acl_file.hash_password(params["password"])]}
     users = redis_users.remove_unsupported_acl_rules(params["users"], redis_server.read_installed_version())
     return [*([default] if params["default_user"] else []), *(user for user in users if not user["path"])]
 
@@ -219,7 +214,7 @@ def main():
     os.umask(0o022)  # A stricter umask could make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     found = files.read_file_states([module.params["conf"]])[module.params["conf"]]
-    if not found or redis_conf.HEADER_MARKER not in found["text"]:
+    if not found or conf.HEADER_MARKER not in found["text"]:
         # An instance that is not configured yet will only get the new passwords.
         module.exit_json(changed=False, steps=[], users_with_old_password=[], phases=[], old_connections=[])
     try:

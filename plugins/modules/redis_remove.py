@@ -4,21 +4,18 @@
 import functools
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.host import fs, safety
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import apply_and_verify_steps, make_step_runner
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
-from ansible_collections.cistern.core.plugins.module_utils.redis.removal.apply import apply_removal_step
-from ansible_collections.cistern.core.plugins.module_utils.redis.removal.contract import Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.removal.hazards import STEP_HAZARDS
-from ansible_collections.cistern.core.plugins.module_utils.redis.removal.observe import (
-    read_state_before_removal,
-    wait_for_aof_rewrite_before_stop,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.removal.plan import describe_step, plan_server_removal
+from ..module_utils.host import fs, safety
+from ..module_utils.host.codes import add_default_error_code
+from ..module_utils.host.converge import apply_and_verify_steps, make_step_runner
+from ..module_utils.host.errors import Refused
+from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.redis import client
+from ..module_utils.redis.connection import LibraryMissing
+from ..module_utils.redis.removal.apply import apply_removal_step
+from ..module_utils.redis.removal.contract import Want
+from ..module_utils.redis.removal.hazards import STEP_HAZARDS
+from ..module_utils.redis.removal.observe import read_state_before_removal, wait_for_aof_rewrite_before_stop
+from ..module_utils.redis.removal.plan import describe_step, plan_server_removal
 
 DOCUMENTATION = r"""
 module: redis_remove
@@ -116,12 +113,12 @@ def main():
         )
     except LibraryMissing as error:
         module.fail_json(msg=str(error))
-    except (Refused, redis_server.RedisError, OSError, RuntimeError) as error:
+    except (Refused, client.RedisError, OSError, RuntimeError) as error:
         module.fail_json(msg=add_default_error_code("[REDIS_REMOVAL_FAILED]", error))
     actions = {step["what"]: step["do"] for step in steps}
     kept = [path + ".removed" if path in actions else path for path in have["data"] if actions.get(path) != "delete"]
     kept = [path for path in kept if module.check_mode or fs.exists(path)]
-    recovery = f"To recover the keys, start {redis_server.BINARY} on a copy of these files with their original names."
+    recovery = f"To recover the keys, start {client.BINARY} on a copy of these files with their original names."
     notes = [f"[REDIS_DATA_KEPT] The data remains in {', '.join(kept)}. {recovery}"] if kept else []
     module.exit_json(changed=bool(steps), steps=[describe_step(step) for step in steps], notes=notes)
 

@@ -6,35 +6,27 @@ import signal
 import time
 import urllib.parse
 
-from ansible_collections.cistern.core.plugins.module_utils.backup import shrink
-from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
-from ansible_collections.cistern.core.plugins.module_utils.backup.redis import listing
-from ansible_collections.cistern.core.plugins.module_utils.backup.timestamps import parse_timestamp
-from ansible_collections.cistern.core.plugins.module_utils.host import fs
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
-    add_context_to_message,
-    add_default_error_code,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, LosesData, Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
-from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import CONFIRM_OPTION
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes, modules
-from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import Nodes
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.apply import ERRORS, Restore
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.contract import Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.observe import read_state_before_restore
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.plan import (
-    describe_step,
-    is_restore_target,
-    plan_restore,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import apply as shards_apply
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import observe as shards_observe
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import plan as shards_plan
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.observe import Servers
+from ..module_utils.backup import shrink
+from ..module_utils.backup.errors import BackupFailed
+from ..module_utils.backup.redis import listing
+from ..module_utils.backup.timestamps import parse_timestamp
+from ..module_utils.host import fs
+from ..module_utils.host.codes import add_context_to_message, add_default_error_code
+from ..module_utils.host.errors import Failed, LosesData, Refused
+from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.host.programs import BackupJobRunner
+from ..module_utils.host.safety import CONFIRM_OPTION
+from ..module_utils.redis import modes, modules, topology
+from ..module_utils.redis.cluster.observe import Nodes
+from ..module_utils.redis.connection import LibraryMissing
+from ..module_utils.redis.restore.apply import ERRORS, Restore
+from ..module_utils.redis.restore.contract import Want
+from ..module_utils.redis.restore.observe import read_state_before_restore
+from ..module_utils.redis.restore.plan import describe_step, is_restore_target, plan_restore
+from ..module_utils.redis.restore.shards import apply as shards_apply
+from ..module_utils.redis.restore.shards import observe as shards_observe
+from ..module_utils.redis.restore.shards import plan as shards_plan
+from ..module_utils.redis.switchover.observe import Servers
 
 DOCUMENTATION = r"""
 module: redis_restore
@@ -149,7 +141,7 @@ def list_or_restore_backups(module):
     servers = Servers(params["deployment"], [params["password"]], params["sentinel_passwords"])
     have = read_state_before_restore(servers, params["deployment"]["me"], params["state"])
     if not is_restore_target(params["deployment"]["me"], have):
-        hosts = redis_topology.map_endpoints_to_hosts(params["deployment"])
+        hosts = topology.map_endpoints_to_hosts(params["deployment"])
         why = (
             "[RESTORE_ON_OTHER_HOST] skipped on this host: the restore runs on the primary, "
             f"{hosts.get(have['primary'], have['primary'])}"

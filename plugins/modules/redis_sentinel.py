@@ -4,39 +4,32 @@
 import os
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import (
-    fail_unless_converged,
-    make_step_runner,
-    report_changed_on_failure,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import connection_checks as redis_prove
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import logins
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import observe as redis_sentinel_state
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.apply import apply_sentinel_step
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.describe import (
+from ..module_utils.host import certificate
+from ..module_utils.host.codes import add_default_error_code
+from ..module_utils.host.converge import fail_unless_converged, make_step_runner, report_changed_on_failure
+from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.redis import client
+from ..module_utils.redis.connection import LibraryMissing
+from ..module_utils.redis.instance import connection_checks
+from ..module_utils.redis.sentinel import logins
+from ..module_utils.redis.sentinel import observe as redis_sentinel_state
+from ..module_utils.redis.sentinel.apply import apply_sentinel_step
+from ..module_utils.redis.sentinel.contract import Have, Step, Want
+from ..module_utils.redis.sentinel.describe import (
     build_diffs,
     describe_pending_restart,
     describe_step,
     do_steps_revoke_password,
     list_operator_warnings,
 )
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.drift import (
+from ..module_utils.redis.sentinel.drift import (
     FAILURES,
     detect_sentinel_drift,
     read_state_and_plan_changes,
     rekey_by_deployment_name,
 )
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.options import SENTINEL, build_desired_state
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import (
-    PHASES,
-    has_failed_instance_or_sentinel,
-)
+from ..module_utils.redis.sentinel.options import SENTINEL, build_desired_state
+from ..module_utils.redis.sentinel.plan import PHASES, has_failed_instance_or_sentinel
 
 DOCUMENTATION = r"""
 module: redis_sentinel
@@ -146,7 +139,7 @@ SPEC = {
     "failed_hosts": {"type": "list", "elements": "str", "default": []},
     "hosts_in_play": {"type": "list", "elements": "str", "default": []},
 }
-STEP_FAILURES = (redis_server.RedisError, OSError, RuntimeError)
+STEP_FAILURES = (client.RedisError, OSError, RuntimeError)
 
 
 def select_steps_for_phase(steps: list[Step], want: Want, have: Have) -> list[Step]:
@@ -165,7 +158,7 @@ def apply_sentinel_changes_for_phase(module, want: Want):
     The module option `phase` selects the phase. The module fails if the changes did not take effect.
     """
     phase = want["phase"]
-    link = redis_server.Link()
+    link = client.Link()
     have, steps = read_state_and_plan_changes(want, link)
     actions = select_steps_for_phase(steps, want, have)
     deferred = {logins.explain_deferral(step, want, have) for step in steps if step["phase"] == phase} - {""}
@@ -198,8 +191,8 @@ def verify_health(module, want: Want):
     if has_failed_instance_or_sentinel(want):
         # Deferred changes would fail the verification.
         module.exit_json(changed=False, health=detect_sentinel_drift(want).get("health", {}))
-    health, problems = redis_prove.verify_sentinel_connections_and_health(
-        want, lambda: redis_sentinel_state.read_sentinel_state(want, redis_server.Link())
+    health, problems = connection_checks.verify_sentinel_connections_and_health(
+        want, lambda: redis_sentinel_state.read_sentinel_state(want, client.Link())
     )
     health = rekey_by_deployment_name(want, health)
     if problems:
@@ -220,7 +213,7 @@ def main():
         apply_sentinel_changes_for_phase(module, want)
     except LibraryMissing as error:
         module.fail_json(msg=str(error))
-    except redis_server.WrongPassword as error:
+    except client.WrongPassword as error:
         module.fail_json(
             msg=(
                 f"[SENTINEL_PASSWORD_REJECTED] {want['unit']} rejects both the inventory's password and the ones in "

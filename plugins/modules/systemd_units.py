@@ -3,29 +3,20 @@
 
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.host import facts as machine
-from ansible_collections.cistern.core.plugins.module_utils.host import files, fs, lock, safety
-from ansible_collections.cistern.core.plugins.module_utils.host.claims import conflicts
-from ansible_collections.cistern.core.plugins.module_utils.host.claims import observe as claims
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
-    add_context_to_message,
-    insert_after_error_code,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host.converge import apply_and_verify_steps, make_step_runner
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.module import AnsibleModule, run_main
-from ansible_collections.cistern.core.plugins.module_utils.units import health as units_health
-from ansible_collections.cistern.core.plugins.module_utils.units import validate as units_checks
-from ansible_collections.cistern.core.plugins.module_utils.units.apply import apply_unit_step
-from ansible_collections.cistern.core.plugins.module_utils.units.contract import Want
-from ansible_collections.cistern.core.plugins.module_utils.units.observe import read_units_files_and_users
-from ansible_collections.cistern.core.plugins.module_utils.units.options import UNITS, parse_desired_state
-from ansible_collections.cistern.core.plugins.module_utils.units.plan import (
-    STEP_HAZARDS,
-    describe_step,
-    plan_unit_changes,
-    summarize_steps,
-)
+from ..module_utils.host import facts, files, fs, lock, safety
+from ..module_utils.host.claims import conflicts
+from ..module_utils.host.claims import observe as claims
+from ..module_utils.host.codes import add_context_to_message, insert_after_error_code
+from ..module_utils.host.converge import apply_and_verify_steps, make_step_runner
+from ..module_utils.host.errors import Refused
+from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.units import health as units_health
+from ..module_utils.units import validate as units_checks
+from ..module_utils.units.apply import apply_unit_step
+from ..module_utils.units.contract import Want
+from ..module_utils.units.observe import read_units_files_and_users
+from ..module_utils.units.options import UNITS, parse_desired_state
+from ..module_utils.units.plan import STEP_HAZARDS, describe_step, plan_unit_changes, summarize_steps
 
 DOCUMENTATION = r"""
 module: systemd_units
@@ -115,8 +106,8 @@ def main():
     os.umask(0o022)  # A stricter session umask would make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     want, secret = parse_desired_state(module.params)
-    missing = machine.find_missing_packages(want["packages"])
-    apt = {"missing": missing, "versions_unknown_reason": machine.explain_unknown_package_versions(missing)}
+    missing = facts.find_missing_packages(want["packages"])
+    apt = {"missing": missing, "versions_unknown_reason": facts.explain_unknown_package_versions(missing)}
     refused = conflicts.find_host_resource_conflicts(
         want["claims"], claims.inspect_required_host_resources(want["claims"])
     )

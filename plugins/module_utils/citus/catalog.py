@@ -11,8 +11,8 @@ from __future__ import annotations
 
 import contextlib
 
-from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
-from ansible_collections.cistern.core.plugins.module_utils.citus.roles import password_matches_scram_hash
+from . import client
+from .roles import password_matches_scram_hash
 
 ACCESS_ROLES = {"read_only": "cistern-read-only", "read_write": "cistern-read-write"}
 # Citus hides shards in pg_class by default.
@@ -75,12 +75,12 @@ def read_catalog(connection, owner: str) -> dict:
     """
     *settings, count, _grant = build_grant_statements(owner)
     for statement in settings:
-        citus_sql.execute_statement(connection, statement)
-    extensions = citus_sql.fetch_rows(connection, "SELECT name, installed_version FROM pg_available_extensions")
+        client.execute_statement(connection, statement)
+    extensions = client.fetch_rows(connection, "SELECT name, installed_version FROM pg_available_extensions")
     return {
-        "roles": {row["name"]: row for row in citus_sql.fetch_rows(connection, ROLES)},
+        "roles": {row["name"]: row for row in client.fetch_rows(connection, ROLES)},
         "extensions": {row["name"]: row["installed_version"] is not None for row in extensions},
-        "lacks_grants": citus_sql.fetch_value(connection, count) > 0,
+        "lacks_grants": client.fetch_value(connection, count) > 0,
     }
 
 
@@ -128,11 +128,9 @@ def detect_catalog_drift(params):
     """
     users, extensions = params["users"], params["extensions"]
     try:
-        with contextlib.closing(
-            citus_sql.connect_to_local_server({**params, **citus_sql.OBSERVE_TIMEOUT})
-        ) as connection:
+        with contextlib.closing(client.connect_to_local_server({**params, **client.OBSERVE_TIMEOUT})) as connection:
             have = read_catalog(connection, params["owner"])
-    except (citus_sql.Absent, citus_sql.Error):
+    except (client.Absent, client.Error):
         changes = plan_catalog_changes(users, extensions, {"roles": {}, "extensions": {}, "lacks_grants": True})
         changes["dropped"] = [user["name"] for user in users if user["state"] == "absent"]
         return {"differs": True, "changes": changes, "notes": [], "errors": []}

@@ -5,23 +5,11 @@ from __future__ import annotations
 import json
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
-from ansible_collections.cistern.core.plugins.module_utils.citus import membership
-from ansible_collections.cistern.core.plugins.module_utils.citus.contract import (
-    Answer,
-    Cluster,
-    Job,
-    Local,
-    Metadata,
-    Move,
-    Node,
-    NodeState,
-    Server,
-    Shards,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import Risk
+from ..host.codes import add_context_to_message
+from ..host.errors import Failed
+from ..host.safety import Risk
+from . import client, membership
+from .contract import Answer, Cluster, Job, Local, Metadata, Move, Node, NodeState, Server, Shards
 
 # The coordinator's key in Cluster["metadata"]. An empty coordinator has no registered endpoint.
 COORDINATOR = "coordinator"
@@ -58,18 +46,16 @@ def split_endpoint(endpoint):
 
 def read_citus_version_group_and_port(connection) -> Server:
     """Return the server's Citus version, node group and port. Raise Absent if the extension is missing."""
-    version = citus_sql.fetch_value(
-        connection, "SELECT extversion FROM pg_catalog.pg_extension WHERE extname = 'citus'"
-    )
+    version = client.fetch_value(connection, "SELECT extversion FROM pg_catalog.pg_extension WHERE extname = 'citus'")
     if version is None:
-        raise citus_sql.Absent(
+        raise client.Absent(
             "[CITUS_EXTENSION_MISSING] the citus extension is not installed in the database; run CREATE EXTENSION "
             "citus on every node"
         )
     return {
         "extension": version,
-        "group": citus_sql.fetch_value(connection, "SELECT groupid FROM pg_catalog.pg_dist_local_group"),
-        "port": int(citus_sql.fetch_value(connection, "SELECT pg_catalog.current_setting('port')")),
+        "group": client.fetch_value(connection, "SELECT groupid FROM pg_catalog.pg_dist_local_group"),
+        "port": int(client.fetch_value(connection, "SELECT pg_catalog.current_setting('port')")),
     }
 
 
@@ -96,8 +82,8 @@ def read_cluster_state(connection, endpoints) -> Cluster:
 
 def read_metadata(connection) -> Metadata:
     """Read the Citus metadata (node group, nodes and shard placements) of the connected node."""
-    has_citus = citus_sql.fetch_value(connection, "SELECT true FROM pg_catalog.pg_extension WHERE extname = 'citus'")
-    return citus_sql.fetch_value(connection, membership.METADATA_QUERY) if has_citus else membership.EMPTY
+    has_citus = client.fetch_value(connection, "SELECT true FROM pg_catalog.pg_extension WHERE extname = 'citus'")
+    return client.fetch_value(connection, membership.METADATA_QUERY) if has_citus else membership.EMPTY
 
 
 def read_metadata_of_all_nodes(
@@ -162,7 +148,7 @@ def _are_all_nodes_reachable(known, answered) -> bool:
 
 def read_nodes(connection) -> dict[str, NodeState]:
     """Read the primary nodes from pg_dist_node, as {"address port": state}. The coordinator has group 0."""
-    found = citus_sql.fetch_rows(
+    found = client.fetch_rows(
         connection,
         "SELECT nodename, nodeport, groupid, isactive, metadatasynced, shouldhaveshards FROM pg_catalog.pg_dist_node"
         " WHERE noderole = 'primary' ORDER BY groupid",
@@ -194,13 +180,13 @@ def _query_nodes(connection, endpoints, query) -> dict[str, tuple[bool, str]]:
     unique = list(dict.fromkeys(endpoints))
     if not unique:
         return {}
-    found = citus_sql.fetch_rows(
+    found = client.fetch_rows(
         connection,
         "SELECT node_name, node_port, success, result FROM pg_catalog.master_run_on_worker(%s, %s, %s, true)",
         (
             [split_endpoint(endpoint)[0] for endpoint in unique],
             [split_endpoint(endpoint)[1] for endpoint in unique],
-            [citus_sql.restrict_remote_query(query)] * len(unique),
+            [client.restrict_remote_query(query)] * len(unique),
         ),
     )
     return {f"{row['node_name']} {row['node_port']}": (row["success"], row["result"]) for row in found}
@@ -224,7 +210,7 @@ def count_shards(connection, known, sizes) -> dict[str, Shards]:
 
     The result is {endpoint: {count, bytes}}. `bytes` is None unless `sizes` is true.
     """
-    found = citus_sql.fetch_rows(
+    found = client.fetch_rows(
         connection,
         "SELECT n.nodename || ' ' || n.nodeport AS place, count(*) AS count FROM pg_catalog.pg_dist_placement pl"
         " JOIN pg_catalog.pg_dist_shard s USING (shardid) JOIN pg_catalog.pg_dist_partition p USING (logicalrelid)"
@@ -234,7 +220,7 @@ def count_shards(connection, known, sizes) -> dict[str, Shards]:
     counts = {row["place"]: row["count"] for row in found}
     total = dict.fromkeys(known, None)
     if sizes:
-        found = citus_sql.fetch_rows(
+        found = client.fetch_rows(
             connection,
             "SELECT nodename || ' ' || nodeport AS place, sum(shard_size)::bigint AS bytes FROM pg_catalog.citus_shards"
             " WHERE citus_table_type NOT IN ('reference', 'local') GROUP BY 1",
@@ -245,14 +231,14 @@ def count_shards(connection, known, sizes) -> dict[str, Shards]:
 
 def find_tables_without_replica_identity(connection) -> list[str]:
     """Return the distributed and reference tables that lack the replica identity needed for logical replication."""
-    found = citus_sql.fetch_rows(
+    found = client.fetch_rows(
         connection,
         "SELECT c.oid::regclass::text AS name FROM pg_catalog.pg_dist_partition p"
         " JOIN pg_catalog.pg_class c ON c.oid = p.logicalrelid"
         f" WHERE p.colocationid <> 0 AND c.relkind = 'r' AND {_NOT_OF_AN_EXTENSION} AND NOT "
         f"{HAS_REPLICA_IDENTITY} ORDER BY 1",
     )
-    return [citus_sql.strip_public_schema(row["name"]) for row in found]
+    return [client.strip_public_schema(row["name"]) for row in found]
 
 
 # SQL condition: the pg_class row `c` has a replica identity.
@@ -262,7 +248,7 @@ HAS_REPLICA_IDENTITY = """(c.relreplident = 'f' OR EXISTS (SELECT FROM pg_catalo
 
 def find_rebalance_job(connection) -> Job | None:
     """Return the ID and state of the active Citus rebalance job, or None."""
-    found = citus_sql.fetch_rows(
+    found = client.fetch_rows(
         connection,
         "SELECT job_id AS id, state::text FROM pg_catalog.pg_dist_background_job WHERE job_type = 'rebalance'"
         " AND state IN ('scheduled', 'running', 'cancelling', 'failing') ORDER BY job_id DESC LIMIT 1",
@@ -272,7 +258,7 @@ def find_rebalance_job(connection) -> Job | None:
 
 def read_rebalance_plan(connection, strategy=None) -> list[Move]:
     """Return the shard moves that a Citus rebalance would make. Colocated shards count as one move."""
-    found = citus_sql.fetch_rows(
+    found = client.fetch_rows(
         connection,
         "SELECT m.table_name::text AS name, m.shardid AS shard, p.colocationid AS colocation,"
         " s.shardminvalue AS low, m.sourcename || ' ' || m.sourceport AS source,"
@@ -286,7 +272,7 @@ def read_rebalance_plan(connection, strategy=None) -> list[Move]:
     if found:  # The plan reports every size as 0.
         sizes = {
             row["shard"]: row["bytes"]
-            for row in citus_sql.fetch_rows(
+            for row in client.fetch_rows(
                 connection, "SELECT shardid AS shard, shard_size AS bytes FROM pg_catalog.citus_shards"
             )
         }
@@ -294,15 +280,15 @@ def read_rebalance_plan(connection, strategy=None) -> list[Move]:
     for row in found:
         key = (row["colocation"], row["low"], row["source"], row["target"])
         move = moves.setdefault(key, {"tables": [], "bytes": 0, "from": row["source"], "to": row["target"]})
-        move["tables"].append(citus_sql.strip_public_schema(row["name"]))
+        move["tables"].append(client.strip_public_schema(row["name"]))
         move["bytes"] += sizes.get(row["shard"]) or 0
     return list(moves.values())
 
 
 def _test_connection_to_local_hostname(connection) -> Local:
     """Test whether this server can connect to itself at citus.local_hostname, as its background workers must."""
-    name = citus_sql.fetch_value(connection, "SELECT pg_catalog.current_setting('citus.local_hostname')")
-    port = citus_sql.fetch_value(connection, "SELECT pg_catalog.current_setting('port')")
+    name = client.fetch_value(connection, "SELECT pg_catalog.current_setting('citus.local_hostname')")
+    port = client.fetch_value(connection, "SELECT pg_catalog.current_setting('port')")
     endpoint = f"{name} {port}"
     return {"name": name, **probe_nodes(connection, [endpoint])[endpoint]}
 

@@ -3,11 +3,10 @@
 import contextlib
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
-from ansible_collections.cistern.core.plugins.module_utils.citus import cluster as citus_cluster
-from ansible_collections.cistern.core.plugins.module_utils.citus.contract import Cluster
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
+from ..host.codes import strip_error_code
+from ..host.errors import Failed
+from . import client, cluster
+from .contract import Cluster
 
 
 def evaluate_health(have: Cluster, hosts) -> list[str]:
@@ -15,7 +14,7 @@ def evaluate_health(have: Cluster, hosts) -> list[str]:
 
     `hosts` is {endpoint: inventory host}.
     """
-    found = [str(risk) for risk in citus_cluster.find_nodes_with_lost_or_foreign_data(have["metadata"], hosts)]
+    found = [str(risk) for risk in cluster.find_nodes_with_lost_or_foreign_data(have["metadata"], hosts)]
     for endpoint, node in have["nodes"].items():
         name, answer = hosts.get(endpoint, endpoint), have["answers"][endpoint]
         if not answer["ok"]:
@@ -33,20 +32,16 @@ def evaluate_health(have: Cluster, hosts) -> list[str]:
 
 def find_cluster_health_problems(params) -> list[str]:
     """Connect to the local node and return the cluster's problems. `params` are the options of citus_health."""
-    hosts = {citus_cluster.format_endpoint(node): node["host"] for node in params["nodes"]}
+    hosts = {cluster.format_endpoint(node): node["host"] for node in params["nodes"]}
     try:
-        with contextlib.closing(
-            citus_sql.connect_to_local_server({**params, **citus_sql.OBSERVE_TIMEOUT})
-        ) as connection:
-            nodes = citus_cluster.read_nodes(connection)
-            answers = citus_cluster.probe_nodes(connection, nodes)
-            metadata = citus_cluster.read_metadata_of_all_nodes(connection, nodes, answers)
+        with contextlib.closing(client.connect_to_local_server({**params, **client.OBSERVE_TIMEOUT})) as connection:
+            nodes = cluster.read_nodes(connection)
+            answers = cluster.probe_nodes(connection, nodes)
+            metadata = cluster.read_metadata_of_all_nodes(connection, nodes, answers)
     except Failed as error:
         return [str(error)]
-    except (citus_sql.Absent, citus_sql.Error) as error:
-        return [
-            f"[CITUS_NODE_UNREACHABLE] cannot query the local node: {strip_error_code(citus_sql.format_error(error))}"
-        ]
+    except (client.Absent, client.Error) as error:
+        return [f"[CITUS_NODE_UNREACHABLE] cannot query the local node: {strip_error_code(client.format_error(error))}"]
     return evaluate_health(typing.cast("Cluster", {"nodes": nodes, "answers": answers, "metadata": metadata}), hosts)
 
 
@@ -55,7 +50,7 @@ def find_failed_connections(connection, hosts) -> list[str]:
 
     citus_check_cluster_node_health() opens new connections, so it tests the current certificates and pg_hba.conf rules.
     """
-    rows = citus_sql.fetch_rows(
+    rows = client.fetch_rows(
         connection,
         "SELECT from_nodename || ' ' || from_nodeport AS source, to_nodename || ' ' || to_nodeport AS target, result"
         " FROM pg_catalog.citus_check_cluster_node_health()",
@@ -70,6 +65,6 @@ def find_failed_connections(connection, hosts) -> list[str]:
 
 def find_missing_data(connection) -> list[str]:
     """Return a message, without a remedy, for each node that lacks shards or holds another node's data."""
-    nodes = citus_cluster.read_nodes(connection)
-    metadata = citus_cluster.read_metadata_of_all_nodes(connection, nodes, citus_cluster.probe_nodes(connection, nodes))
-    return [risk.loss for risk in citus_cluster.find_nodes_with_lost_or_foreign_data(metadata, {})]
+    nodes = cluster.read_nodes(connection)
+    metadata = cluster.read_metadata_of_all_nodes(connection, nodes, cluster.probe_nodes(connection, nodes))
+    return [risk.loss for risk in cluster.find_nodes_with_lost_or_foreign_data(metadata, {})]

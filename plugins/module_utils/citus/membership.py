@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.contract import Metadata
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import Risk
+from ..host.safety import Risk
+from .contract import Metadata
 
 # Returns a node's Metadata from its catalogs. Citus hides shard tables in pg_class, but not their row types.
 METADATA_QUERY = """SELECT pg_catalog.json_build_object(

@@ -15,8 +15,8 @@ import os
 import re
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard
+from ..host.safety import HARMLESS, Effect, Hazard
+from . import client as citus_sql
 
 # PostgreSQL's maximum identifier length.
 MAX_NAME_LENGTH = 63

@@ -6,8 +6,8 @@ import os
 import re
 from collections.abc import Iterable
 
-from ansible_collections.cistern.core.plugins.module_utils.host import fs
-from ansible_collections.cistern.core.plugins.module_utils.host.contract import WantedFile
+from ..host import fs
+from ..host.contract import WantedFile
 
 UNIT_DIR = "/etc/systemd/system"
 # Settings for systemd.exec(5). Those that are missing would break something:

@@ -6,11 +6,10 @@ Moves run in background workers. They continue if a run is interrupted, and the 
 import re
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
-from ansible_collections.cistern.core.plugins.module_utils.citus import cluster as citus_cluster
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_pg_size
+from ..host.codes import strip_error_code
+from ..host.errors import Failed
+from ..host.formatting import format_pg_size
+from . import client, cluster
 
 # Give up after this many failures. Citus itself retries after 5 s, 20 s and then every 60 s for half an hour.
 TRIES = 3
@@ -19,7 +18,7 @@ ENDED = ("finished", "cancelled", "failed")
 
 def start_rebalance(connection, mode, strategy=None, drain_only=False):
     """Start a rebalance and return its job ID, or None if there is nothing to move."""
-    return citus_sql.fetch_value(
+    return client.fetch_value(
         connection,
         "SELECT pg_catalog.citus_rebalance_start(rebalance_strategy := %s, drain_only := %s,"
         " shard_transfer_mode := %s::citus.shard_transfer_mode)",
@@ -29,10 +28,10 @@ def start_rebalance(connection, mode, strategy=None, drain_only=False):
 
 def read_rebalance_progress(connection, job, hosts):
     """Return the progress of a Citus rebalance job, as {job, state, done, total, message, failed}."""
-    state = citus_sql.fetch_value(
+    state = client.fetch_value(
         connection, "SELECT state::text FROM pg_catalog.pg_dist_background_job WHERE job_id = %s", (job,)
     )
-    tasks = citus_sql.fetch_rows(
+    tasks = client.fetch_rows(
         connection,
         "SELECT status::text, coalesce(retry_count, 0) AS tries, message"
         " FROM pg_catalog.pg_dist_background_task WHERE job_id = %s ORDER BY task_id",
@@ -58,7 +57,7 @@ def read_rebalance_progress(connection, job, hosts):
 
 def _describe_running_moves(connection, hosts):
     """Yield a progress message for each running shard move. Colocated tables are listed together."""
-    for row in citus_sql.fetch_rows(
+    for row in client.fetch_rows(
         connection,
         "SELECT array_agg(DISTINCT table_name::text) AS tables, sourcename || ' ' || sourceport AS source,"
         " targetname || ' ' || targetport AS target, sum(source_shard_size)::bigint AS bytes,"
@@ -67,7 +66,7 @@ def _describe_running_moves(connection, hosts):
     ):
         source, target = (hosts.get(row[end], row[end]) for end in ("source", "target"))
         copied = f"{format_pg_size(row['copied'] or 0)} of {format_pg_size(row['bytes'] or 0)}"
-        yield f"{', '.join(map(citus_sql.strip_public_schema, row['tables']))} from {source} to {target}, {copied}"
+        yield f"{', '.join(map(client.strip_public_schema, row['tables']))} from {source} to {target}, {copied}"
 
 
 def format_task_error(message):
@@ -106,10 +105,10 @@ def wait_for_rebalance(connection, job, until, pause, hosts):
 
 def cancel_rebalance(connection, seconds=60):
     """Cancel the running Citus rebalance job. Completed shard moves remain, and an unfinished move is rolled back."""
-    active_job = citus_cluster.find_rebalance_job(connection)
+    active_job = cluster.find_rebalance_job(connection)
     if not active_job:
         return
-    citus_sql.execute_statement(connection, "SELECT pg_catalog.citus_job_cancel(%s)", (active_job["id"],))
+    client.execute_statement(connection, "SELECT pg_catalog.citus_job_cancel(%s)", (active_job["id"],))
     until = time.monotonic() + seconds
     while read_rebalance_progress(connection, active_job["id"], {})["state"] not in ENDED:
         if time.monotonic() > until:
@@ -122,8 +121,8 @@ def cancel_rebalance(connection, seconds=60):
 
 def set_should_have_shards(connection, endpoint, takes):
     """Set a node's shouldhaveshards property. This does not move any shards."""
-    citus_sql.execute_statement(
+    client.execute_statement(
         connection,
         "SELECT pg_catalog.citus_set_node_property(%s, %s, 'shouldhaveshards', %s)",
-        (*citus_cluster.split_endpoint(endpoint), takes),
+        (*cluster.split_endpoint(endpoint), takes),
     )

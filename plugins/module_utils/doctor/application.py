@@ -6,13 +6,11 @@ import re
 from concurrent.futures import ThreadPoolExecutor
 from urllib.parse import unquote, urlsplit
 
-from ansible_collections.cistern.core.plugins.module_utils.citus import roles as citus_roles
-from ansible_collections.cistern.core.plugins.module_utils.doctor import dotenv as doctor_dotenv
-from ansible_collections.cistern.core.plugins.module_utils.doctor import postgres as doctor_postgres
-from ansible_collections.cistern.core.plugins.module_utils.doctor import redis_queries
-from ansible_collections.cistern.core.plugins.module_utils.host import fs
-from ansible_collections.cistern.core.plugins.module_utils.host.claims import processes
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import LibraryMissing, import_redis
+from ..citus import roles
+from ..host import fs
+from ..host.claims import processes
+from ..redis.connection import LibraryMissing, import_redis
+from . import dotenv, postgres, redis_queries
 
 # Only these values are reported. The others may be secret, so only a mismatch is reported.
 SHOWN = ("REDIS_SENTINELS", "REDIS_SENTINEL_MASTER", "REDIS_REPLICAS", "REDIS_CLUSTER_NODES")
@@ -31,9 +29,9 @@ def check_env_file_and_connections(want):
     except (OSError, UnicodeDecodeError) as error:
         return {"exists": False, "why": getattr(error, "strerror", None) or "the file is not valid UTF-8"}
     result = {"exists": True, "mode": f"{state.st_mode & 0o7777:04o}"}
-    if not doctor_dotenv.is_dotenv_installed():
+    if not dotenv.is_dotenv_installed():
         return {**result, "missing_package": "python3-dotenv"}
-    values, invalid_lines = doctor_dotenv.parse_env_file(text)
+    values, invalid_lines = dotenv.parse_env_file(text)
     expected = {**want["values"], **want["secrets"]}
     result |= {
         "wrong_lines": invalid_lines,
@@ -83,7 +81,7 @@ def _probe_database(url):
     parts = re.fullmatch(r"([^/]*//(?:[^@/]*@)?)([^@/?]*)([/?].*)", url)
     urls = [f"{parts[1]}{host}{parts[3]}" for host in parts[2].split(",")] if parts else [url]
     with ThreadPoolExecutor(max_workers=8) as pool:
-        results = list(pool.map(doctor_postgres.probe_postgres_url, urls))
+        results = list(pool.map(postgres.probe_postgres_url, urls))
     return max(
         results,
         key=lambda each: (each.get("login") == "accepted", "read-only" not in each.get("why", ""), each["connects"]),
@@ -97,7 +95,7 @@ def _has_expected_env_value(name, value, expected):
     """
     if value == expected or name != "DATABASE_URL":
         return value == expected
-    first, second = citus_roles.derive_role_names(expected.partition("//")[2].partition(":")[0])
+    first, second = roles.derive_role_names(expected.partition("//")[2].partition(":")[0])
     return value == expected.replace(f"//{first}:", f"//{second}:", 1)
 
 

@@ -3,11 +3,11 @@
 import json
 import socket
 
-from ansible_collections.cistern.core.plugins.module_utils.citus import data_directory, membership
-from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import api
-from ansible_collections.cistern.core.plugins.module_utils.doctor import service as doctor_unit
-from ansible_collections.cistern.core.plugins.module_utils.host import facts, fs, logs, sandbox, systemd
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
+from ..citus import data_directory, membership
+from ..citus.patroni import api
+from ..host import facts, fs, logs, sandbox, systemd
+from ..host.codes import strip_error_code
+from . import service
 
 CONNECT_TIMEOUT_MS = 2000
 # On the coordinator, returns each node's state, queried over Citus' own connections as in citus/cluster.py.
@@ -32,7 +32,7 @@ def collect_citus_node_state(want, sockets):
     member = _read_member_state(want) if want.get("patroni") else None
     is_primary = member is None or member["role"] == "primary"
     is_coordinator = is_primary and metadata and metadata["group"] == 0 and metadata["nodes"]
-    unit = doctor_unit.collect_unit_state_and_logs(want["unit"], want["log"])
+    unit = service.collect_unit_state_and_logs(want["unit"], want["log"])
     if member:
         # The unit's main process is Patroni, not PostgreSQL.
         pid = fs.read_text_or_empty(f"{want['data_dir']}/postmaster.pid").partition("\n")[0]
@@ -49,7 +49,7 @@ def collect_citus_node_state(want, sockets):
             for address in want["addresses"]
         },
         "updates": facts.query_package_updates(want["packages"]),
-        "certificates": {path: doctor_unit.read_certificate_expiry(path) for path in want["certificates"]},
+        "certificates": {path: service.read_certificate_expiry(path) for path in want["certificates"]},
     }
 
 

@@ -1,9 +1,9 @@
 """Inspect a Redis Cluster node: its view of the cluster, and its keys in slots that it does not own."""
 
-from ansible_collections.cistern.core.plugins.module_utils.doctor import redis_queries
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import nodes as redis_nodes
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import pack_command
+from ..redis.cluster import nodes
+from ..redis.cluster import slots as redis_slots
+from ..redis.connection import pack_command
+from . import redis_queries
 
 # Slots per pipeline. The server answers this many within a millisecond.
 CHUNK = 1024
@@ -19,7 +19,7 @@ def collect_cluster_node_state(connection: redis_queries.Connection):
     if not text:
         return {}
     lines = text.splitlines()
-    knows, own, marks = redis_nodes.parse_cluster_nodes(lines)
+    knows, own, marks = nodes.parse_cluster_nodes(lines)
     state = redis_queries.parse_info(connection.call("CLUSTER", "INFO"))
     view = {
         "id": own,

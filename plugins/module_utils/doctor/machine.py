@@ -7,9 +7,8 @@ import re
 import stat
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import exporters, fs, kernel
-from ansible_collections.cistern.core.plugins.module_utils.host import facts as machine
-from ansible_collections.cistern.core.plugins.module_utils.host.logs import read_command_output
+from ..host import exporters, facts, fs, kernel
+from ..host.logs import read_command_output
 
 KERNEL_SETTINGS = ("vm.overcommit_memory", "transparent_hugepage", "net.core.somaxconn")
 NTP_SERVICES = ("chrony", "chronyd", "systemd-timesyncd", "ntpsec", "ntp")
@@ -39,7 +38,7 @@ def read_memory_and_swap():
     with fs.open("/proc/meminfo", encoding="utf-8") as file:
         meminfo = {name: int(size) * 1024 for name, size in re.findall(r"^(\w+):\s+(\d+)", file.read(), re.MULTILINE)}
     return {
-        "total": machine.read_memory_mb() << 20,
+        "total": facts.read_memory_mb() << 20,
         "available": meminfo.get("MemAvailable", 0),
         "swap_total": meminfo.get("SwapTotal", 0),
         "swap_free": meminfo.get("SwapFree", 0),

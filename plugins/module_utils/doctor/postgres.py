@@ -9,7 +9,7 @@ import subprocess
 import time
 from urllib.parse import urlsplit
 
-from ansible_collections.cistern.core.plugins.module_utils.doctor.redis_queries import TIMEOUT_SECONDS, describe_error
+from .redis_queries import TIMEOUT_SECONDS, describe_error
 
 try:
     import psycopg2

@@ -4,17 +4,10 @@ import functools
 import re
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.doctor import cluster as doctor_cluster
-from ansible_collections.cistern.core.plugins.module_utils.doctor import machine as doctor_machine
-from ansible_collections.cistern.core.plugins.module_utils.doctor import redis_queries, startup
-from ansible_collections.cistern.core.plugins.module_utils.doctor import service as doctor_unit
-from ansible_collections.cistern.core.plugins.module_utils.host import logs, secrets
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected
-from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import include as redis_include
-from ansible_collections.cistern.core.plugins.module_utils.redis import temporary_server as redis_shadow
+from ..host import logs, secrets
+from ..host.errors import ConfigRejected
+from ..redis import acl_file, client, conf, include, temporary_server
+from . import cluster, machine, redis_queries, service, startup
 
 SAMPLE_SECONDS = 1
 HOUR = 3600
@@ -67,21 +60,21 @@ _NOT_DRIFT = {
 
 def collect_instance_state(want, sockets):
     """Return the state of a local Redis instance, without secrets. `sockets` lists the listening TCP sockets."""
-    unit = doctor_unit.collect_unit_state_and_logs(want["unit"], want["log"])
-    file = doctor_unit.read_config_file(want["conf"])
+    unit = service.collect_unit_state_and_logs(want["unit"], want["log"])
+    file = service.read_config_file(want["conf"])
     text = file.pop("text")
     meaning = _parse_config_with_temporary_server(text, file, want["module_lines"])
-    file["password"] = redis_conf.get_directive_value(text, "requirepass", "") == want["password"]
+    file["password"] = conf.get_directive_value(text, "requirepass", "") == want["password"]
     found = {
         "unit": unit,
         "file": file,
         "sockets": [each for each in sockets if each["port"] == want["port"] or each["pid"] == unit["pid"] > 0],
         "endpoints": {},
-        "installed": redis_server.read_installed_version(),
-        "updates": doctor_unit.query_redis_updates(),
-        "certificates": {path: doctor_unit.read_certificate_expiry(path) for path in want["certificates"]},
-        "may_write": doctor_machine.is_writable_by(want["directory"], redis_server.USER),
-        "swapped": doctor_machine.read_swap_usage(unit["pid"]),
+        "installed": client.read_installed_version(),
+        "updates": service.query_redis_updates(),
+        "certificates": {path: service.read_certificate_expiry(path) for path in want["certificates"]},
+        "may_write": machine.is_writable_by(want["directory"], client.USER),
+        "swapped": machine.read_swap_usage(unit["pid"]),
         "login": "",
         "answers": False,
         "why": "",
@@ -89,12 +82,12 @@ def collect_instance_state(want, sockets):
     if unit["active"] != "active":
         found["blocked"] = startup.find_why_start_was_blocked(want["unit"])
         found["corruption"] = startup.find_corrupt_data_file_in_log(want, meaning, unit.get("journal", []))
-    passwords = list(dict.fromkeys([want["password"], redis_conf.get_directive_value(text, "requirepass", "")]))
+    passwords = list(dict.fromkeys([want["password"], conf.get_directive_value(text, "requirepass", "")]))
     read = functools.partial(_query_running_server_state, meaning=meaning)
     for address in want["addresses"]:
         endpoint = f"{address} {want['port']}"
         found["endpoints"][endpoint] = redis_queries.probe_endpoint(found, address, want["port"], passwords, read)
-    configured_port = redis_conf.get_directive_value(text, "port", str(want["port"]))
+    configured_port = conf.get_directive_value(text, "port", str(want["port"]))
     if not found["answers"] and found["login"] != "refused" and unit["active"] == "active":
         # The server may be listening on a different address or port than the inventory declares.
         for address, port in dict.fromkeys([("127.0.0.1", want["port"]), ("127.0.0.1", configured_port)]):
@@ -108,11 +101,11 @@ def _parse_config_with_temporary_server(text, file, module_lines):
     If parsing fails, return {} and store the error message in the argument `file`, under the key "problem".
     """
     file["problem"] = ""
-    if not text or not redis_server.is_redis_installed():
+    if not text or not client.is_redis_installed():
         return {}
     try:
-        return redis_shadow.parse_settings(text, declared=module_lines)
-    except (ConfigRejected, redis_include.Unreadable, redis_acl_file.Unusable, OSError, RuntimeError) as error:
+        return temporary_server.parse_settings(text, declared=module_lines)
+    except (ConfigRejected, include.Unreadable, acl_file.Unusable, OSError, RuntimeError) as error:
         file["problem"] = " ".join(logs.extract_last_lines(str(error)))
     return {}
 
@@ -135,7 +128,7 @@ def _query_running_server_state(connection: redis_queries.Connection, meaning):
         "ping_ms": round(min(pings), 3),
         "slow": _read_slowlog(connection),
         "latency": _read_latency_events(connection),
-        "node": doctor_cluster.collect_cluster_node_state(connection),
+        "node": cluster.collect_cluster_node_state(connection),
         "drift": sorted(
             name
             for name, value in meaning.items()

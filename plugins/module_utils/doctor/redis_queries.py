@@ -3,8 +3,8 @@
 import socket
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import connection as redis_connection
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import ErrorReply
+from ..redis import connection as redis_connection
+from ..redis.connection import ErrorReply
 
 # A reply normally takes milliseconds. A server that hangs is reported, not waited for.
 TIMEOUT_SECONDS = 3

@@ -1,18 +1,17 @@
 """Inspect a Sentinel: its unit, its sentinel.conf and its view of each monitored primary. Read-only."""
 
-from ansible_collections.cistern.core.plugins.module_utils.doctor import redis_queries
-from ansible_collections.cistern.core.plugins.module_utils.doctor import service as doctor_unit
-from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import flavors
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf as sentinel_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import observe as redis_sentinel_state
-from ansible_collections.cistern.core.plugins.module_utils.redis.topology import normalize_endpoint
+from ..redis import conf as redis_conf
+from ..redis import flavors
+from ..redis.sentinel import conf as sentinel_conf
+from ..redis.sentinel import observe as redis_sentinel_state
+from ..redis.topology import normalize_endpoint
+from . import redis_queries, service
 
 
 def collect_sentinel_state(want, sockets):
     """Return the state of a Sentinel, without secrets. `sockets` lists the machine's listening TCP sockets."""
-    unit = doctor_unit.collect_unit_state_and_logs(want["unit"], want["log"])
-    file = doctor_unit.read_config_file(want["conf"])
+    unit = service.collect_unit_state_and_logs(want["unit"], want["log"])
+    file = service.read_config_file(want["conf"])
     text = file.pop("text")
     file["problem"] = ""
     if any(args is None for _name, args, _line in redis_conf.parse_directives(text)):
@@ -23,7 +22,7 @@ def collect_sentinel_state(want, sockets):
         "sockets": [each for each in sockets if each["port"] == want["port"] or each["pid"] == unit["pid"] > 0],
         "endpoints": {},
         "installed": redis_sentinel_state.read_installed_version(),
-        "updates": doctor_unit.query_redis_updates(),
+        "updates": service.query_redis_updates(),
         "login": "",
         "answers": False,
         "why": "",

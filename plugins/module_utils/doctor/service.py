@@ -4,8 +4,8 @@ import calendar
 import re
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import facts, fs, logs, systemd
-from ansible_collections.cistern.core.plugins.module_utils.redis import flavors
+from ..host import facts, fs, logs, systemd
+from ..redis import flavors
 
 UNIT_PROPERTIES = ("SubState", "Result", "NRestarts", "ExecMainStatus")
 

@@ -4,9 +4,9 @@ import json
 import os
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host import logs
-from ansible_collections.cistern.core.plugins.module_utils.redis import data_files
-from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard import state as start_guard
+from ..host import logs
+from ..redis import data_files
+from ..redis.start_guard import state
 
 LOG_BYTES = 32 << 10
 # Messages from src/aof.c and src/rdb.c. The RDB errors also apply to the base file of an AOF.
@@ -23,7 +23,7 @@ def find_why_start_was_blocked(unit):
     The check blocks a start that could overwrite newer data. The result has the check's `message` and the hosts that it
     is waiting for (`waits_for`).
     """
-    return json.loads(start_guard.read_state_file(unit, "blocked") or "null")
+    return json.loads(state.read_state_file(unit, "blocked") or "null")
 
 
 def find_corrupt_data_file_in_log(want, settings, journal):
@@ -54,5 +54,5 @@ def find_corrupt_data_file_in_log(want, settings, journal):
         "format": "aof" if is_aof else "rdb",
         "file": next((path for path in loaded if marker in os.path.basename(path)), loaded[0]),
         "entries": [os.path.join(want["directory"], name) for name in sorted(names)],
-        "has_guard": start_guard.read_state_file(want["unit"], "json") is not None,
+        "has_guard": state.read_state_file(want["unit"], "json") is not None,
     }

@@ -2,9 +2,9 @@
 
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.etcd import api, observe, plan
-from ansible_collections.cistern.core.plugins.module_utils.etcd.options import DATA_DIR, FIRST_START_FILE, UNIT, USER
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, fs, systemd
+from ..host import certificate, files, fs, systemd
+from . import api, observe, plan
+from .options import DATA_DIR, FIRST_START_FILE, UNIT, USER
 
 WAIT_SECONDS, POLL_SECONDS = 60, 0.3
 

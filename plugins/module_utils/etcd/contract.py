@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.contract import FoundFile, UnitState, WantedFile
+from ..host.contract import FoundFile, UnitState, WantedFile
 
 
 class Want(typing.TypedDict):

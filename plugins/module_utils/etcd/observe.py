@@ -2,10 +2,10 @@
 
 import socket
 
-from ansible_collections.cistern.core.plugins.module_utils.etcd import api, plan
-from ansible_collections.cistern.core.plugins.module_utils.etcd.contract import Have
-from ansible_collections.cistern.core.plugins.module_utils.etcd.options import DATA_DIR, PACKAGE, UNIT
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, fs, packages, systemd
+from ..host import certificate, files, fs, packages, systemd
+from . import api, plan
+from .contract import Have
+from .options import DATA_DIR, PACKAGE, UNIT
 
 
 def has_data():

@@ -1,6 +1,6 @@
 """The module options that describe an etcd member, and the member's fixed names and paths."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host import files
+from ..host import files
 
 PACKAGE, USER, UNIT = "etcd-server", "etcd", "cistern-etcd.service"
 UNIT_FILE = f"/etc/systemd/system/{UNIT}"

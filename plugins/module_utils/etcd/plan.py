@@ -1,9 +1,9 @@
 """Plan the changes to one etcd member, and evaluate the health of its cluster. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.etcd.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.etcd.options import UNIT, UNIT_FILE
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files
-from ansible_collections.cistern.core.plugins.module_utils.host.quoting import format_extra_variable
+from ..host import certificate, files
+from ..host.quoting import format_extra_variable
+from .contract import Have, Step, Want
+from .options import UNIT, UNIT_FILE
 
 # Each phase ends on all members before the next one starts.
 PHASES = ("prepare", "bootstrap", "restart", "certificate", "remove", "join", "verify")

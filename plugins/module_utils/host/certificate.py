@@ -8,7 +8,7 @@ import ipaddress
 import time
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host import files, fs
+from . import files, fs
 
 DAY = 24 * 3600
 # OpenSSL's X509_V_FLAG_PARTIAL_CHAIN and X509_V_ERR_CERT_HAS_EXPIRED. Python defines the first only since 3.10.

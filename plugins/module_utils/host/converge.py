@@ -2,11 +2,7 @@
 
 import functools
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
-    add_context_to_message,
-    add_default_error_code,
-    strip_error_code,
-)
+from .codes import add_context_to_message, add_default_error_code, strip_error_code
 
 
 def report_changed_on_failure(module):

@@ -11,8 +11,8 @@ import re
 import socket
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import is_loopback
-from ansible_collections.cistern.core.plugins.module_utils.host.logs import read_command_output
+from .endpoint import is_loopback
+from .logs import read_command_output
 
 UNITS = tuple(f"prometheus-{name}-exporter.service" for name in ("node", "redis", "postgres"))
 PROPERTIES = "Id,ActiveState,ExecStart,IPAccounting,IPAddressDeny,IPIngressPackets"

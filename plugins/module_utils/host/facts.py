@@ -4,8 +4,8 @@ import os
 import re
 import subprocess
 
-from ansible_collections.cistern.core.plugins.module_utils.host import files, fs, kernel, libraries, packages
-from ansible_collections.cistern.core.plugins.module_utils.host.claims import observe as host_claims
+from . import files, fs, kernel, libraries, packages
+from .claims import observe as host_claims
 
 FIREWALL = "/etc/systemd/system/cistern-firewall.service"
 # Every monitored machine has the node exporter.

@@ -7,7 +7,7 @@ import subprocess
 import time
 from stat import S_ISDIR
 
-from ansible_collections.cistern.core.plugins.module_utils.host import fs, lock
+from . import fs, lock
 
 # Module options that describe a managed file.
 OPTIONS = {

@@ -11,7 +11,7 @@ import json
 import os
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import fs
+from . import fs
 
 
 def acquire_lease(directory: str, holder: dict, duration: float, replace: str = "") -> dict:

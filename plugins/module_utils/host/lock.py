@@ -5,7 +5,7 @@ import fcntl
 import os
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import fs, systemd
+from . import fs, systemd
 
 TIMEOUT_SECONDS = 600
 

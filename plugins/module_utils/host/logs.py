@@ -3,7 +3,7 @@
 import os
 import subprocess
 
-from ansible_collections.cistern.core.plugins.module_utils.host import fs, secrets
+from . import fs, secrets
 
 SECONDS = 5
 LINES = 8

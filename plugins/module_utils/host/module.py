@@ -16,8 +16,9 @@ from typing import Any, ClassVar
 from urllib.parse import quote, quote_plus
 
 from ansible.module_utils import basic
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.secrets import HIDDEN
+
+from .codes import extract_error_code
+from .secrets import HIDDEN
 
 
 def list_spellings(secret: str) -> set[str]:

@@ -4,8 +4,8 @@ import socket
 import threading
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import fs
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import normalize_host_name
+from . import fs
+from .endpoint import normalize_host_name
 
 HOSTS = "/etc/hosts"
 SECONDS = 3

@@ -6,8 +6,8 @@ import shutil
 import time
 import uuid
 
-from ansible_collections.cistern.core.plugins.module_utils.host import fs, systemd
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from . import fs, systemd
+from .errors import Refused
 
 # Bytes that must remain free after a copy.
 MIN_FREE_BYTES = 256 << 20

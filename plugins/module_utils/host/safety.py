@@ -8,8 +8,8 @@ the observed data, and names the host, deployment or database that the operator 
 import enum
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData
-from ansible_collections.cistern.core.plugins.module_utils.host.quoting import format_extra_variable
+from .errors import LosesData
+from .quoting import format_extra_variable
 
 # Module option that receives `cistern_confirm`. Ansible splits a comma-separated string into a list.
 CONFIRM_OPTION = {"confirm": {"type": "list", "elements": "str", "default": []}}

@@ -7,9 +7,9 @@ import re
 import subprocess
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import fs, logs
-from ansible_collections.cistern.core.plugins.module_utils.host.claims import processes
-from ansible_collections.cistern.core.plugins.module_utils.host.contract import UnitOfAnyKind, UnitState
+from . import fs, logs
+from .claims import processes
+from .contract import UnitOfAnyKind, UnitState
 
 # Holds a timestamp file for each reloaded unit. A reboot clears it, and also restarts the units.
 RUNTIME_DIRECTORY = "/run/cistern"

@@ -1,6 +1,6 @@
 """Start a systemd service and, if it fails, report the errors from its own log file, which the journal lacks."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host import fs, logs, systemd
+from . import fs, logs, systemd
 
 
 def start_or_restart_unit(operation, unit, log="", user=None, **options):

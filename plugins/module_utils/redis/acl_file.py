@@ -8,12 +8,11 @@ import hashlib
 import re
 import shlex
 
-from ansible_collections.cistern.core.plugins.module_utils.host import directories, fs
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis import commands as redis_commands
-from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import include, modes
-from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
+from ..host import directories, fs
+from ..host.errors import Refused
+from . import commands, include, modes
+from . import conf as redis_conf
+from . import users as redis_users
 
 USER = redis_users.DEFAULT
 # The temporary server validates the rules of `default` under this name, so that `default` itself stays usable.
@@ -128,7 +127,7 @@ def validate_default_user(path, state, mode=""):
     )
     missing = [
         f"the command {name.upper()}"
-        for name in redis_commands.list_required_commands(mode)
+        for name in commands.list_required_commands(mode)
         if not _is_command_allowed(state, name)
     ]
     if modes.get_mode_by_name(mode).has_sentinels and not state["channels"] & {"*", HELLO_CHANNEL, "__sentinel__:*"}:

@@ -3,23 +3,16 @@
 import contextlib
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.host import files, fs, systemd
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import (
-    flavors,
-    include,
-    modules,
-    temporary_server,
-    topology,
-    users,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.nodes import parse_cluster_nodes
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import parse_pairs
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import required_commands
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf as sentinel_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.observe import list_replicas_or_sentinels
+from ..host import files, fs, systemd
+from ..host.errors import Refused
+from . import client as redis_server
+from . import conf as redis_conf
+from . import flavors, include, modules, temporary_server, topology, users
+from .cluster.nodes import parse_cluster_nodes
+from .connection import parse_pairs
+from .instance import required_commands
+from .sentinel import conf as sentinel_conf
+from .sentinel.observe import list_replicas_or_sentinels
 
 
 def inspect_instance(unit, path, password):

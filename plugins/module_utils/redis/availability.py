@@ -4,15 +4,15 @@ import contextlib
 import typing
 from concurrent.futures import ThreadPoolExecutor
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import convert_to_connect_address
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_size
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes, tls, topology, writes
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import cluster_state, slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import observe as cluster_observe
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import parse_pairs
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.observe import check_quorum
+from ..host.codes import strip_error_code
+from ..host.endpoint import convert_to_connect_address
+from ..host.formatting import format_size
+from . import client as redis_server
+from . import modes, tls, topology, writes
+from .cluster import cluster_state, slots
+from .cluster import observe as cluster_observe
+from .connection import parse_pairs
+from .sentinel.observe import check_quorum
 
 ERRORS = (redis_server.RedisError, redis_server.WrongPassword, OSError)
 

@@ -3,10 +3,10 @@
 import collections
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import commands as redis_commands
+from . import commands
 
 # The last command of a client that may be only logging in or checking health, such as a module on another host.
-TRANSIENT_COMMANDS = {*redis_commands.MANAGEMENT, *redis_commands.REPLICATION_LINK, "cluster", "hello", "select"}
+TRANSIENT_COMMANDS = {*commands.MANAGEMENT, *commands.REPLICATION_LINK, "cluster", "hello", "select"}
 
 
 def list_addresses_by_user(client, port=None):
@@ -23,7 +23,7 @@ def _filter_by_port(connections, port):
     if all("laddr" in entry for entry in connections):
         return [entry for entry in connections if _parse_endpoint(entry["laddr"])[1] == port]
     # Imported here because only old servers need it.
-    from ansible_collections.cistern.core.plugins.module_utils.host.claims import ports
+    from ..host.claims import ports
 
     peers = ports.list_connected_clients(port)
     return [entry for entry in connections if _parse_endpoint(entry["addr"]) in peers]

@@ -4,7 +4,7 @@ The lists follow the server's src/replication.c, src/sentinel.c and src/cluster.
 failure at the next reconnect.
 """
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
+from . import modes
 
 MANAGEMENT = ("acl", "auth", "bgsave", "command", "config", "info", "module", "ping")
 REPLICATION_LINK = ("client", "psync", "replconf", "role", "sync", "wait")

@@ -5,8 +5,7 @@ import glob
 import os
 
 from ..host import directories, fs
-from . import client as redis_server
-from . import conf as redis_conf
+from . import client, conf
 
 # The maximum nesting depth, which stops include cycles.
 MAX_DEPTH = 16
@@ -38,8 +37,8 @@ def expand_includes(text, user=None, parents=()):
     """
     current_file = parents[-1] if parents else ""
     lines = []
-    for number, line in enumerate(redis_conf.split_lines(text), 1):
-        name, words = next(((name, args or []) for name, args, _line in redis_conf.parse_directives(line)), ("", []))
+    for number, line in enumerate(conf.split_lines(text), 1):
+        name, words = next(((name, args or []) for name, args, _line in conf.parse_directives(line)), ("", []))
         if parents and name in FORBIDDEN_DIRECTIVES:
             raise Unreadable(
                 f"[REDIS_INCLUDE_FORBIDDEN_DIRECTIVE] {current_file} line {number} must not set {name}: "
@@ -59,9 +58,9 @@ def expand_includes(text, user=None, parents=()):
 
 def iter_lines_with_location(path, text, parents=()):
     """Yield (path, line number, line) for a configuration and its readable includes, without validating them."""
-    for number, line in enumerate(redis_conf.split_lines(text), 1):
+    for number, line in enumerate(conf.split_lines(text), 1):
         yield path, number, line
-        pattern = redis_conf.get_directive_value(line, "include") if "include" in line.lower() else None
+        pattern = conf.get_directive_value(line, "include") if "include" in line.lower() else None
         for included in _expand_glob_pattern(pattern) if pattern and path not in parents else ():
             with contextlib.suppress(OSError):
                 yield from iter_lines_with_location(included, read_as_server(included), (*parents, path))
@@ -69,12 +68,12 @@ def iter_lines_with_location(path, text, parents=()):
 
 def read_as_server(path: str) -> str:
     """Read a file that a configuration names, with the server's permissions: the server may have chosen the path."""
-    with fs.as_user(redis_server.USER), fs.open(path, encoding="utf-8", errors="surrogateescape") as file:
+    with fs.as_user(client.USER), fs.open(path, encoding="utf-8", errors="surrogateescape") as file:
         return file.read()
 
 
 def _expand_glob_pattern(pattern):
-    with fs.as_user(redis_server.USER):
+    with fs.as_user(client.USER):
         return fs.glob(pattern) if glob.has_magic(pattern) else [pattern]
 
 

@@ -14,8 +14,7 @@ import typing
 
 from ..host import fs, sandbox
 from ..host.errors import ConfigRejected
-from . import conf as redis_conf
-from . import modules
+from . import conf, modules
 
 # [name, argument, ...]
 Directive = typing.Sequence[str]
@@ -105,9 +104,9 @@ def run_server(directory: str, launch: Launch) -> typing.Iterator[Server]:
 def parse_lines(text: str) -> list[Directive]:
     """Return the directives of a redis.conf. Raises ConfigRejected for invalid quoting."""
     found: list[Directive] = []
-    for name, words, line in redis_conf.parse_directives(text):
+    for name, words, line in conf.parse_directives(text):
         if words is None:
-            raise ConfigRejected(f"unbalanced quotes in: {redis_conf.mask_secrets(line).strip()}")
+            raise ConfigRejected(f"unbalanced quotes in: {conf.mask_secrets(line).strip()}")
         found.append((name, *words))
     return found
 
@@ -117,7 +116,7 @@ def _check_modules(directives: list[Directive], declared: str) -> list[str]:
 
     The arguments must match too, because they can make a module load other libraries.
     """
-    allowed = [words for name, words, _line in redis_conf.parse_directives(declared) if name == "loadmodule"]
+    allowed = [words for name, words, _line in conf.parse_directives(declared) if name == "loadmodule"]
     wanted = [words for name, *words in directives if name.lower() == "loadmodule" and words]
     for words in wanted:
         if words not in allowed and words not in [[path] for path in modules.list_packaged()]:

@@ -14,8 +14,7 @@ import subprocess
 import typing
 
 from ..host import fs
-from . import conf as redis_conf
-from . import flavors
+from . import conf, flavors
 
 ROOT = ""
 
@@ -41,7 +40,7 @@ def list_packaged() -> list[str]:
 
 def list_file_names(text: str) -> set[str]:
     """Return the file names, without directories, in the loadmodule lines of a redis.conf."""
-    lines = redis_conf.parse_directives(text)
+    lines = conf.parse_directives(text)
     return {os.path.basename(words[0]) for name, words, _line in lines if name == "loadmodule" and words}
 
 

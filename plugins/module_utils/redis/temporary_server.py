@@ -4,14 +4,12 @@ import functools
 import os
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host import fs, sandbox
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected
-from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import flavors, launcher
-from ansible_collections.cistern.core.plugins.module_utils.redis import include as redis_include
-from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
+from ..host import fs, sandbox
+from ..host.errors import ConfigRejected
+from . import acl_file as redis_acl_file
+from . import client as redis_server
+from . import conf, flavors, include, launcher
+from . import users as redis_users
 
 # {directive: default} for directives that the temporary server must not apply. Their values come from the file's text.
 _NOT_APPLIED = {
@@ -32,7 +30,7 @@ _NOT_APPLIED = {
     "maxclients": "10000",
 }
 # Directives that are not passed to the temporary server.
-_LEFT_OUT = {*redis_conf.SERVER_OWNED, "daemonize", "supervised", *_NOT_APPLIED}
+_LEFT_OUT = {*conf.SERVER_OWNED, "daemonize", "supervised", *_NOT_APPLIED}
 _ACL_COPY = "cistern-copy.acl"
 _CONNECT_SECONDS = 60
 
@@ -75,7 +73,7 @@ def query_version_and_settings(text, users=(), names=(), declared=""):
     rules = tuple((name, tuple(words)) for name, words in dict(users).items())
     asked = frozenset({*found, *names} - _LEFT_OUT)
     version, known = _query_settings_cached(
-        redis_conf.remove_directives(text, _LEFT_OUT), rules, (acl_file, acl), asked, declared
+        conf.remove_directives(text, _LEFT_OUT), rules, (acl_file, acl), asked, declared
     )
     settings = dict(known)
     for name, default in _NOT_APPLIED.items():
@@ -87,7 +85,7 @@ def find_rejected_directives(text: str) -> dict[str, str]:
     """Return {directive: reason} for the directives in the inventory's redis.conf that the installed server rejects.
 
     The server stops at the first error, so it is started again without each rejected directive. Errors that name no
-    directive are omitted. Raises the errors of redis_include.expand_includes().
+    directive are omitted. Raises the errors of include.expand_includes().
     """
     text = _expand_includes(text)
     rejected: dict[str, str] = {}
@@ -97,7 +95,7 @@ def find_rejected_directives(text: str) -> dict[str, str]:
         except DirectivesRejected as error:
             if not rejected.keys() >= {*error.names}:
                 rejected.update(dict.fromkeys(error.names, error.reason))
-                text = redis_conf.remove_directives(text, error.names)
+                text = conf.remove_directives(text, error.names)
                 continue
         except ConfigRejected:
             pass
@@ -110,7 +108,7 @@ def find_immutable_directives(text: str, values: dict[str, str]) -> list[str]:
     The temporary server loads the modules of the inventory's redis.conf `text`, which may define directives. Raises
     ConfigRejected.
     """
-    modules = redis_conf.select_directives(_expand_includes(text), ("loadmodule",))
+    modules = conf.select_directives(_expand_includes(text), ("loadmodule",))
     names = [name for name in values if name not in _LEFT_OUT]
     return _query(
         modules, lambda client: [name for name in names if _is_immutable(client, name, values[name])], declared=text
@@ -133,11 +131,9 @@ def _expand_includes(text):
     (setConfigSaveOption in src/config.c). To keep that behavior, `include /dev/null` is added after the last included
     file.
     """
-    lines = [f"{line}\n" for line in redis_conf.split_lines(text)]
-    end = max(
-        (number for number, line in enumerate(lines, 1) if redis_conf.get_directive_value(line, "include")), default=0
-    )
-    head = redis_include.expand_includes("".join(lines[:end]), redis_server.USER)
+    lines = [f"{line}\n" for line in conf.split_lines(text)]
+    end = max((number for number, line in enumerate(lines, 1) if conf.get_directive_value(line, "include")), default=0)
+    head = include.expand_includes("".join(lines[:end]), redis_server.USER)
     return head + (f"include {os.devnull}\n" if end else "") + "".join(lines[end:])
 
 
@@ -159,7 +155,7 @@ def _query(text, query, acl=("", ""), declared="", is_sentinel=False):
     """Return query(client) for a temporary server with the redis.conf `text`. `acl` is an ACL file's (path, text)."""
     (acl_path, acl_text), directives = acl, launcher.parse_lines(text)
     # With an ACL file, requirepass is ignored.
-    password = "" if acl_text else redis_conf.get_directive_value(text, "requirepass")
+    password = "" if acl_text else conf.get_directive_value(text, "requirepass")
     # A host may have only the Sentinel package.
     program = redis_server.SENTINEL if is_sentinel else redis_server.BINARY
     with sandbox.create_scratch_directory() as directory:
@@ -209,7 +205,7 @@ def _parse_error(output: str, text: str) -> ConfigRejected:
         return DirectivesRejected([found[1].lower()], found[2])
     if "Module Configuration detected" in output:
         listed = re.findall(r"(?:>>> '|Unused Module Configuration: )([^\s']+)", output)
-        names = listed or sorted(name for name in redis_conf.list_directive_names(text) if "." in name)
+        names = listed or sorted(name for name in conf.list_directive_names(text) if "." in name)
         return DirectivesRejected(
             [name.lower() for name in names], "Neither the server nor a module has this directive"
         )

@@ -4,15 +4,10 @@ from __future__ import annotations
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import Endpoint
-from ansible_collections.cistern.core.plugins.module_utils.redis import trust
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import NodeView
-from ansible_collections.cistern.core.plugins.module_utils.redis.contract import (
-    Deployment,
-    NodeState,
-    SentinelState,
-    View,
-)
+from ..host.endpoint import Endpoint
+from . import trust
+from .cluster.contract import NodeView
+from .contract import Deployment, NodeState, SentinelState, View
 
 # A migration advances one level at a time. plugin_utils/redis/tls.py describes the levels.
 LINKED = "linked"

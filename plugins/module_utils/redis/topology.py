@@ -7,18 +7,11 @@ import time
 import typing
 from concurrent.futures import ThreadPoolExecutor
 
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import Endpoint
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import data_sets, flavors
-from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import parse_pairs
-from ansible_collections.cistern.core.plugins.module_utils.redis.contract import (
-    Deployment,
-    Node,
-    NodeState,
-    SentinelState,
-    View,
-)
+from ..host.endpoint import Endpoint
+from . import client as redis_server
+from . import data_sets, flavors, tls
+from .connection import parse_pairs
+from .contract import Deployment, Node, NodeState, SentinelState, View
 
 # Seconds. Replies take milliseconds, and an unreachable host must not delay the run.
 TIMEOUT = 2
@@ -85,9 +78,7 @@ def query_deployment_state(deployment: Deployment, passwords, sentinel_passwords
     if deployment["me"]:
         stopped: NodeState = {"answers": False, "why": "it is not running"}
         found[deployment["me"]] = own or stopped
-    return redis_tls.use_inventory_endpoints_in_deployment_state(
-        {"nodes": found, "sentinels": found_sentinels}, deployment
-    )
+    return tls.use_inventory_endpoints_in_deployment_state({"nodes": found, "sentinels": found_sentinels}, deployment)
 
 
 def query_instance_state(node: Node, passwords) -> NodeState:

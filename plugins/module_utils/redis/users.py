@@ -9,10 +9,10 @@ import hashlib
 import os
 import secrets
 
-from ansible_collections.cistern.core.plugins.module_utils.host import files, fs
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import ADMIN_USER
+from ..host import files, fs
+from . import client as redis_server
+from . import conf
+from .connection import ADMIN_USER
 
 # The argument spec of a user.
 OPTIONS = {
@@ -113,7 +113,7 @@ def list_managed_users(names, users, former=()):
 
 def parse_users(text):
     """Return {name: list of rules} for the user lines in a configuration."""
-    return {args[0]: args[1:] for key, args, _line in redis_conf.parse_directives(text) if key == "user" and args}
+    return {args[0]: args[1:] for key, args, _line in conf.parse_directives(text) if key == "user" and args}
 
 
 def read_users(client):

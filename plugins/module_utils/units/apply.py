@@ -3,9 +3,9 @@
 import subprocess
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import files, fs, systemd
-from ansible_collections.cistern.core.plugins.module_utils.units import readiness
-from ansible_collections.cistern.core.plugins.module_utils.units.contract import COMMAND_TIMEOUT_SECONDS, Step
+from ..host import files, fs, systemd
+from . import readiness
+from .contract import COMMAND_TIMEOUT_SECONDS, Step
 
 
 def apply_unit_step(step: Step):

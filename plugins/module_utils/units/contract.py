@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.contract import FoundFile, UnitOfAnyKind, WantedFile
+from ..host.contract import FoundFile, UnitOfAnyKind, WantedFile
 
 # Time limit for helper commands, such as validators.
 COMMAND_TIMEOUT_SECONDS = 300

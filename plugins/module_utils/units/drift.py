@@ -1,12 +1,12 @@
 """Detect drift in systemd units, their files and their users."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host import facts, fs
-from ansible_collections.cistern.core.plugins.module_utils.host.claims import conflicts
-from ansible_collections.cistern.core.plugins.module_utils.host.claims import observe as claims
-from ansible_collections.cistern.core.plugins.module_utils.units import health
-from ansible_collections.cistern.core.plugins.module_utils.units.observe import read_units_files_and_users
-from ansible_collections.cistern.core.plugins.module_utils.units.options import parse_desired_state
-from ansible_collections.cistern.core.plugins.module_utils.units.plan import plan_unit_changes
+from ..host import facts, fs
+from ..host.claims import conflicts
+from ..host.claims import observe as claims
+from . import health
+from .observe import read_units_files_and_users
+from .options import parse_desired_state
+from .plan import plan_unit_changes
 
 
 def detect_unit_drift(params):

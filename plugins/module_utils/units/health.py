@@ -1,7 +1,7 @@
 """Report failed units, including services that timers start, and exposed exporters."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host import exporters, systemd
-from ansible_collections.cistern.core.plugins.module_utils.units.contract import Want
+from ..host import exporters, systemd
+from .contract import Want
 
 LINES = 3
 

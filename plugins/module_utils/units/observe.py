@@ -5,10 +5,10 @@ import os
 import pwd
 import subprocess
 
-from ansible_collections.cistern.core.plugins.module_utils.host import files, fs, systemd
-from ansible_collections.cistern.core.plugins.module_utils.units import readiness
-from ansible_collections.cistern.core.plugins.module_utils.units.contract import COMMAND_TIMEOUT_SECONDS, Have, Want
-from ansible_collections.cistern.core.plugins.module_utils.units.plan import BACKUP_SUFFIX
+from ..host import files, fs, systemd
+from . import readiness
+from .contract import COMMAND_TIMEOUT_SECONDS, Have, Want
+from .plan import BACKUP_SUFFIX
 
 
 def read_units_files_and_users(want: Want) -> Have:

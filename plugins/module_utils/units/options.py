@@ -2,8 +2,8 @@
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host import files
-from ansible_collections.cistern.core.plugins.module_utils.units.contract import Want
+from ..host import files
+from .contract import Want
 
 UNIT = {
     "name": {"type": "str", "required": True},

@@ -3,9 +3,9 @@
 import fnmatch
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.host import files
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS
-from ansible_collections.cistern.core.plugins.module_utils.units.contract import Have, Step, Unit, Want
+from ..host import files
+from ..host.safety import HARMLESS
+from .contract import Have, Step, Unit, Want
 
 UNITS, USERS = "/etc/systemd/system/", "/etc/sysusers.d/"
 # Suffix for backups of unmanaged files that existed before the first run.

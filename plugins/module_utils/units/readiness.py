@@ -4,7 +4,7 @@ import http.client
 import time
 import urllib.request
 
-from ansible_collections.cistern.core.plugins.module_utils.host import systemd
+from ..host import systemd
 
 SECONDS = 60
 # Seconds that the unit must stay up; a program that cannot bind its port exits much sooner. The socket's owner is not

@@ -5,9 +5,9 @@ import re
 import shutil
 import subprocess
 
-from ansible_collections.cistern.core.plugins.module_utils.host import fs
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.units.contract import COMMAND_TIMEOUT_SECONDS, Step, Want
+from ..host import fs
+from ..host.errors import Refused
+from .contract import COMMAND_TIMEOUT_SECONDS, Step, Want
 
 # Placeholder in a check's command for the directory that contains the candidate files.
 ROOT = "{root}"

@@ -2,13 +2,8 @@
 
 from urllib.parse import quote
 
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env.inputs import (
-    InvalidVariables,
-    format_endpoint,
-    format_variable_with_location,
-    read_password,
-)
-from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
+from ..common import role_files
+from .inputs import InvalidVariables, format_endpoint, format_variable_with_location, read_password
 
 # libpq tries the members in order. The TCP settings close a connection to an unresponsive machine after about 5 s.
 FAILOVER_OPTIONS = (

@@ -2,7 +2,7 @@
 
 import re
 
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import describe_type
+from ..common.validation import describe_type
 
 # A shell expands these characters in double quotes, and python-dotenv has no escape for them, so they are inserted
 # through single-quoted helper variables. The empty helper separates a trailing backslash from the closing quote.

@@ -1,13 +1,14 @@
 """Read the variables for an .env file from a hostvars.Inventory. Invalid values raise InvalidVariables."""
 
 from ansible.errors import AnsibleError
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import Endpoint
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
-from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import format_source_location
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
-from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
-from ansible_collections.cistern.core.plugins.plugin_utils.common.hostvars import describe_template_error
+
+from ...module_utils.host.codes import add_context_to_message
+from ...module_utils.host.endpoint import Endpoint
+from ...module_utils.host.spelling import format_spelling_hint
+from ..ansible_compat import format_source_location
+from ..common import role_files
+from ..common.hostvars import describe_template_error
+from . import dotenv
 
 
 class InvalidVariables(ValueError):
@@ -64,7 +65,7 @@ def find_unknown_variables(variables, role):
 
 def read_password(inventory, server, name, default=None):
     value = read_host_variable(inventory, server["host"], name, default)
-    problem = env.validate_value(value)
+    problem = dotenv.validate_value(value)
     if problem:
         raise InvalidVariables(
             add_context_to_message(f"{format_variable_with_location(name, value)} of {server['host']}", problem)

@@ -1,15 +1,12 @@
 """Select the credentials of an application that has its own Redis ACL user."""
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env.inputs import (
-    InvalidVariables,
-    format_variable_with_location,
-    read_host_variable,
-)
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import users as redis_users
+
+from ...module_utils.host.codes import add_context_to_message
+from ...module_utils.host.spelling import format_spelling_hint
+from ..redis import users as redis_users
+from . import dotenv
+from .inputs import InvalidVariables, format_variable_with_location, read_host_variable
 
 CREDENTIAL_KEYS = ("REDIS_USERNAME", "REDIS_PASSWORD")
 
@@ -47,7 +44,7 @@ def select_credentials(name, node, inventory, values):
             "client certificates yet; run playbooks/redis.yml again to finish enabling them, or set a password for "
             "the user"
         )
-    problem = "" if by_certificate else env.validate_value(secret)
+    problem = "" if by_certificate else dotenv.validate_value(secret)
     if problem:
         raise InvalidVariables(add_context_to_message(f"{label}: the password of {name} in redis_users", problem))
     return dict.fromkeys(CREDENTIAL_KEYS) if by_certificate else dict(zip(CREDENTIAL_KEYS, (name, secret)))

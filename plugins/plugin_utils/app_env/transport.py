@@ -1,7 +1,7 @@
 """Choose between plain text and TLS for an application's Redis connections, preferring TLS when it is usable."""
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes, trust
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, tls
+from ...module_utils.redis import modes, trust
+from ..redis import certificates, tls
 
 # Clients that connect to a fixed address. Sentinel and cluster clients are redirected to the plain-text port for as
 # long as the servers have one.

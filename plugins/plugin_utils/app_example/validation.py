@@ -1,6 +1,6 @@
 """Validate the hosts that run the example application. The app_env role validates their other variables."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env.inputs import (
+from ..app_env.inputs import (
     InvalidVariables,
     find_unknown_variables,
     format_variable_with_location,
@@ -8,8 +8,8 @@ from ansible_collections.cistern.core.plugins.plugin_utils.app_env.inputs import
     read_host_variable,
     read_role_variables,
 )
-from ansible_collections.cistern.core.plugins.plugin_utils.common import validation
-from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normalize_path
+from ..common import validation
+from ..common.paths import normalize_path
 
 MIN_KEY_LENGTH = 16  # As required by examples/chat/app/settings.py.
 # ProtectHome and PrivateTmp in templates/sandbox.j2 hide these directories from the service.

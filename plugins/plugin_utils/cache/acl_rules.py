@@ -1,8 +1,8 @@
 """Build ACL SETUSER rules for access to the key families of a cache."""
 
-from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Pattern
-from ansible_collections.cistern.core.plugins.module_utils.redis import commands as redis_commands
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy
+from ...module_utils.cache.key_patterns import Pattern
+from ...module_utils.redis import commands
+from . import policy
 
 # The ACL category of each type. A family of type `any` gets all of these instead of @read, because @read includes SCAN,
 # which reveals every key name.
@@ -33,7 +33,7 @@ def build_application_rules(declared, divided):
     `declared` is the value of cache_families. The result is "" if there are no cache key families. Pass `divided=True`
     for a Redis Cluster, to also allow the commands that cluster clients need.
     """
-    families = {} if declared is None else cache_policy.merge_key_families_with_defaults(declared)
+    families = {} if declared is None else policy.merge_key_families_with_defaults(declared)
     family_types = {family["type"] for family in families.values()}
     types = sorted(f"+{name}" for kind, name in TYPES.items() if family_types & {kind, "any"})
     rules = [
@@ -42,7 +42,7 @@ def build_application_rules(declared, divided):
         KEYS,
         *types,
         HEALTH,
-        *([redis_commands.CLIENTS_OF_CLUSTER] if divided else []),
+        *([commands.CLIENTS_OF_CLUSTER] if divided else []),
     ]
     return " ".join(rules) if families else ""
 
@@ -54,9 +54,7 @@ def build_cache_warming_acl_rules(declared, divided):
     for a Redis Cluster, to also allow CLUSTER NODES.
     """
     patterns = (
-        build_key_rules(
-            cache_policy.select_key_families_with_warming(cache_policy.merge_key_families_with_defaults(declared))
-        )
+        build_key_rules(policy.select_key_families_with_warming(policy.merge_key_families_with_defaults(declared)))
         if declared
         else []
     )

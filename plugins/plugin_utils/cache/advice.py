@@ -3,14 +3,8 @@
 A finding is {id, severity, title, evidence, do}, with the severity high, medium or low. advice_keys.py covers the keys.
 """
 
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import advice_keys as cache_advice_keys
-from ansible_collections.cistern.core.plugins.plugin_utils.cache.formatting import (
-    format_count,
-    format_microseconds,
-    format_percentage,
-    format_quantity,
-    format_size,
-)
+from . import advice_keys
+from .formatting import format_count, format_microseconds, format_percentage, format_quantity, format_size
 
 THRESHOLDS = {
     "memory_ratio": 0.9,  # of maxmemory
@@ -28,7 +22,7 @@ THRESHOLDS = {
     "drops_share": 0.5,  # deletions per write
     "drops": 1000,
     "fork_usec": 100_000,
-    **cache_advice_keys.THRESHOLDS,
+    **advice_keys.THRESHOLDS,
 }
 ORDER = ("high", "medium", "low")
 
@@ -36,7 +30,7 @@ ORDER = ("high", "medium", "low")
 def build_recommendations(report, thresholds=None):
     """Return tuning recommendations for a cache report, most severe first."""
     limits = {**THRESHOLDS, **(thresholds or {})}
-    found = [*cache_advice_keys.build_key_recommendations(report, limits)]
+    found = [*advice_keys.build_key_recommendations(report, limits)]
     for host, facts in report["instances"].items():
         if facts.get("version"):
             for check in (

@@ -1,12 +1,6 @@
 """Derive recommendations from key statistics: TTLs, unknown keys, large values and types."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.cache.formatting import (
-    format_count,
-    format_duration,
-    format_percentage,
-    format_quantity,
-    format_size,
-)
+from .formatting import format_count, format_duration, format_percentage, format_quantity, format_size
 
 THRESHOLDS = {
     "without_ttl_ratio": 0.01,  # of the keys of a family

@@ -1,7 +1,7 @@
 """Select the deployment and the instances for a cache operation."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
-from ansible_collections.cistern.core.plugins.plugin_utils.cache.policy import select_key_families_with_warming
+from ...module_utils.host.spelling import format_spelling_hint
+from .policy import select_key_families_with_warming
 
 
 def select_deployment(name, policies):

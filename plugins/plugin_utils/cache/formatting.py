@@ -1,6 +1,6 @@
 """Format numbers for the cache report."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host import formatting
+from ...module_utils.host import formatting
 
 
 def format_count(number):

@@ -1,6 +1,6 @@
 """Find cache invalidation events whose keys span several slots, which Redis Cluster rejects in one command."""
 
-from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Pattern
+from ...module_utils.cache.key_patterns import Pattern
 
 
 def find_cross_slot_invalidation_events(policy):

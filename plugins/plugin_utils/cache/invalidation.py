@@ -3,8 +3,8 @@
 The example application's tests import this module without Ansible.
 """
 
-from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Pattern
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
+from ...module_utils.cache.key_patterns import Pattern
+from ...module_utils.host.spelling import format_spelling_hint
 
 # Other roles may use these unprefixed names, so only an invalidation rejects them.
 REPLACED = {"event": "cache_event", "family": "cache_family", "flush": "cache_flush=true and cistern_confirm"}

@@ -8,17 +8,13 @@ import re
 import typing
 from pathlib import Path
 
-from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import (
-    Pattern,
-    find_key_matching_both_patterns,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import warming as cache_warming
-from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
-from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_variable_with_location
+from ...module_utils.cache.key_patterns import Pattern, find_key_matching_both_patterns
+from ...module_utils.host.codes import add_context_to_message
+from ...module_utils.host.spelling import format_spelling_hint
+from ..app_env import dotenv
+from ..common import role_files, validation
+from ..common.validation import format_variable_with_location
+from . import warming
 
 # Variables that override the default policy. They must be identical on all hosts of a deployment.
 LAYERS = ("cache_families", "cache_ttls", "cache_events")
@@ -61,7 +57,7 @@ def resolve_and_validate_policies(hosts, options, baseline, cluster=None):
     for host in hosts:
         # Null is valid here, and means that the deployment is not a cache.
         declared = {name: value for name, value in host.values.items() if (name, value) != ("cache_families", None)}
-        for text in variables.validate_variables(
+        for text in validation.validate_variables(
             host._replace(values=declared), options, home="group_vars/<deployment>/cache.yml"
         ):
             found.setdefault(text, []).append(host.name)
@@ -81,8 +77,8 @@ def resolve_and_validate_policies(hosts, options, baseline, cluster=None):
             found.setdefault(text, []).extend(each.name for each in members)
         for each in members:
             for text in [
-                *cache_warming.validate_rate_and_memory_limits(each),
-                *cache_warming.validate_source_database_settings(each, policy, cluster or {}),
+                *warming.validate_rate_and_memory_limits(each),
+                *warming.validate_source_database_settings(each, policy, cluster or {}),
             ]:
                 found.setdefault(text, []).append(each.name)
         policies[deployment] = policy
@@ -179,7 +175,7 @@ def validate_policy(host, policy):
 def _validate_ttls(host, policy):
     for name, value in policy["ttls"].items():
         label = format_variable_with_location(host, ("cache_ttls", name), f"{name} in cache_ttls")
-        problem = env.validate_variable_name(name) or _validate_positive_seconds(value)
+        problem = dotenv.validate_variable_name(name) or _validate_positive_seconds(value)
         if problem:
             yield add_context_to_message(label, problem)
 
@@ -224,7 +220,7 @@ def _validate_key_family(name, family, declared, policy, patterns):
     if isinstance(jitter, bool) or not isinstance(jitter, int) or not 0 <= jitter <= MAX_JITTER:
         yield f"[VAR_OUT_OF_RANGE] `jitter` must be {KEYS['jitter']}, not {jitter!r}"
     yield from _validate_invalidation_rules(name, family["invalidated_by"], policy["events"], patterns)
-    yield from cache_warming.validate_warming(family, patterns.get(name))
+    yield from warming.validate_warming(family, patterns.get(name))
 
 
 def _validate_key_pattern(name, key, patterns):

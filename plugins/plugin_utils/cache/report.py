@@ -2,10 +2,10 @@
 
 import datetime
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import shards as cache_shards
-from ansible_collections.cistern.core.plugins.plugin_utils.cache.advice import build_recommendations
-from ansible_collections.cistern.core.plugins.plugin_utils.cache.formatting import (
+from ...module_utils.host.codes import add_context_to_message
+from . import shards
+from .advice import build_recommendations
+from .formatting import (
     format_count,
     format_duration,
     format_microseconds,
@@ -28,15 +28,15 @@ def build_report(deployment, policy, reported, now=None):
     `reported` is {host: result of the cache_report module}. For an unreachable host, the value is {reason}. Raises
     NothingScanned if no host scanned its keys.
     """
-    scanned = cache_shards.select_scanned_hosts(reported)
+    scanned = shards.select_scanned_hosts(reported)
     if not scanned:
         raise NothingScanned("; ".join(add_context_to_message(host, each["reason"]) for host, each in reported.items()))
-    databases = cache_shards.merge_database_statistics([reported[host]["keyspace"] for host in scanned])
+    databases = shards.merge_database_statistics([reported[host]["keyspace"] for host in scanned])
     data = {
         "schema": SCHEMA,
         "deployment": deployment,
         "time": (now or datetime.datetime.now(datetime.timezone.utc)).strftime("%Y-%m-%dT%H:%M:%SZ"),
-        "scan": cache_shards.combine_key_scan_statistics(reported, scanned),
+        "scan": shards.combine_key_scan_statistics(reported, scanned),
         "total": {name: sum(database[name] for database in databases) for name in ("keys", "bytes", "without_ttl")},
         "descriptions": {name: family["description"] for name, family in policy["families"].items()},
         "databases": databases,

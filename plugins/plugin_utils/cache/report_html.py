@@ -1,8 +1,8 @@
 """Render the cache report as a self-contained HTML page without scripts."""
 
 import jinja2
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import formatting
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import report as cache_pages
+
+from . import formatting, report
 
 # Number of family colours in the template. Further families are grey.
 COLOURS = 10
@@ -24,8 +24,8 @@ def render_page(data, template):
     environment.globals.update(
         share=formatting.format_percentage,
         plural=formatting.format_quantity,
-        percent=cache_pages.format_ratio,
-        scan_text=cache_pages.summarize_key_scan,
+        percent=report.format_ratio,
+        scan_text=report.summarize_key_scan,
     )
     return environment.from_string(source).render(
         report=data, parts=[build_memory_chart_segments(each) for each in data["databases"]]

@@ -2,8 +2,8 @@
 
 import collections
 
-from ansible_collections.cistern.core.plugins.module_utils.cache.inspect import key_stats
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
+from ...module_utils.cache.inspect import key_stats
+from ...module_utils.redis.cluster import slots
 
 
 def select_scanned_hosts(reported):
@@ -52,9 +52,9 @@ def _describe_scanned_shards(reported, hosts):
 
 def format_uncovered_slots(found):
     """Return the cluster slots that no shard reported, as a string, or "". `found` has each shard's slot ranges."""
-    seen = redis_slots.expand_ranges(text for texts in found for text in texts)
-    missing = redis_slots.convert_to_ranges(set(range(redis_slots.COUNT)) - set(seen))
-    return redis_slots.format_ranges(missing) if missing else ""
+    seen = slots.expand_ranges(text for texts in found for text in texts)
+    missing = slots.convert_to_ranges(set(range(slots.COUNT)) - set(seen))
+    return slots.format_ranges(missing) if missing else ""
 
 
 def merge_database_statistics(found):

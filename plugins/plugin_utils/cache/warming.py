@@ -2,13 +2,10 @@
 
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.cache.warm.commands import TYPES
-from ansible_collections.cistern.core.plugins.module_utils.cache.warm.sources import parse_sql_parameters
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    format_variable_with_location,
-    parse_integer_or_default,
-)
+from ...module_utils.cache.warm.commands import TYPES
+from ...module_utils.cache.warm.sources import parse_sql_parameters
+from ...module_utils.host.spelling import format_spelling_hint
+from ..common.validation import format_variable_with_location, parse_integer_or_default
 
 KEYS = {
     "sql": "a query with a column for each placeholder in the key and a column named value",

@@ -3,19 +3,11 @@
 import posixpath
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
-from ansible_collections.cistern.core.plugins.plugin_utils.common.calendar import is_systemd_calendar_expression
-from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import (
-    SYSTEM_DIRECTORIES,
-    normalize_path,
-    validate_backup_path,
-)
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    MIN_PASSWORD_LENGTH,
-    format_variable_with_location,
-    parse_integer_or_default,
-)
+from ...module_utils.host.codes import add_context_to_message
+from ...module_utils.host.spelling import format_spelling_hint
+from ..common.calendar import is_systemd_calendar_expression
+from ..common.paths import SYSTEM_DIRECTORIES, normalize_path, validate_backup_path
+from ..common.validation import MIN_PASSWORD_LENGTH, format_variable_with_location, parse_integer_or_default
 
 NAME = "citus_backup"
 # {repository type: (required options, other options)}, without the `repo1-` prefix. From "Repository Options" in the

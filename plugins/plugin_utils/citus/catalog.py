@@ -3,15 +3,11 @@
 import re
 import types
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.roles import derive_role_names
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.node import LAYERS
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.variables import NAME, RESERVED_NAMES, validate_network
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    format_variable_with_location,
-    validate_password,
-    validate_value,
-)
+from ...module_utils.citus.roles import derive_role_names
+from ...module_utils.host.codes import add_context_to_message
+from ..common.validation import format_variable_with_location, validate_password, validate_value
+from .node import LAYERS
+from .variables import NAME, RESERVED_NAMES, validate_network
 
 # Extensions that work only if the library of the same name is in shared_preload_libraries.
 PRELOADED = (

@@ -3,17 +3,12 @@
 A reinstalled machine looks like a new one. Only the other nodes' metadata shows that it should hold data.
 """
 
-from ansible_collections.cistern.core.plugins.module_utils.citus import membership
-from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import format_endpoint
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import (
-    Effect,
-    Hazard,
-    Risk,
-    refuse_unconfirmed_risks,
-)
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import groups
+from ...module_utils.citus import membership
+from ...module_utils.citus.cluster import format_endpoint
+from ...module_utils.host.codes import extract_error_code
+from ...module_utils.host.errors import LosesData
+from ...module_utils.host.safety import Effect, Hazard, Risk, refuse_unconfirmed_risks
+from . import groups
 
 # Refusals to create a database cluster. They do not apply to a standby.
 NEW_CLUSTER_CODES = ("CITUS_DATA_DIR_MISSING", "CITUS_DATA_DIR_NOT_EMPTY")

@@ -7,16 +7,13 @@ of the observe module's result, with the host's `release`} for the members that 
 import re
 import types
 
-from ansible_collections.cistern.core.plugins.module_utils.etcd import plan as member_plan
-from ansible_collections.cistern.core.plugins.module_utils.etcd.options import DATA_DIR, UNIT
-from ansible_collections.cistern.core.plugins.module_utils.host.certificate import OTHER_CA
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import is_loopback
-from ansible_collections.cistern.core.plugins.module_utils.host.quoting import format_extra_variable
-from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    parse_integer_or_default,
-    validate_variables,
-)
+from ...module_utils.etcd import plan as member_plan
+from ...module_utils.etcd.options import DATA_DIR, UNIT
+from ...module_utils.host.certificate import OTHER_CA
+from ...module_utils.host.endpoint import is_loopback
+from ...module_utils.host.quoting import format_extra_variable
+from ..common import role_files
+from ..common.validation import parse_integer_or_default, validate_variables
 
 # Earlier releases do not serve the gRPC gateway at /v3.
 MINIMUM_VERSION = (3, 4)

@@ -8,14 +8,12 @@ group of its own. `nodes` is [{host, address, port, state, is_coordinator, group
 import re
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import format_endpoint
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.settings import PATRONI_PARAMETERS
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import is_loopback
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.node import LAYERS
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    format_variable_with_location,
-    parse_integer_or_default,
-)
+
+from ...module_utils.citus.cluster import format_endpoint
+from ...module_utils.citus.server.settings import PATRONI_PARAMETERS
+from ...module_utils.host.endpoint import is_loopback
+from ..common.validation import format_variable_with_location, parse_integer_or_default
+from .node import LAYERS
 
 # Earlier releases lack citus.local_hostname (3.2.0) and idempotent creation of the extension (3.2.2).
 MINIMUM_PATRONI = (3, 2, 2)

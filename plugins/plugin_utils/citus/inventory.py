@@ -6,27 +6,17 @@ Each error names the variable, its location, the problem and the remedy.
 import itertools
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables import validate as citus_tables
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import (
-    convert_to_connect_address,
-    is_loopback,
-    normalize_host_name,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint, is_misspelling
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup as citus_backup
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import catalog as citus_catalog
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import groups as citus_groups
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import variables as citus_variables
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.node import LAYERS
-from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, external_certificates
-from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
-from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normalize_path
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    format_variable_with_location,
-    parse_integer_or_default,
-)
+from ...module_utils.citus.tables import validate as citus_tables
+from ...module_utils.host.codes import add_context_to_message
+from ...module_utils.host.endpoint import convert_to_connect_address, is_loopback, normalize_host_name
+from ...module_utils.host.spelling import format_spelling_hint, is_misspelling
+from ..common import certificates, external_certificates
+from ..common import validation as variables
+from ..common.paths import normalize_path
+from ..common.validation import format_variable_with_location, parse_integer_or_default
+from . import backup, catalog, groups, schema
+from . import variables as citus_variables
+from .node import LAYERS
 
 # {setting that Cistern manages: remedy}
 MANAGED_SETTINGS = {
@@ -83,8 +73,8 @@ def validate_inventory(nodes, options, known, etcd_hosts=()):
             *variables.validate_password(node, "citus_password"),
             *citus_variables.validate_variables(node, options),
             *_validate_postgresql_settings(node, options, known),
-            *citus_backup.validate_backup(node, node.get_data_dir(options)),
-            *citus_catalog.validate_users_and_extensions(node, options),
+            *backup.validate_backup(node, node.get_data_dir(options)),
+            *catalog.validate_users_and_extensions(node, options),
             *_validate_tables(node),
             *_validate_certificate(node),
         ]:
@@ -93,7 +83,7 @@ def validate_inventory(nodes, options, known, etcd_hosts=()):
         *_validate_topology(nodes, options),
         *_validate_cluster_wide_variables(nodes, options),
         *_find_conflicts_between_nodes(nodes, options),
-        *(citus_groups.validate_high_availability(nodes, options, etcd_hosts) if _has_ha(nodes) else ()),
+        *(groups.validate_high_availability(nodes, options, etcd_hosts) if _has_ha(nodes) else ()),
     ]:
         errors.setdefault(text, []).extend(names)
     for text, names in _find_inventory_warnings(nodes):
@@ -172,9 +162,9 @@ def _validate_postgresql_settings(node, options, known):
         values = node.values.get(layer)
         for key, value in values.items() if isinstance(values, dict) else ():
             problem = _validate_postgresql_setting(key, value, known, version)
-            if key in ARCHIVE_SETTINGS and node.values.get(citus_backup.NAME):
+            if key in ARCHIVE_SETTINGS and node.values.get(backup.NAME):
                 problem = (
-                    f"[CITUS_SETTING_MANAGED_BY_BACKUP] this setting is managed by Cistern when {citus_backup.NAME} is "
+                    f"[CITUS_SETTING_MANAGED_BY_BACKUP] this setting is managed by Cistern when {backup.NAME} is "
                     "set; remove the setting, or disable the backups"
                 )
             if problem:
@@ -197,7 +187,7 @@ def _validate_postgresql_setting(key, value, known, version):
             f"name{f'; use {lowercase}' if lowercase != str(key) else ''}"
         )
     rule = known.get(key, {})
-    is_described = citus_schema.extract_major_minor_version(str(version)) in citus_schema.SERIES_WITH_KNOWN_SETTINGS
+    is_described = schema.extract_major_minor_version(str(version)) in schema.SERIES_WITH_KNOWN_SETTINGS
     if isinstance(version, str) and re.match(r"\d+\.\d+", version):
         if is_described and _parse_major_minor_version(version) < _parse_major_minor_version(rule.get("since", "0.0")):
             return f"[CITUS_SETTING_TOO_NEW] requires Citus {rule['since']}, but citus_version is {version}"
@@ -335,17 +325,17 @@ def _find_inventory_warnings(nodes):
                     "[CITUS_NODES_SHARE_MACHINE] nodes on the same machine share its memory and fail together",
                     [node.name],
                 )
-    if nodes and citus_backup.is_local_repository(nodes[0].values.get(citus_backup.NAME)):
-        path = nodes[0].values[citus_backup.NAME]["repository"].get("path")
+    if nodes and backup.is_local_repository(nodes[0].values.get(backup.NAME)):
+        path = nodes[0].values[backup.NAME]["repository"].get("path")
         text = (
-            f"[BACKUP_REPOSITORY_LOCAL] {citus_backup.NAME}: {path} is a local directory on each node, unless it is a "
+            f"[BACKUP_REPOSITORY_LOCAL] {backup.NAME}: {path} is a local directory on each node, unless it is a "
             "network mount; "
         )
         if path:
             yield text + "losing a machine would also lose its backups", []
         if path and nodes[0].has_ha():
             yield (
-                f"[BACKUP_REPOSITORY_NOT_SHARED] {citus_backup.NAME}: with citus_ha, {path} must be the same network "
+                f"[BACKUP_REPOSITORY_NOT_SHARED] {backup.NAME}: with citus_ha, {path} must be the same network "
                 "mount on all nodes. Otherwise, a failover separates the backups from their WAL",
                 [],
             )

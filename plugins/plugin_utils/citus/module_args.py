@@ -1,6 +1,6 @@
 """Convert the role's options to Citus module arguments by rendering their files."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering import render_file_templates
+from ..common.rendering import render_file_templates
 
 
 def build_citus_server_args(action, task_vars, args):

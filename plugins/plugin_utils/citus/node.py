@@ -4,9 +4,10 @@ import re
 import typing
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.schema import format_package_name
-from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import get_default_ca_dir
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import parse_integer_or_default
+
+from ..common.certificates import get_default_ca_dir
+from ..common.validation import parse_integer_or_default
+from .schema import format_package_name
 
 LAYERS = ("citus_config", "citus_group_config", "citus_host_config")
 PREFIXES = ("citus_", "postgresql_")

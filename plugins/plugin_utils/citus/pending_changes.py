@@ -1,6 +1,6 @@
 """Decide from its observed state whether a Citus node needs changes. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
+from ...module_utils.host.codes import extract_error_code
 
 
 def find_apt_hold_mismatches(installed, names, hold):

@@ -1,10 +1,7 @@
 """Validate the PgBouncer variables of a Citus node. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.roles import derive_role_names
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    format_variable_with_location,
-    parse_integer_or_default,
-)
+from ...module_utils.citus.roles import derive_role_names
+from ..common.validation import format_variable_with_location, parse_integer_or_default
 
 
 def validate_variables(node, options):

@@ -1,6 +1,6 @@
 """Resolve cistern_target to Citus hosts. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
+from ...module_utils.host.spelling import format_spelling_hint
 
 
 def select_hosts(nodes, options, target):

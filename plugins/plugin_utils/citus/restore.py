@@ -7,23 +7,18 @@ nodes     [{host, address, port, is_coordinator, stanza}], from the inventory. W
 """
 
 from ansible.module_utils.common.validation import check_type_list
-from ansible_collections.cistern.core.plugins.module_utils.backup import shrink
-from ansible_collections.cistern.core.plugins.module_utils.backup.citus.base_backup import (
-    find_base_backup,
-    find_restore_points_after_size_drop,
-)
-from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
-from ansible_collections.cistern.core.plugins.module_utils.backup.timestamps import format_timestamp, parse_timestamp
-from ansible_collections.cistern.core.plugins.module_utils.citus.restore.contract import (
-    FORMER,
-    are_client_connections_allowed,
-)
-from ansible_collections.cistern.core.plugins.module_utils.citus.restore.describe import PHASES
-from ansible_collections.cistern.core.plugins.module_utils.citus.restore.hazards import STEP_HAZARDS
-from ansible_collections.cistern.core.plugins.module_utils.host import safety
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
+
+from ...module_utils.backup import shrink
+from ...module_utils.backup.citus.base_backup import find_base_backup, find_restore_points_after_size_drop
+from ...module_utils.backup.errors import BackupFailed
+from ...module_utils.backup.timestamps import format_timestamp, parse_timestamp
+from ...module_utils.citus.restore.contract import FORMER, are_client_connections_allowed
+from ...module_utils.citus.restore.describe import PHASES
+from ...module_utils.citus.restore.hazards import STEP_HAZARDS
+from ...module_utils.host import safety
+from ...module_utils.host.codes import add_context_to_message
+from ...module_utils.host.errors import LosesData
+from ...module_utils.host.spelling import format_spelling_hint
 
 LATEST = "latest"
 PREVIOUS = "previous"

@@ -3,7 +3,7 @@
 import functools
 import pathlib
 
-from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
+from ..common import role_files
 
 # PostgreSQL versions that each Citus series supports (from its configure.ac). For other series, which may support more,
 # the package repository decides.

@@ -3,15 +3,10 @@
 import ipaddress
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import pgbouncer as citus_pgbouncer
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
-from ansible_collections.cistern.core.plugins.plugin_utils.common import paths, repositories
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    format_variable_with_location,
-    parse_integer_or_default,
-    validate_certificate_names,
-)
+from ...module_utils.host.codes import add_context_to_message
+from ..common import paths, repositories
+from ..common.validation import format_variable_with_location, parse_integer_or_default, validate_certificate_names
+from . import pgbouncer, schema
 
 NAME = r"[a-z_][a-z0-9_]{0,62}"
 PATTERNS = (
@@ -54,7 +49,7 @@ def validate_variables(node, options):
     yield from _validate_client_networks(node)
     yield from _validate_writable_paths(node)
     yield from _validate_hba(node)
-    yield from citus_pgbouncer.validate_variables(node, options)
+    yield from pgbouncer.validate_variables(node, options)
     yield from _validate_apt_repositories(node, options)
     yield from _validate_versions(node, options)
 
@@ -189,12 +184,12 @@ def _validate_versions(node, options):
     citus, postgresql = (node.get(name, options) for name in ("citus_version", "postgresql_version"))
     if not (isinstance(citus, str) and isinstance(postgresql, str) and re.match(r"\d+\.\d+", citus)):
         return
-    supported = citus_schema.list_supported_postgresql_versions(citus)
+    supported = schema.list_supported_postgresql_versions(citus)
     if supported and postgresql not in supported:
         others = [
             series
             for series in ("12.1", "13.2", "14.0")
-            if postgresql in citus_schema.list_supported_postgresql_versions(series)
+            if postgresql in schema.list_supported_postgresql_versions(series)
         ]
         alternative = f", or use citus_version {' or '.join(others)}" if others else ""
         problem = f"Citus {citus} supports PostgreSQL {', '.join(supported)}, not {postgresql}"

@@ -6,8 +6,9 @@ import re
 
 from ansible import constants
 from ansible.plugins.action import ActionBase
-from ansible_collections.cistern.core.plugins.module_utils.host import fs
-from ansible_collections.cistern.core.plugins.module_utils.host.quoting import escape_unprintable
+
+from ...module_utils.host import fs
+from ...module_utils.host.quoting import escape_unprintable
 
 # The registers that contain a host's result of the observe module.
 OBSERVATIONS = ("__observed", "__redis_observed", "__redis_sentinel_observed", "__citus_observed")

@@ -12,8 +12,8 @@ import pathlib
 import shlex
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host.certificate import CA_MISSING, OTHER_CA, UNTRUSTED
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import insert_after_error_code
+from ...module_utils.host.certificate import CA_MISSING, OTHER_CA, UNTRUSTED
+from ...module_utils.host.codes import insert_after_error_code
 
 # Runs warn this many days before a CA expires.
 CA_EXPIRY_WARNING_DAYS = 90

@@ -1,12 +1,13 @@
 """The base of the actions that validate an inventory. They contact no host and report all errors together."""
 
 from ansible.module_utils.common.validation import check_type_list
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_count
-from ansible_collections.cistern.core.plugins.module_utils.host.quoting import escape_unprintable
-from ansible_collections.cistern.core.plugins.plugin_utils import ansible_compat
-from ansible_collections.cistern.core.plugins.plugin_utils.common import health, hostvars, run_variables
-from ansible_collections.cistern.core.plugins.plugin_utils.common.action import Action
+
+from ...module_utils.host.codes import extract_error_code
+from ...module_utils.host.formatting import format_count
+from ...module_utils.host.quoting import escape_unprintable
+from .. import ansible_compat
+from . import health, hostvars, run_variables
+from .action import Action
 
 # Every role starts with a check, and Ansible imports its action before it forks the workers of later tasks.
 ansible_compat.preload_jinja_plugins()

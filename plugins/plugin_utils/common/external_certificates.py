@@ -8,8 +8,8 @@ import datetime
 import ipaddress
 import pathlib
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import insert_after_error_code
-from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates
+from ...module_utils.host.codes import insert_after_error_code
+from . import certificates
 
 DIRECTORY = "issued"
 

@@ -6,13 +6,9 @@ from redis_health and citus_health, which check a whole deployment that was chan
 
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
-    add_context_to_message,
-    extract_error_code,
-    strip_error_code,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host.quoting import escape_unprintable
-from ansible_collections.cistern.core.plugins.plugin_utils.common.severity import is_critical
+from ...module_utils.host.codes import add_context_to_message, extract_error_code, strip_error_code
+from ...module_utils.host.quoting import escape_unprintable
+from .severity import is_critical
 
 VERIFIED = ("__redis_verified", "__citus_verified")
 # Problems that a failed connection to the inventory's address and port can cause.

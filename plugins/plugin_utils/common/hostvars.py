@@ -9,18 +9,16 @@ from pathlib import Path
 
 from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.module_utils.host.claims.conflicts import normalize_ip
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import normalize_host_name
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
-from ansible_collections.cistern.core.plugins.plugin_utils import ansible_compat
-from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import separate_values_from_type_errors
-from ansible_collections.cistern.core.plugins.plugin_utils.common.variable_names import (
-    REPLACED_VARIABLES,
-    describe_unknown_variable,
-)
-from ansible_collections.cistern.core.plugins.plugin_utils.common.yaml_literals import find_unintended_yaml_conversions
+
+from ...module_utils.host.claims.conflicts import normalize_ip
+from ...module_utils.host.codes import add_context_to_message
+from ...module_utils.host.endpoint import normalize_host_name
+from ...module_utils.host.spelling import format_spelling_hint
+from .. import ansible_compat
+from . import role_files
+from .validation import separate_values_from_type_errors
+from .variable_names import REPLACED_VARIABLES, describe_unknown_variable
+from .yaml_literals import find_unintended_yaml_conversions
 
 # The keys of cistern_groups. Each is also the default name of its inventory group.
 GROUPS = (

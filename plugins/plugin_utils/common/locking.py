@@ -8,7 +8,7 @@ import socket
 import time
 from pathlib import Path
 
-from ansible_collections.cistern.core.plugins.module_utils.host.quoting import escape_unprintable
+from ...module_utils.host.quoting import escape_unprintable
 
 POLL_SECONDS = 3
 

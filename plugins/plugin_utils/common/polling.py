@@ -7,8 +7,8 @@ work. The optional `notes` are added to those of the final result.
 
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host.quoting import escape_unprintable
-from ansible_collections.cistern.core.plugins.plugin_utils.common.action import ReportingAction
+from ...module_utils.host.quoting import escape_unprintable
+from .action import ReportingAction
 
 
 class PollingAction(ReportingAction):

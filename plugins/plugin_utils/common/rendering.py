@@ -1,8 +1,8 @@
 """Render a role's files on the controller, so that one module call carries all of them to the host."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import trust_as_template
-from ansible_collections.cistern.core.plugins.plugin_utils.common.hostvars import DEFAULTS
-from ansible_collections.cistern.core.plugins.plugin_utils.common.role_files import ROLES
+from ..ansible_compat import trust_as_template
+from .hostvars import DEFAULTS
+from .role_files import ROLES
 
 SHARED = ROLES.parent / "templates"
 OVERRIDES = {"trim_blocks": True, "newline_sequence": "\n"}

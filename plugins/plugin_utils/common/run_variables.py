@@ -3,7 +3,8 @@
 from collections.abc import Iterable
 
 from ansible.module_utils.parsing.convert_bool import BOOLEANS_FALSE
-from ansible_collections.cistern.core.plugins.plugin_utils import ansible_compat
+
+from .. import ansible_compat
 
 # These variables accept a risk, or select the data that an operation deletes or replaces.
 RUN_VARIABLES = (

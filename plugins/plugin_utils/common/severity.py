@@ -6,7 +6,7 @@ catalogue and the alert rules against this table.
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
+from ...module_utils.host.codes import extract_error_code
 
 CRITICAL, WARNING = "critical", "warning"
 # The doctor reports these as critical on a primary, and as warnings on a replica.

@@ -8,14 +8,10 @@ import datetime
 import ipaddress
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host import secrets
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
-from ansible_collections.cistern.core.plugins.plugin_utils.common.variable_names import (
-    REPLACED_CHOICES,
-    REPLACED_KEYS,
-    describe_unknown_variable,
-)
+from ...module_utils.host import secrets
+from ...module_utils.host.codes import add_context_to_message
+from ...module_utils.host.spelling import format_spelling_hint
+from .variable_names import REPLACED_CHOICES, REPLACED_KEYS, describe_unknown_variable
 
 MIN_PASSWORD_LENGTH = 16
 # The passwords of the example inventories. Passwords in the documentation are shorter than SHORTEST_PASSWORD.

@@ -4,8 +4,8 @@ import datetime
 import functools
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
-from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import get_source_position
+from ...module_utils.host.codes import add_context_to_message
+from ..ansible_compat import get_source_position
 
 # Numbers that YAML reads as they look.
 DECIMAL_NUMBER = re.compile(r"[-+]?(0|[1-9][0-9]*)(\.[0-9]+)?")

@@ -1,11 +1,7 @@
 """Run all of the doctor's checks and sort their findings. Pure."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
-    SEVERITIES,
-    Diagnosis,
-    load_finding_definitions,
-)
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings import (
+from .context import SEVERITIES, Diagnosis, load_finding_definitions
+from .findings import (
     access,
     application,
     citus_ha,

@@ -12,8 +12,8 @@ import pathlib
 import shlex
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import flavors, modes
-from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
+from ...module_utils.redis import flavors, modes
+from ..common import role_files
 
 DATA = pathlib.Path(__file__).parent / "data/findings.yml"
 

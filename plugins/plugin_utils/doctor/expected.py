@@ -2,15 +2,14 @@
 
 from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.observe import format_unit_name
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import convert_to_connect_address
-from ansible_collections.cistern.core.plugins.module_utils.redis import flavors, trust
-from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env import env_file as app_env
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env.inputs import InvalidVariables
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.groups import merge_patroni_config
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, directives, instance, schema, tls
+
+from ...module_utils.citus.patroni.observe import format_unit_name
+from ...module_utils.host.endpoint import convert_to_connect_address
+from ...module_utils.redis import flavors, trust, users
+from ..app_env import dotenv, env_file
+from ..app_env.inputs import InvalidVariables
+from ..citus.groups import merge_patroni_config
+from ..redis import certificates, directives, instance, schema, tls
 
 CITUS_TLS_DIRECTORY = "/etc/ssl/cistern-citus"
 SECRET_KEYS = ("PASSWORD", "DATABASE_URL")
@@ -90,7 +89,7 @@ def build_redis_cli_options(deployment, part, default_user):
     if tls_options and deployment["clients"] != "no":
         client = certificates.get_client_certificate_paths(deployment["name"])
         tls_options += ["--cert", client["certificate"], "--key", client["key"]]
-    return tls_options + (["--user", redis_users.ADMIN] if part == "redis" and not default_user else [])
+    return tls_options + (["--user", users.ADMIN] if part == "redis" and not default_user else [])
 
 
 def list_connect_addresses(bind):
@@ -104,12 +103,12 @@ def describe_expected_env_file(host, inventory, topology):
     If the host's variables are invalid, only the path is set.
     """
     try:
-        file = app_env.build_env_file(host, inventory, topology["deployments"], {}, topology["cluster"])
-        values = {name: env.format_value(value) for name, value in file["values"].items()}
+        file = env_file.build_env_file(host, inventory, topology["deployments"], {}, topology["cluster"])
+        values = {name: dotenv.format_value(value) for name, value in file["values"].items()}
         path = file["path"]
     except (InvalidVariables, AnsibleError):
         values, path = {}, inventory[host]["app_env_path"]
-    computed = {name for name in values if name in app_env.COMPUTED}
+    computed = {name for name in values if name in env_file.COMPUTED}
     return {
         "path": path,
         "values": {name: values[name] for name in computed if not name.endswith(SECRET_KEYS)},

@@ -1,7 +1,7 @@
 """Format the doctor's findings as text and as JSON. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_count
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import SEVERITIES
+from ...module_utils.host.formatting import format_count
+from .context import SEVERITIES
 
 VERSION = 2
 

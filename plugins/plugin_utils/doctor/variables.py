@@ -3,11 +3,8 @@
 import os
 import typing
 
-from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    format_variable_with_location,
-    parse_integer_or_default,
-)
+from ..common import validation
+from ..common.validation import format_variable_with_location, parse_integer_or_default
 
 
 class Host(typing.NamedTuple):
@@ -26,8 +23,8 @@ def validate_doctor_variables(hosts, options, thresholds):
 
 
 def _validate_host(host, options, thresholds):
-    yield from variables.validate_variables(host, options, home="group_vars/all")
-    yield from variables.validate_thresholds(host, "doctor_thresholds", thresholds)
+    yield from validation.validate_variables(host, options, home="group_vars/all")
+    yield from validation.validate_thresholds(host, "doctor_thresholds", thresholds)
     seconds = host.values.get("doctor_timeout", 1)
     if parse_integer_or_default(seconds, 1) < 1:
         yield (

@@ -3,9 +3,9 @@
 import ipaddress
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.claims.conflicts import normalize_ip
-from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_variable_with_location
+from ...module_utils.host.claims.conflicts import normalize_ip
+from ..common import validation
+from ..common.validation import format_variable_with_location
 
 # Only peers use these ports, so firewall_allow does not apply to them.
 PEER_ONLY_PORTS = ("cluster-port", "citus_patroni_port", "etcd_client_port", "etcd_peer_port")
@@ -57,7 +57,7 @@ def group_hosts_by_machine(hosts):
 def validate_firewall_variables(hosts, options):
     """Validate the firewall variables of all hosts, and return the errors without duplicates."""
     machines = group_hosts_by_machine(hosts)
-    found = [text for host in hosts for text in variables.validate_variables(host, options, home="group_vars/all")]
+    found = [text for host in hosts for text in validation.validate_variables(host, options, home="group_vars/all")]
     found += [text for host in hosts for text in _find_invalid_networks(host, options)]
     found += [
         f"[VAR_OUT_OF_RANGE] {port['variable']}: is {port['port']} for {host.name}, but the highest port is "

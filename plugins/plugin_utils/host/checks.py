@@ -1,9 +1,9 @@
 """Compare the resources that a run requires (claims) with the facts that all machines reported."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.claims import conflicts
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_variable_with_location
-from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
-from ansible_collections.cistern.core.plugins.plugin_utils.host import names as host_names
+from ...module_utils.host.claims import conflicts
+from ..common.validation import format_variable_with_location
+from . import claims as host_claims
+from . import names as host_names
 
 
 def collect_observed_resource_usage(claims, hostvars, register, part=None):

@@ -3,12 +3,9 @@
 These are the claims that module_utils/host/claims checks on the host.
 """
 
-from ansible_collections.cistern.core.plugins.module_utils.host.claims.conflicts import normalize_ip
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import normalize_host_name
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    format_variable_with_location,
-    parse_integer_or_default,
-)
+from ...module_utils.host.claims.conflicts import normalize_ip
+from ...module_utils.host.endpoint import normalize_host_name
+from ..common.validation import format_variable_with_location, parse_integer_or_default
 
 EMPTY: dict = {"ports": [], "directories": [], "units": [], "binds": [], "clusters": None, "names": [], "needs": []}
 # The variable that replaces each command-line option of a server. The key "" covers all other options.

@@ -13,12 +13,9 @@ addresses.
 
 import ipaddress
 
-from ansible_collections.cistern.core.plugins.module_utils.host.claims.conflicts import (
-    WILDCARD_IP_VERSIONS,
-    normalize_ip,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import is_loopback, normalize_host_name
-from ansible_collections.cistern.core.plugins.module_utils.host.names import TIMED_OUT
+from ...module_utils.host.claims.conflicts import WILDCARD_IP_VERSIONS, normalize_ip
+from ...module_utils.host.endpoint import is_loopback, normalize_host_name
+from ...module_utils.host.names import TIMED_OUT
 
 
 def find_dns_resolution_problems(targets, observed):

@@ -1,6 +1,6 @@
 """Detect an installed firewall or exporters whose opt-in variable is unset, so that they are not removed silently."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host import facts
+from ...module_utils.host import facts
 
 # Opt-in variable: the file that shows that the feature is installed.
 FEATURES = {"cistern_firewall": facts.FIREWALL, "cistern_monitoring": facts.EXPORTERS}

@@ -3,14 +3,10 @@
 import functools
 import os
 
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env import database, dotenv, env_file
-from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import (
-    read_ca_settings,
-    read_signing_ca,
-    read_trusted_cas,
-)
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Model, build_file_spec
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates as redis_certificates
+from ..app_env import database, dotenv, env_file
+from ..common.certificates import read_ca_settings, read_signing_ca, read_trusted_cas
+from ..redis import certificates
+from .base import Model, build_file_spec
 
 CERTIFICATE_DAYS = 397
 LONGEST_COMMON_NAME = 64
@@ -113,7 +109,7 @@ class Application(Client):
             # Other users have no need to read the key names.
             files.append(describe(env["policy"]["path"], "0640", content=env["policy"]["content"]))
         if self.tls_deployment:
-            files += redis_certificates.list_ca_bundle_and_tls_endpoint_files(self.tls_deployment, self.redis_authority)
+            files += certificates.list_ca_bundle_and_tls_endpoint_files(self.tls_deployment, self.redis_authority)
         return files
 
     def describe_client_certificate(self):

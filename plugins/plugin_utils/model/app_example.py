@@ -4,10 +4,11 @@ import functools
 import os
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.plugin_utils.app_example import validation
-from ansible_collections.cistern.core.plugins.plugin_utils.common.role_files import ROLES
-from ansible_collections.cistern.core.plugins.plugin_utils.model.app_env import Application
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import build_file_spec, build_release_file_specs
+
+from ..app_example import validation
+from ..common.role_files import ROLES
+from .app_env import Application
+from .base import build_file_spec, build_release_file_specs
 
 SOURCES = (
     "examples/chat/app",

@@ -5,22 +5,23 @@ import os
 import re
 
 from ansible.errors import AnsibleError
-from ansible_collections.cistern.core.plugins.module_utils.redis import flavors
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployments, shards
-from ansible_collections.cistern.core.plugins.plugin_utils.cache.policy import select_key_families_with_warming
-from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import read_trusted_cas
-from ansible_collections.cistern.core.plugins.plugin_utils.common.locking import list_hosts_that_can_store_lock
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import parse_integer_or_default
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import (
+
+from ...module_utils.redis import flavors
+from ...module_utils.redis.cluster import slots as redis_slots
+from ..cache import deployments, shards
+from ..cache.policy import select_key_families_with_warming
+from ..common.certificates import read_trusted_cas
+from ..common.locking import list_hosts_that_can_store_lock
+from ..common.validation import parse_integer_or_default
+from ..redis import certificates
+from ..redis.instance import format_service_name
+from .base import (
     Model,
     build_file_spec,
     build_python_package_file_specs,
     get_python_package_install_directory,
     list_installed_python_module_globs,
 )
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import format_service_name
 
 PROGRAM_DIRECTORY = get_python_package_install_directory("cache")
 UNIT_DIRECTORY = "/etc/systemd/system"

@@ -1,12 +1,12 @@
 """The parts of the Citus model that tasks read with lookup('cistern.core.spec', 'citus.PART')."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_backup import BackupModel
-from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_catalog import CatalogModel
-from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster import ClusterModel
-from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_operations import RestoreModel, RotationModel
-from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_package import PackageModel
-from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_server import ServerModel
-from ansible_collections.cistern.core.plugins.plugin_utils.model.etcd import EtcdModel
+from .citus_backup import BackupModel
+from .citus_catalog import CatalogModel
+from .citus_cluster import ClusterModel
+from .citus_operations import RestoreModel, RotationModel
+from .citus_package import PackageModel
+from .citus_server import ServerModel
+from .etcd import EtcdModel
 
 SPECS = {
     "needs_run": lambda variables: ClusterModel(variables).is_citus_role_needed(),

@@ -5,19 +5,16 @@ import re
 from functools import cached_property
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.observe import format_unit_name
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import (
+
+from ...module_utils.citus.patroni.observe import format_unit_name
+from ..citus import backup
+from .base import (
     build_file_spec,
     build_python_package_file_specs,
     get_python_package_install_directory,
     list_installed_python_module_globs,
 )
-from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster import (
-    SOCKET_DIR,
-    ClusterModel,
-    get_node_endpoint,
-)
+from .citus_cluster import SOCKET_DIR, ClusterModel, get_node_endpoint
 
 DEFAULTS = {
     "full": "weekly",

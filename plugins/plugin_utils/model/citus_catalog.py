@@ -1,10 +1,10 @@
 """The additional users and the extensions of a Citus node's database."""
 
-from ansible_collections.cistern.core.plugins.module_utils.citus import catalog
-from ansible_collections.cistern.core.plugins.module_utils.citus.roles import compute_scram_hash
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.catalog import apply_user_defaults
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.schema import format_package_name
-from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster import OBSERVED, ClusterModel
+from ...module_utils.citus import catalog
+from ...module_utils.citus.roles import compute_scram_hash
+from ..citus.catalog import apply_user_defaults
+from ..citus.schema import format_package_name
+from .citus_cluster import OBSERVED, ClusterModel
 
 
 class CatalogModel(ClusterModel):

@@ -2,10 +2,10 @@
 
 from functools import cached_property
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import format_endpoint
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import groups as citus_groups
-from ansible_collections.cistern.core.plugins.plugin_utils.common.locking import list_hosts_that_can_store_lock
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Model
+from ...module_utils.citus.cluster import format_endpoint
+from ..citus import groups
+from ..common.locking import list_hosts_that_can_store_lock
+from .base import Model
 
 CHECK, OBSERVED = "__citus_check", "__citus_observed"
 SOCKET_DIR = "/var/run/postgresql"
@@ -67,7 +67,7 @@ class ClusterModel(Model):
     @cached_property
     def node_groups(self):
         """The nodes of each Citus group (a primary and its standbys). Without citus_ha, a group is one node."""
-        return citus_groups.split_into_groups(self.nodes)
+        return groups.split_into_groups(self.nodes)
 
     @property
     def members(self):
@@ -81,7 +81,7 @@ class ClusterModel(Model):
         Each entry's `state` is "absent" only if the whole group is being removed.
         """
         hosts = self.play_hosts if self.has_ha else []
-        return citus_groups.select_primaries(self.nodes, {host: self.get_observed_node_state(host) for host in hosts})
+        return groups.select_primaries(self.nodes, {host: self.get_observed_node_state(host) for host in hosts})
 
     @property
     def is_primary(self):

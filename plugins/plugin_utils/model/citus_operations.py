@@ -2,13 +2,13 @@
 
 from functools import cached_property
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.restore.contract import are_client_connections_allowed
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env.delivery import check_env_files_are_deployed
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup, restore
-from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_backup import BackupModel
-from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster import ClusterModel
-from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_server import ServerModel
+from ...module_utils.citus.restore.contract import are_client_connections_allowed
+from ...module_utils.host.codes import add_context_to_message
+from ..app_env.delivery import check_env_files_are_deployed
+from ..citus import backup, restore
+from .citus_backup import BackupModel
+from .citus_cluster import ClusterModel
+from .citus_server import ServerModel
 
 RESTORE_OBSERVED = "__citus_restore_observed"
 RESTORE_PHASES = (

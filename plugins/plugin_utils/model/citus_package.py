@@ -2,11 +2,11 @@
 
 import re
 
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import groups, pending_changes, schema
-from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, repositories
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import build_file_spec
-from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_catalog import CatalogModel
-from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster import ClusterModel
+from ..citus import groups, pending_changes, schema
+from ..common import certificates, repositories
+from .base import build_file_spec
+from .citus_catalog import CatalogModel
+from .citus_cluster import ClusterModel
 
 SOURCES_FILE = "/etc/apt/sources.list.d/cistern-citus.sources"
 CREATECLUSTER_FILE = "/etc/postgresql-common/createcluster.d/cistern.conf"

@@ -1,8 +1,8 @@
 """The PgBouncer service of a coordinator member."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import pending_changes
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import build_file_spec
-from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster import SOCKET_DIR, ClusterModel
+from ..citus import pending_changes
+from .base import build_file_spec
+from .citus_cluster import SOCKET_DIR, ClusterModel
 
 
 class PgBouncerModel(ClusterModel):

@@ -3,25 +3,19 @@
 import ipaddress
 from functools import cached_property
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.observe import format_unit_name
-from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.settings import compute_patroni_parameters
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import groups as citus_groups
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import pending_changes
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.node import LAYERS
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.variables import is_private_directory
-from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, external_certificates
-from ansible_collections.cistern.core.plugins.plugin_utils.model import citus_package as package_model
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import build_file_spec
-from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_backup import BackupModel
-from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_catalog import CatalogModel
-from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster import (
-    CHECK,
-    COMMON_NAME,
-    SOCKET_DIR,
-    ClusterModel,
-)
-from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_pgbouncer import PgBouncerModel
+from ...module_utils.citus.patroni.observe import format_unit_name
+from ...module_utils.citus.restore import journal
+from ...module_utils.citus.server.settings import compute_patroni_parameters
+from ..citus import groups, pending_changes
+from ..citus.node import LAYERS
+from ..citus.variables import is_private_directory
+from ..common import certificates, external_certificates
+from . import citus_package
+from .base import build_file_spec
+from .citus_backup import BackupModel
+from .citus_catalog import CatalogModel
+from .citus_cluster import CHECK, COMMON_NAME, SOCKET_DIR, ClusterModel
+from .citus_pgbouncer import PgBouncerModel
 
 TLS_DIR = "/etc/ssl/cistern-citus"
 HOST_CA = f"{TLS_DIR}/ca.crt"
@@ -64,7 +58,7 @@ def _deduplicate_names(names):
 class ServerModel(ClusterModel):
     def __init__(self, variables):
         super().__init__(variables)
-        self.backup, self.packages = BackupModel(variables), package_model.PackageModel(variables)
+        self.backup, self.packages = BackupModel(variables), citus_package.PackageModel(variables)
         self.catalog = CatalogModel(variables)
         self.pgbouncer = PgBouncerModel(variables)
 
@@ -171,7 +165,7 @@ class ServerModel(ClusterModel):
             "group": self.members[0]["group"],
             "port": int(self["citus_patroni_port"]),
             "settings": {
-                **citus_groups.merge_patroni_config(self["citus_patroni_config"]),
+                **groups.merge_patroni_config(self["citus_patroni_config"]),
                 # Patroni would drop replication slots that it did not create, such as those for change data capture.
                 "ignore_slots": [{"type": "logical"}],
                 "postgresql": {"use_pg_rewind": True, "parameters": parameters},
@@ -266,8 +260,8 @@ class ServerModel(ClusterModel):
                 **self.build_citus_server_args(),
                 "claims": self.check["claims"].get(self.host, {}),
                 "other_files": [
-                    package_model.SOURCES_FILE,
-                    package_model.CREATECLUSTER_FILE,
+                    citus_package.SOURCES_FILE,
+                    citus_package.CREATECLUSTER_FILE,
                     start_file,
                     f"{self.backup_state_dir}/{journal.CLOSED}",
                 ],

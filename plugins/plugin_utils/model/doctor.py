@@ -4,8 +4,9 @@ import functools
 
 from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor import expected
-from ansible_collections.cistern.core.plugins.plugin_utils.model.app_env import Client
+
+from ..doctor import expected
+from .app_env import Client
 
 
 class Doctor(Client):

@@ -2,13 +2,13 @@
 
 from functools import cached_property
 
-from ansible_collections.cistern.core.plugins.module_utils.etcd import options
-from ansible_collections.cistern.core.plugins.module_utils.host.certificate import OTHER_CA
-from ansible_collections.cistern.core.plugins.module_utils.host.claims.conflicts import normalize_ip
-from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Model, build_file_spec
-from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_cluster import CHECK, OBSERVED
-from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_server import RENEWAL_DAYS
+from ...module_utils.etcd import options
+from ...module_utils.host.certificate import OTHER_CA
+from ...module_utils.host.claims.conflicts import normalize_ip
+from ..common import certificates
+from .base import Model, build_file_spec
+from .citus_cluster import CHECK, OBSERVED
+from .citus_server import RENEWAL_DAYS
 
 TLS_DIR = "/etc/ssl/cistern-etcd"
 # pg_ident.conf does not map this name, so a member's certificate cannot log in to PostgreSQL.

@@ -3,9 +3,9 @@
 import hashlib
 import json
 
-from ansible_collections.cistern.core.plugins.module_utils.host.facts import FIREWALL as UNIT_FILE
-from ansible_collections.cistern.core.plugins.plugin_utils.host import opt_in
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Model, build_file_spec
+from ...module_utils.host.facts import FIREWALL
+from ..host import opt_in
+from .base import Model, build_file_spec
 
 PROGRAM = "/usr/local/lib/cistern/firewall.py"
 RULES = "/etc/cistern/firewall.nft"
@@ -25,7 +25,7 @@ class Firewall(Model):
         """Return the flags, such as is_needed and has_rules, that decide which firewall tasks run on this host."""
         programs = opt_in.find_installed_service_paths(self.inventory, self.host, OBSERVATIONS)
         is_undecided = any(self.variables.get_optional_boolean(name) is None for name in opt_in.FEATURES)
-        has_work = bool(self.ports) or programs is None or UNIT_FILE in programs
+        has_work = bool(self.ports) or programs is None or FIREWALL in programs
         return {
             "is_needed": self.host in self.machines and has_work,
             "needs_inspection": programs is None and is_undecided,
@@ -62,16 +62,16 @@ class Firewall(Model):
             "name": "cistern-firewall.service",
             # Never restart the unit: all ports would be open between its stop and its start.
             "files": [],
-            "reloads": [RULES, PROGRAM, UNIT_FILE],
+            "reloads": [RULES, PROGRAM, FIREWALL],
             "check_command": ["python3", PROGRAM, "intact"],
             "absent": not self.ports,
         }
         if not self.ports:
-            files = [build_file_spec(path, absent=True) for path in (PROGRAM, UNIT_FILE, RULES, CONFIRMED_RULES)]
+            files = [build_file_spec(path, absent=True) for path in (PROGRAM, FIREWALL, RULES, CONFIRMED_RULES)]
             return {"files": files, "units": [unit], "checks": [], "packages": [], "requires_packages": True}
         files = [
             *(build_file_spec(path, "0755") for path in ("/etc/cistern", "/usr/local/lib/cistern")),
-            *(build_file_spec(path, source=path[1:]) for path in (PROGRAM, UNIT_FILE)),
+            *(build_file_spec(path, source=path[1:]) for path in (PROGRAM, FIREWALL)),
             build_file_spec(RULES, template=f"{RULES[1:]}.j2", vars={"ports": self.ports}),
         ]
         # Checks the syntax of the new rules, and that they admit the connected clients.

@@ -3,8 +3,8 @@
 import json
 from pathlib import Path
 
-from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import (
+from ..common import role_files
+from .base import (
     Model,
     build_file_spec,
     build_python_package_file_specs,

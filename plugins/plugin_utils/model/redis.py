@@ -1,13 +1,14 @@
 """The parts of the desired state that the Redis role's tasks read. roles/redis/vars/main/specs.yml describes each."""
 
 from ansible.errors import AnsibleError
-from ansible_collections.cistern.core.plugins.plugin_utils.app_env.delivery import check_env_files_are_deployed
-from ansible_collections.cistern.core.plugins.plugin_utils.common.locking import list_hosts_that_can_store_lock
-from ansible_collections.cistern.core.plugins.plugin_utils.model import firewall
-from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_backup import Backup
-from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import RedisHost, RedisInstance
-from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_sentinel import Sentinel
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import upgrade
+
+from ..app_env.delivery import check_env_files_are_deployed
+from ..common.locking import list_hosts_that_can_store_lock
+from ..redis import upgrade
+from . import firewall
+from .redis_backup import Backup
+from .redis_instance import RedisHost, RedisInstance
+from .redis_sentinel import Sentinel
 
 DEFAULT_GRACE_SECONDS = 300
 

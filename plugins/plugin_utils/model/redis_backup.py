@@ -7,20 +7,20 @@ import functools
 import json
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.backup import shrink
-from ansible_collections.cistern.core.plugins.module_utils.backup.redis import listing
-from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Pattern
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import (
+from ...module_utils.backup import shrink
+from ...module_utils.backup.redis import listing
+from ...module_utils.cache.key_patterns import Pattern
+from ...module_utils.host.spelling import format_spelling_hint
+from ...module_utils.redis.cluster import slots
+from ..cache import policy
+from ..redis import backup
+from .base import (
     build_file_spec,
     build_python_package_file_specs,
     get_python_package_install_directory,
     list_installed_python_module_globs,
 )
-from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import RedisInstance
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import backup
+from .redis_instance import RedisInstance
 
 DEFAULTS = {
     "schedule": "hourly",
@@ -323,7 +323,7 @@ def build_partial_restore_key_filters(names, declared):
     In `names`, a family with a leading "-" is excluded. `declared` is the value of cache_families. Return
     {include_patterns, exclude_patterns, errors}. The patterns are regular expressions that match Redis keys.
     """
-    known = cache_policy.merge_key_families_with_defaults(declared)
+    known = policy.merge_key_families_with_defaults(declared)
     selection: dict = {"include_patterns": [], "exclude_patterns": [], "errors": []}
     for word in filter(None, map(str.strip, str(names or "").split(","))):
         name = word.removeprefix("-")

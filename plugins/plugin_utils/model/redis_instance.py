@@ -6,24 +6,13 @@ import os.path
 import re
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.module_utils.redis import flavors, modes, trust
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import acl_rules as cache_rights
-from ansible_collections.cistern.core.plugins.plugin_utils.common import repositories
-from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import read_ca_settings
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import (
-    Model,
-    build_file_spec,
-    build_python_package_file_specs,
-)
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import (
-    certificates,
-    directives,
-    instance,
-    packages,
-    schema,
-    tls,
-    users,
-)
+
+from ...module_utils.redis import flavors, modes, trust
+from ..cache import acl_rules
+from ..common import repositories
+from ..common.certificates import read_ca_settings
+from ..redis import certificates, directives, instance, packages, schema, tls, users
+from .base import Model, build_file_spec, build_python_package_file_specs
 
 APT_KEY = "/etc/apt/keyrings/cistern-redis.asc"
 # The template fills in the suite, because it is the release that the host reports.
@@ -530,7 +519,7 @@ class RedisInstance(RedisHost):
                 "+ping +info +select +sync +replconf +randomkey +pttl +memory|usage +type +get +lrange +smembers "
                 "+zrange +hgetall +xrange ~*"
             ) + (f" +cluster|nodes +readonly #{compute_sha256(self.backup_cluster_password)}" if is_cluster else "")
-        rules["cistern-warm"] = cache_rights.build_cache_warming_acl_rules(families, is_cluster)
+        rules["cistern-warm"] = acl_rules.build_cache_warming_acl_rules(families, is_cluster)
         uses_cache = any(map(users.has_access_to_cache_keys, users.select_present_users(self["redis_users"])))
         has_default_user = self.is_enabled("redis_default_user")
         return [
@@ -541,7 +530,7 @@ class RedisInstance(RedisHost):
 
     @property
     def application_rules(self):
-        return cache_rights.build_application_rules(self["cache_families"], self.mode.has_slots)
+        return acl_rules.build_application_rules(self["cache_families"], self.mode.has_slots)
 
     # Files
 

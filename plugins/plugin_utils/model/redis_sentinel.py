@@ -4,8 +4,10 @@ import functools
 import os.path
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import build_file_spec
-from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import (
+
+from ..redis import certificates, packages, schema, tls, users
+from .base import build_file_spec
+from .redis_instance import (
     DROP_IN_TEMPLATES,
     SUPERVISED,
     TLS_PROTOCOLS,
@@ -13,7 +15,6 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance 
     describe_local_service_acl_user,
     is_ip_address,
 )
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, packages, schema, tls, users
 
 HOOK_DIRECTORY = "/usr/local/lib/cistern"
 # {directive: (variable, installed script)}

@@ -5,14 +5,11 @@ Packages, APT sources, system users, the jobs' Python code, logs and backups are
 
 import glob
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import trust
-from ansible_collections.cistern.core.plugins.plugin_utils.model import cache, monitoring
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import build_file_spec
-from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import (
-    RedisInstance,
-    describe_local_service_acl_user,
-)
-from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_sentinel import HOOKS
+from ...module_utils.redis import trust
+from . import cache, monitoring
+from .base import build_file_spec
+from .redis_instance import RedisInstance, describe_local_service_acl_user
+from .redis_sentinel import HOOKS
 
 # The files that the instances of a machine share.
 INSTANCE_FILES = (

@@ -1,8 +1,8 @@
 """The values that site.yml reads: what to inspect on each host, and which hosts each role must change."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.common.affected_hosts import select_affected_hosts
-from ansible_collections.cistern.core.plugins.plugin_utils.model import cache, citus, firewall, monitoring, redis
-from ansible_collections.cistern.core.plugins.plugin_utils.model.base import Model
+from ..common.affected_hosts import select_affected_hosts
+from . import cache, citus, firewall, monitoring, redis
+from .base import Model
 
 MODELS = {"firewall": firewall, "redis": redis, "citus": citus, "cache": cache, "monitoring": monitoring}
 

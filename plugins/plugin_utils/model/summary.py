@@ -2,10 +2,10 @@
 
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import convert_to_connect_address
-from ansible_collections.cistern.core.plugins.module_utils.redis import flavors, modes, trust, users
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.groups import select_primaries
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, tls
+from ...module_utils.host.endpoint import convert_to_connect_address
+from ...module_utils.redis import flavors, modes, trust, users
+from ..citus.groups import select_primaries
+from ..redis import certificates, tls
 
 
 def format_run_summary(inventory, problems):

@@ -2,7 +2,7 @@
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import convert_to_connect_address
+from ...module_utils.host.endpoint import convert_to_connect_address
 
 # Variables that must be identical for all inventory hosts on a machine.
 MACHINE_VARIABLES = (

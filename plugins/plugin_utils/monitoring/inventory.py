@@ -4,13 +4,10 @@ import ipaddress
 import re
 from urllib.parse import urlsplit
 
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import LOOPBACK, Endpoint
-from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    format_variable_with_location,
-    parse_integer_or_default,
-)
-from ansible_collections.cistern.core.plugins.plugin_utils.monitoring.host import MACHINE_VARIABLES
+from ...module_utils.host.endpoint import LOOPBACK, Endpoint
+from ..common import validation
+from ..common.validation import format_variable_with_location, parse_integer_or_default
+from .host import MACHINE_VARIABLES
 
 PORTS = (
     "monitoring_prometheus_port",
@@ -32,7 +29,7 @@ def validate_monitoring_variables(hosts, options, thresholds):
     found: dict = {}
     for host in hosts:
         for text in (
-            *variables.validate_variables(host, options, home="group_vars/all"),
+            *validation.validate_variables(host, options, home="group_vars/all"),
             *_validate_host(host, options, thresholds),
         ):
             found.setdefault(text, []).append(host.name)
@@ -125,7 +122,7 @@ def _validate_host(host, options, thresholds):
             f"[VAR_INVALID_ADDRESS] {format_variable_with_location(host, 'monitoring_bind')}: must be an IP address, "
             f"not {bind!r}"
         )
-    yield from variables.validate_thresholds(host, "monitoring_thresholds", thresholds)
+    yield from validation.validate_thresholds(host, "monitoring_thresholds", thresholds)
     yield from _validate_alertmanager_receivers(host, options)
 
 

@@ -2,8 +2,8 @@
 
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import insert_after_error_code
-from ansible_collections.cistern.core.plugins.module_utils.redis.conf import SPACES, split_arguments
+from ...module_utils.host.codes import insert_after_error_code
+from ...module_utils.redis.conf import SPACES, split_arguments
 
 # Commands by the release series that introduced them. MODULE_COMMANDS come from built-in modules.
 COMMANDS = {

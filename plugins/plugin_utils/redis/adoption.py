@@ -8,17 +8,17 @@ import os.path
 import re
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes, users
-from ansible_collections.cistern.core.plugins.module_utils.redis.acl_file import hash_password
-from ansible_collections.cistern.core.plugins.module_utils.redis.client import parse_major_minor_version
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.placement import compute_primary_count
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf as sentinel_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis.topology import normalize_endpoint
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import MIN_PASSWORD_LENGTH
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import conf_syntax, inventory, schema
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployment_checks import SENTINEL_SETTINGS
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables import MANAGED_DIRECTIVES
+from ...module_utils.host.errors import Refused
+from ...module_utils.redis import modes, users
+from ...module_utils.redis.acl_file import hash_password
+from ...module_utils.redis.client import parse_major_minor_version
+from ...module_utils.redis.cluster.placement import compute_primary_count
+from ...module_utils.redis.sentinel import conf
+from ...module_utils.redis.topology import normalize_endpoint
+from ..common.validation import MIN_PASSWORD_LENGTH
+from . import conf_syntax, inventory, schema
+from .deployment_checks import SENTINEL_SETTINGS
+from .variables import MANAGED_DIRECTIVES
 
 # The new inventory repeats these variables. Connection passwords are deliberately missing.
 COPIED_VARIABLES = (
@@ -233,9 +233,9 @@ def _describe_monitor(hosts, sentinels, addresses, primary, notes):
     source, first = next(iter(sentinels.items()))
     for host, monitor in sentinels.items():
         _require_known_endpoints(host, "Sentinel", monitor["peers"], known)
-        if (monitor["name"], sentinel_conf.get_primary(monitor)) != (first["name"], primary):
+        if (monitor["name"], conf.get_primary(monitor)) != (first["name"], primary):
             raise Refused(
-                f"[ADOPT_TOPOLOGY_UNSUPPORTED] {host} monitors {sentinel_conf.get_primary(monitor)} as "
+                f"[ADOPT_TOPOLOGY_UNSUPPORTED] {host} monitors {conf.get_primary(monitor)} as "
                 f"{monitor['name']}, but all Sentinels must monitor {primary} as {first['name']}. Correct the monitor"
             )
         if own[host]["own"].get("sentinel-user"):
@@ -420,7 +420,7 @@ def _describe_sentinel(host, sentinel, notes):
         "redis_sentinel_bind": _describe_bind(host, settings.get("bind", []), sentinel["version"], notes),
         **(
             {"redis_sentinel_password": _describe_password(host, "redis_sentinel_password", sentinel, notes)}
-            if sentinel["password"] or not sentinel_conf.supports_runtime_config_changes(sentinel["version"])
+            if sentinel["password"] or not conf.supports_runtime_config_changes(sentinel["version"])
             else {"redis_sentinel_anonymous_discovery": True}
         ),
         "redis_sentinel_log_file": "".join(settings.get("logfile", [])),

@@ -11,11 +11,12 @@ import yaml
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import is_trusted_as_template
-from ansible_collections.cistern.core.plugins.module_utils.host import secrets
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.quoting import escape_unprintable, has_template_marker
-from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import trust_as_template
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.adoption import Adopted
+
+from ...module_utils.host import secrets
+from ...module_utils.host.errors import Refused
+from ...module_utils.host.quoting import escape_unprintable, has_template_marker
+from ..ansible_compat import trust_as_template
+from .adoption import Adopted
 
 HOSTS_FILE, VAULT_FILE = "hosts.yml", "group_vars/all/vault.yml"
 # The groups that have a meaning for Ansible or for the playbooks.

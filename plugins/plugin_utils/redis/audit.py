@@ -2,11 +2,10 @@
 
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_count
-from ansible_collections.cistern.core.plugins.module_utils.host.quoting import quote_yaml
-from ansible_collections.cistern.core.plugins.module_utils.redis import commands as redis_commands
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
+from ...module_utils.host.formatting import format_count
+from ...module_utils.host.quoting import quote_yaml
+from ...module_utils.redis import commands, modes
+from ...module_utils.redis import users as redis_users
 
 # The maximum number of entries per list in the text report. The JSON document has all of them.
 MAX_LISTED = 8
@@ -97,7 +96,7 @@ def _merge_acl_denials(results):
 
 def _find_commands_also_sent_internally(calls, mode):
     """Return {command: sender} for the commands in `calls` that Redis, Sentinel or Cistern itself may have sent."""
-    others = {**redis_commands.list_required_commands(mode), **dict.fromkeys(("client", "cluster", "time"), "Cistern")}
+    others = {**commands.list_required_commands(mode), **dict.fromkeys(("client", "cluster", "time"), "Cistern")}
     # The only SCRIPT subcommand that Sentinel sends is KILL.
     parents = {name: name if name in ("script|load", "script|exists") else name.partition("|")[0] for name in calls}
     return {name: others[parents[name]] for name in calls if parents[name] in others}
@@ -196,10 +195,7 @@ def _suggest_acl_rules_to_replace_default_user(each, mode):
     user = next((user for user in each["users"] if user["name"] == redis_users.DEFAULT and user["connected"]), None)
     if not user or not each["calls"]:
         return {}
-    clients = [
-        redis_commands.CLIENTS,
-        *([redis_commands.CLIENTS_OF_CLUSTER] if modes.get_mode_by_name(mode).has_slots else []),
-    ]
+    clients = [commands.CLIENTS, *([commands.CLIENTS_OF_CLUSTER] if modes.get_mode_by_name(mode).has_slots else [])]
     own = [
         f"+{_replace_special_characters(name)}" for name in sorted(each["calls"]) if name not in each["shared_commands"]
     ]

@@ -3,16 +3,12 @@
 import posixpath
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.plugin_utils.common.calendar import is_systemd_calendar_expression
-from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import is_within_directory, validate_backup_path
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    MIN_PASSWORD_LENGTH,
-    format_variable_with_location,
-    parse_integer_or_default,
-)
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import group_by_deployment
+from ...module_utils.host.codes import add_context_to_message
+from ...module_utils.redis import modes
+from ..common.calendar import is_systemd_calendar_expression
+from ..common.paths import is_within_directory, validate_backup_path
+from ..common.validation import MIN_PASSWORD_LENGTH, format_variable_with_location, parse_integer_or_default
+from .deployments import group_by_deployment
 
 NAME = "redis_backup"
 # Repository prefixes that restic accepts (restic manual, "Preparing a new repository").

@@ -5,7 +5,7 @@ can hide a member, so only the controller sees all candidates. `observed` is {ho
 summarize_primary_candidate() in instance/replication_risks.py.
 """
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import topology
+from ...module_utils.redis import topology
 
 
 def find_split_brain_errors(deployments, observed) -> list[str]:

@@ -1,11 +1,8 @@
 """The TLS files of a Redis server: its certificate, the client certificate of local services, and trusted CAs."""
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes, trust
-from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, external_certificates
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    format_variable_with_location,
-    validate_certificate_names,
-)
+from ...module_utils.redis import modes, trust
+from ..common import certificates, external_certificates
+from ..common.validation import format_variable_with_location, validate_certificate_names
 
 # A run renews a certificate that expires within this many days.
 RENEWAL_DAYS = 30

@@ -3,8 +3,8 @@
 The server accepts any syntactically valid setting, even one that locks out all clients, including the next run.
 """
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
-from ansible_collections.cistern.core.plugins.plugin_utils.common import external_certificates
+from ...module_utils.host.codes import add_context_to_message
+from ..common import external_certificates
 
 # The directives that a Sentinel inherits from the instances that it monitors.
 DIRECTIVES = ("tls-protocols", "tls-ciphers", "tls-ciphersuites")

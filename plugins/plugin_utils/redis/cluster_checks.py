@@ -4,17 +4,14 @@ from __future__ import annotations
 
 import collections
 
-from ansible_collections.cistern.core.plugins.module_utils.host.claims.conflicts import normalize_ip
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import normalize_host_name
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import placement
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    format_variable_with_location,
-    parse_integer_or_default,
-)
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import BUS_PORT_OFFSET
+from ...module_utils.host.claims.conflicts import normalize_ip
+from ...module_utils.host.codes import add_context_to_message
+from ...module_utils.host.endpoint import normalize_host_name
+from ...module_utils.redis import modes
+from ...module_utils.redis.cluster import placement
+from ..common.validation import format_variable_with_location, parse_integer_or_default
+from . import tls
+from .instance import BUS_PORT_OFFSET
 
 # Fewer primaries have no majority after one of them fails.
 MIN_PRIMARIES = 3
@@ -59,7 +56,7 @@ def validate_cluster(deployment, members, options):
         yield False, add_context_to_message(members[0].locate_setting_in_inventory("cluster-node-timeout")[0], text)
     ports = sorted({str(node["bus_port"]) for node in nodes if not node["guarded"]})
     # With TLS, joining requires a certificate from the CA (clusterAcceptHandler in src/cluster.c).
-    if ports and not redis_tls.has_tls_between_servers(deployment["tls"]):
+    if ports and not tls.has_tls_between_servers(deployment["tls"]):
         yield (
             False,
             "[CLUSTER_BUS_UNPROTECTED] the cluster bus has no authentication, "

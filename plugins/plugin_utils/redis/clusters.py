@@ -3,26 +3,15 @@
 from __future__ import annotations
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
-    add_context_to_message,
-    insert_after_error_code,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import functions, hazards
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
-    find_nodes_not_in_inventory,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import (
-    predict_state_after_configuring_nodes,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.plan import (
-    NodesUnreachable,
-    plan_cluster_changes,
-)
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import parse_integer_or_default
+
+from ...module_utils.host.codes import add_context_to_message, insert_after_error_code
+from ...module_utils.host.errors import Refused
+from ...module_utils.redis import modes, tls
+from ...module_utils.redis.cluster import functions, hazards, slots
+from ...module_utils.redis.cluster.cluster_state import find_nodes_not_in_inventory
+from ...module_utils.redis.cluster.observe import predict_state_after_configuring_nodes
+from ...module_utils.redis.cluster.plan import NodesUnreachable, plan_cluster_changes
+from ..common.validation import parse_integer_or_default
 
 
 def describe_cluster(members, nodes, options):
@@ -89,7 +78,7 @@ def compare_clusters_with_inventory(deployments, observed):
         if not modes.get_deployment_mode(deployment).has_slots:
             continue
         views = {
-            node["endpoint"]: redis_tls.use_inventory_endpoints_in_cluster_state(
+            node["endpoint"]: tls.use_inventory_endpoints_in_cluster_state(
                 _get_cluster_state_reported_by_node(node, observed[node["host"]]), deployment["nodes"]
             )
             for node in deployment["nodes"]
@@ -143,7 +132,7 @@ def _describe_unknown_node(node):
             "then remove it with playbooks/redis_remove.yml"
         )
     else:
-        serves = f"serves {redis_slots.format_ranges(node.slots)}" if node.slots else "serves no slots"
+        serves = f"serves {slots.format_ranges(node.slots)}" if node.slots else "serves no slots"
         detail = (
             f"[CLUSTER_UNKNOWN_NODE] {serves}. Add its host to the inventory, "
             "or see docs/redis-cluster.md if you do not recognize it"

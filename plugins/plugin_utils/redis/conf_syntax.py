@@ -2,8 +2,8 @@
 
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.redis.conf import SPACES, split_arguments
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import describe_type
+from ...module_utils.redis.conf import SPACES, split_arguments
+from ..common.validation import describe_type
 
 UNITS = {"": 1, "b": 1, "k": 1000, "kb": 1024, "m": 1000**2, "mb": 1024**2, "g": 1000**3, "gb": 1024**3}
 UNQUOTED_ARGUMENT = re.compile(r"[A-Za-z0-9_.:/*@%+=,~&|<>()\[\]!?{}$^;-]+")

@@ -5,21 +5,13 @@ import itertools
 import re
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import convert_to_connect_address, is_loopback
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    format_variable_with_location,
-    parse_integer_or_default,
-)
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import cluster_checks as redis_cluster_checks
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import replication_checks as redis_links
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import users
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import (
-    group_by_deployment,
-    select_replicated_deployments,
-)
+
+from ...module_utils.host.codes import add_context_to_message
+from ...module_utils.host.endpoint import convert_to_connect_address, is_loopback
+from ...module_utils.redis import modes
+from ..common.validation import format_variable_with_location, parse_integer_or_default
+from . import cluster_checks, replication_checks, tls, users
+from .deployments import group_by_deployment, select_replicated_deployments
 
 # These variables must be equal on all hosts of a deployment.
 DEPLOYMENT_VARIABLES = (
@@ -50,23 +42,23 @@ def validate_deployments(instances, sentinel_hosts, deployments, options):
         for text in [
             *_find_variables_differing_between_members(members, options),
             *_validate_members(deployment, members, options),
-            *redis_links.validate_replication(members, deployment["mode"]),
+            *replication_checks.validate_replication(members, deployment["mode"]),
         ]:
             yield True, add_context_to_message(f"deployment {name}", text), hosts
         if mode.has_slots:
-            for is_error, text in redis_cluster_checks.validate_cluster(deployment, members, options):
+            for is_error, text in cluster_checks.validate_cluster(deployment, members, options):
                 yield is_error, add_context_to_message(f"deployment {name}", text), hosts
             continue
         for text in [
             *_find_availability_and_data_loss_risks(deployment, members),
-            *redis_links.find_replication_risks(members, deployment["mode"]),
+            *replication_checks.find_replication_risks(members, deployment["mode"]),
         ]:
             yield False, add_context_to_message(f"deployment {name}", text), hosts
         if mode.has_sentinels:
             for is_error, text in _validate_sentinels(deployment, members, by_name):
                 yield is_error, add_context_to_message(f"deployment {name}", text), hosts
-    yield from redis_tls.validate_tls_across_deployments(group_by_deployment(instances), deployments)
-    yield from redis_cluster_checks.find_cluster_variables_on_non_cluster_hosts(instances)
+    yield from tls.validate_tls_across_deployments(group_by_deployment(instances), deployments)
+    yield from cluster_checks.find_cluster_variables_on_non_cluster_hosts(instances)
     yield from _find_duplicate_endpoints(deployments)
     yield from _find_duplicate_sentinel_monitor_names(deployments)
     for each in sentinel_hosts:
@@ -85,7 +77,7 @@ def _find_variables_differing_between_members(members, options):
         values = {str(each.get(variable, options)) for each in members if variable not in each.broken}
         if variable == "redis_ca_dir" and len(values) == 1:
             # The default depends on the inventory source of the host.
-            values = {each.authority for each in members if each.get_tls_setting() != redis_tls.OFF}
+            values = {each.authority for each in members if each.get_tls_setting() != tls.OFF}
         if len(values) > 1:
             yield MISMATCH_MESSAGE.format(variable)
 
@@ -268,7 +260,7 @@ def _validate_sentinels(deployment, members, by_name):
         elif parse_integer_or_default(value, 0) < 1 or isinstance(value, bool):
             yield True, f"[VAR_OUT_OF_RANGE] {origin}: {key} must be an integer of at least 1, not {value!r}"
         elif key == "down-after-milliseconds":
-            for text in redis_cluster_checks.check_failure_timeout(parse_integer_or_default(value, 0)):
+            for text in cluster_checks.check_failure_timeout(parse_integer_or_default(value, 0)):
                 yield False, add_context_to_message(f"{origin}: {key}", text)
 
 

@@ -1,17 +1,12 @@
 """Group instances and Sentinels into deployments, and validate the targets of operations."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import (
-    convert_to_connect_address,
-    normalize_host_name,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.module_utils.redis.topology import normalize_endpoint
-from ansible_collections.cistern.core.plugins.plugin_utils.common.affected_hosts import select_affected_hosts
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import parse_integer_or_default
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import ciphers as redis_ciphers
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import clusters as redis_clusters
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
+from ...module_utils.host.codes import add_context_to_message
+from ...module_utils.host.endpoint import convert_to_connect_address, normalize_host_name
+from ...module_utils.redis import modes
+from ...module_utils.redis.topology import normalize_endpoint
+from ..common.affected_hosts import select_affected_hosts
+from ..common.validation import parse_integer_or_default
+from . import ciphers, clusters, tls
 
 LOOPBACK = ("127.0.0.1", "::1")
 
@@ -33,7 +28,7 @@ def build_deployments(instances, sentinel_hosts, options):
     """
     declared, members_of = {}, group_by_deployment(instances)
     sentinels_of = _assign_sentinels_to_deployments(instances, sentinel_hosts, members_of, options)
-    levels = redis_tls.plan_tls_migration_steps(members_of, sentinels_of)
+    levels = tls.plan_tls_migration_steps(members_of, sentinels_of)
     for name, members in members_of.items():
         first, level = members[0], levels[name]
         primary = first.values.get("redis_initial_primary") or first.name
@@ -51,13 +46,13 @@ def build_deployments(instances, sentinel_hosts, options):
             "monitor": str(first.values.get("redis_sentinel_master_name") or name),
             "mode": first.get("redis_mode", options),
             "tls": level,
-            "clients": redis_tls.plan_client_authentication(members),
+            "clients": tls.plan_client_authentication(members),
             "initial_primary": primary,
             "initial": next((node["endpoint"] for node in nodes if node["host"] == primary), None),
             "nodes": nodes,
             "sentinels": [],
             "quorum": 0,
-            **redis_clusters.describe_cluster(members, nodes, options),
+            **clusters.describe_cluster(members, nodes, options),
         }
     for name, hosts in sentinels_of.items():
         declared[name]["sentinels"] = [
@@ -72,9 +67,9 @@ def build_deployments(instances, sentinel_hosts, options):
         quorum = parse_integer_or_default(members_of[name][0].values.get("redis_sentinel_quorum"), 0)
         declared[name]["quorum"] = quorum or len(hosts) // 2 + 1
     for name, members in members_of.items():
-        if levels[name] != redis_tls.OFF:
+        if levels[name] != tls.OFF:
             declared[name]["tls_endpoints"] = _list_tls_endpoints(members, sentinels_of.get(name, []), options)
-            declared[name]["tls_settings"] = redis_ciphers.get_cipher_settings(members[0])
+            declared[name]["tls_settings"] = ciphers.get_cipher_settings(members[0])
     return declared
 
 
@@ -168,7 +163,7 @@ def split_remaining_and_removed_servers(instances, sentinel_hosts, names, option
     before = build_deployments(instances, sentinel_hosts, options)
     removed_deployments = [before[name] for name in names if name in before]
     named = {*names, *(node["host"] for each in removed_deployments for node in each["nodes"])}
-    gone = named | redis_clusters.find_replaced_hosts(instances)
+    gone = named | clusters.find_replaced_hosts(instances)
     uninstalled = {
         name: list(dict.fromkeys(server["host"] for server in [*each["nodes"], *each["sentinels"]]))
         for name, each in before.items()
@@ -230,7 +225,7 @@ def validate_uninstall(declared, uninstalled, playing):
             )
     for host, sentinel in list_sentinels(declared).items():
         # A Sentinel's certificate is stored with the first of its deployments that uses TLS.
-        with_tls = [name for name in sentinel["deployments"] if declared[name]["tls"] != redis_tls.OFF]
+        with_tls = [name for name in sentinel["deployments"] if declared[name]["tls"] != tls.OFF]
         remaining = [name for name in with_tls if name not in uninstalled]
         if remaining and remaining[0] != with_tls[0]:
             yield (
@@ -324,6 +319,6 @@ def _describe_endpoint(instance, level, plain, with_tls):
         normalize_host_name(instance.get_address()),
         [parse_integer_or_default(plain, 0), parse_integer_or_default(with_tls, 0)],
     )
-    port, other = reversed(ports) if redis_tls.has_tls_between_servers(level) else ports
+    port, other = reversed(ports) if tls.has_tls_between_servers(level) else ports
     found = {"host": instance.name, "address": address, "port": port, "endpoint": normalize_endpoint(address, port)}
-    return found if level == redis_tls.OFF else {**found, "other": normalize_endpoint(address, other)}
+    return found if level == tls.OFF else {**found, "other": normalize_endpoint(address, other)}

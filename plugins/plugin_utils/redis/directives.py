@@ -11,10 +11,9 @@ that the installed server must decide.
 import re
 from typing import NamedTuple
 
-from ansible_collections.cistern.core.plugins.module_utils.host import secrets
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code, extract_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import format_spelling_hint, is_misspelling
-
+from ...module_utils.host import secrets
+from ...module_utils.host.codes import add_default_error_code, extract_error_code
+from ...module_utils.host.spelling import format_spelling_hint, is_misspelling
 from .acl import validate_rename_command_lines, validate_user_lines
 from .conf_syntax import convert_value_to_conf_lines, format_scalar, parse_size, quote_argument
 from .rules import find_conflicting_directives

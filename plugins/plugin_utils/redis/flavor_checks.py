@@ -2,12 +2,12 @@
 
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
-from ansible_collections.cistern.core.plugins.module_utils.redis import flavors, modes
-from ansible_collections.cistern.core.plugins.module_utils.redis.client import parse_major_minor_version
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_variable_with_location
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import group_by_deployment
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables import get_pinned_version, get_redis_version
+from ...module_utils.host.codes import add_context_to_message
+from ...module_utils.redis import flavors, modes
+from ...module_utils.redis.client import parse_major_minor_version
+from ..common.validation import format_variable_with_location
+from .deployments import group_by_deployment
+from .variables import get_pinned_version, get_redis_version
 
 # Redis 7.4 introduced RDB format 12. Valkey reads the formats of Redis up to 11 (RDB_VERSION in src/rdb.h).
 LAST_COMPATIBLE_REDIS = [7, 2]

@@ -5,7 +5,7 @@ machine, because one of them installs the packages for all. A host without an ob
 is reported later.
 """
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
+from ...module_utils.redis import modes
 
 # How long a problem may last before it fails the run. Sentinel needs up to 20 seconds to demote a previous primary.
 SECONDS_AFTER_CHANGE, SECONDS_UNCHANGED = 30, 10

@@ -3,14 +3,12 @@
 import typing
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.module_utils.redis import flavors, modes
-from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import get_default_ca_dir
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    format_variable_with_location,
-    parse_integer_or_default,
-)
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.conf_syntax import parse_size
+
+from ...module_utils.redis import flavors, modes
+from ..common.certificates import get_default_ca_dir
+from ..common.validation import format_variable_with_location, parse_integer_or_default
+from . import schema
+from .conf_syntax import parse_size
 
 # The default offset of the cluster bus port from redis_port.
 BUS_PORT_OFFSET = 10000
@@ -38,7 +36,7 @@ def read_instance_from_inventory(inventory, name, facts=None, observed=None):
         name=name,
         machine=inventory.get_ssh_address_and_port(name),
         **own,
-        **redis_schema.load_default_redis_settings(),
+        **schema.load_default_redis_settings(),
         facts=facts,
         observed_tls=instance.get("tls"),
         follows=instance.get("follows", True),

@@ -2,18 +2,12 @@
 
 import itertools
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import Unverified, parse_integer_or_default
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import backup as redis_backup
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates as redis_certificates
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployment_checks as redis_deployment_checks
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments as redis_deployments
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import flavor_checks
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import resource_conflicts as redis_sharing
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls as redis_tls
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import users as redis_users
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables import (
+from ...module_utils.host.codes import extract_error_code
+from ..common.validation import Unverified, parse_integer_or_default
+from . import backup, certificates, deployment_checks, flavor_checks, resource_conflicts, tls, users
+from . import deployments as redis_deployments
+from .instance import Instance
+from .variables import (
     get_redis_version,
     reject_redis_downgrade,
     validate_data_and_log_paths,
@@ -48,14 +42,14 @@ def validate_inventory(
             *validate_instance_variables(instance, options),
             *validate_redis_conf_settings(instance, schema),
             *validate_data_and_log_paths(instance, options),
-            *redis_backup.validate_backup(instance),
-            *redis_users.validate_users(instance, schema),
-            *redis_tls.validate_tls(instance, options, get_redis_version(instance)),
-            *redis_certificates.find_certificate_errors(instance),
+            *backup.validate_backup(instance),
+            *users.validate_users(instance, schema),
+            *tls.validate_tls(instance, options, get_redis_version(instance)),
+            *certificates.find_certificate_errors(instance),
             *reject_redis_downgrade(instance),
             *(instance.facts or {}).get("wrong", []),
         ]
-        for text in redis_users.find_users_that_can_redirect_sentinels(instance):
+        for text in users.find_users_that_can_redirect_sentinels(instance):
             warnings.setdefault(text, []).append(instance.name)
         # An installed server has already decided.
         problems = [text for text in problems if not (is_installed and isinstance(text, Unverified))]
@@ -71,7 +65,7 @@ def validate_inventory(
     declared = deployments or redis_deployments.build_deployments(instances, sentinel_hosts, options)
     sentinel_only = list(list_sentinel_only_hosts(instances, sentinel_hosts, declared))
     for sentinel_host in sentinel_only:
-        for text in redis_certificates.find_certificate_errors(sentinel_host):
+        for text in certificates.find_certificate_errors(sentinel_host):
             errors.setdefault(text, []).append(sentinel_host.name)
     for text, names in _find_name_path_and_port_conflicts(
         instances, sentinel_hosts, redis_deployments.list_sentinels(declared), options
@@ -79,13 +73,13 @@ def validate_inventory(
         errors.setdefault(text, []).extend(names)
     for is_error, text, names in _check_instances_fit_in_memory(instances, options):
         (errors if is_error else warnings).setdefault(text, []).extend(names)
-    deployment_problems = redis_deployment_checks.validate_deployments(instances, sentinel_hosts, declared, options)
-    certificate_warnings = redis_certificates.find_certificate_warnings([*instances, *sentinel_only])
+    deployment_problems = deployment_checks.validate_deployments(instances, sentinel_hosts, declared, options)
+    certificate_warnings = certificates.find_certificate_warnings([*instances, *sentinel_only])
     for is_error, text, names in [
         *flavor_checks.check_flavors(instances, sentinel_hosts),
         *deployment_problems,
         *certificate_warnings,
-        *redis_backup.check_repositories(instances),
+        *backup.check_repositories(instances),
     ]:
         (errors if is_error else warnings).setdefault(text, []).extend(names)
     return _append_host_names_to_messages(errors, instances), _append_host_names_to_messages(warnings, instances)
@@ -96,11 +90,11 @@ def list_sentinel_only_hosts(instances, sentinel_hosts, declared):
     by_name = {instance.name: instance for instance in instances}
     with_tls: dict = {}
     for each in declared.values():
-        for sentinel in each["sentinels"] if each["tls"] != redis_tls.OFF else ():
+        for sentinel in each["sentinels"] if each["tls"] != tls.OFF else ():
             with_tls.setdefault(sentinel["host"], by_name[each["nodes"][0]["host"]])
     for host in sentinel_hosts:
         if host.name not in by_name:
-            values, authority = {**host.values, "redis_tls": redis_tls.OFF}, ""
+            values, authority = {**host.values, "redis_tls": tls.OFF}, ""
             if first := with_tls.get(host.name):
                 # The Sentinel presents its certificate to servers that require mTLS.
                 values.update(
@@ -166,7 +160,7 @@ def _find_name_path_and_port_conflicts(instances, sentinel_hosts, sentinels, opt
                 yield text, [one.name, other.name]
     by_name = {each.name: each for each in [*sentinel_hosts, *instances]}
     for group in _group_instances_by_machine(by_name.values()).values():
-        yield from redis_sharing.find_path_and_port_conflicts(group, sentinels, options)
+        yield from resource_conflicts.find_path_and_port_conflicts(group, sentinels, options)
 
 
 def _check_instances_fit_in_memory(instances, options):

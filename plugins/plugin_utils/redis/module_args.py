@@ -1,7 +1,7 @@
 """Add rendered files and directive metadata to the arguments of the redis_config and redis_sentinel modules."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering import render_file_templates
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import conf_template, directives, schema
+from ..common.rendering import render_file_templates
+from . import conf_template, directives, schema
 
 
 def build_instance_args(action, task_vars, args):

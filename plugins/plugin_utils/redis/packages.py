@@ -2,7 +2,7 @@
 
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.redis.flavors import PACKAGE_PREFIXES
+from ...module_utils.redis.flavors import PACKAGE_PREFIXES
 
 
 def matches_pin(version: str, pin: str) -> bool:

@@ -3,14 +3,10 @@
 Existing replication links keep working, so a run would otherwise succeed with these settings.
 """
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import commands as redis_commands
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    format_variable_with_location,
-    parse_integer_or_default,
-)
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import conf_syntax as redis_text
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import LAYERS
+from ...module_utils.redis import commands, modes
+from ..common.validation import format_variable_with_location, parse_integer_or_default
+from . import conf_syntax
+from .instance import LAYERS
 
 ACL_REMEDY = "Deny it to users with an ACL instead"
 YES = ("yes", "true")
@@ -18,8 +14,8 @@ YES = ("yes", "true")
 
 def check_renamed_commands(value, mode):
     """Return an error if rename-command renames a command that the Redis mode `mode` requires, or ""."""
-    senders = redis_commands.list_required_commands(mode)
-    for line in redis_text.convert_value_to_conf_lines(value, {"type": "rename", "many": True}):
+    senders = commands.list_required_commands(mode)
+    for line in conf_syntax.convert_value_to_conf_lines(value, {"type": "rename", "many": True}):
         name = line[0].lower() if line else ""
         if name in senders:
             return (

@@ -8,11 +8,11 @@ import itertools
 import posixpath
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import WILDCARD_TO_LOOPBACK
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import normalize_path
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import parse_integer_or_default
+from ...module_utils.host.codes import add_context_to_message
+from ...module_utils.host.endpoint import WILDCARD_TO_LOOPBACK
+from ...module_utils.redis import modes
+from ..common.paths import normalize_path
+from ..common.validation import parse_integer_or_default
 
 
 class ResourceUse(typing.NamedTuple):

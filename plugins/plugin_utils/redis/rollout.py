@@ -4,11 +4,11 @@ A run changes the instances, restarts them, and only then changes the Sentinels.
 the Sentinels as they were observed. `observed` maps each host of the run to the result of the observe module.
 """
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
-from ansible_collections.cistern.core.plugins.module_utils.redis import flavors, modes
-from ansible_collections.cistern.core.plugins.module_utils.redis.topology import normalize_endpoint
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import parse_integer_or_default
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import candidates, packages, tls
+from ...module_utils.host.codes import add_context_to_message
+from ...module_utils.redis import flavors, modes
+from ...module_utils.redis.topology import normalize_endpoint
+from ..common.validation import parse_integer_or_default
+from . import candidates, packages, tls
 
 
 def find_unsafe_address_changes_and_restarts(instances, deployments, observed, left_out=(), restarted="") -> list[str]:

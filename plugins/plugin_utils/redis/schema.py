@@ -3,10 +3,10 @@
 import functools
 import pathlib
 
-from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis_directives
+from ..common import role_files
+from . import directives
 
-SERIES = tuple(text for text in redis_directives.SUPPORTED_VERSIONS if "valkey" not in text)
+SERIES = tuple(text for text in directives.SUPPORTED_VERSIONS if "valkey" not in text)
 DATA = pathlib.Path(__file__).parent / "data/directives.yml"
 
 
@@ -40,7 +40,7 @@ def list_immutable_directives():
     """Return {Redis release series: the directives that CONFIG SET cannot change in that series}."""
     schema = load_directives()
     return {
-        series: [name for name in schema if not redis_directives.is_changeable_at_runtime(name, schema, series)]
+        series: [name for name in schema if not directives.is_changeable_at_runtime(name, schema, series)]
         for series in SERIES
     }
 

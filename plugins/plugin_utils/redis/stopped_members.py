@@ -3,9 +3,9 @@
 Stopped instances cannot be queried over the network, so only the controller sees all of them.
 """
 
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import Risk
-from ansible_collections.cistern.core.plugins.module_utils.redis import data_sets
-from ansible_collections.cistern.core.plugins.module_utils.redis.data_sets import DataSet, Newest
+from ...module_utils.host.safety import Risk
+from ...module_utils.redis import data_sets
+from ...module_utils.redis.data_sets import DataSet, Newest
 
 
 def find_data_loss_risks_on_start(deployments, observed) -> list[str]:

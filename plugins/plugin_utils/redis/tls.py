@@ -8,17 +8,14 @@ required   TLS only
 Adjacent levels are compatible, so the servers of a deployment can change in any order.
 """
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import insert_after_error_code
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.module_utils.redis.tls import LEVELS, LINKED
-from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import read_trusted_cas
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    format_variable_with_location,
-    parse_integer_or_default,
-)
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import ciphers
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import TLS_PORT_OFFSET
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables import HIGHEST_PORT
+from ...module_utils.host.codes import insert_after_error_code
+from ...module_utils.redis import modes
+from ...module_utils.redis.tls import LEVELS, LINKED
+from ..common.certificates import read_trusted_cas
+from ..common.validation import format_variable_with_location, parse_integer_or_default
+from . import ciphers
+from .instance import TLS_PORT_OFFSET
+from .variables import HIGHEST_PORT
 
 OFF, BOTH, REQUIRED = LEVELS[0], LEVELS[1], LEVELS[-1]
 # Cistern manages these directives unless redis_tls is off.

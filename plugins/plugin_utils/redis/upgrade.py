@@ -7,16 +7,12 @@ Each release series (7.0, 7.2, ...) is assumed to write RDB files that older ser
 src/rdb.h). A full synchronization sends such a file, so a replica must not be older than its primary.
 """
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.module_utils.redis.client import parse_major_minor_version
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives, packages, schema
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import group_by_deployment
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables import (
-    MANAGED_DIRECTIVES,
-    get_pinned_version,
-    qualify_version,
-)
+from ...module_utils.host.codes import add_context_to_message
+from ...module_utils.redis import modes
+from ...module_utils.redis.client import parse_major_minor_version
+from . import directives, packages, schema
+from .deployments import group_by_deployment
+from .variables import MANAGED_DIRECTIVES, get_pinned_version, qualify_version
 
 
 def validate_upgrade_request(instances, target):

@@ -4,19 +4,15 @@ import hashlib
 import re
 
 from ansible.module_utils.parsing.convert_bool import boolean
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code, insert_after_error_code
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
-from ansible_collections.cistern.core.plugins.module_utils.redis.client import parse_major_minor_version
-from ansible_collections.cistern.core.plugins.plugin_utils.common import validation
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import format_variable_with_location
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis_directives
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import privileges
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables import (
-    get_redis_version,
-    mark_unverified,
-    qualify_version,
-)
+
+from ...module_utils.host.codes import extract_error_code, insert_after_error_code
+from ...module_utils.redis import modes
+from ...module_utils.redis import users as redis_users
+from ...module_utils.redis.client import parse_major_minor_version
+from ..common import validation
+from ..common.validation import format_variable_with_location
+from . import directives, privileges
+from .variables import get_redis_version, mark_unverified, qualify_version
 
 VARIABLE = "redis_users"
 # ub-common-name of RFC 5280.
@@ -299,7 +295,7 @@ def _validate_acl_rules(instance, user, schema):
     depends_on = {name: value for name, value in instance.get_merged_directives().items() if name in _DEPENDS_ON}
     line = f"{user['name']} {rules}".strip()
     version = qualify_version(instance, get_redis_version(instance))
-    found = redis_directives.find_invalid_settings(
+    found = directives.find_invalid_settings(
         {**depends_on, "user": [line]}, schema, version, vendor=True, together=False
     )
     problem = next((each for each in found if each.key == "user"), None)
@@ -308,7 +304,7 @@ def _validate_acl_rules(instance, user, schema):
     # The caller adds the user name, so keep only the text after it.
     detail = problem.message.partition(f"{user['name']!r} ")[2]
     text = f"[{extract_error_code(problem.message)}] {detail}" if detail else problem.message
-    return text if redis_directives.is_certain(problem, schema, version) else mark_unverified(text)
+    return text if directives.is_certain(problem, schema, version) else mark_unverified(text)
 
 
 def _find_removed_replication_or_sentinel_users(instance, users, where):

@@ -6,24 +6,14 @@ Each error states the variable, its file and line, the problem and the remedy.
 import posixpath
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
-from ansible_collections.cistern.core.plugins.module_utils.redis import flavors
-from ansible_collections.cistern.core.plugins.module_utils.redis.client import parse_major_minor_version
-from ansible_collections.cistern.core.plugins.plugin_utils.common import repositories
-from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
-from ansible_collections.cistern.core.plugins.plugin_utils.common.paths import (
-    HIDDEN_DIRECTORIES,
-    is_system_directory,
-    normalize_path,
-)
-from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import (
-    Unverified,
-    format_variable_with_location,
-    parse_integer_or_default,
-)
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis_directives
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import replication_checks as redis_links
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import LAYERS
+from ...module_utils.host.codes import add_context_to_message
+from ...module_utils.redis import flavors
+from ...module_utils.redis.client import parse_major_minor_version
+from ..common import repositories, validation
+from ..common.paths import HIDDEN_DIRECTORIES, is_system_directory, normalize_path
+from ..common.validation import Unverified, format_variable_with_location, parse_integer_or_default
+from . import directives, replication_checks
+from .instance import LAYERS
 
 # {directive that Cistern manages: remedy}
 MANAGED_DIRECTIVES = {
@@ -55,11 +45,11 @@ VERSION = r"\d+\.\d+(\.\d+)?"
 
 
 def validate_instance_variables(instance, options):
-    yield from variables.validate_variables(instance, options, home="group_vars/<deployment>")
+    yield from validation.validate_variables(instance, options, home="group_vars/<deployment>")
     for name in ("redis_password", "redis_sentinel_password"):
-        yield from variables.validate_password(instance, name)
+        yield from validation.validate_password(instance, name)
     if instance.values.get("redis_sentinel_admin_password"):
-        yield from variables.validate_password(instance, "redis_sentinel_admin_password")
+        yield from validation.validate_password(instance, "redis_sentinel_admin_password")
     yield from _validate_variable_formats_and_ranges(instance, options)
 
 
@@ -137,7 +127,7 @@ def _validate_directives(instance, schema, version):
         name: value
         for name, value in instance.get_merged_directives().items()
         # Skip baseline directives that an older server does not support.
-        if (name in written or redis_directives.is_supported_by_version(name, schema, version))
+        if (name in written or directives.is_supported_by_version(name, schema, version))
         # With redis_tls, Cistern sets the directives that these depend on.
         and not (instance.get_tls_setting() != "off" and name.startswith("tls-"))
     }
@@ -146,12 +136,12 @@ def _validate_directives(instance, schema, version):
         values = instance.values.get(layer)
         for key, value in values.items() if isinstance(values, dict) else ():
             where = format_variable_with_location(instance, (layer, key), f"{key} in {layer}")
-            problems = redis_directives.find_invalid_settings({key: value}, schema, version, vendor, together=False)
-            errors = [each.message for each in problems if redis_directives.is_certain(each, schema, version)]
+            problems = directives.find_invalid_settings({key: value}, schema, version, vendor, together=False)
+            errors = [each.message for each in problems if directives.is_certain(each, schema, version)]
             if key in MANAGED_DIRECTIVES:
                 errors = [f"[REDIS_DIRECTIVE_MANAGED] is managed by Cistern; {MANAGED_DIRECTIVES[key]}"]
             if key == "rename-command" and not errors and value is not None:
-                errors += filter(None, [redis_links.check_renamed_commands(value, instance.get_redis_mode())])
+                errors += filter(None, [replication_checks.check_renamed_commands(value, instance.get_redis_mode())])
             if errors or problems:
                 merged.pop(key, None)
             if errors:
@@ -162,9 +152,9 @@ def _validate_directives(instance, schema, version):
     for name, reason in rejected.items():
         yield (
             f"[REDIS_CONFIG_REJECTED] {instance.locate_setting_in_inventory(name)[0]}: the installed "
-            f"{instance.flavor.title} rejects it: {reason}{redis_directives.format_directive_hint(name, schema)}"
+            f"{instance.flavor.title} rejects it: {reason}{directives.format_directive_hint(name, schema)}"
         )
-    for problem in redis_directives.find_invalid_settings(merged, schema, version, vendor):
+    for problem in directives.find_invalid_settings(merged, schema, version, vendor):
         found = next(
             (
                 name

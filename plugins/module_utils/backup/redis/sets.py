@@ -2,7 +2,7 @@
 
 import typing
 
-from ...redis.cluster import slots as redis_slots
+from ...redis.cluster import slots
 
 SLOTS = "slots"
 # restic separates tags with commas, so a tag cannot contain one.
@@ -37,13 +37,13 @@ def merge_shard_snapshots(found):
 
 
 def _build_cluster_backup_entry(copies):
-    parts, uncovered = [], set(range(redis_slots.COUNT))
+    parts, uncovered = [], set(range(slots.COUNT))
     # A slot that migrated between two snapshots is complete in the later one.
     for each in sorted(copies, key=lambda copy: (copy["at"], copy["was"]), reverse=True):
-        own = uncovered & set(redis_slots.expand_ranges(parse_slot_ranges_from_restic_tag(each)))
+        own = uncovered & set(slots.expand_ranges(parse_slot_ranges_from_restic_tag(each)))
         if own:
             uncovered -= own
-            parts.append({**each, SLOTS: redis_slots.convert_to_ranges(own)})
+            parts.append({**each, SLOTS: slots.convert_to_ranges(own)})
     name = format_cluster_backup_id(int(copies[0]["set"]))
     return {
         "id": name,
@@ -58,7 +58,7 @@ def _build_cluster_backup_entry(copies):
         **_aggregate_shard_statistics(parts),
         "parts": parts,
         "copies": [each["id"] for each in copies],
-        "lacks": redis_slots.convert_to_ranges(uncovered),
+        "lacks": slots.convert_to_ranges(uncovered),
     }
 
 
@@ -84,7 +84,7 @@ def _aggregate_shard_statistics(parts):
 
 def includes_slot_zero(ranges):
     """Whether the hash slot ranges include slot 0. The shard that owns slot 0 runs the cluster-wide backup tasks."""
-    return bool(ranges) and 0 in redis_slots.expand_ranges(ranges)
+    return bool(ranges) and 0 in slots.expand_ranges(ranges)
 
 
 def select_snapshots_for_shard_to_verify(backup, ranges):
@@ -92,5 +92,5 @@ def select_snapshots_for_shard_to_verify(backup, ranges):
 
     Each snapshot is assigned to the shard that now owns the snapshot's first slot, so that exactly one shard tests it.
     """
-    own = set(redis_slots.expand_ranges(ranges))
-    return [part for part in backup.get("parts", []) if redis_slots.expand_ranges(part[SLOTS])[0] in own]
+    own = set(slots.expand_ranges(ranges))
+    return [part for part in backup.get("parts", []) if slots.expand_ranges(part[SLOTS])[0] in own]

@@ -8,7 +8,7 @@ import time
 import typing
 
 from ...redis import connection
-from ...redis.cluster import nodes as cluster_nodes
+from ...redis.cluster import nodes
 from ...redis.connection import redis
 from ...redis.election import (
     Election,
@@ -75,7 +75,7 @@ def query_slot_assignment(job):
             ) from error
         except (redis.RedisError, OSError):
             continue
-        if cluster_nodes.parse_cluster_nodes(texts[node["host"]].splitlines())[2]:
+        if nodes.parse_cluster_nodes(texts[node["host"]].splitlines())[2]:
             moving.append(node["host"])
     if job.host not in texts:
         raise BackupFailed(f"[BACKUP_NODE_UNREACHABLE] {job.host} is unreachable at its cluster address")
@@ -83,7 +83,7 @@ def query_slot_assignment(job):
 
 
 def _parse_shard_slots(text):
-    known_nodes = cluster_nodes.parse_cluster_nodes(text.splitlines())[0]
+    known_nodes = nodes.parse_cluster_nodes(text.splitlines())[0]
     return sorted(each["slots"] for each in known_nodes.values() if each["slots"])
 
 
@@ -126,7 +126,7 @@ def copy_shard_and_retry_if_slots_moved(job, client, copy):
 
 def find_primaries(job):
     """Return the Redis Cluster nodes that own hash slots. Raises BackupFailed if one is not in the inventory."""
-    known_nodes = cluster_nodes.parse_cluster_nodes(wait_for_slot_migrations(job).text.splitlines())[0]
+    known_nodes = nodes.parse_cluster_nodes(wait_for_slot_migrations(job).text.splitlines())[0]
     serving = {each["endpoint"] for each in known_nodes.values() if each["slots"]}
     found = [node for node in job.nodes if normalize_endpoint(node["address"], node["port"]) in serving]
     if len(found) < len(serving):

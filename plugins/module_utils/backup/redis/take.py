@@ -6,7 +6,7 @@ import time
 from ...host import fs
 from ...host.codes import strip_error_code
 from ...redis import connection, flavors
-from ...redis.cluster import slots as redis_slots
+from ...redis.cluster import slots
 from ...redis.connection import redis
 from ...redis.election import elect_instance_to_scan, is_reachable
 from ..errors import BackupFailed, NotReachable
@@ -239,8 +239,7 @@ def _apply_cluster_retention(job, moment):
             break
         if time.monotonic() > until:
             return (
-                f"; [BACKUP_INCOMPLETE] the backup lacks {redis_slots.format_ranges(lacks)}, so no older "
-                "backups were deleted"
+                f"; [BACKUP_INCOMPLETE] the backup lacks {slots.format_ranges(lacks)}, so no older backups were deleted"
             )
         time.sleep(5)
     # Retention would otherwise keep an incomplete set as the backup of its hour.

@@ -10,7 +10,7 @@ import sys
 
 from ...host import fs
 from ...host.codes import add_context_to_message, add_default_error_code
-from ...redis import connection as redis_connection
+from ...redis import connection
 from . import job as warm_job
 from . import watch
 from .describe import describe_result
@@ -72,7 +72,7 @@ def warm_cache_and_log_result(job, directory, signals, why="", wait=0):
         fs.makedirs(directory)
         with warm_job.hold_warming_lock(directory, min(wait, job.get("seconds", wait))):
             result = warm_job.warm_all_key_families(job, directory, stops=lambda: signals.stops, probe=bool(why))
-    except (warm_job.Busy, redis_connection.ErrorReply, OSError) as error:
+    except (warm_job.Busy, connection.ErrorReply, OSError) as error:
         # Busy is not a failure, because the other run warms the cache.
         log_message(
             WARNING,

@@ -9,7 +9,7 @@ import uuid
 
 from ...host import fs
 from ...host.codes import add_default_error_code
-from ...redis import connection as redis_connection
+from ...redis import connection
 from . import checkpoint
 from . import job as warm_job
 
@@ -71,7 +71,7 @@ def _run_job_and_record_state(job, directory, path):
     try:
         write_state({"reports": [], "evicted": 0, "primary": True})
         write_state(warm_job.warm_all_key_families(job, directory, write_state, lambda: bool(stops)), ended=True)
-    except (OSError, redis_connection.ErrorReply) as error:
+    except (OSError, connection.ErrorReply) as error:
         why = add_default_error_code("[CACHE_WARM_FAILED]", error)
         write_state({"reports": [], "evicted": 0, "primary": True}, ended=True, why=why)
     except Exception as error:  # noqa: BLE001 - the output of a detached process is discarded

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.contract import Cluster, Node
+from ..contract import Cluster, Node
 
 
 class Worker(Node):

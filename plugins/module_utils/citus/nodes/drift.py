@@ -3,19 +3,15 @@
 import contextlib
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
-from ansible_collections.cistern.core.plugins.module_utils.citus import cluster as citus_cluster
-from ansible_collections.cistern.core.plugins.module_utils.citus import health as citus_health
-from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import format_endpoint
-from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.contract import Have, Want
-from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.hazards import plan_and_check_data_safety
-from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.plan import (
-    collect_node_warnings,
-    map_endpoints_to_hosts,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, LosesData, Refused
+from ...host.errors import Failed, LosesData, Refused
+from .. import client, cluster
+from .. import health as citus_health
+from ..cluster import format_endpoint
+from .contract import Have, Want
+from .hazards import plan_and_check_data_safety
+from .plan import collect_node_warnings, map_endpoints_to_hosts
 
-FAILURES = (citus_sql.Absent, citus_sql.Error, citus_sql.Busy, Failed, Refused, OSError, RuntimeError)
+FAILURES = (client.Absent, client.Error, client.Busy, Failed, Refused, OSError, RuntimeError)
 
 
 def use_current_primary_addresses(connection, want: Want) -> Want:
@@ -25,8 +21,8 @@ def use_current_primary_addresses(connection, want: Want) -> Want:
     """
     if not any(node["members"] for node in want["nodes"]):
         return want
-    citus_cluster.read_citus_version_group_and_port(connection)  # Raises Absent without the extension.
-    known = citus_cluster.read_nodes(connection)
+    cluster.read_citus_version_group_and_port(connection)  # Raises Absent without the extension.
+    known = cluster.read_nodes(connection)
     nodes = [
         {**node, **next((each for each in node["members"] if format_endpoint(each) in known), {})}
         for node in want["nodes"]
@@ -35,16 +31,16 @@ def use_current_primary_addresses(connection, want: Want) -> Want:
 
 
 def read_nodes_and_shard_balance(connection, want: Want) -> Have:
-    have = citus_cluster.read_cluster_state(
+    have = cluster.read_cluster_state(
         connection, [format_endpoint(node) for node in want["nodes"] if node["state"] == "present"]
     )
     can_plan = (
         want["rebalance"]
         and have["group"] == 0
-        and citus_cluster.are_all_nodes_up_with_their_shards(have)
+        and cluster.are_all_nodes_up_with_their_shards(have)
         and not have["job"]
     )
-    return {**have, "uneven": len(citus_cluster.read_rebalance_plan(connection)) if can_plan else 0}
+    return {**have, "uneven": len(cluster.read_rebalance_plan(connection)) if can_plan else 0}
 
 
 def detect_membership_drift(params):
@@ -56,7 +52,7 @@ def detect_membership_drift(params):
     """
     want = typing.cast("Want", {**params, "check": True})
     try:
-        with contextlib.closing(citus_sql.connect_to_local_server({**want, **citus_sql.OBSERVE_TIMEOUT})) as connection:
+        with contextlib.closing(client.connect_to_local_server({**want, **client.OBSERVE_TIMEOUT})) as connection:
             want = use_current_primary_addresses(connection, want)
             have = read_nodes_and_shard_balance(connection, want)
         health = citus_health.evaluate_health(have, map_endpoints_to_hosts(want))

@@ -1,17 +1,9 @@
 """Declare which steps of adding, draining or removing Citus nodes can lose data or block writes."""
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import find_nodes_with_lost_or_foreign_data
-from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.plan import (
-    map_endpoints_to_hosts,
-    plan_node_changes,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import (
-    HARMLESS,
-    Effect,
-    Hazard,
-    refuse_unconfirmed_risks,
-)
+from ...host.safety import HARMLESS, Effect, Hazard, refuse_unconfirmed_risks
+from ..cluster import find_nodes_with_lost_or_foreign_data
+from .contract import Have, Step, Want
+from .plan import map_endpoints_to_hosts, plan_node_changes
 
 
 def _find_lost_or_foreign_data_risks(_step: Step, want: Want, have: Have):

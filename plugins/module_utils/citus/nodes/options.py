@@ -1,6 +1,6 @@
 """Module options that describe the nodes of a cluster."""
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.options import CONNECTION, TRANSFER_MODES
+from ..options import CONNECTION, TRANSFER_MODES
 
 NODE = {
     "host": {"type": "str", "required": True},

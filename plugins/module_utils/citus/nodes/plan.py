@@ -1,18 +1,11 @@
 """Plan the steps that make a cluster's nodes match the inventory. Does no I/O."""
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import (
-    COORDINATOR,
-    find_shard_move_blockers,
-    format_endpoint,
-)
-from ansible_collections.cistern.core.plugins.module_utils.citus.contract import NodeState
-from ansible_collections.cistern.core.plugins.module_utils.citus.membership import (
-    count_shards_only_on_group,
-    has_never_joined_cluster,
-)
-from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.contract import Have, Step, Want, Worker
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_pg_size
+from ...host.errors import Refused
+from ...host.formatting import format_pg_size
+from ..cluster import COORDINATOR, find_shard_move_blockers, format_endpoint
+from ..contract import NodeState
+from ..membership import count_shards_only_on_group, has_never_joined_cluster
+from .contract import Have, Step, Want, Worker
 
 # Allow for indexes, and for a shard being copied before the original is deleted.
 MARGIN = 1.2

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import json
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.contract import Group
-from ansible_collections.cistern.core.plugins.module_utils.host import sandbox
+from ...host import sandbox
+from .contract import Group
 
 QUERY_SECONDS, PATRONICTL_SECONDS = 5, 90
 

@@ -7,16 +7,12 @@ import contextlib
 import re
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
-from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import api, drift, observe
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import (
-    connect_to_local_database,
-    format_unit_name,
-    get_config_dir,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host import fs, sandbox, systemd
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from ...host import fs, sandbox, systemd
+from ...host.codes import strip_error_code
+from ...host.errors import Refused
+from .. import client
+from ..server.observe import connect_to_local_database, format_unit_name, get_config_dir
+from . import api, drift, observe
 
 # Timeouts for a change of state in Patroni, and for a restart, which includes a checkpoint.
 STATE_SECONDS, RESTART_SECONDS = 120, 3600
@@ -197,10 +193,10 @@ def _wait_until_standbys_have_replayed(want, have, standbys):
     """
     query = "SELECT count(*) FROM pg_stat_replication WHERE application_name = ANY(%s) AND replay_lsn >= %s::pg_lsn"
     with connect_to_local_database(want, have) as connection:
-        position = citus_sql.fetch_value(connection, "SELECT pg_current_wal_flush_lsn()::text")
+        position = client.fetch_value(connection, "SELECT pg_current_wal_flush_lsn()::text")
 
         def have_standbys_caught_up():
-            return citus_sql.fetch_value(connection, query, [standbys, position]) >= len(standbys)
+            return client.fetch_value(connection, query, [standbys, position]) >= len(standbys)
 
         wait_for(want, have_standbys_caught_up, "the standbys have caught up")
 

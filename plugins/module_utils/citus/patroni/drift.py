@@ -2,7 +2,7 @@
 
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.observe import STANDBY_LIMITS
+from .observe import STANDBY_LIMITS
 
 # Lines of Patroni's configuration file that identify a member to etcd and to the other nodes.
 IDENTITY = re.compile(r"^ *(?:scope|name|group|database|connect_address): .*$", re.MULTILINE)

@@ -5,13 +5,13 @@ from __future__ import annotations
 import json
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
-from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import find_rebalance_job
-from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import api
-from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.contract import Control, FoundPatroni, Group
-from ansible_collections.cistern.core.plugins.module_utils.host import fs, sandbox
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.contract import UnitState
+from ...host import fs, sandbox
+from ...host.codes import strip_error_code
+from ...host.contract import UnitState
+from .. import client
+from ..cluster import find_rebalance_job
+from . import api
+from .contract import Control, FoundPatroni, Group
 
 # Patroni saves its dynamic configuration in the data directory after it has applied it.
 SETTINGS_FILE = "patroni.dynamic.json"
@@ -86,7 +86,7 @@ def read_postmaster_status(want) -> str:
 
 def is_moving_shards(connection) -> bool:
     """Whether the connected primary runs a rebalance, or is the source or target of a shard move."""
-    return citus_sql.fetch_value(connection, _SHARD_MOVE_QUERY) or bool(find_rebalance_job(connection))
+    return client.fetch_value(connection, _SHARD_MOVE_QUERY) or bool(find_rebalance_job(connection))
 
 
 def find_group_problems(want) -> list[str]:

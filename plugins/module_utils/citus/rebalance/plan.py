@@ -1,15 +1,15 @@
 """Plan a rebalance of a Citus cluster. Does no I/O."""
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import (
+from ...host.errors import Refused
+from ...host.formatting import format_pg_size
+from ...host.safety import HARMLESS, Effect, Hazard
+from ..cluster import (
     are_all_nodes_up_with_their_shards,
     find_nodes_with_lost_or_foreign_data,
     find_shard_move_blockers,
     format_endpoint,
 )
-from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_pg_size
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard
+from .contract import Have, Step, Want
 
 
 def _find_lost_or_foreign_data_risks(_step: Step, want: Want, have: Have):

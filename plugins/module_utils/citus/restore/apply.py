@@ -4,19 +4,13 @@ import contextlib
 import glob
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
-from ansible_collections.cistern.core.plugins.module_utils.citus import health as citus_health
-from ansible_collections.cistern.core.plugins.module_utils.citus import roles as citus_roles
-from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal as journals
-from ansible_collections.cistern.core.plugins.module_utils.citus.restore.contract import (
-    FORMER,
-    Journal,
-    Plan,
-    are_client_connections_allowed,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host import files, fs, systemd, unit_start
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
+from ...host import files, fs, systemd, unit_start
+from ...host.codes import add_default_error_code
+from ...host.errors import Failed, Refused
+from .. import client, roles
+from .. import health as citus_health
+from . import journal
+from .contract import FORMER, Journal, Plan, are_client_connections_allowed
 
 USER, SOCKETS = "postgres", "/var/run/postgresql"
 # Timeouts for a cleanly stopped server to start, and for all nodes to reach each other.
@@ -32,8 +26,8 @@ class Restore:
 
     def __init__(self, node, programs, plan: Plan, hba):
         self.node, self.programs, self.plan, self.hba = node, programs, plan, hba
-        self.journal = journals.read_journal(programs.state)
-        journals.validate_paths(self.journal, programs.state, node["data_dir"])
+        self.journal = journal.read_journal(programs.state)
+        journal.validate_paths(self.journal, programs.state, node["data_dir"])
         self.unit = f"postgresql@{node['version']}-{node['cluster']}.service"
 
     def _create_restore_journal(self, **entries):
@@ -42,7 +36,7 @@ class Restore:
         The old file names a data directory from the earlier restore, which this restore must not use.
         """
         # mypy cannot check the keys of **entries against Journal.
-        self.journal = journals.write_journal(self.programs.state, Journal(**entries))  # type: ignore[typeddict-item]
+        self.journal = journal.write_journal(self.programs.state, Journal(**entries))  # type: ignore[typeddict-item]
 
     def _update_journal(self, **more):
         self._create_restore_journal(**{**self.journal, **more})
@@ -143,8 +137,8 @@ class Restore:
             try:
                 with self._connect_to_database() as connection:
                     problems = self._find_restored_cluster_problems(connection)
-            except (citus_sql.Error, Failed) as error:
-                problems = [add_default_error_code("[RESTORE_QUERY_FAILED]", citus_sql.format_error(error))]
+            except (client.Error, Failed) as error:
+                problems = [add_default_error_code("[RESTORE_QUERY_FAILED]", client.format_error(error))]
             if not problems or time.monotonic() > until:
                 return problems
             time.sleep(1)
@@ -154,12 +148,12 @@ class Restore:
         if refused:
             return [f"[RESTORE_NODES_DISCONNECTED] connections between nodes fail: {', '.join(refused)}"]
         # Resolve the transactions that were prepared at the restore point, using the coordinator's records.
-        citus_sql.execute_statement(connection, "SELECT pg_catalog.recover_prepared_transactions()")
-        prepared = citus_sql.fetch_rows(
+        client.execute_statement(connection, "SELECT pg_catalog.recover_prepared_transactions()")
+        prepared = client.fetch_rows(
             connection,
             "SELECT nodename, result FROM pg_catalog.run_command_on_all_nodes(%s)"
             " JOIN pg_catalog.pg_dist_node USING (nodeid) WHERE NOT success OR result <> '0'",
-            [citus_sql.restrict_remote_query("SELECT count(*) FROM pg_prepared_xacts WHERE gid LIKE 'citus_%'")],
+            [client.restrict_remote_query("SELECT count(*) FROM pg_prepared_xacts WHERE gid LIKE 'citus_%'")],
         )
         if prepared:
             return [
@@ -178,10 +172,10 @@ class Restore:
         """
         with self._connect_to_database("postgres") as connection:
             role = self.plan.get("role") or self.journal.get("role", "")
-            citus_roles.set_password(connection, self.node["roles"], role, password)
+            roles.set_password(connection, self.node["roles"], role, password)
             if self.plan.get("has_ha"):
                 # The fetch job suspended WAL archiving.
-                citus_sql.execute_statement(connection, "ALTER SYSTEM RESET archive_command")
+                client.execute_statement(connection, "ALTER SYSTEM RESET archive_command")
         files.write_managed_file(self.hba["open"])
         self._reload_config()
         self._update_journal(state="done", role="")
@@ -217,7 +211,7 @@ class Restore:
             self._start_server()
             self._update_journal(state="fetched")
         self._delete_unused_restored_directory()
-        journals.delete_journal(self.programs.state)
+        journal.delete_journal(self.programs.state)
 
     # -- Server control
 
@@ -229,18 +223,18 @@ class Restore:
         while True:
             try:
                 with self._connect_to_database("postgres") as connection:
-                    if not citus_sql.fetch_value(connection, "SELECT pg_catalog.pg_is_in_recovery()"):
+                    if not client.fetch_value(connection, "SELECT pg_catalog.pg_is_in_recovery()"):
                         return
                     why = "it is in recovery"
-            except (citus_sql.Error, citus_sql.Absent) as error:
-                why = citus_sql.format_error(error)
+            except (client.Error, client.Absent) as error:
+                why = client.format_error(error)
             if time.monotonic() > until:
                 raise Failed(f"[RESTORE_START_TIMEOUT] {self.unit} is not ready after {READY_SECONDS} s: {why}")
             time.sleep(0.2)
 
     def _reload_config(self):
         with self._connect_to_database("postgres") as connection:
-            citus_sql.execute_statement(connection, "SELECT pg_catalog.pg_reload_conf()")
+            client.execute_statement(connection, "SELECT pg_catalog.pg_reload_conf()")
 
     def _connect_to_database(self, name=None):
         where = {
@@ -249,7 +243,7 @@ class Restore:
             "user": USER,
             "database": name or self.node["database"],
         }
-        return contextlib.closing(citus_sql.connect_to_local_server(where))
+        return contextlib.closing(client.connect_to_local_server(where))
 
 
 def set_standby_data_aside(want):

@@ -1,6 +1,6 @@
 """Operator messages that describe each phase of a Citus restore, in both normal and check mode."""
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.restore.contract import FORMER, Plan
+from .contract import FORMER, Plan
 
 PHASES = ("observe", "fetch", "close", "replace", "verify", "finish")
 

@@ -3,8 +3,8 @@
 A step is a node's Plan with its phase in "do" and its "host".
 """
 
-from ansible_collections.cistern.core.plugins.module_utils.host.quoting import format_extra_variable
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, Risk
+from ...host.quoting import format_extra_variable
+from ...host.safety import HARMLESS, Effect, Hazard, Risk
 
 SPARE_BYTES = 1 << 30
 

@@ -4,12 +4,9 @@ import json
 import os
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.restore.contract import (
-    Journal,
-    are_client_connections_allowed,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host import fs
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from ...host import fs
+from ...host.errors import Refused
+from .contract import Journal, are_client_connections_allowed
 
 NAME = "journal.json"
 # This marker file exists while clients are blocked, so that citus.yml does not admit them.

@@ -6,23 +6,16 @@ import signal
 import subprocess
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
-from ansible_collections.cistern.core.plugins.module_utils.citus import sandbox
-from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import apply as patroni
-from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.drift import is_cloned_by_patroni, is_managed
-from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.observe import read_postmaster_status
-from ansible_collections.cistern.core.plugins.module_utils.citus.server import rollback
-from ansible_collections.cistern.core.plugins.module_utils.citus.server import validate as citus_server_candidate
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import (
-    USER,
-    connect_to_local_database,
-    format_unit_name,
-    get_config_dir,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, fs, systemd, unit_start
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected
+from ...host import certificate, files, fs, systemd, unit_start
+from ...host.codes import strip_error_code
+from ...host.errors import ConfigRejected
+from .. import client, sandbox
+from ..patroni import apply as patroni
+from ..patroni.drift import is_cloned_by_patroni, is_managed
+from ..patroni.observe import read_postmaster_status
+from . import rollback, validate
+from .contract import Have, Step, Want
+from .observe import USER, connect_to_local_database, format_unit_name, get_config_dir
 
 READY_SECONDS, CREATE_SECONDS = 60, 600
 
@@ -42,7 +35,7 @@ def apply_server_step(step: Step, want: Want, have: Have) -> None:
         # PostgreSQL cannot validate settings without a data directory, which a new standby does not have yet.
         if step["path"] == want["conf"]["path"] and (have["exists"] or not is_cloned_by_patroni(want, have)):
             # Validate here too, because a new cluster did not exist at planning time.
-            citus_server_candidate.validate_settings(want, [])
+            validate.validate_settings(want, [])
             rollback.back_up_settings(want, have)
         files.write_managed_file(_find_file_for_step(step, want))
         if step["path"].startswith(sandbox.UNIT_DIR):
@@ -55,7 +48,7 @@ def apply_server_step(step: Step, want: Want, have: Have) -> None:
         _reload_config_or_roll_back(want, have)
     elif do == "restart":
         # After an upgrade, the installed libraries differ from the loaded ones.
-        citus_server_candidate.validate_settings(want, [])
+        validate.validate_settings(want, [])
         if want.get("writable_paths"):
             # An interrupted run may have written a drop-in without this.
             systemd.run_systemctl("daemon-reload")
@@ -200,7 +193,7 @@ def _run_pg_createcluster(want: Want, data_dir):
 def _reload_config_or_roll_back(want: Want, have: Have):
     """Reload the configuration. Roll it back if pg_hba.conf is invalid or new sessions fail."""
     with connect_to_local_database(want, have) as connection:
-        wrong = citus_sql.fetch_rows(
+        wrong = client.fetch_rows(
             connection, "SELECT line_number AS line, error FROM pg_hba_file_rules WHERE error IS NOT NULL ORDER BY 1"
         )
         if wrong:
@@ -211,7 +204,7 @@ def _reload_config_or_roll_back(want: Want, have: Have):
         try:
             with connect_to_local_database(want, have):
                 pass
-        except citus_sql.Error as error:
+        except client.Error as error:
             if not rollback.restore_previous_settings(want, have):
                 raise
             _reload_config_and_wait(connection)
@@ -227,14 +220,14 @@ def _reload_config_and_wait(connection, service=None):
 
     If `service` is given, reload that Patroni service instead. Patroni then reloads PostgreSQL.
     """
-    before = citus_sql.fetch_value(connection, "SELECT pg_conf_load_time()")
+    before = client.fetch_value(connection, "SELECT pg_conf_load_time()")
     if service:
         systemd.run_systemctl("daemon-reload")
         systemd.run_systemctl("reload", service["unit"])
     else:
-        citus_sql.execute_statement(connection, "SELECT pg_reload_conf()")
+        client.execute_statement(connection, "SELECT pg_reload_conf()")
     until = time.monotonic() + 10 + (service["settings"]["ttl"] if service else 0)
-    while citus_sql.fetch_value(connection, "SELECT pg_conf_load_time()") == before:
+    while client.fetch_value(connection, "SELECT pg_conf_load_time()") == before:
         if time.monotonic() > until:
             raise RuntimeError("[CITUS_RELOAD_TIMEOUT] The server did not reload its configuration; check its log")
         time.sleep(0.05)
@@ -246,7 +239,7 @@ def _wait_until_accepting_connections(want: Want, have: Have):
         try:
             with connect_to_local_database(want, have):
                 return
-        except (citus_sql.Error, citus_sql.Absent) as error:
+        except (client.Error, client.Absent) as error:
             if time.monotonic() > until:
                 raise RuntimeError(
                     f"[CITUS_START_TIMEOUT] {want['cluster']} is not ready after {READY_SECONDS} s: "

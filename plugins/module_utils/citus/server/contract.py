@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.contract import Metadata
-from ansible_collections.cistern.core.plugins.module_utils.citus.data_directory import DataDirectory
-from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.contract import FoundPatroni, Patroni
-from ansible_collections.cistern.core.plugins.module_utils.citus.roles import State
-from ansible_collections.cistern.core.plugins.module_utils.host.certificate import Certificate, CertificateState
-from ansible_collections.cistern.core.plugins.module_utils.host.contract import FoundFile, UnitState, WantedFile
+from ...host.certificate import Certificate, CertificateState
+from ...host.contract import FoundFile, UnitState, WantedFile
+from ..contract import Metadata
+from ..data_directory import DataDirectory
+from ..patroni.contract import FoundPatroni, Patroni
+from ..roles import State
 
 
 class Database(typing.TypedDict, total=False):

@@ -3,30 +3,21 @@
 import typing
 from subprocess import TimeoutExpired
 
-from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
-from ansible_collections.cistern.core.plugins.module_utils.citus import sandbox
-from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.observe import find_group_problems
-from ansible_collections.cistern.core.plugins.module_utils.citus.server import settings as citus_settings
-from ansible_collections.cistern.core.plugins.module_utils.citus.server import validate as citus_server_candidate
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Have, Request, Running, Want
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.hazards import STEP_HAZARDS
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import (
-    find_host_problems,
-    format_unit_name,
-    get_config_dir,
-    read_server_state,
-)
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import (
-    collect_overridden_setting_warnings,
-    plan_server_changes,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code, strip_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected, Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import refuse_unconfirmed_risks
+from ...host import certificate, files
+from ...host.codes import extract_error_code, strip_error_code
+from ...host.errors import ConfigRejected, Refused
+from ...host.safety import refuse_unconfirmed_risks
+from .. import client, sandbox
+from ..patroni.observe import find_group_problems
+from . import settings as citus_settings
+from . import validate
+from .contract import Have, Request, Running, Want
+from .hazards import STEP_HAZARDS
+from .observe import find_host_problems, format_unit_name, get_config_dir, read_server_state
+from .plan import collect_overridden_setting_warnings, plan_server_changes
 
 # Expected errors while inspecting or changing a node.
-FAILURES = (Refused, ConfigRejected, RuntimeError, OSError, citus_sql.Error, citus_sql.Absent, TimeoutExpired)
+FAILURES = (Refused, ConfigRejected, RuntimeError, OSError, client.Error, client.Absent, TimeoutExpired)
 # pg_settings.context of settings that need a restart.
 AT_START = "postmaster"
 
@@ -62,7 +53,7 @@ def inspect_node(params) -> tuple[Want, Have]:
     on_disk = have["files"][want["conf"]["path"]]
     if have["running"] and have["data"]["is_initialized"] and on_disk and on_disk["text"] != want["conf"]["content"]:
         names = _find_settings_needing_restart(want, have["running"], on_disk["text"] or "")
-        have["meant"] = citus_server_candidate.validate_settings(want, names)
+        have["meant"] = validate.validate_settings(want, names)
     return want, have
 
 
@@ -135,5 +126,5 @@ def _describe_group_member(want: Want, have: Have):
 
 def format_node_error(error, params):
     """Format an error on a Citus node as a message that names the node's PostgreSQL configuration directory."""
-    code, text = extract_error_code(citus_sql.format_error_with_code(error)), strip_error_code(error)
+    code, text = extract_error_code(client.format_error_with_code(error)), strip_error_code(error)
     return f"[{code}] {text[:1].upper()}{text[1:]}. The configuration directory is {get_config_dir(params)}."

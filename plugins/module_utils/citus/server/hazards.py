@@ -2,9 +2,9 @@
 
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.membership import REBUILD
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, Risk
+from ...host.safety import HARMLESS, Effect, Hazard, Risk
+from ..membership import REBUILD
+from .contract import Have, Step, Want
 
 # PostgreSQL accepts any unambiguous prefix of a Boolean value.
 ON, OFF = "on|t.*|y.*|1", "off?|f.*|no?|0"

@@ -6,29 +6,14 @@ import contextlib
 import re
 import subprocess
 
-from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
-from ansible_collections.cistern.core.plugins.module_utils.citus import data_directory, membership, sandbox
-from ansible_collections.cistern.core.plugins.module_utils.citus import roles as citus_roles
-from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import read_metadata
-from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import observe as patroni
-from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.drift import is_cloned_by_patroni
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import (
-    Database,
-    FoundDatabase,
-    Have,
-    Request,
-    Running,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host import (
-    certificate,
-    directories,
-    files,
-    fs,
-    libraries,
-    systemd,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host import facts as machine
-from ansible_collections.cistern.core.plugins.module_utils.host.claims import postgresql
+from ...host import certificate, directories, files, fs, libraries, systemd
+from ...host import facts as machine
+from ...host.claims import postgresql
+from .. import client, data_directory, membership, roles, sandbox
+from ..cluster import read_metadata
+from ..patroni import observe as patroni
+from ..patroni.drift import is_cloned_by_patroni
+from .contract import Database, FoundDatabase, Have, Request, Running
 
 ETC, SOCKETS, USER = "/etc/postgresql", "/var/run/postgresql", "postgres"
 
@@ -126,7 +111,7 @@ def find_host_problems(want: Request) -> list[str]:
 def connect_to_local_database(want: Request, have: Have, database="postgres"):
     """Return a context manager that yields a connection to the local server and closes it."""
     connection_args = {"port": find_current_port(want, have), "socket_dir": SOCKETS, "user": USER, "database": database}
-    return contextlib.closing(citus_sql.connect_to_local_server({**connection_args, **citus_sql.OBSERVE_TIMEOUT}))
+    return contextlib.closing(client.connect_to_local_server({**connection_args, **client.OBSERVE_TIMEOUT}))
 
 
 def read_installed_version(major) -> tuple[int, int] | None:
@@ -159,12 +144,12 @@ def _read_postmaster_port(want: Request):
 
 
 def _inspect_running_server(connection) -> Running:
-    rows = citus_sql.fetch_rows(
+    rows = client.fetch_rows(
         connection,
         "SELECT name, setting, unit, context, pending_restart, source, sourcefile, "
         "current_setting(name, true) AS shown FROM pg_settings",
     )
-    [state] = citus_sql.fetch_rows(
+    [state] = client.fetch_rows(
         connection, "SELECT pg_is_in_recovery() AS standby, extract(epoch FROM pg_conf_load_time())::float8 AS loaded"
     )
     return {
@@ -181,10 +166,10 @@ def _inspect_database(connection, want: Database) -> FoundDatabase:
     In the result, `role` has the password rotation state of the application's roles, and `observers` lists Cistern's
     monitoring roles.
     """
-    databases = citus_sql.fetch_rows(
+    databases = client.fetch_rows(
         connection, "SELECT pg_get_userbyid(datdba) AS owner FROM pg_database WHERE datname = %s", [want["name"]]
     )
-    observers = citus_sql.fetch_rows(
+    observers = client.fetch_rows(
         connection,
         "SELECT rolname AS name FROM pg_roles WHERE rolcanlogin AND rolname LIKE 'cistern-%' "
         "AND pg_has_role(oid, 'pg_monitor', 'MEMBER')",
@@ -192,22 +177,22 @@ def _inspect_database(connection, want: Database) -> FoundDatabase:
     return {
         "exists": bool(databases),
         "owner": databases[0]["owner"] if databases else None,
-        "role": citus_roles.determine_password_rotation_state(
-            want["roles"], citus_roles.read_role_login_state(connection, want["roles"], want["password"])
+        "role": roles.determine_password_rotation_state(
+            want["roles"], roles.read_role_login_state(connection, want["roles"], want["password"])
         ),
         "observers": [row["name"] for row in observers],
     }
 
 
 def _inspect_extensions(connection) -> tuple[dict, str]:
-    rows = citus_sql.fetch_rows(
+    rows = client.fetch_rows(
         connection,
         "SELECT name, installed_version AS has, default_version AS offers FROM pg_available_extensions "
         "WHERE name IN ('citus', 'citus_columnar')",
     )
     found = {row["name"]: {"has": row["has"], "offers": row["offers"]} for row in rows}
     has_citus = found.get("citus", {}).get("has")
-    return found, citus_sql.fetch_value(connection, "SELECT citus_version()") if has_citus else ""
+    return found, client.fetch_value(connection, "SELECT citus_version()") if has_citus else ""
 
 
 def _collect_versions(

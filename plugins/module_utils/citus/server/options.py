@@ -1,7 +1,7 @@
 """Module options that describe a Citus node's server."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host import files
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import CONFIRM_OPTION
+from ...host import files
+from ...host.safety import CONFIRM_OPTION
 
 CONF = {**files.OPTIONS, "content": {"type": "str"}, "absent": {"type": "bool", "default": False}}
 NODE = {

@@ -1,10 +1,10 @@
 """Plan the steps that make a node's PostgreSQL server match the inventory. Does no I/O."""
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import drift as patroni
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Have, Running, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.settings import PATRONI_PARAMETERS, format_value
-from ansible_collections.cistern.core.plugins.module_utils.host import files
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from ...host import files
+from ...host.errors import Refused
+from ..patroni import drift as patroni
+from .contract import Have, Running, Step, Want
+from .settings import PATRONI_PARAMETERS, format_value
 
 # {pg_settings.source: (origin, remedy)} for values that do not come from a configuration file.
 NON_FILE_SOURCES = {

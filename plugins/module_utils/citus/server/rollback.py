@@ -5,9 +5,9 @@ The copy is a file because the restart happens in a later module call, or in a l
 
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Have, Want
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import get_config_dir
-from ansible_collections.cistern.core.plugins.module_utils.host import files, fs
+from ...host import files, fs
+from .contract import Have, Want
+from .observe import get_config_dir
 
 
 def _get_backup_path(want: Want) -> str:

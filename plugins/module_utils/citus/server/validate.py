@@ -3,11 +3,11 @@
 import contextlib
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.contract import Want
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import USER, get_config_dir
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.settings import render_settings
-from ansible_collections.cistern.core.plugins.module_utils.host import fs, sandbox
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected
+from ...host import fs, sandbox
+from ...host.errors import ConfigRejected
+from .contract import Want
+from .observe import USER, get_config_dir
+from .settings import render_settings
 
 PROGRAM = "/usr/lib/postgresql/{}/bin/postgres"
 # Files in the data directory that `postgres -C` reads.

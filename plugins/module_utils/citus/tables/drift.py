@@ -2,18 +2,15 @@
 
 import contextlib
 
-from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables import observe as citus_table_state
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables.contract import Have
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables.plan import (
-    collect_table_warnings,
-    plan_table_distribution,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from ...host.errors import Refused
+from .. import client
+from . import observe
+from .contract import Have
+from .plan import collect_table_warnings, plan_table_distribution
 
 
 def read_tables_on_coordinator(connection) -> Have:
-    have = citus_table_state.read_tables_and_foreign_keys(connection)
+    have = observe.read_tables_and_foreign_keys(connection)
     if have["group"] != 0:
         raise Refused(
             f"[CITUS_NOT_COORDINATOR] this server is a worker (group {have['group']}); tables must be distributed on "
@@ -28,13 +25,11 @@ def detect_table_drift(params):
     Return {differs, notes}. Errors count as drift, so that citus_table reports them.
     """
     try:
-        with contextlib.closing(
-            citus_sql.connect_to_local_server({**params, **citus_sql.OBSERVE_TIMEOUT})
-        ) as connection:
+        with contextlib.closing(client.connect_to_local_server({**params, **client.OBSERVE_TIMEOUT})) as connection:
             have = read_tables_on_coordinator(connection)
         return {
             "differs": bool(plan_table_distribution(params["tables"], have)),
             "notes": collect_table_warnings(params["tables"], have),
         }
-    except (citus_sql.Absent, citus_sql.Error, citus_sql.Busy, Refused, OSError, RuntimeError):
+    except (client.Absent, client.Error, client.Busy, Refused, OSError, RuntimeError):
         return {"differs": True, "notes": []}

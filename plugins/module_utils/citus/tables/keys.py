@@ -1,7 +1,7 @@
 """Check unique and foreign keys before tables are distributed, and order the tables by their dependencies. No I/O."""
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.client import strip_public_schema
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables.contract import Group, Have, Key, Table
+from ..client import strip_public_schema
+from .contract import Group, Have, Key, Table
 
 
 def find_keys_blocking_distribution(

@@ -1,15 +1,14 @@
 """Inspect a database's tables: columns, keys, foreign keys and distribution. Read-only."""
 
-from ansible_collections.cistern.core.plugins.module_utils.citus import client as citus_sql
-from ansible_collections.cistern.core.plugins.module_utils.citus import cluster as citus_cluster
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables.contract import Found, Have, Key, Unique
+from .. import client, cluster
+from .contract import Found, Have, Key, Unique
 
 # Avoid the views citus_tables and citus_shards, which query every node and fail if one is down. `shards` is the
 # configured count; tenant isolation and shard splits increase the actual count.
 _TABLES = f"""
 SELECT n.nspname || '.' || c.relname AS name, c.oid::bigint, pg_catalog.format('%I.%I', n.nspname, c.relname) AS quoted,
     c.relkind::text, pg_catalog.pg_relation_size(c.oid) AS bytes,
-    (c.relkind = 'p' OR {citus_cluster.HAS_REPLICA_IDENTITY}) AS identified,
+    (c.relkind = 'p' OR {cluster.HAS_REPLICA_IDENTITY}) AS identified,
     (SELECT pn.nspname || '.' || pc.relname FROM pg_catalog.pg_inherits h JOIN pg_catalog.pg_class pc
         ON pc.oid = h.inhparent JOIN pg_catalog.pg_namespace pn ON pn.oid = pc.relnamespace
         WHERE h.inhrelid = c.oid AND c.relispartition) AS partition_of,
@@ -43,14 +42,14 @@ WHERE contype = 'f' AND conparentid = 0 AND conrelid = ANY (%s::oid[]) AND confr
 
 def read_tables_and_foreign_keys(connection) -> Have:
     """Read the database's tables, their Citus distribution and their foreign keys, as {group, tables, keys}."""
-    have = citus_cluster.read_citus_version_group_and_port(connection)
-    found = citus_sql.fetch_rows(connection, _TABLES)
+    have = cluster.read_citus_version_group_and_port(connection)
+    found = client.fetch_rows(connection, _TABLES)
     tables = {row["name"]: _parse_table(row) for row in found}
     names = {row["oid"]: row["name"] for row in found}
     numbers = list(names)
-    for row in citus_sql.fetch_rows(connection, _COLUMNS, (numbers,)):
+    for row in client.fetch_rows(connection, _COLUMNS, (numbers,)):
         tables[names[row["oid"]]]["columns"][row["name"]] = row["type"]
-    for row in citus_sql.fetch_rows(connection, _UNIQUE, (numbers,)):
+    for row in client.fetch_rows(connection, _UNIQUE, (numbers,)):
         unique: Unique = {"name": row["name"], "primary": row["primary"], "columns": row["columns"]}
         tables[names[row["oid"]]]["unique"].append(unique)
     keys: list[Key] = [
@@ -61,7 +60,7 @@ def read_tables_and_foreign_keys(connection) -> Have:
             "columns": row["columns"],
             "to_columns": row["to_columns"],
         }
-        for row in citus_sql.fetch_rows(connection, _FOREIGN, (numbers, numbers))
+        for row in client.fetch_rows(connection, _FOREIGN, (numbers, numbers))
     ]
     return {**have, "tables": tables, "keys": keys}
 

@@ -2,17 +2,16 @@
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.client import strip_public_schema
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables import keys as citus_table_keys
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables import validate
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables.contract import Group, Have, Step, Table, Want
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables.keys import quote_literal, quote_regclass
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables.validate import qualify_table_name
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_pg_size
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import Effect, Hazard
-from ansible_collections.cistern.core.plugins.module_utils.host.spelling import find_closest_name
+from ...host.codes import add_context_to_message
+from ...host.errors import Refused
+from ...host.formatting import format_pg_size
+from ...host.safety import Effect, Hazard
+from ...host.spelling import find_closest_name
+from ..client import strip_public_schema
+from . import keys, validate
+from .contract import Group, Have, Step, Table, Want
+from .keys import quote_literal, quote_regclass
+from .validate import qualify_table_name
 
 # Citus's keywords for colocate_with. Any other value names a table or a colocation group.
 DEFAULT, ALONE = "default", "none"
@@ -35,7 +34,7 @@ def plan_table_distribution(want: Want, have: Have) -> list[Step]:
         for name, table in existing.items()
         if have["tables"][name]["type"] == "local" and table["type"] != "local"
     }
-    problems += citus_table_keys.find_keys_blocking_distribution(pending, tables, groups, have)
+    problems += keys.find_keys_blocking_distribution(pending, tables, groups, have)
     if problems:
         raise Refused(*problems)
     return list(_build_distribution_steps(pending, groups, have))
@@ -196,8 +195,8 @@ def _build_distribution_steps(pending: dict[str, Table], groups: dict[str, Group
         group["head"]: _find_distributed_table_in_colocation_group(group["head"], groups, have)
         for group in groups.values()
     }
-    for name in citus_table_keys.sort_by_dependencies(pending, have):
-        settings = citus_table_keys.choose_session_settings(name, pending, have)
+    for name in keys.sort_by_dependencies(pending, have):
+        settings = keys.choose_session_settings(name, pending, have)
         step: Step = {"do": "reference", "table": name, "oid": have["tables"][name]["oid"], "settings": settings}
         if pending[name]["type"] == "reference":
             yield step

@@ -3,7 +3,7 @@
 import os
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host import fs
+from .. import fs
 
 SERVERS = re.compile(r"(redis|valkey|keydb)-(server|sentinel)$")
 ENABLED = "/etc/systemd/system/*.wants/*.service"

@@ -6,7 +6,7 @@ See observe.py for the shapes. Each message names the variable, its location, th
 import ipaddress
 import shlex
 
-from ansible_collections.cistern.core.plugins.module_utils.host.claims import unit_conflicts
+from . import unit_conflicts
 
 # These programs listen on behalf of a container, in a unit that all containers share.
 PROXIES = ("docker-proxy", "rootlessport")

@@ -18,14 +18,8 @@ The required resources ("claims") are a dict:
 
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host import addresses, fs, names
-from ansible_collections.cistern.core.plugins.module_utils.host.claims import (
-    at_boot,
-    ports,
-    postgresql,
-    processes,
-    unit_overrides,
-)
+from .. import addresses, fs, names
+from . import at_boot, ports, postgresql, processes, unit_overrides
 
 SERVERS = ("redis", "valkey", "keydb", "postgres")
 

@@ -5,8 +5,8 @@ import pwd
 import subprocess
 import sys
 
-from ansible_collections.cistern.core.plugins.module_utils.host import fs
-from ansible_collections.cistern.core.plugins.module_utils.host.claims import processes
+from .. import fs
+from . import processes
 
 TABLES = ("/proc/net/tcp", "/proc/net/tcp6")
 LISTENS, CONNECTED = "0A", "01"

@@ -3,7 +3,7 @@
 import os
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host import fs
+from .. import fs
 
 DIRECTORIES = "/etc/postgresql/*/*/postgresql.conf"
 SETTING = re.compile(r"^\s*(port|data_directory)\s*[= ]\s*'?([^'#\n]*?)'?\s*(?:#.*)?$", re.MULTILINE)

@@ -9,7 +9,7 @@ import json
 import os
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host import fs
+from .. import fs
 
 PROC = "/proc"
 

@@ -2,8 +2,8 @@
 
 import shlex
 
-from ansible_collections.cistern.core.plugins.module_utils.host import secrets
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import insert_after_error_code
+from .. import secrets
+from ..codes import insert_after_error_code
 
 # Options that the packaged command also passes. None accepts any value.
 HARMLESS = {"--supervised": None, "--daemonize": "no"}

@@ -5,7 +5,7 @@ Reads the files instead of querying systemd, because a drop-in may not be loaded
 
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.host import fs
+from .. import fs
 
 # Directories that take precedence over packaged units.
 DIRECTORIES = ("/etc/systemd/system", "/run/systemd/system", "/usr/local/lib/systemd/system")

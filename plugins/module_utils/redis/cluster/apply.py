@@ -8,12 +8,12 @@ import socket
 import time
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import atomic, failover, functions, tasks
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Member, Step
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.migrate import SlotMigrator
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import ERRORS, Nodes
+from .. import client as redis_server
+from . import atomic, failover, functions, tasks
+from . import slots as redis_slots
+from .contract import Member, Step
+from .migrate import SlotMigrator
+from .observe import ERRORS, Nodes
 
 # Timeouts in seconds for gossip and for a full synchronization. CLUSTER FORGET bans a node for one minute.
 GOSSIP_TIMEOUT_SECONDS, FULL_SYNC_TIMEOUT_SECONDS = 90, 3600

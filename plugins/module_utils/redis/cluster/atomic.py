@@ -9,13 +9,13 @@ from __future__ import annotations
 import contextlib
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import tasks
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import OpenSlot
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.migrate import SlotMigrator
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.nodes import parse_cluster_nodes
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import Nodes
+from .. import client as redis_server
+from . import slots as redis_slots
+from . import tasks
+from .contract import OpenSlot
+from .migrate import SlotMigrator
+from .nodes import parse_cluster_nodes
+from .observe import Nodes
 
 # Target duration of a task in seconds. Each task forks the source, and no progress is reported while it runs.
 TARGET_TASK_SECONDS = 3

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Step
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import Nodes
+from .. import client as redis_server
+from . import slots as redis_slots
+from .contract import Step
+from .observe import Nodes
 
 # The size threshold in bytes, and the approximate bytes per second at which a key is migrated.
 LARGE_KEY_BYTES, BYTES_PER_SECOND = 32 << 20, 100 << 20

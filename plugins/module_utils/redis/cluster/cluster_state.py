@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import members as redis_members
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, NodeEntry, NodeView, Want
+from . import members as redis_members
+from . import slots as redis_slots
+from .contract import Have, NodeEntry, NodeView, Want
 
 
 class Topology(typing.NamedTuple):

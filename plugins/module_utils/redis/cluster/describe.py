@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Step
+from . import slots
+from .contract import Step
 
 MESSAGES = {
     "number": "[CLUSTER_SET_EPOCHS] assign distinct config epochs to {nodes}",
@@ -27,5 +27,5 @@ def describe_step(step: Step, hosts: typing.Mapping[str, str]) -> str:
     words: dict = {name: hosts.get(str(step.get(name)), step.get(name)) for name in ("at", "to", "of")}
     words["nodes"] = ", ".join(hosts.get(each, each) for each in step.get("nodes", []))
     words["libraries"] = ", ".join(step.get("libraries", []))
-    words["slots"] = redis_slots.format_ranges(step.get("slots", []))
+    words["slots"] = slots.format_ranges(step.get("slots", []))
     return MESSAGES[step["do"]].format(**words, id=step.get("id", "")[:8])

@@ -4,15 +4,12 @@ from __future__ import annotations
 
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import Effect, Hazard, Risk
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import gate, hazards
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
-    compute_slot_owners,
-    select_reachable_nodes,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Member
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import ERRORS, Nodes
+from ...host.errors import Failed, Refused
+from ...host.safety import Effect, Hazard, Risk
+from . import gate, hazards
+from .cluster_state import compute_slot_owners, select_reachable_nodes
+from .contract import Have, Member
+from .observe import ERRORS, Nodes
 
 # Seconds per attempt, and their number. Redis aborts a manual failover and resumes writes after 5 s (src/cluster.h).
 ATTEMPT_SECONDS, ATTEMPTS = 7, 4

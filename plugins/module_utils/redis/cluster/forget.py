@@ -5,10 +5,10 @@ A node in the inventory is expected to return. An unknown node may also return, 
 
 from __future__ import annotations
 
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import Topology, has_no_address
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Step, Want
+from ...host.errors import Refused
+from . import slots as redis_slots
+from .cluster_state import Topology, has_no_address
+from .contract import Have, Step, Want
 
 
 def _find_replicas_of_lost_primaries(want: Want, now: Topology) -> dict[str, list[str]]:

@@ -8,12 +8,9 @@ from __future__ import annotations
 
 import hashlib
 
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
-    get_cluster_state_seen_by_primary,
-    select_primaries_with_slots,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Step
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import RedisError, parse_pairs
+from ..connection import RedisError, parse_pairs
+from .cluster_state import get_cluster_state_seen_by_primary, select_primaries_with_slots
+from .contract import Have, Step
 
 
 def read_libraries(client) -> dict[str, str]:

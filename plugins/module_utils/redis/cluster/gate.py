@@ -5,13 +5,10 @@ from __future__ import annotations
 import time
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
-    compute_slot_owners,
-    select_reachable_nodes,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, NodeView
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import Nodes
+from . import slots
+from .cluster_state import compute_slot_owners, select_reachable_nodes
+from .contract import Have, NodeView
+from .observe import Nodes
 
 # A restarted replica reconnects within seconds. A full synchronization extends the wait.
 TIMEOUT_SECONDS = 120
@@ -41,15 +38,15 @@ def find_health_problems(have: Have, hosts: typing.Mapping[str, str], replicas=0
 
 
 def _check_node_health(host, view: NodeView, serving, hosts) -> typing.Iterator[str]:
-    missing = redis_slots.convert_to_ranges(slot for slot, owner in enumerate(serving) if owner is None)
+    missing = slots.convert_to_ranges(slot for slot, owner in enumerate(serving) if owner is None)
     if missing:
-        yield f"[CLUSTER_SLOTS_UNCOVERED] no primary serves {redis_slots.format_ranges(missing)}"
+        yield f"[CLUSTER_SLOTS_UNCOVERED] no primary serves {slots.format_ranges(missing)}"
     elif not view["ok"]:
         yield f"[CLUSTER_STATE_FAIL] {host} reports cluster_state:fail"
     if view["open"]:
         yield (
             f"[CLUSTER_SLOTS_OPEN] {host} has an unfinished migration of "
-            f"{redis_slots.format_ranges(redis_slots.convert_to_ranges(mark['slot'] for mark in view['open']))}"
+            f"{slots.format_ranges(slots.convert_to_ranges(mark['slot'] for mark in view['open']))}"
         )
     if view["syncs"]:
         yield f"[CLUSTER_NODE_LOADING] {host} is still loading its data"

@@ -4,16 +4,13 @@ from __future__ import annotations
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host import safety
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_size
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, Risk
-from ansible_collections.cistern.core.plugins.module_utils.redis import data_sets
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
-    get_cluster_state_seen_by_primary,
-    list_own_slots,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, NodeView, Step, Want
+from ...host import safety
+from ...host.formatting import format_size
+from ...host.safety import HARMLESS, Effect, Hazard, Risk
+from .. import data_sets
+from . import slots as redis_slots
+from .cluster_state import get_cluster_state_seen_by_primary, list_own_slots
+from .contract import Have, NodeView, Step, Want
 
 Risks = typing.Iterator[Risk]
 # Slot counts of balanced shards differ slightly, so their memory limits per slot do too.

@@ -5,9 +5,9 @@ from __future__ import annotations
 import collections
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData, Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import NodeView
+from ...host.errors import LosesData, Refused
+from . import slots as redis_slots
+from .contract import NodeView
 
 # CLUSTER NODES flags of a node that is down, and of one that is not a member yet.
 DOWN_FLAGS = ("fail", "noaddr")

@@ -12,10 +12,10 @@ import json
 import os
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import fs
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import value as redis_value
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import Nodes
+from ...host import fs
+from .. import client as redis_server
+from .. import value as redis_value
+from .observe import Nodes
 
 # Target duration of a batch in seconds, and the maximum fraction of time for which the servers are blocked.
 TARGET_BATCH_SECONDS, MAX_BUSY_RATIO = 0.003, 0.5

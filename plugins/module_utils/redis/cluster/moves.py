@@ -4,12 +4,9 @@ from __future__ import annotations
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
-    Topology,
-    select_reachable_nodes,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Step, Want
+from . import slots as redis_slots
+from .cluster_state import Topology, select_reachable_nodes
+from .contract import Have, Step, Want
 
 # A primary that is less than this fraction below its share is not rebalanced. redis-cli uses the same threshold.
 TOLERANCE = 0.02

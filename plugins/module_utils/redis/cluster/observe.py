@@ -5,21 +5,15 @@ from __future__ import annotations
 import typing
 from concurrent.futures import ThreadPoolExecutor
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
-from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
-from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import functions, tasks
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
-    list_own_slots,
-    list_unassigned_slots,
-    select_primaries_with_slots,
-    select_reachable_nodes,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, NodeEntry, NodeView, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.nodes import parse_cluster_nodes
-from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Node
+from .. import client as redis_server
+from .. import tls, topology
+from .. import users as redis_users
+from ..contract import Node
+from . import functions, tasks
+from . import slots as redis_slots
+from .cluster_state import list_own_slots, list_unassigned_slots, select_primaries_with_slots, select_reachable_nodes
+from .contract import Have, NodeEntry, NodeView, Want
+from .nodes import parse_cluster_nodes
 
 ERRORS = (redis_server.RedisError, redis_server.WrongPassword, OSError)
 # Fields of INFO for memory that does not move with the keys.
@@ -34,7 +28,7 @@ def query_cluster_state_from_node(client, info=None) -> NodeView:
     info = info or client.info()
     lines = client.execute_command("CLUSTER", "NODES").splitlines()
     cluster = dict(line.split(":", 1) for line in client.execute_command("CLUSTER", "INFO").splitlines() if ":" in line)
-    state = redis_topology.parse_node_state(info)
+    state = topology.parse_node_state(info)
     knows, own, marks = parse_cluster_nodes(lines)
     if cluster.get("cluster_slot_migration_active_tasks", "0") != "0":
         marks += tasks.list_open_slots(client)
@@ -66,14 +60,14 @@ class Nodes:
 
     def __init__(self, members: typing.Iterable[Node], passwords):
         self.members = list(members)
-        self.hosts = {redis_topology.get_endpoint(each): each["host"] for each in self.members}
+        self.hosts = {topology.get_endpoint(each): each["host"] for each in self.members}
         self.passwords = passwords
         self._clients: dict[str, typing.Any] = {}
 
     def client(self, endpoint):
         """Return the shared connection to a node. Raises one of ERRORS if it is unreachable."""
         if endpoint not in self._clients:
-            self._clients[endpoint] = self.connect(endpoint, redis_topology.TIMEOUT)
+            self._clients[endpoint] = self.connect(endpoint, topology.TIMEOUT)
         return self._clients[endpoint]
 
     def connect(self, endpoint, seconds):
@@ -86,7 +80,7 @@ class Nodes:
 
     def query_node_state(self, endpoint) -> NodeView:
         try:
-            return redis_tls.use_inventory_endpoints_in_cluster_state(
+            return tls.use_inventory_endpoints_in_cluster_state(
                 query_cluster_state_from_node(self.client(endpoint)), self.members
             )
         except ERRORS as error:

@@ -6,12 +6,9 @@ based on where the keys are, and on the owner with the highest epoch.
 
 from __future__ import annotations
 
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
-    Topology,
-    select_reachable_nodes,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, NodeView, Step, Want
+from . import slots as redis_slots
+from .cluster_state import Topology, select_reachable_nodes
+from .contract import Have, NodeView, Step, Want
 
 
 def plan_open_slot_repairs(want: Want, have: Have, now: Topology, chosen: list[str]) -> list[Step]:

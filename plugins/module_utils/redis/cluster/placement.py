@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Member
+from .contract import Member
 
 # The cost of a replica that shares its primary's machine, shares its zone, exceeds the replica count, or is reassigned.
 SAME_MACHINE_COST, SAME_ZONE_COST, EXTRA_REPLICA_COST, CHANGE_COST = 100000, 1000, 30000, 1

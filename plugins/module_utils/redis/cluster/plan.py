@@ -8,28 +8,11 @@ from __future__ import annotations
 
 import collections
 
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import (
-    forget,
-    functions,
-    open_slots,
-    placement,
-    spread,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import moves as redis_moves
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
-    Topology,
-    build_topology,
-    select_reachable_nodes,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import (
-    Have,
-    Member,
-    NodeView,
-    Step,
-    Want,
-)
+from ...host.errors import Refused
+from . import forget, functions, moves, open_slots, placement, spread
+from . import slots as redis_slots
+from .cluster_state import Topology, build_topology, select_reachable_nodes
+from .contract import Have, Member, NodeView, Step, Want
 
 
 class NodesUnreachable(Refused):
@@ -69,7 +52,7 @@ def _plan_topology(want: Want, have: Have) -> list[Step]:
     steps += closing
     steps += _plan_promotions(have, now, chosen)
     steps += _plan_replica_assignment(want, now, nodes, chosen)
-    steps += redis_moves.plan_slot_migrations(want, have, now, chosen, settled)
+    steps += moves.plan_slot_migrations(want, have, now, chosen, settled)
     steps += _plan_replica_assignment(want, now, nodes, chosen)
     steps += forget.plan_forgetting_removed_nodes(want, now)
     steps += spread.plan_failovers_to_spread_primaries(have, now, nodes, chosen)
@@ -154,7 +137,7 @@ def _plan_slot_assignment(have: Have, now: Topology, chosen: list[str]) -> list[
         # Distinct initial epochs avoid epoch collisions.
         empty = [now.endpoints[name] for name, view in views.items() if len(view["knows"]) == 1 and not view["epoch"]]
         steps += [{"do": "number", "nodes": empty}] if len(empty) == len(now.ids) else []
-    shares = redis_moves.divide_slots_by_weight(dict.fromkeys(chosen, 1))
+    shares = moves.divide_slots_by_weight(dict.fromkeys(chosen, 1))
     targets = [name for name in chosen if name in views] or [name for name in views if name in now.endpoints]
     served = collections.Counter(now.owner)
     key_holders: dict[int, str] = {}

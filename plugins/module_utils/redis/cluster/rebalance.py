@@ -4,14 +4,11 @@ from __future__ import annotations
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import moves as redis_moves
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
-    compute_slot_owners,
-    select_reachable_nodes,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Step
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import Nodes
+from . import moves
+from . import slots as redis_slots
+from .cluster_state import compute_slot_owners, select_reachable_nodes
+from .contract import Have, Step
+from .observe import Nodes
 
 METRICS = ("slots", "keys", "memory")
 # Keys change during the migration and memory per slot is an estimate, so a tighter tolerance would never converge.
@@ -54,7 +51,7 @@ def plan_rebalance(owned: typing.Mapping[str, list[int]], weight: typing.Mapping
         return []
     # Migrating a slot of weight 0 would not change the balance.
     weighted = {endpoint: [slot for slot in slots if weight[slot]] for endpoint, slots in owned.items()}
-    found = redis_moves.compute_slot_moves(weighted, dict.fromkeys(owned, share), weight.__getitem__)
+    found = moves.compute_slot_moves(weighted, dict.fromkeys(owned, share), weight.__getitem__)
     return [
         {"do": "move", "at": move.of, "to": move.to, "slots": redis_slots.convert_to_ranges(move.slots)}
         for move in found

@@ -4,11 +4,8 @@ from __future__ import annotations
 
 import collections
 
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
-    Topology,
-    select_reachable_nodes,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Have, Member, Step
+from .cluster_state import Topology, select_reachable_nodes
+from .contract import Have, Member, Step
 
 
 def plan_failovers_to_spread_primaries(have: Have, now: Topology, nodes: list[Member], chosen: list[str]) -> list[Step]:

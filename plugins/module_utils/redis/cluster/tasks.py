@@ -5,9 +5,9 @@ from __future__ import annotations
 import time
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import connection
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import OpenSlot
+from .. import connection
+from . import slots as redis_slots
+from .contract import OpenSlot
 
 FINAL_STATES = ("completed", "canceled")
 TIMEOUT_SECONDS = 3600

@@ -1,14 +1,13 @@
 """Plan the changes to a Redis instance's ACL users and TLS settings."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host import files
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
-from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Settings, Step, Want
+from ...host import files
+from ...host.errors import Refused
+from .. import acl_file, users
+from .contract import Have, Settings, Step, Want
 
 CERTIFICATES = ("tls-cert-file", "tls-key-file", "tls-ca-cert-file")
 
-REPLACEMENT_USERS = (redis_users.ADMIN, redis_users.REPLICA, redis_users.SENTINEL)
+REPLACEMENT_USERS = (users.ADMIN, users.REPLICA, users.SENTINEL)
 
 
 class DefaultUserInUse(Refused):
@@ -58,9 +57,9 @@ def plan_default_user_password_change(want: Want, have: Have, running: Settings,
     state = have["acl_default"]
     if state:
         if running["aclfile"] != have["acl_file"]:
-            redis_acl_file.validate_default_user_password(have["acl_file"], state, want["password"])
+            acl_file.validate_default_user_password(have["acl_file"], state, want["password"])
             return []
-        same = redis_acl_file.hash_password(want["password"]) in state["digests"] and "requirepass" not in drift
+        same = acl_file.hash_password(want["password"]) in state["digests"] and "requirepass" not in drift
         step: list[Step] = [{"do": "default password"}, {"do": "save users", "path": have["acl_file"]}]
         # A password that was removed only at runtime would be loaded from the file at the next start.
         return [] if same and not have["open"] and not have["forgotten"] else step
@@ -87,7 +86,7 @@ def plan_default_user_enable_or_disable(want: Want, have: Have) -> list[Step]:
 
 def plan_acl_user_changes(have: Have, running: Settings) -> list[Step]:
     """Return the steps that create, update or remove the managed ACL users, and update the ACL file if there is one."""
-    steps = redis_users.plan_acl_user_changes(have["wanted"], running)
+    steps = users.plan_acl_user_changes(have["wanted"], running)
     if have["acl_file"] and running["aclfile"] != have["acl_file"]:
         return steps + plan_acl_file_update(have)
     return steps + ([{"do": "save users", "path": have["acl_file"]}] if steps and have["acl_file"] else [])

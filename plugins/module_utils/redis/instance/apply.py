@@ -2,46 +2,22 @@
 
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import (
-    certificate,
-    files,
-    fs,
-    kernel,
-    systemd,
-    unit_start,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
-    add_context_to_message,
-    add_default_error_code,
-    strip_error_code,
-)
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
-from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
-from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
-from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
-from ansible_collections.cistern.core.plugins.module_utils.redis.client import Link
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import gate as redis_gate
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import observe as redis_cluster
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import (
-    endpoint_change,
-    persistence,
-    replication_risks,
-    rollback,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.access import CERTIFICATES
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import describe_step
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.observe import (
-    describe_stuck_shutdown,
-    query_instances_and_sentinels,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import select_restart_steps
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.setting_risks import get_settings_after_change
-from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard import state as start_guard
+from ...host import certificate, files, fs, kernel, systemd, unit_start
+from ...host.codes import add_context_to_message, add_default_error_code, strip_error_code
+from ...host.errors import Failed
+from .. import acl_file, conf, modes, tls, topology, users
+from .. import client as redis_server
+from ..client import Link
+from ..cluster import gate
+from ..cluster import observe as redis_cluster
+from ..start_guard import state as start_guard
+from . import endpoint_change, persistence, replication_risks, rollback
+from .access import CERTIFICATES
+from .contract import Have, Step, Want
+from .describe import describe_step
+from .observe import describe_stuck_shutdown, query_instances_and_sentinels
+from .plan import select_restart_steps
+from .setting_risks import get_settings_after_change
 
 # A restarted replica reconnects within seconds, unless it needs a full synchronization.
 IN_SYNC_SECONDS = 120
@@ -100,15 +76,15 @@ def apply_instance_step(step: Step, want: Want, have: Have, link: Link):
     elif do == "append only":
         redis_server.set_appendonly_and_wait(link.client or _reconnect_to_server(want), step["to"])
     elif do == "make password":
-        redis_users.apply_acl_user_step(step, want["users"], None)
+        users.apply_acl_user_step(step, want["users"], None)
     elif do in ("user", "remove user"):
-        redis_users.apply_acl_user_step(step, want["users"], link.client or _reconnect_to_server(want))
+        users.apply_acl_user_step(step, want["users"], link.client or _reconnect_to_server(want))
     elif do == "default password":
         if have["acl_file"]:
             # Make sure that the ACL file is writable before changing the password.
             _run_acl_save(link.client, have["acl_file"])
-        rules = ["resetpass", "#" + redis_acl_file.hash_password(want["password"])]
-        link.client.execute_command("ACL", "SETUSER", redis_acl_file.USER, *rules)
+        rules = ["resetpass", "#" + acl_file.hash_password(want["password"])]
+        link.client.execute_command("ACL", "SETUSER", acl_file.USER, *rules)
     elif do == "certificate" and want["certificate"]:
         certificate.install_certificate_and_key(want["certificate"], redis_server.USER)
     elif do == "read certificates":
@@ -118,12 +94,12 @@ def apply_instance_step(step: Step, want: Want, have: Have, link: Link):
     elif do == "write users":
         _write_users_to_acl_file(want, step["path"])
     elif do == "close default":
-        link.client.execute_command("ACL", "SETUSER", redis_users.DEFAULT, *redis_users.DISABLED_RULES.split())
+        link.client.execute_command("ACL", "SETUSER", users.DEFAULT, *users.DISABLED_RULES.split())
     elif do == "open default":
-        everything = {"name": redis_users.DEFAULT, "rules": "~* &* +@all", "path": "", "digests": []}
-        [user] = redis_users.remove_unsupported_acl_rules([everything], have["running_version"])
-        words = ["on", "resetpass", "#" + redis_acl_file.hash_password(want["password"]), *user["rules"].split()]
-        link.client.execute_command("ACL", "SETUSER", redis_users.DEFAULT, *words)
+        everything = {"name": users.DEFAULT, "rules": "~* &* +@all", "path": "", "digests": []}
+        [user] = users.remove_unsupported_acl_rules([everything], have["running_version"])
+        words = ["on", "resetpass", "#" + acl_file.hash_password(want["password"]), *user["rules"].split()]
+        link.client.execute_command("ACL", "SETUSER", users.DEFAULT, *words)
     elif do == "save users":
         _run_acl_save(link.client or _reconnect_to_server(want), step["path"])
     elif do == "replicate":
@@ -142,11 +118,11 @@ def _switch_over_to_replica(want: Want, have: Have):
     # Import lazily: few runs switch over, and every host would otherwise compile five more files.
     deployment = want["deployment"]
     if modes.get_deployment_mode(deployment).has_slots:
-        from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import failover as redis_failover
+        from ..cluster import failover
 
-        redis_failover.fail_over_to_best_replica(deployment, have["passwords"])
+        failover.fail_over_to_best_replica(deployment, have["passwords"])
         return
-    from ansible_collections.cistern.core.plugins.module_utils.redis.switchover import apply as redis_switchover
+    from ..switchover import apply as redis_switchover
 
     redis_switchover.switch_over_to_replica(deployment, have["passwords"], want["sentinel_passwords"])
 
@@ -156,28 +132,25 @@ def _wait_for_replicas_earlier_in_inventory(deployment, primary, passwords):
 
     If all switched at once, the primary would have no replica and would reject writes (min-replicas-to-write).
     """
-    nodes = {redis_topology.get_endpoint(node): node for node in deployment["nodes"]}
+    nodes = {topology.get_endpoint(node): node for node in deployment["nodes"]}
     before = {*list(nodes)[: list(nodes).index(deployment["me"])]} - {primary}
     until = time.monotonic() + PORT_SWITCH_WAIT_SECONDS
     while before and time.monotonic() < until:
-        before -= {*redis_topology.query_instance_state(nodes[primary], passwords).get("replicas", [])}
+        before -= {*topology.query_instance_state(nodes[primary], passwords).get("replicas", [])}
         time.sleep(0.05)
 
 
 def _suspend_sentinel_reconfiguration(want: Want):
     """Stop the Sentinels from reconfiguring replicas. Try both ports of each Sentinel, and skip unreachable ones."""
     for each in want["deployment"]["sentinels"]:
-        for endpoint in (redis_topology.get_endpoint(each), each.get("other", "")):
+        for endpoint in (topology.get_endpoint(each), each.get("other", "")):
             try:
                 address, port = endpoint.rsplit(" ", 1)
                 client = redis_server.connect_remote(
                     address, port, [*want["sentinel_passwords"], want["password"]], 2, True
                 )
                 client.execute_command(
-                    "SENTINEL",
-                    "SET",
-                    redis_topology.get_monitor_name(want["deployment"]),
-                    *redis_tls.MIGRATION_FAILOVER_TIMEOUT,
+                    "SENTINEL", "SET", topology.get_monitor_name(want["deployment"]), *tls.MIGRATION_FAILOVER_TIMEOUT
                 )
             except (ValueError, OSError, redis_server.WrongPassword, redis_server.RedisError):
                 # Another instance may already have done this.
@@ -185,7 +158,7 @@ def _suspend_sentinel_reconfiguration(want: Want):
 
 
 def _write_users_to_acl_file(want: Want, path):
-    text = redis_acl_file.replace_managed_users(redis_acl_file.read_acl_file(path), want["users"], want["remove_users"])
+    text = acl_file.replace_managed_users(acl_file.read_acl_file(path), want["users"], want["remove_users"])
     existing = files.read_file_states([path])[path] or {}
     files.write_managed_file({**existing, "path": fs.realpath(path), "content": text})
 
@@ -215,23 +188,23 @@ def _build_file_to_write(step: Step, want: Want, have: Have):
     on_disk = have["files"][step["path"]]
     text = want["conf"]["content"] or ""
     if "appendonly" in step:
-        text = redis_conf.remove_directives(text, ["appendonly"]) + f"appendonly {step['appendonly']}\n"
+        text = conf.remove_directives(text, ["appendonly"]) + f"appendonly {step['appendonly']}\n"
     # With an ACL file, redis.conf must not contain users.
-    text += "".join(redis_users.format_acl_user_line(user) + "\n" for user in want["users"] if not have["acl_file"])
-    text += "" if want["default_user"] else f"user {redis_users.DEFAULT} {redis_users.DISABLED_RULES}\n"
+    text += "".join(users.format_acl_user_line(user) + "\n" for user in want["users"] if not have["acl_file"])
+    text += "" if want["default_user"] else f"user {users.DEFAULT} {users.DISABLED_RULES}\n"
     primary = step.get("replicaof")
     if on_disk is None:
-        return {**want["conf"], "content": redis_conf.preserve_lines_written_by_redis(text, "", primary)}
+        return {**want["conf"], "content": conf.preserve_lines_written_by_redis(text, "", primary)}
     existing = on_disk["text"] or ""
-    if redis_conf.HEADER_MARKER not in existing and not files.is_unmodified_package_conffile(step["path"], existing):
+    if conf.HEADER_MARKER not in existing and not files.is_unmodified_package_conffile(step["path"], existing):
         # Keep one backup of a hand-written file.
         original = step["path"] + ".before-cistern"
         if not fs.lexists(original):
             fs.copy(step["path"], original, 0o640)
     previous_acl_file = (have["running"] or have["on_disk"] or {}).get("aclfile", "")
-    before = redis_acl_file.adjust_user_lines_for_acl_file_change(existing, previous_acl_file, have["acl_file"])
-    managed_users = redis_users.list_managed_users(redis_users.parse_users(before), want["users"], want["remove_users"])
-    return {**want["conf"], "content": redis_conf.preserve_lines_written_by_redis(text, before, primary, managed_users)}
+    before = acl_file.adjust_user_lines_for_acl_file_change(existing, previous_acl_file, have["acl_file"])
+    managed_users = users.list_managed_users(users.parse_users(before), want["users"], want["remove_users"])
+    return {**want["conf"], "content": conf.preserve_lines_written_by_redis(text, before, primary, managed_users)}
 
 
 def _reconnect_to_server(want: Want):
@@ -313,12 +286,10 @@ def wait_until_replicas_in_sync(want: Want, have: Have, link: Link, seconds=IN_S
     deployment = want["deployment"]
     if deployment and modes.get_deployment_mode(deployment).has_slots:
         nodes = redis_cluster.Nodes(deployment["nodes"], have["passwords"])
-        redis_gate.wait_until_healthy(nodes, deployment["replicas"], seconds=seconds)
+        gate.wait_until_healthy(nodes, deployment["replicas"], seconds=seconds)
     elif deployment:
-        _seen, decision = redis_topology.wait_for_primary(
-            lambda: query_instances_and_sentinels(want, have, link), deployment
-        )
-        redis_topology.wait_until_replicas_in_sync(
+        _seen, decision = topology.wait_for_primary(lambda: query_instances_and_sentinels(want, have, link), deployment)
+        topology.wait_until_replicas_in_sync(
             lambda: query_instances_and_sentinels(want, have, link), deployment, decision.primary, seconds
         )
 
@@ -327,7 +298,7 @@ def wait_for_replica_link(client, seconds=60):
     """If this instance is a replica, wait until it has synchronized with its primary. Raises TimeoutError."""
     until, sync_deadline = time.monotonic() + seconds, time.monotonic() + FULL_SYNC_TIMEOUT_SECONDS
     while True:
-        state = redis_topology.parse_node_state(client.info())
+        state = topology.parse_node_state(client.info())
         if state["role"] == "primary" or (state["link"] and not state["syncs"]):
             return
         if time.monotonic() > sync_deadline:

@@ -7,11 +7,11 @@ import os
 import socket
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host import files
-from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import Member, NodeView
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Want
+from ...host import files
+from .. import conf as redis_conf
+from .. import modes
+from ..cluster.contract import Member, NodeView
+from .contract import Have, Want
 
 CONNECT_TIMEOUT_SECONDS = 2
 

@@ -6,13 +6,12 @@ password, words}. `as` describes the client, and `words` lists the commands to r
 
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import convert_to_connect_address
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
-from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
+from ...host.codes import add_context_to_message
+from ...host.endpoint import convert_to_connect_address
+from ...host.errors import Refused
+from .. import client as redis_server
+from .. import topology, users
+from . import health as redis_health
 
 # Seconds to retry, in case a server has just started or the network stalls.
 RETRY_SECONDS = 15
@@ -29,7 +28,7 @@ def list_instance_connections_to_test(want, have, hosts):
     port = want["port"] if want["port"] in ports or not ports else ports[0]
     connections = [
         _build_connection_parameters(
-            f"the service {user['name']}", address, port, user["name"], redis_users.read_password(user["path"])
+            f"the service {user['name']}", address, port, user["name"], users.read_password(user["path"])
         )
         for user in want["users"]
         if user["path"]
@@ -65,7 +64,7 @@ def _list_peers(deployment, kind, hosts):
     return [
         each
         for each in (deployment or {}).get(kind, [])
-        if each["host"] in hosts and redis_topology.get_endpoint(each) != deployment["me"]
+        if each["host"] in hosts and topology.get_endpoint(each) != deployment["me"]
     ]
 
 
@@ -104,7 +103,7 @@ def find_instances_rejecting_new_connections(want, have):
 
 
 def _is_reachable(seen, node):
-    return seen.get(redis_topology.get_endpoint(node), {}).get("answers")
+    return seen.get(topology.get_endpoint(node), {}).get("answers")
 
 
 def _format_failure(connection, why):
@@ -149,8 +148,8 @@ def _try_connection(connection):
         int(connection["port"]),
         username=connection["user"] or None,
         password=connection["password"] or None,
-        connect_seconds=redis_topology.TIMEOUT,
-        seconds=redis_topology.TIMEOUT,
+        connect_seconds=topology.TIMEOUT,
+        seconds=topology.TIMEOUT,
     )
     try:
         for words in connection["words"]:

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.certificate import Certificate
-from ansible_collections.cistern.core.plugins.module_utils.host.contract import FoundFile, UnitState, WantedFile
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import Risk
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import NodeView
-from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment, NodeState, User, View
-from ansible_collections.cistern.core.plugins.module_utils.redis.data_files import DataFiles
-from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Decision
+from ...host.certificate import Certificate
+from ...host.contract import FoundFile, UnitState, WantedFile
+from ...host.safety import Risk
+from ..cluster.contract import NodeView
+from ..contract import Deployment, NodeState, User, View
+from ..data_files import DataFiles
+from ..topology import Decision
 
 # Values as CONFIG GET reports them, plus each managed user's normalized rules under the key "user NAME".
 Settings = dict[str, typing.Any]

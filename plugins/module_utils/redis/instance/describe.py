@@ -1,10 +1,10 @@
 """Messages and diffs for the steps of a Redis instance, with secrets masked."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host import files, kernel, secrets
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
-from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import replication_risks
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Step, Want
+from ...host import files, kernel, secrets
+from ...host.codes import strip_error_code
+from .. import conf
+from . import replication_risks
+from .contract import Have, Step, Want
 
 FILE_AND_UNIT_MESSAGES = {
     "write": "[FILE_WRITE] write {path}",
@@ -91,13 +91,13 @@ def build_diffs(steps: list[Step], want: Want, have: Have) -> list[dict]:
     """Return the --diff entries for files and runtime settings."""
     wanted = {file["path"]: file for file in [want["conf"], *want["files"]]}
     found = [
-        files.build_file_diff(wanted[path], have["files"][path], redis_conf.mask_secrets)
+        files.build_file_diff(wanted[path], have["files"][path], conf.mask_secrets)
         for path in dict.fromkeys(step["path"] for step in steps if step["do"] in ("write", "remove"))
     ]
     for step in steps:
         if step["do"] == "set":
             shown = [
-                redis_conf.mask_secrets("".join(f"{name} {text}\n" for name, text in step[side].items()))
+                conf.mask_secrets("".join(f"{name} {text}\n" for name, text in step[side].items()))
                 for side in ("have", "want")
             ]
             found.append(

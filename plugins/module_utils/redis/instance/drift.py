@@ -2,46 +2,26 @@
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate, fs, safety, systemd
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected, Failed, LosesData, Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import include as redis_include
-from ansible_collections.cistern.core.plugins.module_utils.redis import temporary_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
-from ansible_collections.cistern.core.plugins.module_utils.redis.client import Link
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import (
-    baseline,
-    cluster_node,
-    endpoint_change,
-    replication_risks,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import connection_checks as redis_prove
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.access import DefaultUserInUse
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import list_operator_warnings
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.hazards import STEP_HAZARDS
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.observe import (
-    check_path_access,
-    get_immutable_directives,
-    read_instance_state,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.persistence import (
-    check_data_left_by_other_flavor,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import plan_instance_changes
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.required_commands import Unmanageable
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.setting_risks import find_risks_of_restart
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.tls_ports import check_tls_ports
+from ...host import certificate, fs, safety, systemd
+from ...host.errors import ConfigRejected, Failed, LosesData, Refused
+from .. import acl_file, client, conf, include, temporary_server, tls
+from ..client import Link
+from . import baseline, cluster_node, connection_checks, endpoint_change, replication_risks
+from . import health as redis_health
+from .access import DefaultUserInUse
+from .contract import Have, Step, Want
+from .describe import list_operator_warnings
+from .hazards import STEP_HAZARDS
+from .observe import check_path_access, get_immutable_directives, read_instance_state
+from .persistence import check_data_left_by_other_flavor
+from .plan import plan_instance_changes
+from .required_commands import Unmanageable
+from .setting_risks import find_risks_of_restart
+from .tls_ports import check_tls_ports
 
 # Errors that only the operator can fix.
-UNUSABLE = (
-    *(redis_acl_file.Unusable, redis_include.Unreadable, LosesData, DefaultUserInUse, Unmanageable),
-    systemd.NotNotified,
-)
-FAILURES = (Refused, ConfigRejected, redis_server.WrongPassword, redis_server.RedisError, Failed, OSError, RuntimeError)
+UNUSABLE = (*(acl_file.Unusable, include.Unreadable, LosesData, DefaultUserInUse, Unmanageable), systemd.NotNotified)
+FAILURES = (Refused, ConfigRejected, client.WrongPassword, client.RedisError, Failed, OSError, RuntimeError)
 
 
 def detect_instance_drift(want: Want) -> dict:
@@ -53,13 +33,13 @@ def detect_instance_drift(want: Want) -> dict:
     server rejects directives of the new redis.conf.
     """
     errors = want["template_errors"] + check_path_access(want)
-    if not redis_server.is_redis_installed():
+    if not client.is_redis_installed():
         errors += check_data_left_by_other_flavor(want["conf"]["content"] or "", want["unit"])
-    found = {"differs": True, "notes": [], "paths": redis_conf.resolve_paths_redis_writes_to(want["conf"]["content"])}
+    found = {"differs": True, "notes": [], "paths": conf.resolve_paths_redis_writes_to(want["conf"]["content"])}
     if overrides := baseline.find_overridden_defaults(want["conf"]["content"] or "", want["baseline"], want["aliases"]):
         found["baseline_overrides"] = overrides
     try:
-        have = read_instance_state(want, redis_server.Link())
+        have = read_instance_state(want, client.Link())
         found |= replication_risks.summarize_stopped_instance(
             want, have
         ) | replication_risks.summarize_primary_candidate(want, have)
@@ -71,16 +51,14 @@ def detect_instance_drift(want: Want) -> dict:
         errors += cluster_node.check_cluster_config_file(want, have)
         health = redis_health.check_instance(want, have)
         # If there are steps, the connections are tested after the change instead.
-        health["instance"] += [] if steps else redis_prove.find_instances_rejecting_new_connections(want, have)
+        health["instance"] += [] if steps else connection_checks.find_instances_rejecting_new_connections(want, have)
         restart_risks = find_risks_of_restart({"do": "restart"}, want, have) if have["running"] else []
         found |= {
             "differs": bool(steps or client_renewal),
             "notes": list_operator_warnings(want, have),
             "health": health,
             "may_recover": any(map(redis_health.could_step_fix_outage, steps)),
-            "tls": redis_tls.detect_tls_migration_level(
-                have["running"] or _get_settings_if_written_by_cistern(want, have)
-            ),
+            "tls": tls.detect_tls_migration_level(have["running"] or _get_settings_if_written_by_cistern(want, have)),
             "certificate": have["certificate"],
             "client_certificate": have["client_certificate"] or client_renewal,
             "demands": (have["running"] or {}).get("tls-auth-clients") == "yes",
@@ -120,7 +98,7 @@ def _plan_and_check_data_safety(want: Want, have: Have) -> list[Step]:
 def _get_settings_if_written_by_cistern(want: Want, have: Have):
     """Return the settings in redis.conf if Cistern wrote it, otherwise None. The package's defaults are irrelevant."""
     found = have["files"].get(want["conf"]["path"])
-    return have["on_disk"] if found and redis_conf.HEADER_MARKER in (found["text"] or "") else None
+    return have["on_disk"] if found and conf.HEADER_MARKER in (found["text"] or "") else None
 
 
 def summarize_replication_role(have: Have) -> dict[str, typing.Any]:

@@ -6,8 +6,8 @@ the previous endpoint, and Sentinels discover replicas from that list.
 
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import topology
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Step, Want
+from .. import topology
+from .contract import Have, Step, Want
 
 LISTENER_DIRECTIVES = ("bind", "port", "tls-port")
 RECONNECT_TIMEOUT_SECONDS = 120

@@ -1,16 +1,12 @@
 """Declare which changes to a Redis instance can lose data, reduce durability or block writes."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.replication_risks import (
+from ...host.safety import HARMLESS, Effect, Hazard
+from .replication_risks import (
     find_risks_of_attaching_to_primary,
     find_risks_of_reconnecting_replica,
     find_risks_of_starting_server,
 )
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.setting_risks import (
-    find_disk_space_risks,
-    find_risks_of_new_settings,
-    find_risks_of_restart,
-)
+from .setting_risks import find_disk_space_risks, find_risks_of_new_settings, find_risks_of_restart
 
 ANY_EFFECT = Effect.DESTROYS_DATA | Effect.REDUCES_DURABILITY | Effect.BLOCKS_WRITES
 

@@ -2,12 +2,12 @@
 
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
-from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import contract as redis_cluster
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import gate as redis_gate
-from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Step, Want
+from ...host.codes import add_default_error_code
+from .. import topology
+from ..cluster import contract as redis_cluster
+from ..cluster import gate
+from ..contract import Deployment
+from .contract import Have, Step, Want
 
 # The fields of INFO persistence that report the result of the last write to disk.
 PERSISTENCE_STATUS_FIELDS = ("rdb_last_bgsave_status", "aof_last_bgrewrite_status", "aof_last_write_status")
@@ -51,16 +51,14 @@ def check_instance(want: Want, have: Have) -> dict[str, list[str]]:
 def _check_replication_health(deployment: Deployment, have: Have) -> list[str]:
     if deployment and have["node"]:
         seen_here: redis_cluster.Have = {"nodes": {str(deployment["me"]): have["node"]}}
-        return redis_gate.find_health_problems(
-            seen_here, redis_topology.map_endpoints_to_hosts(deployment), deployment["replicas"]
-        )
+        return gate.find_health_problems(seen_here, topology.map_endpoints_to_hosts(deployment), deployment["replicas"])
     decision, seen = have["decision"], have["seen"]
     if not deployment or not decision or seen is None or have["running"] is None:
         return []
     if not decision.settled or decision.primary is None:
         return [add_default_error_code("[REDIS_PRIMARY_UNKNOWN]", decision.why)]
     # Temporary replication lag is not a problem.
-    return redis_topology.find_replication_problems(deployment, seen, decision.primary, behind=float("inf"))
+    return topology.find_replication_problems(deployment, seen, decision.primary, behind=float("inf"))
 
 
 def check_sentinel(want, have):

@@ -2,27 +2,18 @@
 
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate, directories, files, kernel, systemd
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected, LosesData, Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import client_list, data_files, flavors, modes
-from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import include as redis_include
-from ansible_collections.cistern.core.plugins.module_utils.redis import temporary_server as redis_shadow
-from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
-from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
-from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
-from ansible_collections.cistern.core.plugins.module_utils.redis.client import Link
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import observe as redis_cluster
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.members import (
-    format_joining_node_has_keys_error,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.contract import View
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import persistence, required_commands
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard import state as start_guard
+from ...host import certificate, directories, files, kernel, systemd
+from ...host.errors import ConfigRejected, LosesData, Refused
+from .. import acl_file, client_list, conf, data_files, flavors, include, modes, temporary_server, tls, topology
+from .. import client as redis_server
+from .. import users as redis_users
+from ..client import Link
+from ..cluster import observe as redis_cluster
+from ..cluster.members import format_joining_node_has_keys_error
+from ..contract import View
+from ..start_guard import state as start_guard
+from . import health, persistence, required_commands
+from .contract import Have, Want
 
 # {directive: variable} for the paths that the server writes.
 VARIABLES = {"dir": "redis_data_dir", "logfile": "redis_log_file", "unixsocket": "unixsocket in redis_config"}
@@ -89,15 +80,15 @@ def read_instance_state(want: Want, link: Link) -> Have:
     rules = {user["name"]: redis_users.build_rules(user) for user in want["users"]}
     text = found[path]["text"] if found[path] else None
     # A hidden directive that only the old file sets must return to its default.
-    old_names = redis_conf.list_directive_names(text or "")
+    old_names = conf.list_directive_names(text or "")
     content = want["conf"]["content"]
-    have["version"], have["wanted"] = redis_shadow.query_version_and_settings(content, rules, old_names, content)
-    redis_acl_file.validate_rules(have["wanted"], have["version"])
-    have["passwords"] = [want["password"], redis_conf.get_directive_value(text or "", "requirepass")]
+    have["version"], have["wanted"] = temporary_server.query_version_and_settings(content, rules, old_names, content)
+    acl_file.validate_rules(have["wanted"], have["version"])
+    have["passwords"] = [want["password"], conf.get_directive_value(text or "", "requirepass")]
     renamed = required_commands.find_renamed_commands(path, text or "")
     if text is not None:
         have["on_disk"] = None if renamed else _parse_existing_config(text, want["conf"]["content"], have["wanted"])
-        have["replicaof"] = redis_conf.get_replicaof(text) if redis_conf.HEADER_MARKER in text else None
+        have["replicaof"] = conf.get_replicaof(text) if conf.HEADER_MARKER in text else None
     _read_default_acl_user(want, have, text or "")
     if have["unit"]["active"] in ("active", "reloading"):
         with required_commands.fail_on_renamed_commands(want["unit"], renamed, link):
@@ -114,10 +105,10 @@ def read_instance_state(want: Want, link: Link) -> Have:
             if not info["cluster_enabled"]:
                 _refuse_non_cluster_server(want, have)
             view = redis_cluster.query_cluster_state_from_node(link.client, info)
-            have["state"] = redis_topology.parse_node_state(info)
-            have["node"] = redis_tls.use_inventory_endpoints_in_cluster_state(view, want["deployment"]["nodes"])
+            have["state"] = topology.parse_node_state(info)
+            have["node"] = tls.use_inventory_endpoints_in_cluster_state(view, want["deployment"]["nodes"])
     elif want["deployment"]:
-        have["seen"], have["decision"] = redis_topology.wait_for_primary(
+        have["seen"], have["decision"] = topology.wait_for_primary(
             lambda: query_instances_and_sentinels(want, have, link), want["deployment"], want["timeout"]
         )
     return have
@@ -156,45 +147,41 @@ def describe_stuck_shutdown(unit, pid):
 
 def _validate_include_and_acl_files(want: Want):
     """Validate the included files and the ACL file, as far as possible before Redis is installed."""
-    path = redis_conf.get_directive_value(redis_include.expand_includes(want["conf"]["content"]), "aclfile")
+    path = conf.get_directive_value(include.expand_includes(want["conf"]["content"]), "aclfile")
     if path:
-        state = redis_acl_file.parse_default_user(redis_acl_file.read_acl_file(path))
-        redis_acl_file.validate_default_user(path, state, (want["deployment"] or {}).get("mode", ""))
-        redis_acl_file.validate_default_user_password(path, state, want["password"])
+        state = acl_file.parse_default_user(acl_file.read_acl_file(path))
+        acl_file.validate_default_user(path, state, (want["deployment"] or {}).get("mode", ""))
+        acl_file.validate_default_user_password(path, state, want["password"])
 
 
 def _read_default_acl_user(want: Want, have: Have, text):
     """Read and validate the rules of the ACL user `default`, and store them in the observed state `have`.
 
-    Raises redis_acl_file.Unusable.
+    Raises acl_file.Unusable.
     """
     path = have["acl_file"] = have["wanted"]["aclfile"]
     users = redis_users.parse_users(text)
     if not path:
-        have["wrong_default"] = redis_acl_file.has_conflicting_default_user(
-            text, want["password"], want["default_user"]
-        )
+        have["wrong_default"] = acl_file.has_conflicting_default_user(text, want["password"], want["default_user"])
         return
     # Before Redis 6.2, channels cannot be restricted.
     channels = have["wanted"].get("acl-pubsub-default", "allchannels") == "allchannels"
-    acl_text = redis_acl_file.read_acl_file(path)
+    acl_text = acl_file.read_acl_file(path)
     have["files"] |= files.read_file_states([path])
-    have["acl_default"] = redis_acl_file.parse_default_user(acl_text, channels)
-    wanted = redis_acl_file.replace_managed_users(acl_text, want["users"], want["remove_users"])
-    have["acl_users"] = redis_conf.split_lines(wanted) == redis_conf.split_lines(acl_text)
-    redis_acl_file.validate_default_user(path, have["acl_default"], (want["deployment"] or {}).get("mode", ""))
+    have["acl_default"] = acl_file.parse_default_user(acl_text, channels)
+    wanted = acl_file.replace_managed_users(acl_text, want["users"], want["remove_users"])
+    have["acl_users"] = conf.split_lines(wanted) == conf.split_lines(acl_text)
+    acl_file.validate_default_user(path, have["acl_default"], (want["deployment"] or {}).get("mode", ""))
     unmanaged = set(users) - set(redis_users.list_managed_users(users, want["users"], want["remove_users"]))
-    redis_acl_file.validate_no_users_lost(want["conf"]["path"], unmanaged, path)
+    acl_file.validate_no_users_lost(want["conf"]["path"], unmanaged, path)
     have["wrong_default"] = bool(users)
-    have["risks"] = redis_acl_file.check_file_mode(path)
+    have["risks"] = acl_file.check_file_mode(path)
 
 
 def check_path_access(want: Want) -> list[str]:
     """Return an error for each data, log or socket path that the server cannot reach or must not take over."""
-    found = {
-        variable: redis_conf.get_directive_value(want["conf"]["content"], name) for name, variable in VARIABLES.items()
-    }
-    own = [redis_conf.get_directive_value(want["conf"]["content"], name, "") for name in data_files.DEFAULTS]
+    found = {variable: conf.get_directive_value(want["conf"]["content"], name) for name, variable in VARIABLES.items()}
+    own = [conf.get_directive_value(want["conf"]["content"], name, "") for name in data_files.DEFAULTS]
     return data_files.check_directory_handover(want["files"], own) + [
         f"[FILE_DIRECTORY_INACCESSIBLE] {variable}: {text}; allow access (chmod o+x), or choose another path"
         for variable, path in found.items()
@@ -204,32 +191,28 @@ def check_path_access(want: Want) -> list[str]:
 
 def query_instances_and_sentinels(want: Want, have: Have, link: Link) -> View:
     """Query all members of the deployment, using the existing connection for the local instance."""
-    own = redis_topology.parse_node_state(link.client.info()) if link.client else None
+    own = topology.parse_node_state(link.client.info()) if link.client else None
     have["state"] = own
-    return redis_topology.query_deployment_state(want["deployment"], have["passwords"], want["sentinel_passwords"], own)
+    return topology.query_deployment_state(want["deployment"], have["passwords"], want["sentinel_passwords"], own)
 
 
 def _parse_existing_config(text, content, wanted):
     if text == content:
         return {name: value for name, value in wanted.items() if not name.startswith(redis_users.KEY)}
     try:
-        return redis_shadow.parse_settings(text, redis_users.parse_users(text), declared=content)
-    except (ConfigRejected, redis_include.Unreadable, redis_acl_file.Unusable):
+        return temporary_server.parse_settings(text, redis_users.parse_users(text), declared=content)
+    except (ConfigRejected, include.Unreadable, acl_file.Unusable):
         # An invalid file is simply replaced, as is one with a module that the inventory does not declare.
         return None
 
 
 def _read_running_server_state(want: Want, have: Have, text, link: Link):
-    bound = redis_conf.get_directive_value(text, "bind", "").split()
+    bound = conf.get_directive_value(text, "bind", "").split()
     client = redis_server.connect_to_server(
         want["addresses"][:1] + bound[:1],
         # Try the configured ports first: another process may listen on the new port and never reply. Port 0 is
         # disabled.
-        [
-            *filter(
-                int, [*(redis_conf.get_directive_value(text, name, 0) for name in ("port", "tls-port")), want["port"]]
-            )
-        ],
+        [*filter(int, [*(conf.get_directive_value(text, name, 0) for name in ("port", "tls-port")), want["port"]])],
         # A server whose password was removed rejects AUTH, so also try without a password.
         [*have["passwords"], ""],
     )
@@ -249,28 +232,26 @@ def _read_running_server_state(want: Want, have: Have, text, link: Link):
     have["running"] = running = redis_server.read_running_settings(client, wanted)
     changed = {name: value for name, value in wanted.items() if running.get(name, value) != value}
     if changed and redis_server.parse_major_minor_version(have["version"]) >= [7, 0]:
-        have["immutable"] = redis_shadow.find_immutable_directives(want["conf"]["content"] or "", changed)
+        have["immutable"] = temporary_server.find_immutable_directives(want["conf"]["content"] or "", changed)
     have["running_version"] = flavors.get_server_version(info)
     have["keys"] = sum(databases.values())
     have["databases"] = list(databases)
     have["memory_bytes"] = info["used_memory"] - info.get("mem_not_counted_for_evict", 0)
     have["clients"] = info["connected_clients"]
     if info["role"] == "master":
-        have["online_replicas"] = len(redis_topology.parse_node_state(info)["replicas"])
+        have["online_replicas"] = len(topology.parse_node_state(info)["replicas"])
     read = max(have["unit"]["started"], systemd.read_reload_time(want["unit"]))
     have["unread"] = certificate.have_tls_files_changed_since(want["certificate"], read)
     have["open"] = redis_server.find_addresses_without_authentication(
         want["addresses"], redis_server.list_ports(have["running"])
     )
     have["plain"] = _list_plaintext_clients(client, have["running"])
-    have["unsaved"] = {
-        name: info[name] for name in redis_health.PERSISTENCE_STATUS_FIELDS if info.get(name, "ok") != "ok"
-    }
+    have["unsaved"] = {name: info[name] for name in health.PERSISTENCE_STATUS_FIELDS if info.get(name, "ok") != "ok"}
 
 
 def _list_plaintext_clients(client, running):
     """Return the addresses of clients connected without TLS, excluding Cistern's own services."""
-    if redis_tls.detect_tls_migration_level(running) not in ("both", redis_tls.LINKED):
+    if tls.detect_tls_migration_level(running) not in ("both", tls.LINKED):
         return []
     found = client_list.list_addresses_by_user(client, running["port"])
     return sorted(
@@ -292,7 +273,7 @@ def _read_acl_user_rules(want: Want, have: Have, text, link: Link):
         words = running[redis_users.DEFAULT].split()
         have["default_on"] = "on" in words
         digests = {word[1:] for word in words if word[:1] == "#"}
-        has_only_new_password = digests == {redis_acl_file.hash_password(want["password"])}
+        has_only_new_password = digests == {acl_file.hash_password(want["password"])}
         have["former"] = want["default_user"] and len(digests) > 1 and not have["acl_file"]
         have["forgotten"] = has_only_new_password and len((have["acl_default"] or {"digests": ()})["digests"]) > 1
         is_disabling = have["default_on"] and not want["default_user"]

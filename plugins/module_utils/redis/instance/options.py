@@ -3,13 +3,10 @@
 import itertools
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, kernel, safety
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import modules
-from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import baseline
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Want
+from ...host import certificate, files, kernel, safety
+from .. import client, conf, modules, users
+from . import baseline
+from .contract import Want
 
 INSTANCE = {
     **safety.CONFIRM_OPTION,
@@ -28,7 +25,7 @@ INSTANCE = {
     "baseline": {"type": "list", "elements": "str", "default": []},
     "packaged_modules": {"type": "bool", "default": True},
     "template_errors": {"type": "list", "elements": "str", "default": []},
-    "users": {"type": "list", "elements": "dict", "default": [], "options": redis_users.OPTIONS},
+    "users": {"type": "list", "elements": "dict", "default": [], "options": users.OPTIONS},
     "remove_users": {"type": "list", "elements": "str", "default": []},
     "deployment": {"type": "dict", "default": {}},
     "certificate": {"type": "dict", "default": {}},
@@ -45,14 +42,12 @@ def build_desired_state(params, phase) -> Want:
         "force_restart": False,
         "default_returns": False,
         **params,
-        "users": redis_users.remove_unsupported_acl_rules(params["users"], redis_server.read_installed_version()),
+        "users": users.remove_unsupported_acl_rules(params["users"], client.read_installed_version()),
         "conf": {
             **params["conf"],
             "content": baseline.comment_out_defaults_set_by_includes(text, params["baseline"], params["aliases"]),
         },
-        "baseline": redis_conf.split_lines(
-            _remove_unsupported_directives("\n".join(params["baseline"]), params["since"])
-        ),
+        "baseline": conf.split_lines(_remove_unsupported_directives("\n".join(params["baseline"]), params["since"])),
         "files": [
             {**file, "absent": file["absent"] or (file["unless_container"] and kernel.is_container())}
             for file in params["files"]
@@ -79,10 +74,10 @@ def _add_packaged_modules(text: str) -> str:
 
 def _remove_unsupported_directives(text, since):
     """Return the configuration without directives that the installed version does not support."""
-    names = [name for name in since if redis_conf.get_directive_value(text, name) is not None]
-    if not names or not redis_server.is_redis_installed():
+    names = [name for name in since if conf.get_directive_value(text, name) is not None]
+    if not names or not client.is_redis_installed():
         return text
-    installed = redis_server.parse_major_minor_version(redis_server.read_version(redis_server.BINARY))
-    return redis_conf.remove_directives(
-        text, [name for name in names if installed < redis_server.parse_major_minor_version(since[name])]
+    installed = client.parse_major_minor_version(client.read_version(client.BINARY))
+    return conf.remove_directives(
+        text, [name for name in names if installed < client.parse_major_minor_version(since[name])]
     )

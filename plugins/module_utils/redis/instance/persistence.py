@@ -3,16 +3,14 @@
 import contextlib
 import pwd
 
-from ansible_collections.cistern.core.plugins.module_utils.host import fs, logs, systemd
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected
-from ansible_collections.cistern.core.plugins.module_utils.host.files import read_file_states
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import data_files, flavors
-from ansible_collections.cistern.core.plugins.module_utils.redis import include as redis_include
-from ansible_collections.cistern.core.plugins.module_utils.redis import temporary_server as redis_shadow
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Settings
+from ...host import fs, logs, systemd
+from ...host.codes import strip_error_code
+from ...host.errors import ConfigRejected
+from ...host.files import read_file_states
+from .. import client as redis_server
+from .. import conf as redis_conf
+from .. import data_files, flavors, include, temporary_server
+from .contract import Have, Settings
 
 # Makes a server without persistence save at shutdown. The unusual value identifies it after an interrupted run.
 TEMPORARY_SAVE_POINT = "999999999 1"
@@ -108,10 +106,10 @@ def _detect_persistence_format(settings):
 
 def _read_data_directives(text):
     """Parse only the data-related directives of a redis.conf that is invalid as a whole. Return None on failure."""
-    text = "\n".join(line for _path, _number, line in redis_include.iter_lines_with_location("", text or ""))
+    text = "\n".join(line for _path, _number, line in include.iter_lines_with_location("", text or ""))
     lines = redis_conf.select_directives(text, DATA_DIRECTIVES)
     with contextlib.suppress(ConfigRejected):
-        return redis_shadow.parse_settings(lines) if lines else None
+        return temporary_server.parse_settings(lines) if lines else None
     return None
 
 

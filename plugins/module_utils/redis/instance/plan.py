@@ -1,15 +1,13 @@
 """Plan the changes that make a Redis instance match the inventory. Does no I/O."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host import files, kernel, secrets
-from ansible_collections.cistern.core.plugins.module_utils.host.contract import WantedFile
-from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
-from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import access as redis_access
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import endpoint_change
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import replication as redis_roles
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Settings, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.persistence import needs_aof_rewrite
+from ...host import files, kernel, secrets
+from ...host.contract import WantedFile
+from .. import acl_file
+from .. import conf as redis_conf
+from .. import users as redis_users
+from . import access, endpoint_change, replication
+from .contract import Have, Settings, Step, Want
+from .persistence import needs_aof_rewrite
 
 # Always changed at runtime. After a change in the file and a restart, the server would load an empty AOF.
 APPEND_ONLY = "appendonly"
@@ -80,7 +78,7 @@ def _plan_config_file(want: Want, have: Have) -> list[Step]:
     """Return the step that writes redis.conf, or []. Files are compared by their parsed settings."""
     attributes = files.list_differences({**want["conf"], "content": None}, have["files"].get(want["conf"]["path"]))
     same = have["on_disk"] is not None and not diff_settings(have["wanted"], have["on_disk"], want["aliases"])
-    primary = redis_roles.select_primary_to_replicate(want, have)
+    primary = replication.select_primary_to_replicate(want, have)
     if have["wrong_default"] or _lacks_supervised(want, have) or (primary is not None and primary != have["replicaof"]):
         same = False
     step: Step = {"do": "write", "path": want["conf"]["path"]}
@@ -106,10 +104,10 @@ def _plan_start(want: Want, have: Have, conf: list[Step]) -> list[Step]:
     if not have["version"]:
         return steps + start + enable
     if have["acl_default"]:
-        redis_acl_file.validate_default_user_password(have["acl_file"], have["acl_default"], want["password"])
+        acl_file.validate_default_user_password(have["acl_file"], have["acl_default"], want["password"])
     before = have["current"][APPEND_ONLY]
     after = have["wanted"][APPEND_ONLY]
-    users = redis_access.plan_acl_file_update(have) if have["acl_file"] else []
+    users = access.plan_acl_file_update(have) if have["acl_file"] else []
     if have["stored"] and before != after:
         # The data is in the old persistence format. Start with the old value, then switch at runtime.
         write: Step = conf[0] if conf else {"do": "write", "path": want["conf"]["path"]}
@@ -119,7 +117,7 @@ def _plan_start(want: Want, have: Have, conf: list[Step]) -> list[Step]:
 
 def _plan_live_changes(want: Want, have: Have, running: Settings, conf: list[Step]) -> list[Step]:
     drift = diff_settings(have["wanted"], running, want["aliases"])
-    steps = redis_access.plan_steps_before_tls_change(want, have, running, drift)
+    steps = access.plan_steps_before_tls_change(want, have, running, drift)
     live = {
         name: pair
         for name, pair in drift.items()
@@ -141,8 +139,8 @@ def _plan_live_changes(want: Want, have: Have, running: Settings, conf: list[Ste
         # Once the file is written, a crash or reboot would replay the AOF with it.
         steps.append({"do": "rewrite aof"})
     steps += (
-        redis_access.plan_acl_and_password_changes(want, have, running, drift)
-        + redis_roles.plan_attach_to_primary(want, have)
+        access.plan_acl_and_password_changes(want, have, running, drift)
+        + replication.plan_attach_to_primary(want, have)
         + conf
     )
     steps += endpoint_change.plan_replica_reconnect(want, have)
@@ -205,7 +203,7 @@ def _plan_restart(want: Want, have: Have, running: Settings, drift) -> list[Step
     if not want["restart"]:
         return [{"do": "report", "unit": want["unit"], "why": why}]
     restart: Step = {"do": "restart", "unit": want["unit"], "why": why}
-    if redis_roles.needs_switchover(want, have):
+    if replication.needs_switchover(want, have):
         return [{"do": "switch over"}, restart]
     is_primary = not have["state"] or have["state"]["role"] == "primary"
     if is_primary and have["keys"] and running["save"] == "" and running[APPEND_ONLY] == "no":

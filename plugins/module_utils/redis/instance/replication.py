@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Step, Want
+from ...host.codes import strip_error_code
+from ...host.errors import Refused
+from .. import modes, topology
+from .contract import Have, Step, Want
 
 
 def select_primary_to_replicate(want: Want, have: Have) -> str | None:
@@ -24,7 +23,7 @@ def select_primary_to_replicate(want: Want, have: Have) -> str | None:
             # No failover has happened, and the Sentinels are waiting for this instance. Start it as configured.
             return None
         raise Refused(f"{decision.why}. Nothing was changed on this host; rerun once this is resolved.")
-    if not is_running and decision.why == redis_topology.NEW_DEPLOYMENT and have["replicaof"] is not None:
+    if not is_running and decision.why == topology.NEW_DEPLOYMENT and have["replicaof"] is not None:
         # The configuration files record the previous roles. Do not start a second primary, though.
         initial = have["seen"]["nodes"].get(str(decision.primary)) if have["seen"] else None
         return decision.primary if initial and initial["answers"] and not have["replicaof"] else None

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import Risk
-from ansible_collections.cistern.core.plugins.module_utils.redis import data_sets, modes, tls, topology
-from ansible_collections.cistern.core.plugins.module_utils.redis.data_sets import DataSet, Newest
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import replication
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard import state as start_guard
+from ...host.errors import Refused
+from ...host.safety import Risk
+from .. import data_sets, modes, tls, topology
+from ..data_sets import DataSet, Newest
+from ..start_guard import state as start_guard
+from . import replication
+from .contract import Have, Step, Want
 
 
 def find_risks_of_starting_server(_step: Step, want: Want, have: Have):

@@ -3,11 +3,8 @@
 import contextlib
 import re
 
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import commands
-from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import include as redis_include
+from ...host.errors import Refused
+from .. import client, commands, conf, include
 
 
 class Unmanageable(Refused):
@@ -21,9 +18,9 @@ def find_renamed_commands(path, text) -> dict[str, str]:
     """
     return {
         arguments[0].upper(): f"{file} line {number}"
-        for file, number, line in redis_include.iter_lines_with_location(path, text)
+        for file, number, line in include.iter_lines_with_location(path, text)
         if "rename-command" in line.lower()
-        for name, arguments, _line in redis_conf.parse_directives(line)
+        for name, arguments, _line in conf.parse_directives(line)
         if name == "rename-command" and arguments and arguments[0].lower() in commands.MANAGEMENT
     }
 
@@ -37,7 +34,7 @@ def fail_on_renamed_commands(unit, renamed, link):
     try:
         yield
         missing = [name for name in renamed if link.client.execute_command("COMMAND", "INFO", name) == [None]]
-    except (redis_server.RedisError, redis_server.WrongPassword) as error:
+    except (client.RedisError, client.WrongPassword) as error:
         if not (match := re.search(r"unknown command [`'](\w+)", str(error))):
             raise
         missing = sorted({match[1].upper(), *renamed})

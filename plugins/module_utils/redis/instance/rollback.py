@@ -8,14 +8,14 @@ import contextlib
 import json
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.host import files, fs, systemd
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
-from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import data_files, modules
-from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import STARTUP_DIRECTIVES, diff_settings
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.setting_risks import get_settings_after_change
+from ...host import files, fs, systemd
+from ...host.codes import strip_error_code
+from .. import conf as redis_conf
+from .. import data_files, modules
+from .. import users as redis_users
+from .contract import Have, Want
+from .plan import STARTUP_DIRECTIVES, diff_settings
+from .setting_risks import get_settings_after_change
 
 # CONFIG GET joins the arguments of these directives with spaces.
 MULTIPLE_ARGUMENTS = (

@@ -2,12 +2,12 @@
 
 import math
 
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_redis_size, format_size
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import Risk
-from ansible_collections.cistern.core.plugins.module_utils.redis import data_files, modes, modules
-from ansible_collections.cistern.core.plugins.module_utils.redis.client import parse_major_minor_version
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Settings, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.persistence import TEMPORARY_SAVE_POINT
+from ...host.formatting import format_redis_size, format_size
+from ...host.safety import Risk
+from .. import data_files, modes, modules
+from ..client import parse_major_minor_version
+from .contract import Have, Settings, Step, Want
+from .persistence import TEMPORARY_SAVE_POINT
 
 # A server counts as full from this share of maxmemory. Eviction keeps a cache slightly below its limit.
 FULL_RATIO = 0.9

@@ -3,8 +3,8 @@
 import socket
 from concurrent.futures import ThreadPoolExecutor
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.contract import Have, Want
+from .. import tls
+from .contract import Have, Want
 
 # The connection timeout, long enough for a busy host on the same network.
 CONNECT_TIMEOUT_SECONDS = 3
@@ -17,7 +17,7 @@ def check_tls_ports(want: Want, have: Have) -> list[str]:
     port yet.
     """
     running, deployment = have["running"] or {}, want["deployment"]
-    if redis_tls.detect_tls_migration_level(running) != "both" or str(want["port"]) != running["tls-port"]:
+    if tls.detect_tls_migration_level(running) != "both" or str(want["port"]) != running["tls-port"]:
         return []
     others = [node for node in deployment["nodes"] if "other" in node] if deployment else []
     with ThreadPoolExecutor(max_workers=16) as pool:

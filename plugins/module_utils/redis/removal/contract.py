@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.contract import UnitState
-from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment, NodeState
-from ansible_collections.cistern.core.plugins.module_utils.redis.data_files import DataFiles
-from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Decision
+from ...host.contract import UnitState
+from ..contract import Deployment, NodeState
+from ..data_files import DataFiles
+from ..topology import Decision
 
 
 class Want(typing.TypedDict):

@@ -5,10 +5,10 @@ from __future__ import annotations
 import shlex
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, Risk
-from ansible_collections.cistern.core.plugins.module_utils.redis import data_files, data_sets
-from ansible_collections.cistern.core.plugins.module_utils.redis.contract import NodeState
-from ansible_collections.cistern.core.plugins.module_utils.redis.removal.contract import Have, Step, Want
+from ...host.safety import HARMLESS, Effect, Hazard, Risk
+from .. import data_files, data_sets
+from ..contract import NodeState
+from .contract import Have, Step, Want
 
 
 def describe_data_missing_on_primary(have: Have) -> str:

@@ -6,19 +6,17 @@ import contextlib
 import glob
 import os
 
-from ansible_collections.cistern.core.plugins.module_utils.host import files, fs, systemd
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import data_files, flavors, modes
-from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
-from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import select_reachable_nodes
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import ERRORS, Nodes
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import parse_pairs
-from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment, Node, NodeState
-from ansible_collections.cistern.core.plugins.module_utils.redis.removal.contract import Have, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf as sentinel_conf
+from ...host import files, fs, systemd
+from ...host.errors import Refused
+from .. import client as redis_server
+from .. import conf as redis_conf
+from .. import data_files, flavors, modes, tls, topology
+from ..cluster.cluster_state import select_reachable_nodes
+from ..cluster.observe import ERRORS, Nodes
+from ..connection import parse_pairs
+from ..contract import Deployment, Node, NodeState
+from ..sentinel import conf as sentinel_conf
+from .contract import Have, Want
 
 FILE_NAMES = {
     "dbfilename": "dump.rdb",
@@ -69,7 +67,7 @@ def read_state_before_removal(want: Want) -> Have:
         have["data"] = [each for each in have["data"] if each != path]
         have["primary"] = _query_shard_primary(want["deployment"], passwords, view.get("id"))
     elif want["deployment"]:
-        seen, decision = redis_topology.wait_for_primary(
+        seen, decision = topology.wait_for_primary(
             lambda: _query_instances_and_sentinels(want["deployment"], passwords, want["sentinel_passwords"]),
             want["deployment"],
         )
@@ -86,7 +84,7 @@ def read_state_before_removal(want: Want) -> Have:
 def _query_min_replicas_to_write(endpoint: str, passwords) -> int:
     """Return the setting, or 0 if min-replicas-max-lag is 0, which disables it (redis.conf)."""
     address, port = endpoint.rsplit(" ", 1)
-    client = redis_server.connect_remote(address, port, passwords, redis_topology.TIMEOUT)
+    client = redis_server.connect_remote(address, port, passwords, topology.TIMEOUT)
     settings = parse_pairs(client.execute_command("CONFIG", "GET", "min-replicas-*"))
     return int(settings["min-replicas-to-write"]) if int(settings["min-replicas-max-lag"]) else 0
 
@@ -121,7 +119,7 @@ def connect_to_local_instance(want: Want):
 
 def _query_local_instance_state(want: Want) -> NodeState | None:
     try:
-        return redis_topology.parse_node_state(connect_to_local_instance(want).info())
+        return topology.parse_node_state(connect_to_local_instance(want).info())
     except ERRORS:
         return None
 
@@ -137,14 +135,14 @@ def _query_shard_primary(deployment, passwords, own_id) -> NodeState | None:
     primaries = {knows[name]["of"] or name for name in own} & {name for name, each in knows.items() if each["slots"]}
     for endpoint, view in views.items():
         if view["id"] in primaries:
-            return redis_topology.parse_node_state(nodes.client(endpoint).info())
+            return topology.parse_node_state(nodes.client(endpoint).info())
     return NO_PRIMARY if primaries else None
 
 
 def _refuse_during_tls_migration(deployment: Deployment, conf):
     """Raise Refused if the deployment is switching TLS on or off, because its ports may differ from the inventory."""
     names = ("port", "tls-port", "tls-cert-file", "tls-replication", "tls-cluster")
-    present = redis_tls.detect_tls_migration_level(
+    present = tls.detect_tls_migration_level(
         {name: redis_conf.get_directive_value(conf, name, "0") for name in names} if conf else {}
     )
     if present and present != deployment.get("tls", present):
@@ -162,7 +160,7 @@ def _query_instances_and_sentinels(deployment: Deployment, passwords, sentinel_p
         "me": None,
         "nodes": [*deployment["nodes"], _build_local_instance_entry(deployment)],
     }
-    return redis_topology.query_deployment_state(whole, passwords, sentinel_passwords)
+    return topology.query_deployment_state(whole, passwords, sentinel_passwords)
 
 
 def wait_for_aof_rewrite_before_stop(want: Want) -> None:

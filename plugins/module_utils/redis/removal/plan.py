@@ -1,9 +1,9 @@
 """Plan the removal of a Redis server or Sentinel from the module options (`want`) and its observed state (`have`)."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.removal.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.removal.hazards import describe_data_missing_on_primary
+from ...host.errors import Refused
+from ..cluster import slots
+from .contract import Have, Step, Want
+from .hazards import describe_data_missing_on_primary
 
 ACTIONS = {
     "save": "[REDIS_SAVE_SNAPSHOT] save a snapshot of",
@@ -34,7 +34,7 @@ def plan_server_removal(want: Want, have: Have) -> list[Step]:
         )
     if have["serves"]:
         raise Refused(
-            f"[CLUSTER_NODE_HAS_SLOTS] This node still serves {redis_slots.format_ranges(have['serves'])} of "
+            f"[CLUSTER_NODE_HAS_SLOTS] This node still serves {slots.format_ranges(have['serves'])} of "
             f"{want['deployment']['name']}. Nothing was removed; rerun to migrate the slots first."
         )
     steps: list[Step] = []

@@ -7,24 +7,16 @@ import os
 import time
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host import fs
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, LosesData, Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.quoting import format_extra_variable
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
-from ansible_collections.cistern.core.plugins.module_utils.redis import value
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore import observe as restore_observe
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.contract import Have, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.plan import (
-    DOWN_AFTER_OFFSET_MS,
-    LAG,
-    MIN_REPLICAS_OFFSET,
-    REPLICAS,
-    describe_step,
-    validate_backup_fits_server,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.server import (
+from ...host import fs
+from ...host.codes import add_default_error_code
+from ...host.errors import Failed, LosesData, Refused
+from ...host.quoting import format_extra_variable
+from .. import client as redis_server
+from .. import topology, value
+from . import observe
+from .contract import Have, Want
+from .plan import DOWN_AFTER_OFFSET_MS, LAG, MIN_REPLICAS_OFFSET, REPLICAS, describe_step, validate_backup_fits_server
+from .server import (
     ADDRESS,
     DUMP,
     TemporaryServer,
@@ -133,7 +125,7 @@ class Restore:
             except ERRORS as error:
                 failures.append(str(error))
         if not failures:
-            restore_observe.delete_journal(self.programs.state)
+            observe.delete_journal(self.programs.state)
         return failures
 
     def _get_client(self, endpoint):
@@ -188,9 +180,9 @@ class Restore:
         self._set_sentinel_down_after(step["endpoint"], step["to"])
 
     def _set_sentinel_down_after(self, endpoint, value):
-        name = redis_topology.get_monitor_name(self.servers.deployment)
+        name = topology.get_monitor_name(self.servers.deployment)
         if value < DOWN_AFTER_OFFSET_MS:
-            restore_observe.wait_for_primary_role(self.servers, endpoint)
+            observe.wait_for_primary_role(self.servers, endpoint)
         self.servers.run_sentinel_command(endpoint, "SET", name, "down-after-milliseconds", value)
 
     def block_writes(self, step):
@@ -205,7 +197,7 @@ class Restore:
 
     def unblock_writes(self, step):
         # New writes follow, so a later restore must take its own rollback backup.
-        restore_observe.delete_journal(self.programs.state)
+        observe.delete_journal(self.programs.state)
         # A role change may have written the temporary value to redis.conf.
         self.servers.execute_transaction(self.me, ["CONFIG", "SET", REPLICAS, step["to"]], ["CONFIG", "REWRITE"])
 
@@ -218,9 +210,7 @@ class Restore:
             self.way_back = self.way_back or saved
             option = format_extra_variable("redis_restore_to", saved)
             self.report(f"[RESTORE_ROLLBACK_POINT] to undo this restore, use {option}")
-        restore_observe.write_journal(
-            self.programs.state, {"snapshot": self.want["snapshot"]["id"], "way_back": self.way_back}
-        )
+        observe.write_journal(self.programs.state, {"snapshot": self.want["snapshot"]["id"], "way_back": self.way_back})
 
     def _back_up_current_data(self, client):
         """Back up the server's current data to the repository, and return the backup ID."""
@@ -276,7 +266,7 @@ class Restore:
 
     def wait_for_replicas_and_persist(self, _step):
         deployment = self.servers.deployment
-        redis_topology.wait_until_replicas_in_sync(
+        topology.wait_until_replicas_in_sync(
             self.servers.query_deployment_state, {**deployment, "me": None}, self.me, TOTAL_TIMEOUT_SECONDS
         )
         for endpoint in self.servers.hosts:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment, View
+from ..contract import Deployment, View
 
 
 class Want(typing.TypedDict):

@@ -1,7 +1,7 @@
 """Declare which steps of a Redis restore can lose data or block writes. For Redis Cluster, see shards/plan.py."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.quoting import format_extra_variable
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, Risk
+from ...host.quoting import format_extra_variable
+from ...host.safety import HARMLESS, Effect, Hazard, Risk
 
 SAVED_FIRST = "The current data is saved to the repository first."
 UNBLOCKED = "Writes are allowed again after success and after a rollback; a rerun finishes an interrupted restore."

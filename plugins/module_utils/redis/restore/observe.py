@@ -4,11 +4,10 @@ import json
 import os
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import fs
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import parse_pairs
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.contract import Have, Journal
+from ...host import fs
+from .. import client, topology
+from ..connection import parse_pairs
+from .contract import Have, Journal
 
 JOURNAL = "journal.json"
 # Sentinel refreshes a primary's role every 10 s.
@@ -21,16 +20,14 @@ def read_state_before_restore(servers, me, state, seconds=30) -> Have:
     `servers` holds the connections to the instances and Sentinels, `me` is the local endpoint, and `state` is the
     directory in which an interrupted restore saved its progress.
     """
-    seen, decision = redis_topology.wait_for_primary(servers.query_deployment_state, servers.deployment, seconds)
+    seen, decision = topology.wait_for_primary(servers.query_deployment_state, servers.deployment, seconds)
     local = seen["nodes"][me]
     return {
         **seen,
         "primary": decision.primary,
         "settled": decision.settled,
         "why": decision.why,
-        "settings": redis_server.read_running_settings(servers.connect(me, redis_topology.TIMEOUT))
-        if local["answers"]
-        else {},
+        "settings": client.read_running_settings(servers.connect(me, topology.TIMEOUT)) if local["answers"] else {},
         "timeout": {endpoint: _read_sentinel_down_after(servers, endpoint) for endpoint in seen["sentinels"]},
         "journal": read_journal(state),
     }
@@ -39,9 +36,9 @@ def read_state_before_restore(servers, me, state, seconds=30) -> Have:
 def _read_sentinel_down_after(servers, endpoint):
     try:
         master = parse_pairs(
-            servers.run_sentinel_command(endpoint, "MASTER", redis_topology.get_monitor_name(servers.deployment))
+            servers.run_sentinel_command(endpoint, "MASTER", topology.get_monitor_name(servers.deployment))
         )
-    except (redis_server.RedisError, redis_server.WrongPassword, OSError):
+    except (client.RedisError, client.WrongPassword, OSError):
         return None
     return int(master["down-after-milliseconds"])
 
@@ -55,7 +52,7 @@ def wait_for_primary_role(servers, endpoint):
     until = time.monotonic() + ROLE_REFRESH_TIMEOUT_SECONDS
     while (
         parse_pairs(
-            servers.run_sentinel_command(endpoint, "MASTER", redis_topology.get_monitor_name(servers.deployment))
+            servers.run_sentinel_command(endpoint, "MASTER", topology.get_monitor_name(servers.deployment))
         ).get("role-reported")
         == "slave"
     ):

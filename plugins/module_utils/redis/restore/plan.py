@@ -16,11 +16,11 @@ The next run completes the restore. The journal prevents it from using partially
 
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import safety
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.hazards import STEP_HAZARDS
+from ...host import safety
+from ...host.errors import Refused
+from .. import topology
+from .contract import Have, Step, Want
+from .hazards import STEP_HAZARDS
 
 REPLICAS, LAG = "min-replicas-to-write", "min-replicas-max-lag"
 # Offsets for min-replicas-to-write and down-after-milliseconds, larger than any real value.
@@ -76,11 +76,11 @@ def _require_healthy_deployment(want: Want, have: Have, me):
     deployment = want["deployment"]
     if not have["settled"]:
         raise Refused(have["why"])
-    problems = redis_topology.find_replication_problems(deployment, have, me)
+    problems = topology.find_replication_problems(deployment, have, me)
     if problems:
         raise Refused("; ".join(problems))
     for endpoint, state in have["sentinels"].items():
-        host = next(each["host"] for each in deployment["sentinels"] if redis_topology.get_endpoint(each) == endpoint)
+        host = next(each["host"] for each in deployment["sentinels"] if topology.get_endpoint(each) == endpoint)
         if not state["answers"]:
             raise Refused(
                 f"[RESTORE_SENTINEL_UNREACHABLE] the Sentinel on {host} is unreachable ({state['why']}) and could "

@@ -6,10 +6,10 @@ import re
 import socket
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import fs, sandbox, secrets
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected, Failed, Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import launcher, modules, temporary_server
+from ...host import fs, sandbox, secrets
+from ...host.errors import ConfigRejected, Failed, Refused
+from .. import client as redis_server
+from .. import launcher, modules, temporary_server
 
 DUMP = "dump.rdb"
 ADDRESS = "127.0.0.1"

@@ -3,20 +3,15 @@
 import re
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, fs, systemd, unit_start
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
-from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
-from ansible_collections.cistern.core.plugins.module_utils.redis.client import Link
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf, logins
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.forget import reset_monitor
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.observe import (
-    check_quorum,
-    connect_to_local_sentinel,
-    query_instances_and_sentinels,
-)
+from ...host import certificate, files, fs, systemd, unit_start
+from .. import client as redis_server
+from .. import conf as redis_conf
+from .. import topology, users
+from ..client import Link
+from . import conf, logins
+from .contract import Have, Step, Want
+from .forget import reset_monitor
+from .observe import check_quorum, connect_to_local_sentinel, query_instances_and_sentinels
 
 # Suffix of the copy of a drop-in that a rollback restores. systemd reads only *.conf.
 PREVIOUS = ".previous"
@@ -56,9 +51,9 @@ def apply_sentinel_step(step: Step, want: Want, have: Have, link: Link):
         # The role has already installed it.
         pass
     elif do == "make password":
-        redis_users.apply_acl_user_step(step, want["users"], None)
+        users.apply_acl_user_step(step, want["users"], None)
     elif do in ("user", "remove user"):
-        redis_users.apply_acl_user_step(step, want["users"], link.client)
+        users.apply_acl_user_step(step, want["users"], link.client)
         link.client.execute_command("SENTINEL", "FLUSHCONFIG")
     elif do in logins.STEPS:
         logins.apply_step(step, want, have, link.client)
@@ -93,7 +88,7 @@ def _forget_removed_replicas_and_sentinels(step: Step, want: Want, have: Have, l
     seen = query_instances_and_sentinels(want, deployment)
     # Only connected members can be discovered again.
     replicas = {*seen["nodes"][have["primaries"][step["name"]]].get("replicas", [])} & {*seen["nodes"]}
-    own = redis_topology.normalize_endpoint(have["own"]["announce-ip"], have["own"]["announce-port"])
+    own = topology.normalize_endpoint(have["own"]["announce-ip"], have["own"]["announce-port"])
     peers = {endpoint for endpoint, state in seen["sentinels"].items() if state["primary"]} - {want["me"], own}
     reset_monitor(link.client, step["name"], replicas, peers, step["endpoints"])
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.certificate import Certificate
-from ansible_collections.cistern.core.plugins.module_utils.host.contract import FoundFile, UnitState, WantedFile
-from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Node, User
+from ...host.certificate import Certificate
+from ...host.contract import FoundFile, UnitState, WantedFile
+from ..contract import Node, User
 
 
 class MonitoredDeployment(typing.TypedDict):

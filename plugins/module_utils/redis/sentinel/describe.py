@@ -1,14 +1,10 @@
 """Messages and diffs for the steps of a Sentinel, with secrets masked."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host import files, secrets
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import USER_MESSAGES
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf, logins
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Have, Reason, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import (
-    PASSWORD,
-    find_replicas_and_sentinels_not_in_inventory,
-    list_unmanaged_monitors,
-)
+from ...host import files, secrets
+from ..instance.describe import USER_MESSAGES
+from . import conf, logins
+from .contract import Have, Reason, Step, Want
+from .plan import PASSWORD, find_replicas_and_sentinels_not_in_inventory, list_unmanaged_monitors
 
 UNKNOWN_MEMBER = {
     "replica": "[SENTINEL_UNKNOWN_REPLICA] the Sentinel lists the replica",

@@ -1,28 +1,18 @@
 """Detect configuration drift and health problems of a Sentinel. Read-only."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate, safety, systemd
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import data_files
-from ansible_collections.cistern.core.plugins.module_utils.redis.client import Link
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import UNINSPECTED, LibraryMissing
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf, logins
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import observe as redis_sentinel_state
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import (
-    Have,
-    MonitoredDeployment,
-    Step,
-    Want,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.describe import list_operator_warnings
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.hazards import STEP_HAZARDS
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import (
-    list_monitors_to_query,
-    plan_sentinel_changes,
-)
+from ...host import certificate, safety, systemd
+from ...host.errors import Refused
+from .. import client, data_files
+from ..client import Link
+from ..connection import UNINSPECTED, LibraryMissing
+from ..instance import health as redis_health
+from . import conf, logins, observe
+from .contract import Have, MonitoredDeployment, Step, Want
+from .describe import list_operator_warnings
+from .hazards import STEP_HAZARDS
+from .plan import list_monitors_to_query, plan_sentinel_changes
 
-FAILURES = (Refused, redis_server.WrongPassword, redis_server.RedisError, OSError, RuntimeError)
+FAILURES = (Refused, client.WrongPassword, client.RedisError, OSError, RuntimeError)
 
 
 def detect_sentinel_drift(want: Want) -> dict:
@@ -34,7 +24,7 @@ def detect_sentinel_drift(want: Want) -> dict:
     try:
         if errors := data_files.check_directory_handover(want["files"]):
             raise Refused(*errors)
-        have = redis_sentinel_state.read_sentinel_state(want, redis_server.Link())
+        have = observe.read_sentinel_state(want, client.Link())
         client_renewal = (
             "" if have["unread"] else certificate.detect_client_certificate_from_old_ca(want["certificate"])
         )
@@ -68,11 +58,11 @@ def detect_sentinel_drift(want: Want) -> dict:
 
 def read_state_and_plan_changes(want: Want, link: Link) -> tuple[Have, list[Step]]:
     """Inspect the local Sentinel, and return its state and the steps that would make it match the inventory."""
-    have = redis_sentinel_state.read_sentinel_state(want, link)
+    have = observe.read_sentinel_state(want, link)
     names = sorted({*list_monitors_to_query(want, have), *have["blocked"]})
     if names:
         try:
-            redis_sentinel_state.look_up_current_primaries(want, have, names)
+            observe.look_up_current_primaries(want, have, names)
         except LibraryMissing:
             # In check mode, a new host does not have its packages yet. The plan then assumes the initial primaries.
             if not want["check"]:
@@ -92,7 +82,7 @@ def _has_replica_changed_address(have: Have, each: MonitoredDeployment) -> bool:
 
     That is assumed if the Sentinel lists a replica that is not in the inventory and lacks one that is.
     """
-    unknown = redis_sentinel_state.list_replicas_not_in_inventory(have, each)
+    unknown = observe.list_replicas_not_in_inventory(have, each)
     return bool(unknown) and len(have["knows"][each["name"]]["replica"]) - len(unknown) < len(each["nodes"]) - 1
 
 

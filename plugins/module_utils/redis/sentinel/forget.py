@@ -2,8 +2,8 @@
 
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import parse_pairs
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import observe as redis_sentinel_state
+from ..connection import parse_pairs
+from . import observe
 
 
 def reset_monitor(client, name, expected_replicas, expected_sentinels, unwanted, seconds=30):
@@ -39,7 +39,7 @@ def reset_monitor(client, name, expected_replicas, expected_sentinels, unwanted,
 def _read_primary(client, name):
     reported = parse_pairs(client.execute_command("SENTINEL", "MASTER", name))
     trouble = sorted(set(reported["flags"].split(",")) - {"master"})
-    return {"endpoint": redis_sentinel_state.parse_endpoint(reported), "trouble": trouble}
+    return {"endpoint": observe.parse_endpoint(reported), "trouble": trouble}
 
 
 def _find_problems_after_reset(client, name, primary, replicas, sentinels, unwanted):
@@ -51,9 +51,9 @@ def _find_problems_after_reset(client, name, primary, replicas, sentinels, unwan
         found, usable = set(), set()
         for entry in client.execute_command("SENTINEL", command, name):
             each = parse_pairs(entry)
-            found.add(redis_sentinel_state.parse_endpoint(each))
+            found.add(observe.parse_endpoint(each))
             if not {"s_down", "o_down", "disconnected"} & set(each["flags"].split(",")):
-                usable.add(redis_sentinel_state.parse_endpoint(each))
+                usable.add(observe.parse_endpoint(each))
         problems += [f"cannot reach the {kind} {endpoint}" for endpoint in sorted(set(expected) - usable)]
         problems += [f"still lists the {kind} {endpoint}" for endpoint in sorted(found & set(unwanted))]
     return problems

@@ -2,11 +2,11 @@
 
 import shlex
 
-from ansible_collections.cistern.core.plugins.module_utils.host.quoting import quote_yaml
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import HARMLESS, Effect, Hazard, Risk
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import list_unmanaged_monitors
+from ...host.quoting import quote_yaml
+from ...host.safety import HARMLESS, Effect, Hazard, Risk
+from . import conf
+from .contract import Have, Step, Want
+from .plan import list_unmanaged_monitors
 
 
 def _find_duplicate_monitor_risks(step: Step, want: Want, have: Have):

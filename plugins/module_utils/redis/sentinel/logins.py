@@ -12,15 +12,11 @@ import contextlib
 import typing
 from concurrent.futures import ThreadPoolExecutor
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import flavors, topology
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import (
-    ADMIN_USER,
-    LibraryMissing,
-    parse_pairs,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Have, Login, Peer, Step, Want
+from .. import client as redis_server
+from .. import flavors, topology
+from ..connection import ADMIN_USER, LibraryMissing, parse_pairs
+from . import conf
+from .contract import Have, Login, Peer, Step, Want
 
 DEFAULT = "default"
 # Values of Login["access"]

@@ -1,24 +1,16 @@
 """Observe the files, systemd unit, monitors and credentials of the local Sentinel. Read-only."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files, fs, systemd
-from ansible_collections.cistern.core.plugins.module_utils.host import names as host_names
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import flavors
-from ansible_collections.cistern.core.plugins.module_utils.redis import temporary_server as redis_shadow
-from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
-from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
-from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
-from ansible_collections.cistern.core.plugins.module_utils.redis.client import Link
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import ADMIN_USER, parse_pairs
-from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment, View
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf, logins
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import (
-    Have,
-    MonitoredDeployment,
-    Want,
-)
+from ...host import certificate, files, fs, systemd
+from ...host import names as host_names
+from ...host.codes import strip_error_code
+from .. import client as redis_server
+from .. import conf as redis_conf
+from .. import flavors, temporary_server, tls, topology, users
+from ..client import Link
+from ..connection import ADMIN_USER, parse_pairs
+from ..contract import Deployment, View
+from . import conf, logins
+from .contract import Have, MonitoredDeployment, Want
 
 
 def read_installed_version():
@@ -62,7 +54,7 @@ def read_sentinel_state(want: Want, link: Link) -> Have:
         "unknown": {},
         "stale": {},
         "uninspected": [],
-        "no_password": redis_users.list_users_needing_password_file(want["users"]),
+        "no_password": users.list_users_needing_password_file(want["users"]),
         "users": {},
         "users_running": {},
         "users_on_disk": True,
@@ -94,8 +86,8 @@ def read_sentinel_state(want: Want, link: Link) -> Have:
 def list_replicas_not_in_inventory(have: Have, each: MonitoredDeployment) -> list[str]:
     """Return the replica endpoints that the Sentinel lists but that belong to no instance in the inventory."""
     declared = {
-        *map(redis_topology.get_endpoint, each["nodes"]),
-        *redis_tls.map_tls_and_plaintext_endpoints_to_inventory(each["nodes"]),
+        *map(topology.get_endpoint, each["nodes"]),
+        *tls.map_tls_and_plaintext_endpoints_to_inventory(each["nodes"]),
     }
     return sorted({*have["knows"].get(each["name"], {}).get("replica", [])} - declared)
 
@@ -123,7 +115,7 @@ def _find_stale_replicas(want: Want, have: Have, each: MonitoredDeployment) -> l
 def query_instances_and_sentinels(want: Want, each: MonitoredDeployment) -> View:
     """Query all instances and Sentinels of a monitored deployment."""
     deployment: Deployment = {"name": each["name"], "me": None, "nodes": each["nodes"], "sentinels": each["sentinels"]}
-    return redis_topology.query_deployment_state(deployment, [each["password"]], _list_passwords(want))
+    return topology.query_deployment_state(deployment, [each["password"]], _list_passwords(want))
 
 
 def _list_passwords(want: Want) -> list[str]:
@@ -135,12 +127,12 @@ def _read_acl_user_rules(want: Want, have: Have, link: Link):
 
     The rules are normalized. "" means that a user is absent.
     """
-    in_file = redis_users.parse_users(have["text"] or "")
-    running = redis_users.read_users(link.client) if link.client else {}
-    names = redis_users.list_managed_users({*running, *in_file} - {ADMIN_USER}, want["users"])
-    rules = {("wanted", user["name"]): redis_users.build_rules(user) for user in want["users"]}
+    in_file = users.parse_users(have["text"] or "")
+    running = users.read_users(link.client) if link.client else {}
+    names = users.list_managed_users({*running, *in_file} - {ADMIN_USER}, want["users"])
+    rules = {("wanted", user["name"]): users.build_rules(user) for user in want["users"]}
     rules["wanted", logins.DEFAULT] = ["on", *logins.list_discovery_rules(have["version"])]
-    normalized = redis_shadow.normalize_sentinel_rules(
+    normalized = temporary_server.normalize_sentinel_rules(
         {**rules, **{("file", name): words for name, words in in_file.items()}}
     )
     if not link.client:
@@ -157,10 +149,10 @@ def _read_acl_user_rules(want: Want, have: Have, link: Link):
         have["users_on_disk"] &= normalized.get(("file", name)) == running.get(name)
     for name in names:
         wanted = normalized.get(("wanted", name), "") + (
-            redis_users.NO_PASSWORD_SUFFIX if name in have["no_password"] else ""
+            users.NO_PASSWORD_SUFFIX if name in have["no_password"] else ""
         )
-        have["users"][redis_users.KEY + name] = wanted
-        have["users_running"][redis_users.KEY + name] = (
+        have["users"][users.KEY + name] = wanted
+        have["users_running"][users.KEY + name] = (
             running.get(name, "") if is_comparable or name not in running else wanted
         )
         have["users_on_disk"] &= normalized.get(("file", name), "") == wanted
@@ -237,7 +229,7 @@ def list_replicas_or_sentinels(client, kind, name):
 
 
 def parse_endpoint(reported):
-    return redis_topology.normalize_endpoint(reported["ip"], reported["port"])
+    return topology.normalize_endpoint(reported["ip"], reported["port"])
 
 
 def _list_expected_endpoints(deployment):
@@ -256,7 +248,7 @@ def resolve_endpoints(endpoints):
     found, answers = set(), host_names.resolve_host_names([each["address"] for each in endpoints])
     for each in endpoints:
         resolved = answers[each["address"]]["addresses"]
-        found |= {redis_topology.normalize_endpoint(address, each["port"]) for address in [each["address"], *resolved]}
+        found |= {topology.normalize_endpoint(address, each["port"]) for address in [each["address"], *resolved]}
     return found
 
 
@@ -280,9 +272,9 @@ def look_up_current_primaries(want: Want, have: Have, names, seconds=30):
         nodes = list(dict.fromkeys([each["password"], each["auth_pass"], old_password]))
 
         def query_deployment_state(deployment=deployment, nodes=nodes):
-            return redis_topology.query_deployment_state(deployment, nodes, _list_passwords(want))
+            return topology.query_deployment_state(deployment, nodes, _list_passwords(want))
 
-        seen, decision = redis_topology.wait_for_primary(query_deployment_state, deployment, seconds)
+        seen, decision = topology.wait_for_primary(query_deployment_state, deployment, seconds)
         all_flags = [state["flags"] for state in seen["sentinels"].values()]
         if any("failover_in_progress" in each for each in all_flags):
             have["blocked"][each["name"]] = (

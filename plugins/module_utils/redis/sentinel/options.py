@@ -2,9 +2,9 @@
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate, files
-from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Want
+from ...host import certificate, files
+from .. import users
+from .contract import Want
 
 ENDPOINTS = {"type": "list", "elements": "dict", "required": True}
 FILE = {key: option for key, option in files.UNIT_OPTIONS.items() if key != "unless_container"}
@@ -35,7 +35,7 @@ SENTINEL = {
     },
     "retired": {"type": "list", "elements": "dict", "default": []},
     "certificate": {"type": "dict", "default": {}},
-    "users": {"type": "list", "elements": "dict", "default": [], "options": redis_users.OPTIONS},
+    "users": {"type": "list", "elements": "dict", "default": [], "options": users.OPTIONS},
 }
 
 

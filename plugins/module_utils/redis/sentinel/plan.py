@@ -6,20 +6,13 @@ while their login changes: all accept both logins, then all use the new one, the
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host import files
-from ansible_collections.cistern.core.plugins.module_utils.host.contract import WantedFile
-from ansible_collections.cistern.core.plugins.module_utils.redis import tls as redis_tls
-from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf, logins
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import (
-    Have,
-    Monitor,
-    MonitoredDeployment,
-    Reason,
-    Step,
-    Want,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.validation import validate_settings
+from ...host import files
+from ...host.contract import WantedFile
+from .. import tls
+from .. import users as redis_users
+from . import conf, logins
+from .contract import Have, Monitor, MonitoredDeployment, Reason, Step, Want
+from .validation import validate_settings
 
 # The `move` phase enables or disables TLS on one Sentinel at a time, so that clients can always reach one.
 PHASES = ("change", "rotate", "move", "restart", "reset", "finish", "forget")
@@ -300,7 +293,7 @@ def _plan_live_changes(want: Want, have: Have, wanted, at_start) -> list[Step]:
         monitor = have["monitors"].get(each["name"])
         moved = "tls-replication" not in at_start and conf.get_primary(
             monitor or {}
-        ) in redis_tls.map_tls_and_plaintext_endpoints_to_inventory(each["nodes"])
+        ) in tls.map_tls_and_plaintext_endpoints_to_inventory(each["nodes"])
         if moved and _can_add_monitor(each["name"], have):
             steps.append(_build_step("unmonitor", name=each["name"]))
             monitor = None
@@ -312,7 +305,7 @@ def _plan_live_changes(want: Want, have: Have, wanted, at_start) -> list[Step]:
             )
         elif each["name"] not in have["blocked"]:
             steps += _plan_monitor_settings(
-                each, monitor, redis_tls.MIGRATION_FAILOVER_TIMEOUT[:1] if "tls-replication" in at_start else ()
+                each, monitor, tls.MIGRATION_FAILOVER_TIMEOUT[:1] if "tls-replication" in at_start else ()
             )
     return steps
 

@@ -1,8 +1,8 @@
 """Reject settings with which a Sentinel cannot run. Does no I/O."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf, logins
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.contract import Have, Want
+from ...host.errors import Refused
+from . import conf, logins
+from .contract import Have, Want
 
 
 def validate_settings(want: Want, have: Have) -> None:

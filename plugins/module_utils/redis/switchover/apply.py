@@ -19,24 +19,14 @@ with Redis 6.0         from `close` on, the primary rejects writes until the nex
 import time
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
-from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.contract import Have, Step
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.observe import ERRORS, Servers
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.pause import (
-    LONG_PAUSE,
-    POLL_SECONDS,
-    TemporaryChanges,
-    build_config_commands,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import (
-    PING,
-    REPLICAS,
-    TEMPORARY_OFFSET,
-    describe_step,
-)
+from ...host.codes import add_default_error_code
+from ...host.errors import Failed, Refused
+from .. import topology
+from ..contract import Deployment
+from .contract import Have, Step
+from .observe import ERRORS, Servers
+from .pause import LONG_PAUSE, POLL_SECONDS, TemporaryChanges, build_config_commands
+from .plan import PING, REPLICAS, TEMPORARY_OFFSET, describe_step
 
 # Timeouts in seconds: for the Sentinels to agree, and for the replicas to synchronize.
 AGREEMENT_TIMEOUT_SECONDS, SYNC_TIMEOUT_SECONDS = 10, 60
@@ -113,9 +103,7 @@ class Run(TemporaryChanges):
 
     def fail_over(self, step):
         self.waiting, self.failover_deadline = step, time.monotonic() + FAILOVER_TIMEOUT_SECONDS
-        self.servers.run_sentinel_command(
-            step["by"], "FAILOVER", redis_topology.get_monitor_name(self.servers.deployment)
-        )
+        self.servers.run_sentinel_command(step["by"], "FAILOVER", topology.get_monitor_name(self.servers.deployment))
         self._wait_for_failover()
         if not self.new:
             raise Failed("[SWITCHOVER_ABORTED_BY_SENTINEL] the Sentinel aborted the failover; see its log")
@@ -245,8 +233,8 @@ class Run(TemporaryChanges):
         primary, until = self.new or self.old, time.monotonic() + SYNC_TIMEOUT_SECONDS
         while True:
             seen = self.servers.query_deployment_state()
-            decision = redis_topology.determine_primary(self.servers.deployment, seen)
-            problems = redis_topology.find_replication_problems(self.servers.deployment, seen, primary)
+            decision = topology.determine_primary(self.servers.deployment, seen)
+            problems = topology.find_replication_problems(self.servers.deployment, seen, primary)
             if decision.settled and decision.primary == primary and not problems:
                 return
             if time.monotonic() > until:

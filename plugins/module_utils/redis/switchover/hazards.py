@@ -1,16 +1,10 @@
 """Declare which steps of a Redis switchover can lose data or block writes, and assess their risks."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import (
-    HARMLESS,
-    Effect,
-    Hazard,
-    Risk,
-    refuse_unconfirmed_risks,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis import data_sets, modes, topology
-from ansible_collections.cistern.core.plugins.module_utils.redis.contract import NodeState
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.contract import Have, Step, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import plan_switchover
+from ...host.safety import HARMLESS, Effect, Hazard, Risk, refuse_unconfirmed_risks
+from .. import data_sets, modes, topology
+from ..contract import NodeState
+from .contract import Have, Step, Want
+from .plan import plan_switchover
 
 
 def plan_and_check_data_safety(want: Want, have: Have) -> list[Step]:

@@ -2,18 +2,13 @@
 
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import parse_pairs
-from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment, View
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.contract import Have, Step
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.hazards import plan_and_check_data_safety
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import (
-    LAG,
-    PING,
-    REPLICAS,
-    SentinelsNotReady,
-)
+from .. import client as redis_server
+from .. import topology
+from ..connection import parse_pairs
+from ..contract import Deployment, View
+from .contract import Have, Step
+from .hazards import plan_and_check_data_safety
+from .plan import LAG, PING, REPLICAS, SentinelsNotReady
 
 ERRORS = (redis_server.RedisError, redis_server.WrongPassword, OSError)
 
@@ -23,8 +18,8 @@ class Servers:
 
     def __init__(self, deployment: Deployment, passwords, sentinel_passwords):
         self.deployment: Deployment = {**deployment, "me": None}
-        self.hosts = redis_topology.map_endpoints_to_hosts(deployment)
-        self.sentinels = {redis_topology.get_endpoint(each): each["host"] for each in deployment["sentinels"]}
+        self.hosts = topology.map_endpoints_to_hosts(deployment)
+        self.sentinels = {topology.get_endpoint(each): each["host"] for each in deployment["sentinels"]}
         self._passwords = passwords
         self._sentinel_passwords = sentinel_passwords
         self._clients: dict = {}
@@ -48,7 +43,7 @@ class Servers:
 
     def _get_client(self, endpoint, sentinel=False):
         if endpoint not in self._clients:
-            self._clients[endpoint] = self.connect(endpoint, redis_topology.TIMEOUT, sentinel)
+            self._clients[endpoint] = self.connect(endpoint, topology.TIMEOUT, sentinel)
         return self._clients[endpoint]
 
     def connect(self, endpoint, seconds, sentinel=False):
@@ -72,7 +67,7 @@ class Servers:
         return self._call_with_retry(endpoint, False, lambda client: client.execute_command(*words))
 
     def query_instance_state(self, endpoint):
-        return redis_topology.parse_node_state(self._call_with_retry(endpoint, False, lambda client: client.info()))
+        return topology.parse_node_state(self._call_with_retry(endpoint, False, lambda client: client.info()))
 
     def execute_transaction(self, endpoint, *commands):
         """Run commands in one transaction, so that a killed run applies all or none. Raises the first error reply."""
@@ -91,14 +86,12 @@ class Servers:
         During a failover, the reply changes as soon as the Sentinel sees that a replica was promoted.
         """
         address = self.run_sentinel_command(
-            endpoint, "GET-MASTER-ADDR-BY-NAME", redis_topology.get_monitor_name(self.deployment)
+            endpoint, "GET-MASTER-ADDR-BY-NAME", topology.get_monitor_name(self.deployment)
         )
-        return redis_topology.normalize_endpoint(*address) if address else None
+        return topology.normalize_endpoint(*address) if address else None
 
     def query_sentinel_master(self, endpoint):
-        state = parse_pairs(
-            self.run_sentinel_command(endpoint, "MASTER", redis_topology.get_monitor_name(self.deployment))
-        )
+        state = parse_pairs(self.run_sentinel_command(endpoint, "MASTER", topology.get_monitor_name(self.deployment)))
         return {"flags": state["flags"], "failover_timeout": int(state["failover-timeout"]) / 1000}
 
     def list_known_replicas(self, endpoint):
@@ -108,12 +101,10 @@ class Servers:
         """
         known = [
             parse_pairs(each)
-            for each in self.run_sentinel_command(
-                endpoint, "REPLICAS", redis_topology.get_monitor_name(self.deployment)
-            )
+            for each in self.run_sentinel_command(endpoint, "REPLICAS", topology.get_monitor_name(self.deployment))
         ]
         return {
-            redis_topology.normalize_endpoint(each["ip"], each["port"]): {
+            topology.normalize_endpoint(each["ip"], each["port"]): {
                 "priority": int(each["slave-priority"]),
                 "age": int(each["info-refresh"]),
                 "flags": each["flags"].split(","),
@@ -124,11 +115,11 @@ class Servers:
     # -- The whole deployment
 
     def query_deployment_state(self) -> View:
-        return redis_topology.query_deployment_state(self.deployment, self._passwords, self._sentinel_passwords)
+        return topology.query_deployment_state(self.deployment, self._passwords, self._sentinel_passwords)
 
     def query_state_after_pending_failover(self, seconds=30) -> Have:
         """Return the state of all instances and Sentinels, after waiting up to `seconds` for any failover to finish."""
-        seen, decision = redis_topology.wait_for_primary(self.query_deployment_state, self.deployment, seconds)
+        seen, decision = topology.wait_for_primary(self.query_deployment_state, self.deployment, seconds)
         for endpoint, state in seen["nodes"].items():
             if state["answers"]:
                 # INFO reports the priority only for replicas.
@@ -145,7 +136,7 @@ class Servers:
         The result is {quorum, tilt, knows}. `quorum` is an error message, or "".
         """
         try:
-            self.run_sentinel_command(endpoint, "CKQUORUM", redis_topology.get_monitor_name(self.deployment))
+            self.run_sentinel_command(endpoint, "CKQUORUM", topology.get_monitor_name(self.deployment))
             quorum = ""
         except redis_server.RedisError as error:
             quorum = str(error)

@@ -3,15 +3,9 @@
 import time
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.contract import Have
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import (
-    LAG,
-    PING,
-    REPLICAS,
-    TEMPORARY_OFFSET,
-    supports_client_pause_write,
-)
+from ...host.errors import Failed
+from .contract import Have
+from .plan import LAG, PING, REPLICAS, TEMPORARY_OFFSET, supports_client_pause_write
 
 # Milliseconds. A pause also blocks Sentinel's messages, so the first one is too short to trigger failure detection.
 SHORT_PAUSE, LONG_PAUSE = 3000, 60000

@@ -1,11 +1,10 @@
 """Plan a switchover, or refuse it if it is unsafe. Does no I/O."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
-from ansible_collections.cistern.core.plugins.module_utils.redis.contract import Deployment
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.contract import Have, Step, Want
+from ...host.codes import add_default_error_code
+from ...host.errors import Refused
+from .. import modes, topology
+from ..contract import Deployment
+from .contract import Have, Step, Want
 
 # A switchover adds this offset to settings, so that a later run can recognize them and recover the original values. It
 # makes a replica the last choice (replica-priority), blocks writes (REPLICAS) and disables pings (PING).
@@ -20,7 +19,7 @@ class SentinelsNotReady(Refused):
 def plan_switchover(want: Want, have: Have) -> list[Step]:
     """Return the ordered steps of a switchover, or [] if the target is already primary and no cleanup is needed."""
     deployment, target, primary = want["deployment"], want["target"], have["primary"]
-    hosts = redis_topology.map_endpoints_to_hosts(deployment)
+    hosts = topology.map_endpoints_to_hosts(deployment)
     if target is not None and target not in hosts:
         raise Refused(
             f"[SWITCHOVER_UNKNOWN_TARGET] {target} is not an instance of {deployment['name']}; choose one of: "
@@ -37,7 +36,7 @@ def plan_switchover(want: Want, have: Have) -> list[Step]:
     if target == primary:
         return steps
     others = {endpoint: state for endpoint, state in have["nodes"].items() if endpoint not in recovering}
-    problems = redis_topology.find_replication_problems(
+    problems = topology.find_replication_problems(
         deployment, {"nodes": others, "sentinels": have["sentinels"]}, primary
     )
     if problems:
@@ -119,9 +118,7 @@ def _plan_with_sentinel(deployment: Deployment, target, have: Have, primary: str
 
 
 def _plan_without_sentinel(deployment: Deployment, target, have: Have, primary: str) -> list[Step]:
-    names = [
-        endpoint for endpoint in redis_topology.map_endpoints_to_hosts(deployment) if endpoint not in (primary, target)
-    ]
+    names = [endpoint for endpoint in topology.map_endpoints_to_hosts(deployment) if endpoint not in (primary, target)]
     others: list[Step] = [{"do": "follow", "endpoint": endpoint, "of": target} for endpoint in names]
     return [
         *_plan_write_pause(have, primary, [target]),
@@ -156,9 +153,9 @@ def _select_sentinel_to_run_failover(deployment: Deployment, have: Have, needed)
     It must have a quorum and list the replicas in `needed` as healthy. The Sentinel that runs a failover reports the
     new primary later than the others. Clients query the first Sentinel in the inventory, so the last one is preferred.
     """
-    hosts, problems = redis_topology.map_endpoints_to_hosts(deployment), []
+    hosts, problems = topology.map_endpoints_to_hosts(deployment), []
     for sentinel in reversed(deployment["sentinels"]):
-        endpoint = redis_topology.get_endpoint(sentinel)
+        endpoint = topology.get_endpoint(sentinel)
         state, name = have["sentinels"][endpoint], f"the Sentinel on {sentinel['host']}"
         unseen = [hosts[each] for each in needed if not _is_replica_healthy(state.get("knows", {}).get(each))]
         if not state["answers"]:

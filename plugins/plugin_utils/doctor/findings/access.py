@@ -1,12 +1,8 @@
 """Check the authentication, responsiveness and versions of Redis and Sentinel. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import flavors, modes
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
-    format_redis_cli,
-    join_names,
-    quote_shell_argument,
-)
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.services import NAMES
+from ....module_utils.redis import flavors, modes
+from ..context import format_redis_cli, join_names, quote_shell_argument
+from .services import NAMES
 
 PASSWORD_VARIABLES = {"redis": "redis_password", "sentinel": "redis_sentinel_password"}
 

@@ -1,13 +1,8 @@
 """Check an application's .env file and its connections to Redis. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.redis.topology import normalize_endpoint
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
-    format_port_test_command,
-    join_names,
-    quote_shell_argument,
-    split_endpoint,
-)
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.replication import find_primaries
+from ....module_utils.redis.topology import normalize_endpoint
+from ..context import format_port_test_command, join_names, quote_shell_argument, split_endpoint
+from .replication import find_primaries
 
 
 def collect_findings(case):

@@ -1,7 +1,7 @@
 """Check the groups of a Citus cluster with high availability: primaries, standbys, Patroni and etcd. Pure."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.groups import split_into_groups
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import join_names, quote_shell_argument
+from ...citus.groups import split_into_groups
+from ..context import join_names, quote_shell_argument
 
 
 def collect_findings(case):

@@ -1,13 +1,9 @@
 """Check the Citus nodes, the application's database connection and certificate expiry. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.citus import membership
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code, strip_error_code
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
-    format_duration,
-    format_port_test_command,
-    quote_shell_argument,
-)
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings import citus_ha
+from ....module_utils.citus import membership
+from ....module_utils.host.codes import extract_error_code, strip_error_code
+from ..context import format_duration, format_port_test_command, quote_shell_argument
+from . import citus_ha
 
 DAY = 86400
 

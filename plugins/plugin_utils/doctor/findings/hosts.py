@@ -1,11 +1,7 @@
 """Check hosts and their machines: reachability, kernel settings, memory, disks and clocks. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_size
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
-    format_duration,
-    format_percent,
-    quote_shell_argument,
-)
+from ....module_utils.host.formatting import format_size
+from ..context import format_duration, format_percent, quote_shell_argument
 
 # timedatectl fails if no NTP service is installed.
 ENABLE_NTP = "timedatectl set-ntp true || apt-get install systemd-timesyncd"

@@ -3,20 +3,13 @@
 import collections
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.claims.conflicts import normalize_ip
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import Endpoint
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import cluster_state
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
-    format_port_test_command,
-    format_redis_cli,
-    get_flavor,
-    join_names,
-    quote_shell_argument,
-)
+from ....module_utils.host.claims.conflicts import normalize_ip
+from ....module_utils.host.codes import strip_error_code
+from ....module_utils.host.endpoint import Endpoint
+from ....module_utils.host.errors import Refused
+from ....module_utils.redis import modes
+from ....module_utils.redis.cluster import cluster_state, slots
+from ..context import format_port_test_command, format_redis_cli, get_flavor, join_names, quote_shell_argument
 
 FAILURE_FLAGS = {"fail", "fail?"}
 # A reply on the cluster bus normally takes milliseconds.
@@ -130,7 +123,7 @@ def _check_nodes_missing_from_inventory(case, cluster):
         evidence = {
             "node": f"{each.id} at {each.endpoint}",
             "replica of": cluster.get_host_for_node_id(follows) if follows else "",
-            "slots": redis_slots.format_ranges(each.slots) if each.slots else "",
+            "slots": slots.format_ranges(each.slots) if each.slots else "",
         }
         # All nodes must forget it within a minute, or gossip adds it again. `redis-cli --cluster` would send the
         # password to the unknown node.

@@ -1,9 +1,9 @@
 """Check a Redis server's memory: maxmemory, eviction, fragmentation and swap. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_redis_size, format_size
-from ansible_collections.cistern.core.plugins.module_utils.redis import writes
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.setting_risks import FULL_RATIO
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import format_percent, format_redis_cli
+from ....module_utils.host.formatting import format_redis_size, format_size
+from ....module_utils.redis import writes
+from ....module_utils.redis.instance.setting_risks import FULL_RATIO
+from ..context import format_percent, format_redis_cli
 
 # Evictions between the two INFO samples that cause a finding.
 MIN_EVICTIONS = 1

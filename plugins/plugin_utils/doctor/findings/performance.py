@@ -1,12 +1,8 @@
 """Check a Redis server's performance: connections, slow commands, latency, CPU and hit rate. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_size
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
-    format_duration,
-    format_percent,
-    format_redis_cli,
-)
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.memory import suggest_maxmemory
+from ....module_utils.host.formatting import format_size
+from ..context import format_duration, format_percent, format_redis_cli
+from .memory import suggest_maxmemory
 
 
 def collect_findings(case):

@@ -1,11 +1,7 @@
 """Check a Redis server's persistence: snapshots, AOF and forks. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import writes
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
-    format_duration,
-    format_redis_cli,
-    quote_shell_argument,
-)
+from ....module_utils.redis import writes
+from ..context import format_duration, format_redis_cli, quote_shell_argument
 
 
 def collect_findings(case):

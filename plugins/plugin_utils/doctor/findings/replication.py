@@ -1,14 +1,10 @@
 """Check the replication of a deployment: primaries, links and replication lag. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_count, format_size
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes, writes
-from ansible_collections.cistern.core.plugins.module_utils.redis.topology import normalize_endpoint
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
-    format_duration,
-    format_redis_cli,
-    join_names,
-)
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.members import iter_redis_clusters
+from ....module_utils.host.formatting import format_count, format_size
+from ....module_utils.redis import modes, writes
+from ....module_utils.redis.topology import normalize_endpoint
+from ..context import format_duration, format_redis_cli, join_names
+from .members import iter_redis_clusters
 
 
 def collect_findings(case):

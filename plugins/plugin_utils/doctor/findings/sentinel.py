@@ -1,16 +1,10 @@
 """Check a deployment's Sentinels: quorum, agreement on the primary, and known members. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_count
-from ansible_collections.cistern.core.plugins.module_utils.redis import modes
-from ansible_collections.cistern.core.plugins.module_utils.redis.topology import get_monitor_name
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
-    format_port_test_command,
-    format_redis_cli,
-    join_names,
-    quote_shell_argument,
-    split_endpoint,
-)
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.replication import collect_redis_info_by_host
+from ....module_utils.host.formatting import format_count
+from ....module_utils.redis import modes
+from ....module_utils.redis.topology import get_monitor_name
+from ..context import format_port_test_command, format_redis_cli, join_names, quote_shell_argument, split_endpoint
+from .replication import collect_redis_info_by_host
 
 MIN_SENTINELS = 3
 

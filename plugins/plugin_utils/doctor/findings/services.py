@@ -1,8 +1,8 @@
 """Check the systemd units, sockets and configuration files of Redis, Sentinel and PostgreSQL. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_count
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import join_names, quote_shell_argument
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings import startup
+from ....module_utils.host.formatting import format_count
+from ..context import join_names, quote_shell_argument
+from . import startup
 
 # {code: summary} for a redis.conf that no temporary server has parsed.
 UNCHECKED = {

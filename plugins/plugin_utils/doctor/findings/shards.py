@@ -2,20 +2,11 @@
 
 import collections
 
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_count
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import placement
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
-    format_percent,
-    format_redis_cli,
-    join_names,
-    quote_shell_argument,
-)
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.members import (
-    get_expected_redis_instance,
-    is_redis_setting_enabled,
-    iter_redis_clusters,
-)
+from ....module_utils.host.formatting import format_count
+from ....module_utils.redis.cluster import placement
+from ....module_utils.redis.cluster import slots as redis_slots
+from ..context import format_percent, format_redis_cli, join_names, quote_shell_argument
+from .members import get_expected_redis_instance, is_redis_setting_enabled, iter_redis_clusters
 
 # These must be equal on all nodes, because they determine when a node fails and which commands are then rejected.
 SHARED_SETTINGS = ("cluster-node-timeout", "cluster-require-full-coverage")

@@ -1,8 +1,8 @@
 """Findings for a Redis server that `systemctl start` cannot start. Pure."""
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import data_files, modes
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import get_flavor, quote_shell_argument
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings import members, memory, replication
+from ....module_utils.redis import data_files, modes
+from ..context import get_flavor, quote_shell_argument
+from . import members, memory, replication
 
 
 def describe_failed_pre_start_check(case, host, blocked):

@@ -7,13 +7,9 @@ reported, because the playbooks would not accept it.
 import re
 from collections.abc import Iterator
 
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.context import (
-    Diagnosis,
-    Finding,
-    quote_shell_argument,
-)
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings.services import NAMES
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.packages import matches_pin
+from ...redis.packages import matches_pin
+from ..context import Diagnosis, Finding, quote_shell_argument
+from .services import NAMES
 
 
 def collect_findings(case: Diagnosis) -> Iterator[Finding]:

@@ -7,29 +7,18 @@ import os
 import time
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host import fs
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_default_error_code
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, LosesData, Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.quoting import format_extra_variable
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import cluster_state
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import ERRORS, Nodes
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore import observe as restore_observe
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.server import (
-    DUMP,
-    TemporaryServer,
-    has_data,
-    persist_data_to_disk,
-    require_loaded_modules,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import users
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.contract import Have, Journal, Want
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.plan import (
-    describe_step,
-    list_shard_backups,
-    plan_cluster_restore,
-    validate_backup_fits_maxmemory,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.send import Sender
+from ....host import fs
+from ....host.codes import add_default_error_code
+from ....host.errors import Failed, LosesData, Refused
+from ....host.quoting import format_extra_variable
+from ...cluster import cluster_state
+from ...cluster.observe import ERRORS, Nodes
+from .. import observe as restore_observe
+from ..server import DUMP, TemporaryServer, has_data, persist_data_to_disk, require_loaded_modules
+from . import users
+from .contract import Have, Journal, Want
+from .plan import describe_step, list_shard_backups, plan_cluster_restore, validate_backup_fits_maxmemory
+from .send import Sender
 
 # Seconds to wait for the replicas to synchronize.
 REPLICA_SYNC_TIMEOUT_SECONDS = 3600

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.contract import NodeView
+from ...cluster.contract import NodeView
 
 
 class Want(typing.TypedDict):

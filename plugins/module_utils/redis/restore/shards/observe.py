@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import cluster_state
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import Nodes
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore import observe as restore_observe
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import users
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.contract import Have
+from ... import client
+from ...cluster import cluster_state
+from ...cluster.observe import Nodes
+from .. import observe as restore_observe
+from . import users
+from .contract import Have
 
 
 def read_cluster_state_before_restore(nodes: Nodes, me: str, state: str) -> Have:
@@ -20,7 +20,7 @@ def read_cluster_state_before_restore(nodes: Nodes, me: str, state: str) -> Have
     return {
         "nodes": found["nodes"],
         "closed": any(users.is_write_blocked(nodes, endpoint) for endpoint in reachable),
-        "settings": redis_server.read_running_settings(nodes.client(me)) if me in reachable else {},
+        "settings": client.read_running_settings(nodes.client(me)) if me in reachable else {},
         # read_journal is typed for the journal of a non-cluster restore, but reads both kinds.
         "journal": restore_observe.read_journal(state),  # type: ignore[typeddict-item]
     }

@@ -17,18 +17,12 @@ from __future__ import annotations
 
 import typing
 
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.safety import (
-    HARMLESS,
-    Effect,
-    Hazard,
-    Risk,
-    refuse_unconfirmed_risks,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import cluster_state, gate
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore import hazards
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.contract import Have, Step, Want
+from ....host.errors import Refused
+from ....host.safety import HARMLESS, Effect, Hazard, Risk, refuse_unconfirmed_risks
+from ...cluster import cluster_state, gate
+from ...cluster import slots as redis_slots
+from .. import hazards
+from .contract import Have, Step, Want
 
 ALL_SLOTS = [f"0-{redis_slots.COUNT - 1}"]
 

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import time
 
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import value
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import cluster_state
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import Nodes
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.server import scan_keys_in_batches
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.users import USER
+from ....host.errors import Failed
+from ... import client as redis_server
+from ... import value
+from ...cluster import cluster_state
+from ...cluster import slots as redis_slots
+from ...cluster.observe import Nodes
+from ..server import scan_keys_in_batches
+from .users import USER
 
 # The idle timeout of MIGRATE in milliseconds.
 MIGRATE_TIMEOUT_MS = 60000

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import secrets
 
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.observe import Nodes
+from ...cluster.observe import Nodes
 
 # The only user that can write during a restore. If it is left behind, playbooks/redis.yml removes it.
 USER = "cistern-restore"
