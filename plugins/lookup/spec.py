@@ -37,6 +37,7 @@ import importlib  # noqa: E402 - ansible-test requires the documentation first
 
 from ansible.plugins.lookup import LookupBase  # noqa: E402 - see above
 
+from ..module_utils.host import records  # noqa: E402 - see above
 from ..plugin_utils.common import hostvars  # noqa: E402 - see above
 
 
@@ -47,4 +48,4 @@ class LookupModule(LookupBase):
     def _derive_spec(self, term, variables):
         role, part = term.split(".")
         model = importlib.import_module(f"ansible_collections.cistern.core.plugins.plugin_utils.model.{role}")
-        return model.SPECS[part](hostvars.resolve_host_variables(self._templar, variables, role))
+        return records.dump(model.SPECS[part](hostvars.resolve_host_variables(self._templar, variables, role)))

@@ -11,6 +11,7 @@ from ansible.module_utils.urls import open_url
 
 from ..module_utils.host import fs
 from ..module_utils.host.codes import add_context_to_message, add_default_error_code
+from ..module_utils.host.findings import Finding
 from ..module_utils.host.module import AnsibleModule, run_main
 
 DOCUMENTATION = r"""
@@ -89,8 +90,11 @@ def fetch_signing_key(source):
     for _request in range(MAX_REDIRECTS):
         if not url.lower().startswith(("https://", "http://") if source.get("fingerprints") else "https://"):
             raise Missing(
-                f"[APT_KEY_INSECURE] the key {source['key_url']} would come from {url!r}, without HTTPS. "
-                f"Set another key or its fingerprints in {source.get('variable')}"
+                Finding(
+                    "APT_KEY_INSECURE",
+                    f"the key {source['key_url']} would come from {url!r}, without HTTPS. "
+                    f"Set another key or its fingerprints in {source.get('variable')}",
+                )
             )
         try:
             return open_url(url, timeout=30, follow_redirects="none").read().decode("utf-8", "surrogateescape")
@@ -99,7 +103,9 @@ def fetch_signing_key(source):
             if not (isinstance(error, HTTPError) and error.code // 100 == 3 and error.headers["Location"]):
                 break
             url = urljoin(url, error.headers["Location"])
-    raise Missing(f"[APT_KEY_UNAVAILABLE] cannot download the key {source['key_url']} for {source['uri']}: {problem}")
+    raise Missing(
+        Finding("APT_KEY_UNAVAILABLE", f"cannot download the key {source['key_url']} for {source['uri']}: {problem}")
+    )
 
 
 def download_package_lists(directory, sources, keys):
@@ -180,14 +186,18 @@ def choose_version(options, package, sources):
     repositories = " and ".join(f"{source['uri']} ({source['suite']})" for source in sources)
     if found:
         raise Missing(
-            f"[APT_VERSION_UNAVAILABLE] {repositories} does not provide {name} version {prefix}; "
-            f"available: {', '.join(found)}"
+            Finding(
+                "APT_VERSION_UNAVAILABLE",
+                f"{repositories} does not provide {name} version {prefix}; available: {', '.join(found)}",
+            )
         )
     known = run_command("apt-cache", *options, "pkgnames", package["suggest_prefix"]).stdout.split()
     names = sorted(each for each in known if re.fullmatch(rf"{re.escape(package['suggest_prefix'])}[\d.-]*", each))
     raise Missing(
-        f"[APT_PACKAGE_UNAVAILABLE] {repositories} does not provide {name}; "
-        f"similar packages: {', '.join(names) or 'none'}"
+        Finding(
+            "APT_PACKAGE_UNAVAILABLE",
+            f"{repositories} does not provide {name}; similar packages: {', '.join(names) or 'none'}",
+        )
     )
 
 

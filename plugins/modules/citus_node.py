@@ -24,6 +24,7 @@ from ..module_utils.citus.nodes.plan import (
 from ..module_utils.host.codes import add_context_to_message, strip_error_code
 from ..module_utils.host.converge import fail_unless_converged, report_changed_on_failure
 from ..module_utils.host.errors import Failed, Refused
+from ..module_utils.host.findings import Finding
 from ..module_utils.host.module import AnsibleModule, run_main
 
 DOCUMENTATION = r"""
@@ -148,7 +149,9 @@ def wait_for_metadata_sync(connection, seconds=60):
     until = time.monotonic() + seconds
     while late := [name for name, node in cluster.read_nodes(connection).items() if _has_unsynced_metadata(node)]:
         if time.monotonic() > until:
-            raise Failed(f"[CITUS_METADATA_SYNC_TIMEOUT] metadata did not sync to {', '.join(late)} within {seconds} s")
+            raise Failed(
+                Finding("CITUS_METADATA_SYNC_TIMEOUT", f"metadata did not sync to {', '.join(late)} within {seconds} s")
+            )
         time.sleep(0.2)
 
 

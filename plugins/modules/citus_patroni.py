@@ -10,6 +10,7 @@ from ..module_utils.citus.server.options import NODE
 from ..module_utils.host import fs
 from ..module_utils.host.converge import report_changed_on_failure
 from ..module_utils.host.errors import Refused
+from ..module_utils.host.findings import Finding
 from ..module_utils.host.module import AnsibleModule, run_main
 
 DOCUMENTATION = r"""
@@ -69,13 +70,19 @@ def plan_switchover(want, have, candidate):
         return []
     if want["patroni"]["is_moving_shards"]:
         raise Refused(
-            "[CITUS_SHARD_MOVE_RUNNING] A switchover would abort the running shard move. Wait for the move to finish, "
-            "or cancel it with playbooks/citus_rebalance.yml -e citus_rebalance_stop=true"
+            Finding(
+                "CITUS_SHARD_MOVE_RUNNING",
+                "A switchover would abort the running shard move. Wait for the move to finish, "
+                "or cancel it with playbooks/citus_rebalance.yml -e citus_rebalance_stop=true",
+            )
         )
     if not group.candidates or (candidate and candidate not in group.candidates):
         raise Refused(
-            f"[CITUS_SWITCHOVER_NO_CANDIDATE] {host} has no up-to-date standby{f' named {candidate}' * bool(candidate)}"
-            f". Standbys that can be promoted now: {', '.join(group.candidates) or 'none'}"
+            Finding(
+                "CITUS_SWITCHOVER_NO_CANDIDATE",
+                f"{host} has no up-to-date standby{f' named {candidate}' * bool(candidate)}"
+                f". Standbys that can be promoted now: {', '.join(group.candidates) or 'none'}",
+            )
         )
     text = f"[CITUS_SWITCHOVER] promote {candidate or ' or '.join(group.candidates)} in place of {host}"
     return [(text, lambda want: apply.switch_over(want, candidate))]
@@ -86,13 +93,18 @@ def plan_standby_rebuild(want, have, _candidate):
     if leader in ("", want["host"]):
         problem = "is the primary" if leader else "may have the newest data, because its group has no primary"
         raise Refused(
-            f"[CITUS_REBUILD_UNSAFE] {want['host']} {problem}. Only a standby can be rebuilt, and only while its "
-            "group has a primary"
+            Finding(
+                "CITUS_REBUILD_UNSAFE",
+                f"{want['host']} {problem}. Only a standby can be rebuilt, and only while its group has a primary",
+            )
         )
     if fs.islink(want["data_dir"]):
         raise Refused(
-            f"[CITUS_REBUILD_UNSAFE] citus_data_dir is a symbolic link on {want['host']}, and Patroni would delete the "
-            "link instead of the data. Set citus_data_dir to the link's target"
+            Finding(
+                "CITUS_REBUILD_UNSAFE",
+                f"citus_data_dir is a symbolic link on {want['host']}, and Patroni would delete the "
+                "link instead of the data. Set citus_data_dir to the link's target",
+            )
         )
     return [
         (f"[CITUS_STANDBY_REBUILD] delete the standby's data and take a new copy from {leader}", apply.rebuild_standby)
@@ -101,12 +113,17 @@ def plan_standby_rebuild(want, have, _candidate):
 
 def _read_unpaused_group(want, have):
     if not have["patroni"]["is_running"]:
-        raise Refused(f"[CITUS_PATRONI_NOT_RUNNING] Patroni is not running on {want['host']}. Run playbooks/citus.yml")
+        raise Refused(
+            Finding("CITUS_PATRONI_NOT_RUNNING", f"Patroni is not running on {want['host']}. Run playbooks/citus.yml")
+        )
     group = api.read_group(want)
     if group.is_paused:
         raise Refused(
-            "[CITUS_PATRONI_PAUSED] Patroni is paused for this node group. Run patronictl resume --group "
-            f"{want['patroni']['group']} first"
+            Finding(
+                "CITUS_PATRONI_PAUSED",
+                "Patroni is paused for this node group. Run patronictl resume --group "
+                f"{want['patroni']['group']} first",
+            )
         )
     return group
 

@@ -7,6 +7,7 @@ import shutil
 from ..module_utils.host import fs
 from ..module_utils.host.codes import add_context_to_message, add_default_error_code
 from ..module_utils.host.errors import Refused
+from ..module_utils.host.findings import Finding
 from ..module_utils.host.module import AnsibleModule, run_main
 from ..module_utils.host.programs import MIN_FREE_BYTES, BackupJobRunner
 
@@ -55,8 +56,11 @@ def export_backup(params):
         free, needed = fs.read_free_bytes(dest), fs.stat(path).st_size + MIN_FREE_BYTES
         if free < needed:
             raise Refused(
-                f"[BACKUP_NO_SPACE] {os.path.dirname(dest)} has {free >> 20} MiB free, but the export needs "
-                f"{needed >> 20} MiB; free disk space first"
+                Finding(
+                    "BACKUP_NO_SPACE",
+                    f"{os.path.dirname(dest)} has {free >> 20} MiB free, but the export needs "
+                    f"{needed >> 20} MiB; free disk space first",
+                )
             )
         # With O_CREAT, fs.protected_regular would deny root another user's file in /var/tmp.
         with (

@@ -8,6 +8,7 @@ import time
 from ..module_utils.host import fs, lock, safety
 from ..module_utils.host.codes import add_context_to_message, add_default_error_code
 from ..module_utils.host.errors import Failed, Refused
+from ..module_utils.host.findings import Finding
 from ..module_utils.host.module import AnsibleModule, run_main
 from ..module_utils.redis.client import is_redis_installed
 from ..module_utils.redis.cluster import big_keys, functions, gate, hazards, rebalance
@@ -168,7 +169,7 @@ class Convergence:
             self.clear_slot_migration_states()
             return
         if total and not self.options["timeout"]:
-            raise Failed("[CLUSTER_MIGRATION_TIMEOUT] slot migration exceeded its time limit")
+            raise Failed(Finding("CLUSTER_MIGRATION_TIMEOUT", "slot migration exceeded its time limit"))
         if not self.check_mode:
             fs.write_text(self.running, "")
         has_reported_moves = bool(total)
@@ -202,8 +203,11 @@ class Convergence:
             )
         else:
             raise Failed(
-                "[CLUSTER_NOT_CONVERGING] changes are still pending after repeated attempts; check whether another "
-                "run is changing the same cluster"
+                Finding(
+                    "CLUSTER_NOT_CONVERGING",
+                    "changes are still pending after repeated attempts; check whether another "
+                    "run is changing the same cluster",
+                )
             )
         if not self.check_mode:
             fs.unlink(self.running, missing_ok=True)

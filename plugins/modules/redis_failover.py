@@ -13,6 +13,7 @@ from ..module_utils.host.codes import (
 )
 from ..module_utils.host.converge import fail_unless_converged, report_changed_on_failure
 from ..module_utils.host.errors import LosesData, Refused
+from ..module_utils.host.findings import Finding
 from ..module_utils.host.module import AnsibleModule, run_main
 from ..module_utils.redis import modes, topology
 from ..module_utils.redis.cluster import failover, gate
@@ -108,7 +109,7 @@ SPEC = {
 
 def raise_exception_on_signal(number, _frame):
     """Signal handler: raise an exception, so that the interrupted switchover is rolled back."""
-    raise Failed(f"[SWITCHOVER_INTERRUPTED] the run was interrupted by {signal.Signals(number).name}")
+    raise Failed(Finding("SWITCHOVER_INTERRUPTED", f"the run was interrupted by {signal.Signals(number).name}"))
 
 
 def switch_over_primary(module):
@@ -118,8 +119,10 @@ def switch_over_primary(module):
     to = module.params["to"]
     if to and to not in endpoints:
         raise Refused(
-            f"[SWITCHOVER_UNKNOWN_TARGET] {to} is not an instance of {deployment['name']}; choose one of: "
-            f"{', '.join(endpoints)}"
+            Finding(
+                "SWITCHOVER_UNKNOWN_TARGET",
+                f"{to} is not an instance of {deployment['name']}; choose one of: {', '.join(endpoints)}",
+            )
         )
     servers = Servers(deployment, [module.params["password"]], module.params["sentinel_passwords"])
     have, steps = servers.wait_until_ready_and_plan_switchover(endpoints.get(to))

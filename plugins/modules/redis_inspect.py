@@ -8,6 +8,7 @@ import os
 from ..module_utils.host import packages
 from ..module_utils.host.codes import add_default_error_code
 from ..module_utils.host.errors import ConfigRejected, Refused
+from ..module_utils.host.findings import Finding
 from ..module_utils.host.module import AnsibleModule, run_main
 from ..module_utils.redis import adoption
 from ..module_utils.redis.connection import LibraryMissing, RedisError
@@ -64,8 +65,11 @@ def inspect_host(params):
     )
     if not instance and (name or not sentinel):
         raise Refused(
-            f"[ADOPT_SERVICE_UNSUPPORTED] {unit} is not running. Set redis_instance for a redis-server@ unit. For "
-            "other installations, see docs/migrating.md"
+            Finding(
+                "ADOPT_SERVICE_UNSUPPORTED",
+                f"{unit} is not running. Set redis_instance for a redis-server@ unit. For "
+                "other installations, see docs/migrating.md",
+            )
         )
     installed = packages.query_installed_packages(["redis-server", "redis-sentinel", "redis-tools"])
     return {"instance": instance, "sentinel": sentinel, "is_held": any(each["hold"] for each in installed.values())}

@@ -7,6 +7,7 @@ import time
 from ..module_utils.host import files, safety
 from ..module_utils.host.codes import add_default_error_code
 from ..module_utils.host.converge import apply_and_verify_steps
+from ..module_utils.host.findings import Finding
 from ..module_utils.host.module import AnsibleModule, run_main
 from ..module_utils.redis import acl_file, client_list, conf
 from ..module_utils.redis import client as redis_server
@@ -167,9 +168,12 @@ def run_password_rotation_phase(module, client):
     is_on = "on" in redis_users.read_users(client)[redis_users.DEFAULT].split()
     if is_on != module.params["default_user"]:
         raise RuntimeError(
-            f"[ACL_DEFAULT_USER_MISMATCH] The Redis user `default` is {'on' if is_on else 'off'} on the server, which "
-            "differs from redis_default_user. Put the previous passwords back in the inventory, run "
-            "playbooks/redis.yml to apply redis_default_user, then rotate the passwords"
+            Finding(
+                "ACL_DEFAULT_USER_MISMATCH",
+                f"The Redis user `default` is {'on' if is_on else 'off'} on the server, which "
+                "differs from redis_default_user. Put the previous passwords back in the inventory, run "
+                "playbooks/redis.yml to apply redis_default_user, then rotate the passwords",
+            )
         )
     steps = plan_password_rotation_steps(client, module.params)
     safety.refuse_unconfirmed_risks(steps, STEP_HAZARDS, module.params, None)

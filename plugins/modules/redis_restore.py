@@ -13,6 +13,7 @@ from ..module_utils.backup.timestamps import parse_timestamp
 from ..module_utils.host import fs
 from ..module_utils.host.codes import add_context_to_message, add_default_error_code
 from ..module_utils.host.errors import Failed, LosesData, Refused
+from ..module_utils.host.findings import Finding
 from ..module_utils.host.module import AnsibleModule, run_main
 from ..module_utils.host.programs import BackupJobRunner
 from ..module_utils.host.safety import CONFIRM_OPTION
@@ -126,7 +127,7 @@ SPEC = {
 
 def raise_exception_on_signal(number, _frame):
     """Signal handler: raise an exception, so that the interrupted restore is rolled back."""
-    raise Failed(f"[RESTORE_INTERRUPTED] the run was interrupted by {signal.Signals(number).name}")
+    raise Failed(Finding("RESTORE_INTERRUPTED", f"the run was interrupted by {signal.Signals(number).name}"))
 
 
 def list_or_restore_backups(module):
@@ -157,8 +158,10 @@ def list_or_restore_backups(module):
         snapshot = select_backup_from_all_hosts(params, resumed_id or params["backup"], servers.hosts)
     if "parts" in snapshot:
         raise Refused(
-            f"[RESTORE_REQUIRES_CLUSTER] backup {snapshot['id']} is a cluster backup, but "
-            f"{params['deployment']['name']} is not a cluster"
+            Finding(
+                "RESTORE_REQUIRES_CLUSTER",
+                f"backup {snapshot['id']} is a cluster backup, but {params['deployment']['name']} is not a cluster",
+            )
         )
     want: Want = {
         "deployment": params["deployment"],
@@ -177,8 +180,11 @@ def list_or_restore_backups(module):
 
     if "path" in snapshot and not module.check_mode and not fs.exists(snapshot["path"]):
         raise Refused(
-            f"[RESTORE_NOT_TRANSFERRED] backup {snapshot['id']} was not copied from {snapshot['stored_on']} to this "
-            "host, possibly because this host became the primary during the run; run playbooks/redis_restore.yml again"
+            Finding(
+                "RESTORE_NOT_TRANSFERRED",
+                f"backup {snapshot['id']} was not copied from {snapshot['stored_on']} to this "
+                "host, possibly because this host became the primary during the run; run playbooks/redis_restore.yml again",
+            )
         )
     apply_restore_steps_and_exit(
         module,
@@ -209,8 +215,11 @@ def select_backup_from_all_hosts(params, selector, hosts):
     missing = [host for host in hosts.values() if host not in params["listings"]]
     if missing and (selector == "latest" or parse_timestamp(selector) is not None):
         raise Refused(
-            f"[RESTORE_MEMBER_NOT_LISTED] this run did not read the backup repository on {', '.join(missing)}, which "
-            "may contain a newer backup; include all hosts of the deployment in the run, or select a backup by its ID"
+            Finding(
+                "RESTORE_MEMBER_NOT_LISTED",
+                f"this run did not read the backup repository on {', '.join(missing)}, which "
+                "may contain a newer backup; include all hosts of the deployment in the run, or select a backup by its ID",
+            )
         )
     snapshot = remove_path(listing.select_backup(listing.merge_backup_listings(params["listings"], me), selector))
     if snapshot["stored_on"] == me:

@@ -2,6 +2,8 @@
 
 import functools
 import os
+from collections.abc import Mapping
+from typing import Any
 
 from ansible import constants, release
 from ansible.errors import AnsibleError
@@ -20,6 +22,10 @@ from ansible._internal._templating._engine import TemplateMode  # noqa: E402 - s
 from ansible.plugins.loader import filter_loader, test_loader  # noqa: E402 - see above
 from ansible.template import trust_as_template  # noqa: E402 - see above
 from ansible.vars.plugins import get_vars_from_inventory_sources, get_vars_from_path  # noqa: E402 - see above
+
+# Ansible's untyped data: a task's variables and arguments, and the result that an action returns.
+Variables = Mapping[str, Any]
+TaskData = dict[str, Any]
 
 __all__ = [
     "TaskVariableSource",

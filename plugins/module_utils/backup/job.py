@@ -13,6 +13,7 @@ import time
 
 from ..host import fs
 from ..host.codes import add_context_to_message, add_default_error_code
+from ..host.findings import Finding
 from .errors import BackupFailed, NotReachable
 
 # How long to wait for another job of the same instance, such as a verification.
@@ -87,7 +88,9 @@ class Job:
                     break
                 except BlockingIOError as error:
                     if time.monotonic() > until:
-                        raise BackupFailed("[BACKUP_LOCK_TIMEOUT] timed out waiting for another backup job") from error
+                        raise BackupFailed(
+                            Finding("BACKUP_LOCK_TIMEOUT", "timed out waiting for another backup job")
+                        ) from error
                     time.sleep(0.5)
             yield
 

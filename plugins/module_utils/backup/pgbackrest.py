@@ -8,6 +8,7 @@ import json
 import re
 import subprocess
 
+from ..host.findings import Finding
 from .errors import BackupFailed, Damaged, NoRepository, NotReachable, OtherCluster
 
 BINARY = "/usr/bin/pgbackrest"
@@ -78,7 +79,7 @@ class PgBackRest:
             )
         except subprocess.TimeoutExpired as error:
             raise NotReachable(
-                f"[BACKUP_REPOSITORY_TIMEOUT] the repository did not respond within {seconds} s"
+                Finding("BACKUP_REPOSITORY_TIMEOUT", f"the repository did not respond within {seconds} s")
             ) from error
         if done.returncode:
             raise classify_error(done.stderr.decode("utf-8", "replace"), command, done.returncode)

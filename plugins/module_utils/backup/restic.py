@@ -13,6 +13,7 @@ import time
 import typing
 
 from ..host import fs
+from ..host.findings import Finding
 from .errors import BackupFailed, Damaged, Locked, NoRepository, NotReachable
 
 BINARY = "/usr/bin/restic"
@@ -105,11 +106,13 @@ class Restic:
             detail = _summarize_errors(_decode_errors(error.stderr or ""))
             if NO_BUCKET.search(detail):
                 raise NotReachable(
-                    "[BACKUP_BUCKET_MISSING] the bucket does not exist; create it, then run "
-                    f"playbooks/redis_backup.yml ({detail})"
+                    Finding(
+                        "BACKUP_BUCKET_MISSING",
+                        f"the bucket does not exist; create it, then run playbooks/redis_backup.yml ({detail})",
+                    )
                 ) from error
             raise NotReachable(
-                f"[BACKUP_REPOSITORY_TIMEOUT] the repository did not respond within {seconds} s ({detail})"
+                Finding("BACKUP_REPOSITORY_TIMEOUT", f"the repository did not respond within {seconds} s ({detail})")
             ) from error
         if done.returncode and not (words[0] == "restore" and _has_only_ownership_errors(done.stderr)):
             raise _classify_error(done.stderr, words[0])

@@ -4,6 +4,7 @@ import re
 import time
 from datetime import datetime
 
+from ..host.findings import Finding
 from .errors import BackupFailed
 
 
@@ -22,7 +23,7 @@ def parse_timestamp(wanted):
     try:
         return datetime.fromisoformat(f"{found[1]}T{found[2]}{zone}").timestamp()
     except ValueError as error:
-        raise BackupFailed(f"[RESTORE_TIME_INVALID] {wanted} is not a valid time: {error}") from error
+        raise BackupFailed(Finding("RESTORE_TIME_INVALID", f"{wanted} is not a valid time: {error}")) from error
 
 
 def format_timestamp(at):

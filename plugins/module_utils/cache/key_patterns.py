@@ -8,6 +8,8 @@ bytes.
 import re
 from collections import deque
 
+from ..host.findings import Finding
+
 PLACEHOLDER = re.compile(r"\{([a-z][a-z0-9_]*)\}")
 TAG = re.compile(r"\{<([a-z][a-z0-9_]*)>\}")
 # Special characters in SCAN MATCH.
@@ -33,8 +35,11 @@ class Pattern:
         for one, other in zip(self.parts, self.parts[1:]):
             if "text" not in (one[0], other[0]):
                 raise ValueError(
-                    "[CACHE_PATTERN_SEPARATOR_MISSING] the key pattern has no separator between "
-                    f"{_format_pattern_part(one)} and {_format_pattern_part(other)}; add a colon between them"
+                    Finding(
+                        "CACHE_PATTERN_SEPARATOR_MISSING",
+                        "the key pattern has no separator between "
+                        f"{_format_pattern_part(one)} and {_format_pattern_part(other)}; add a colon between them",
+                    )
                 )
 
     def build_regex(self):
@@ -79,8 +84,10 @@ def _parse_pattern_token(found):
     name = PLACEHOLDER.fullmatch(found)
     if not name:
         raise ValueError(
-            f"[CACHE_PATTERN_INVALID_PLACEHOLDER] the key pattern has the invalid placeholder {found!r}; use the form "
-            "{user_id}"
+            Finding(
+                "CACHE_PATTERN_INVALID_PLACEHOLDER",
+                f"the key pattern has the invalid placeholder {found!r}; use the form {{user_id}}",
+            )
         )
     return "name", name[1]
 

@@ -7,6 +7,7 @@ import time
 
 from ..host import fs
 from ..host.codes import add_default_error_code
+from ..host.findings import Finding
 
 try:
     import psycopg2
@@ -35,9 +36,11 @@ def switch_os_user(name):
     try:
         uid = pwd.getpwnam(name).pw_uid
     except KeyError:
-        raise Absent(f"[CITUS_OS_USER_MISSING] OS user {name} does not exist on this host") from None
+        raise Absent(Finding("CITUS_OS_USER_MISSING", f"OS user {name} does not exist on this host")) from None
     if os.getuid() not in (0, uid):
-        raise RuntimeError(f"[CITUS_BECOME_REQUIRED] this module must run as root or {name}; set become: true")
+        raise RuntimeError(
+            Finding("CITUS_BECOME_REQUIRED", f"this module must run as root or {name}; set become: true")
+        )
     return fs.as_user(name)
 
 
@@ -76,11 +79,13 @@ def connect_to_local_server(params):
     exist.
     """
     if psycopg2 is None:
-        raise Absent("[CITUS_DRIVER_MISSING] python3-psycopg2 is not installed")
+        raise Absent(Finding("CITUS_DRIVER_MISSING", "python3-psycopg2 is not installed"))
     socket = os.path.join(params["socket_dir"], f".s.PGSQL.{params['port']}")
     if not fs.exists(socket):
         raise Absent(
-            f"[CITUS_SERVER_NOT_RUNNING] no server is listening on port {params['port']}: {socket} does not exist"
+            Finding(
+                "CITUS_SERVER_NOT_RUNNING", f"no server is listening on port {params['port']}: {socket} does not exist"
+            )
         )
     try:
         with switch_os_user(params["user"]):
@@ -99,7 +104,7 @@ def connect_to_local_server(params):
     except Error as error:
         text = format_error(error)
         if f'database "{params["database"]}" does not exist' in text:
-            raise Absent(f"[CITUS_DATABASE_MISSING] {text}") from error
+            raise Absent(Finding("CITUS_DATABASE_MISSING", f"{text}")) from error
         raise
     connection.autocommit = True
     return connection
@@ -162,8 +167,10 @@ def acquire_advisory_lock(connection, seconds=60):
             )
             queries = "; ".join(f"process {each['pid']}, for {each['since']}: {each['query']}" for each in other)
             raise Busy(
-                f"[CITUS_RUN_IN_PROGRESS] another Cistern run is changing this database ({queries}); retry when it "
-                "has finished"
+                Finding(
+                    "CITUS_RUN_IN_PROGRESS",
+                    f"another Cistern run is changing this database ({queries}); retry when it has finished",
+                )
             )
         time.sleep(1)
 

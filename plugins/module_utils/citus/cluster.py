@@ -7,6 +7,7 @@ import time
 
 from ..host.codes import add_context_to_message
 from ..host.errors import Failed
+from ..host.findings import Finding
 from ..host.safety import Risk
 from . import client, membership
 from .contract import Answer, Cluster, Job, Local, Metadata, Move, Node, NodeState, Server, Shards
@@ -49,8 +50,10 @@ def read_citus_version_group_and_port(connection) -> Server:
     version = client.fetch_value(connection, "SELECT extversion FROM pg_catalog.pg_extension WHERE extname = 'citus'")
     if version is None:
         raise client.Absent(
-            "[CITUS_EXTENSION_MISSING] the citus extension is not installed in the database; run CREATE EXTENSION "
-            "citus on every node"
+            Finding(
+                "CITUS_EXTENSION_MISSING",
+                "the citus extension is not installed in the database; run CREATE EXTENSION citus on every node",
+            )
         )
     return {
         "extension": version,
@@ -110,7 +113,7 @@ def _try_read_metadata_of_all_nodes(connection, known, answered) -> dict[str, Me
     with_citus = [endpoint for endpoint in found if answered[endpoint]["extension"]]
     for endpoint, (success, result) in _query_nodes(connection, with_citus, membership.METADATA_QUERY).items():
         if not success:
-            raise Failed(f"[CITUS_NODE_UNREACHABLE] Cannot read the metadata of {endpoint}: {result}")
+            raise Failed(Finding("CITUS_NODE_UNREACHABLE", f"Cannot read the metadata of {endpoint}: {result}"))
         found[endpoint] = json.loads(result)
     if local["group"] == 0 or coordinator in found:
         found[COORDINATOR] = found.pop(coordinator, local)

@@ -8,6 +8,7 @@ import time
 
 from ..host.codes import strip_error_code
 from ..host.errors import Failed
+from ..host.findings import Finding
 from ..host.formatting import format_pg_size
 from . import client, cluster
 
@@ -90,14 +91,19 @@ def wait_for_rebalance(connection, job, until, pause, hosts):
         if now["state"] == "finished":
             return None
         if now["failed"]:
-            raise Failed(f"[CITUS_MOVE_FAILED] a shard move failed: {now['failed']}")
+            raise Failed(Finding("CITUS_MOVE_FAILED", f"a shard move failed: {now['failed']}"))
         if now["state"] in ENDED:
             raise Failed(
-                "[CITUS_MOVE_CANCELLED] the shard moves were stopped by something other than this playbook run (Citus "
-                f"background job {job} is {now['state']})"
+                Finding(
+                    "CITUS_MOVE_CANCELLED",
+                    "the shard moves were stopped by something other than this playbook run (Citus "
+                    f"background job {job} is {now['state']})",
+                )
             )
         if time.monotonic() >= until:
-            raise Failed(f"[CITUS_MOVE_TIMEOUT] timed out waiting for shard moves: {strip_error_code(now['message'])}")
+            raise Failed(
+                Finding("CITUS_MOVE_TIMEOUT", f"timed out waiting for shard moves: {strip_error_code(now['message'])}")
+            )
         if time.monotonic() >= pause:
             return now
         time.sleep(min(1, max(0.05, min(until, pause) - time.monotonic())))
@@ -113,8 +119,10 @@ def cancel_rebalance(connection, seconds=60):
     while read_rebalance_progress(connection, active_job["id"], {})["state"] not in ENDED:
         if time.monotonic() > until:
             raise Failed(
-                f"[CITUS_MOVE_CANCEL_TIMEOUT] the cancelled rebalance job {active_job['id']} did not stop within "
-                f"{seconds} s"
+                Finding(
+                    "CITUS_MOVE_CANCEL_TIMEOUT",
+                    f"the cancelled rebalance job {active_job['id']} did not stop within {seconds} s",
+                )
             )
         time.sleep(0.2)
 

@@ -8,6 +8,8 @@ from __future__ import annotations
 import contextlib
 import json
 
+from ..host.findings import Finding
+
 QUERY_SECONDS, CHANGE_SECONDS = 3, 15
 
 
@@ -33,8 +35,8 @@ def send_request(tls, url, path, body=None, seconds=QUERY_SECONDS) -> dict:
         if status == http.client.OK:
             return json.loads(text)
     except (OSError, ValueError, http.client.HTTPException) as error:
-        raise ApiError(f"[ETCD_REQUEST_FAILED] {url}{path}: {error}") from error
-    raise ApiError(f"[ETCD_REQUEST_FAILED] {url}{path} returned {status}: {text[:300]}")
+        raise ApiError(Finding("ETCD_REQUEST_FAILED", f"{url}{path}: {error}")) from error
+    raise ApiError(Finding("ETCD_REQUEST_FAILED", f"{url}{path} returned {status}: {text[:300]}"))
 
 
 def is_healthy(tls, url) -> bool:
@@ -83,5 +85,5 @@ def change_members(want, members, operation, body):
     own = {each["client_url"] for each in want["members"]}
     urls = [each["client_url"] for each in members if each["is_healthy"] and each["client_url"] in own]
     if not urls:
-        raise ApiError("[ETCD_NO_QUORUM] no etcd member is healthy")
+        raise ApiError(Finding("ETCD_NO_QUORUM", "no etcd member is healthy"))
     send_request(want["tls"], urls[0], f"/v3/cluster/member/{operation}", body, CHANGE_SECONDS)

@@ -3,6 +3,7 @@
 import time
 
 from ..host import certificate, files, fs, systemd
+from ..host.findings import Finding
 from . import api, observe, plan
 from .options import DATA_DIR, FIRST_START_FILE, UNIT, USER
 
@@ -20,8 +21,11 @@ def wait_until(is_done, goal):
             cause = f" Last error: {str(error).partition('] ')[2]}."
         time.sleep(POLL_SECONDS)
     raise RuntimeError(
-        f"[ETCD_TIMEOUT] Waited {WAIT_SECONDS} s for {goal}.{cause} Check that the members run and can reach each "
-        f"other; see docs/citus-etcd.md\n{systemd.read_journal_tail(UNIT)}"
+        Finding(
+            "ETCD_TIMEOUT",
+            f"Waited {WAIT_SECONDS} s for {goal}.{cause} Check that the members run and can reach each "
+            f"other; see docs/citus-etcd.md\n{systemd.read_journal_tail(UNIT)}",
+        )
     )
 
 
@@ -133,8 +137,11 @@ def run_phase(want, phase, is_check_mode, before_change):
     if phase == "restart" and steps and not is_check_mode and not wait_until_restart_is_safe(want):
         if want["tls"]["changes_ca"]:
             raise RuntimeError(
-                "[ETCD_RESTART_UNSAFE] etcd must restart to use the new CA, but would lose its quorum because another "
-                "member is down. Restore the previous CA, repair or replace that member, and then change the CA"
+                Finding(
+                    "ETCD_RESTART_UNSAFE",
+                    "etcd must restart to use the new CA, but would lose its quorum because another "
+                    "member is down. Restore the previous CA, repair or replace that member, and then change the CA",
+                )
             )
         steps = []
         result["pending"] = [

@@ -9,6 +9,7 @@ import time
 import typing
 
 from . import files, fs
+from .findings import Finding
 
 DAY = 24 * 3600
 # OpenSSL's X509_V_FLAG_PARTIAL_CHAIN and X509_V_ERR_CERT_HAS_EXPIRED. Python defines the first only since 3.10.
@@ -254,7 +255,7 @@ def _read_text_or_none(path):
 def install_certificate_and_key(tls: Certificate, user):
     """Install a new TLS key and certificate in quick succession, so that the two files mismatch only briefly."""
     if not tls["certificate_content"]:
-        raise RuntimeError("[TLS_CERT_NOT_SIGNED] no signed certificate is available to install")
+        raise RuntimeError(Finding("TLS_CERT_NOT_SIGNED", "no signed certificate is available to install"))
     attributes = {"owner": user, "group": user}
     with fs.open(f"{tls['key']}.new", encoding="utf-8") as file:
         key = {"path": tls["key"], "content": file.read(), "mode": "0600", **attributes}

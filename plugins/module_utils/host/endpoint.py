@@ -1,7 +1,4 @@
-"""Format and compare server addresses.
-
-This module is also installed on hosts, so it must not import from the collection.
-"""
+"""Format and compare server addresses."""
 
 import ipaddress
 import typing

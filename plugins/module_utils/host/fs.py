@@ -30,6 +30,7 @@ import typing
 from glob import has_magic
 
 from .errors import Refused
+from .findings import Finding
 
 # The limit of Linux; see path_resolution(7).
 MAX_LINKS = 40
@@ -137,9 +138,12 @@ def _read_link(directory: int, name: str, path: str) -> str | None:
         os.close(handle)
     if not _is_trusted(found.st_uid) and not _is_kernel_directory(path):
         raise UnsafePath(
-            f"[FILE_LINK_UNTRUSTED] {path!r} is a symbolic link to {target!r} that belongs to "
-            f"{get_user_name(found.st_uid)}. Cistern follows only links that belong to root. If you created the link, "
-            f"run `chown -h root {shlex.quote(path)}`. Otherwise remove it, and treat that user as compromised"
+            Finding(
+                "FILE_LINK_UNTRUSTED",
+                f"{path!r} is a symbolic link to {target!r} that belongs to "
+                f"{get_user_name(found.st_uid)}. Cistern follows only links that belong to root. If you created the link, "
+                f"run `chown -h root {shlex.quote(path)}`. Otherwise remove it, and treat that user as compromised",
+            )
         )
     return target
 
@@ -150,7 +154,9 @@ def _open_entry(entry: _Entry, flags: int, mode: int = 0o666, changes: bool = Fa
     try:
         found = os.fstat(descriptor)
         if modes.S_ISFIFO(found.st_mode):
-            raise UnsafePath(f"[FILE_NOT_REGULAR] {entry.path!r} is a named pipe instead of a file. Remove it")
+            raise UnsafePath(
+                Finding("FILE_NOT_REGULAR", f"{entry.path!r} is a named pipe instead of a file. Remove it")
+            )
         _refuse_foreign_file(entry, descriptor, changes or flags & os.O_ACCMODE != os.O_RDONLY)
         if flags & os.O_TRUNC and found.st_size:
             os.ftruncate(descriptor, 0)
@@ -173,9 +179,12 @@ def _refuse_foreign_file(entry: _Entry, descriptor: int, changes: bool) -> None:
         if found.st_uid != uid and (changes or not has_permission(found, uid, modes.S_IRUSR)):
             user = get_user_name(uid)
             raise UnsafePath(
-                f"[FILE_LINK_FOREIGN] The link {link!r} is in a directory of {user}, but {entry.path!r} belongs to "
-                f"{get_user_name(found.st_uid)}. If that file is meant for {user}, run `chown {shlex.quote(user)}: "
-                f"{shlex.quote(entry.path)}`. Otherwise remove the link"
+                Finding(
+                    "FILE_LINK_FOREIGN",
+                    f"The link {link!r} is in a directory of {user}, but {entry.path!r} belongs to "
+                    f"{get_user_name(found.st_uid)}. If that file is meant for {user}, run `chown {shlex.quote(user)}: "
+                    f"{shlex.quote(entry.path)}`. Otherwise remove the link",
+                )
             )
 
 

@@ -6,6 +6,7 @@ import os
 import time
 
 from . import fs, systemd
+from .findings import Finding
 
 TIMEOUT_SECONDS = 600
 
@@ -22,7 +23,10 @@ def hold_machine_lock(lock_name):
                 break
             if time.monotonic() > deadline:
                 raise TimeoutError(
-                    f"[HOST_LOCK_TIMEOUT] another process has held {file.name} for {TIMEOUT_SECONDS} s; see `lslocks`"
+                    Finding(
+                        "HOST_LOCK_TIMEOUT",
+                        f"another process has held {file.name} for {TIMEOUT_SECONDS} s; see `lslocks`",
+                    )
                 )
             time.sleep(0.02)
         yield

@@ -8,6 +8,7 @@ import uuid
 
 from . import fs, systemd
 from .errors import Refused
+from .findings import Finding
 
 # Bytes that must remain free after a copy.
 MIN_FREE_BYTES = 256 << 20
@@ -30,8 +31,11 @@ class BackupJobRunner:
         """Run a backup operation in its systemd unit and return the JSON result. Raises Refused if the job fails."""
         if not fs.isdir(self.state):
             raise Refused(
-                f"[BACKUP_NOT_INSTALLED] the backup jobs are not installed: {self.state} does not exist; run "
-                f"playbooks/{self._playbook} first"
+                Finding(
+                    "BACKUP_NOT_INSTALLED",
+                    f"the backup jobs are not installed: {self.state} does not exist; run "
+                    f"playbooks/{self._playbook} first",
+                )
             )
         while True:
             is_own_result, result = self._start_backup_unit_once(operation, request)
@@ -90,7 +94,9 @@ class BackupJobRunner:
     def copy_into_state_directory(self, source, name):
         """Copy an open file into the backup job's state directory. Raises Refused if there is not enough disk space."""
         if fs.read_free_bytes(self.state) < os.fstat(source.fileno()).st_size + MIN_FREE_BYTES:
-            raise Refused(f"[BACKUP_NO_SPACE] {self.state} does not have enough free space for a copy of {source.name}")
+            raise Refused(
+                Finding("BACKUP_NO_SPACE", f"{self.state} does not have enough free space for a copy of {source.name}")
+            )
         with self._open_file_owned_by_job_user(name) as file:
             shutil.copyfileobj(source, file)
 

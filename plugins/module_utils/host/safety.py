@@ -1,18 +1,25 @@
 """Refuse planned changes that endanger data, unless the operator has confirmed them with `cistern_confirm`.
 
-This check (the data-safety guard) runs before the first step of every plan. Each planner classifies all of its step
-types in a table, `STEP_HAZARDS`. A Hazard describes what a step type can do. A Risk describes what one step would do to
-the observed data, and names the host, deployment or database that the operator must confirm.
+This check (the data-safety guard) runs before the first step of every plan. A step's Hazard describes what its type can
+do. A Risk describes what one step would do to the observed data, and names the host, deployment or database that the
+operator must confirm.
 """
 
+from __future__ import annotations
+
+import abc
 import enum
-import typing
+from collections.abc import Iterable
+from dataclasses import dataclass
+from typing import ClassVar, Generic, TypeVar
 
 from .errors import LosesData
+from .findings import Finding
 from .quoting import format_extra_variable
 
-# Module option that receives `cistern_confirm`. Ansible splits a comma-separated string into a list.
-CONFIRM_OPTION = {"confirm": {"type": "list", "elements": "str", "default": []}}
+Spec = TypeVar("Spec", contravariant=True)
+State = TypeVar("State", contravariant=True)
+Target = TypeVar("Target", contravariant=True)
 
 
 class Effect(enum.Flag):
@@ -20,57 +27,78 @@ class Effect(enum.Flag):
     DESTROYS_DATA = enum.auto()
     REDUCES_DURABILITY = enum.auto()
     BLOCKS_WRITES = enum.auto()
+    ANY = DESTROYS_DATA | REDUCES_DURABILITY | BLOCKS_WRITES
 
 
-class Risk(typing.NamedTuple):
-    """The damage that one planned step would do to existing data, and the safe alternative.
+@dataclass(frozen=True)
+class Hazard:
+    """Whether a type of step can destroy data, reduce durability or block writes.
 
-    `loss` is a coded sentence that quantifies the damage; `alternative` is a sentence with the safe remedy.
-    `target` is the host, deployment or database name that confirms the risk. None means that confirmation cannot help.
-    """
-
-    loss: str
-    alternative: str
-    target: typing.Optional[str] = None
-
-    def __str__(self):
-        text = f"{self.loss} {self.alternative}"
-        if self.target:
-            text += f" To proceed anyway, rerun with {format_extra_variable('cistern_confirm', self.target)}"
-        return text
-
-
-class Hazard(typing.NamedTuple):
-    """Declares whether a type of step can destroy data, reduce durability or block writes.
-
-    A hazard with effects has `assess`, `safeguard` or both. `assess(step, want, have)` is pure and yields the step's
-    risks. `safeguard` states why the step needs no assessment, for example because the server ends a write pause after
-    a timeout.
+    A step with effects implements find_risks(), or its `safeguard` states why it needs no assessment, for example
+    because the server ends a write pause after a timeout.
     """
 
     effects: Effect
-    assess: typing.Optional[typing.Callable[..., typing.Iterable[Risk]]] = None
     safeguard: str = ""
 
 
 HARMLESS = Hazard(Effect.NONE)
 
 
-def refuse_unconfirmed_risks(steps, hazards: typing.Mapping[str, Hazard], want, have) -> list[Risk]:
-    """Raise LosesData if a planned step could lose data and the operator has not confirmed that risk.
+@dataclass(frozen=True)
+class Risk:
+    """The damage that one planned step would do to existing data, and the safe alternative.
+
+    `loss` is a sentence that quantifies the damage; `alternative` is a sentence with the safe remedy.
+    `target` is the host, deployment or database name that confirms the risk. None means that confirmation cannot help.
+    """
+
+    code: str
+    loss: str
+    alternative: str
+    target: str | None = None
+
+    @property
+    def finding(self) -> Finding:
+        option = self.target and format_extra_variable("cistern_confirm", self.target)
+        remedy = f"{self.alternative} To proceed anyway, rerun with {option}" if option else self.alternative
+        return Finding(self.code, self.loss, remedy)
+
+
+class Step(abc.ABC, Generic[Spec, State, Target]):
+    """One change in a plan. A subclass is a frozen dataclass that defines its description, hazard and action.
+
+    `Target` is whatever an operation's steps act on, such as its Spec or an object with connections.
+    """
+
+    code: ClassVar[str]
+    hazard: ClassVar[Hazard]
+
+    def __str__(self) -> str:
+        return f"[{self.code}] {self.describe()}"
+
+    @abc.abstractmethod
+    def describe(self) -> str:
+        """Return the change as an imperative phrase without secrets, such as "start redis-server.service"."""
+
+    def find_risks(self, spec: Spec, state: State) -> Iterable[Risk]:
+        """Return the damage that this step would do to the observed data. Does no I/O."""
+        return ()
+
+    @abc.abstractmethod
+    def apply(self, target: Target) -> None:
+        """Make the change."""
+
+
+def refuse_unconfirmed_risks(
+    steps: Iterable[Step[Spec, State, Target]], spec: Spec, state: State, confirmed: Iterable[str] = ()
+) -> list[Risk]:
+    """Raise LosesData if a planned step could lose data and `confirmed` (cistern_confirm) lacks the risk's target.
 
     Otherwise return the confirmed risks. The caller must keep a copy of the data that they affect.
-
-    `want["confirm"]` lists the names that the operator passed in `cistern_confirm`. `hazards` maps each step type
-    (`step["do"]`) to its risk check; an unknown type raises KeyError.
     """
-    risks: list[Risk] = []
-    for step in steps:
-        assess = hazards[step["do"]].assess
-        risks += assess(step, want, have) if assess else ()
-    risks = list(dict.fromkeys(risks))
-    confirmed = {target.strip() for target in want.get("confirm") or ()}
-    refused = [str(risk) for risk in risks if not risk.target or risk.target not in confirmed]
-    if refused:
+    risks = list(dict.fromkeys(risk for step in steps for risk in step.find_risks(spec, state)))
+    names = {name.strip() for name in confirmed}
+    if refused := [risk.finding for risk in risks if not risk.target or risk.target not in names]:
         raise LosesData(*refused)
     return risks

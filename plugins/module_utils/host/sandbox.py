@@ -20,6 +20,7 @@ import tempfile
 import typing
 
 from . import fs
+from .findings import Finding
 
 # Only tests change this: they have no systemd, and start the program as a plain child process.
 USES_SYSTEMD = True
@@ -238,9 +239,12 @@ class Process:
         stdout, stderr, log = map(_read_memory_file, self._files[1:])
         if self._unit and status and not stdout and not stderr:
             raise Unavailable(
-                f"[HOST_SANDBOX_FAILED] {self._command[0]} did not run as {self._user} in a systemd sandbox, or failed "
-                f"without output. See `journalctl -u {self._unit}`. The sandbox needs root, and a kernel that allows "
-                f"user and mount namespaces. {log.strip()}"
+                Finding(
+                    "HOST_SANDBOX_FAILED",
+                    f"{self._command[0]} did not run as {self._user} in a systemd sandbox, or failed "
+                    f"without output. See `journalctl -u {self._unit}`. The sandbox needs root, and a kernel that allows "
+                    f"user and mount namespaces. {log.strip()}",
+                )
             )
         return subprocess.CompletedProcess(self._command, status, stdout, stderr)
 

@@ -10,6 +10,7 @@ import time
 from . import fs, logs
 from .claims import processes
 from .contract import UnitOfAnyKind, UnitState
+from .findings import Finding
 
 # Holds a timestamp file for each reloaded unit. A reboot clears it, and also restarts the units.
 RUNTIME_DIRECTORY = "/run/cistern"
@@ -52,7 +53,9 @@ def _call_systemctl(*words, seconds=QUERY_TIMEOUT_SECONDS, watch=None):
         finally:
             process.kill()
     raise Timeout(
-        f"[UNIT_TIMEOUT] systemctl {' '.join(words)} did not finish within {seconds} s; see `systemctl list-jobs`"
+        Finding(
+            "UNIT_TIMEOUT", f"systemctl {' '.join(words)} did not finish within {seconds} s; see `systemctl list-jobs`"
+        )
     )
 
 
@@ -63,10 +66,13 @@ def require_notification(unit: str) -> None:
     is_silent = found.get("SubState") == "start" and pid and not found.get("StatusText")
     if is_silent and time.clock_gettime(time.CLOCK_MONOTONIC) - started > NOTIFICATION_SECONDS:
         raise NotNotified(
-            f"[UNIT_NOT_NOTIFIED] {unit} is running as process {pid}, but does not notify systemd, so the unit stays "
-            "in the state activating. The server needs `supervised systemd` in its configuration file, no other value "
-            f"in ExecStart (see `systemctl cat {unit}`), and a build with systemd support. Correct that, make sure "
-            f"that its data is saved, run `systemctl restart {unit}` and rerun."
+            Finding(
+                "UNIT_NOT_NOTIFIED",
+                f"{unit} is running as process {pid}, but does not notify systemd, so the unit stays "
+                "in the state activating. The server needs `supervised systemd` in its configuration file, no other value "
+                f"in ExecStart (see `systemctl cat {unit}`), and a build with systemd support. Correct that, make sure "
+                f"that its data is saved, run `systemctl restart {unit}` and rerun.",
+            )
         )
 
 
@@ -204,4 +210,4 @@ def run_systemctl(operation, *units, seconds=JOB_TIMEOUT_SECONDS, notifies=False
         message += "\n" + read_journal_tail(units[0])
     if was_stopped:
         _call_systemctl("stop", *units)
-    raise RuntimeError(f"[UNIT_SYSTEMCTL_FAILED] systemctl {operation} {' '.join(units)} failed: {message}")
+    raise RuntimeError(Finding("UNIT_SYSTEMCTL_FAILED", f"systemctl {operation} {' '.join(units)} failed: {message}"))

@@ -2,6 +2,8 @@
 
 import sys
 
+from .findings import Finding
+
 
 def format_gauges(samples):
     """Format samples as gauges in the Prometheus text format.
@@ -14,8 +16,10 @@ def format_gauges(samples):
         from prometheus_client import CollectorRegistry, Gauge, generate_latest
     except ImportError as error:
         raise ImportError(
-            f"[HOST_PYTHON_LIBRARY_MISSING] {sys.executable} cannot import prometheus_client. "
-            "Install python3-prometheus-client."
+            Finding(
+                "HOST_PYTHON_LIBRARY_MISSING",
+                f"{sys.executable} cannot import prometheus_client. Install python3-prometheus-client.",
+            )
         ) from error
 
     registry, gauges = CollectorRegistry(), {}

@@ -10,6 +10,7 @@ import shlex
 
 from ..host import directories, fs
 from ..host.errors import Refused
+from ..host.findings import Finding
 from . import commands, include, modes
 from . import conf as redis_conf
 from . import users as redis_users
@@ -46,15 +47,21 @@ def read_acl_file(path, user=None):
     """Return the text of an ACL file. Raises Unusable if the server, whose OS account is `user`, cannot read it."""
     if reason := directories.explain_unreadable(path, user) if user else "":
         raise Unusable(
-            f"[ACL_FILE_PERMISSION_DENIED] {_format_acl_path_for_message(path)} cannot be read by the server: "
-            f"{reason}; set the file's owner to {user} and its mode to 0640"
+            Finding(
+                "ACL_FILE_PERMISSION_DENIED",
+                f"{_format_acl_path_for_message(path)} cannot be read by the server: "
+                f"{reason}; set the file's owner to {user} and its mode to 0640",
+            )
         )
     try:
         return include.read_as_server(path)
     except OSError as error:
         raise Unusable(
-            f"[ACL_FILE_UNREADABLE] {_format_acl_path_for_message(path)} cannot be read ({error.strerror}), so the "
-            f"server would not start. Create the file with a line for the user {USER}, or remove the aclfile directive"
+            Finding(
+                "ACL_FILE_UNREADABLE",
+                f"{_format_acl_path_for_message(path)} cannot be read ({error.strerror}), so the "
+                f"server would not start. Create the file with a line for the user {USER}, or remove the aclfile directive",
+            )
         ) from error
 
 
@@ -162,10 +169,13 @@ def validate_default_user_password(path, state, password):
     """Raise Unusable if the ACL file that the server is about to load rejects this password for the user `default`."""
     if hash_password(password) not in state["digests"]:
         raise Unusable(
-            f"[ACL_FILE_PASSWORD_MISMATCH] The password of the user {USER} in {_format_acl_path_for_message(path)} "
-            "differs from redis_password. Cistern can change that password only while Redis is running with this ACL "
-            "file. Add #<sha256 of redis_password> to that user's line, or set redis_password to the password in the "
-            "file"
+            Finding(
+                "ACL_FILE_PASSWORD_MISMATCH",
+                f"The password of the user {USER} in {_format_acl_path_for_message(path)} "
+                "differs from redis_password. Cistern can change that password only while Redis is running with this ACL "
+                "file. Add #<sha256 of redis_password> to that user's line, or set redis_password to the password in the "
+                "file",
+            )
         )
 
 
@@ -188,9 +198,12 @@ def validate_no_users_lost(conf, users, path):
     lost = sorted(set(users) - defined - {USER})
     if lost:
         raise Unusable(
-            f"[ACL_FILE_USERS_MISSING] {_format_acl_path_for_message(path)} lacks the user{'s' * (len(lost) > 1)} "
-            f"{', '.join(lost)} defined in {conf}. Redis would load only the ACL file; copy the missing users from the "
-            "output of ACL LIST to the ACL file"
+            Finding(
+                "ACL_FILE_USERS_MISSING",
+                f"{_format_acl_path_for_message(path)} lacks the user{'s' * (len(lost) > 1)} "
+                f"{', '.join(lost)} defined in {conf}. Redis would load only the ACL file; copy the missing users from the "
+                "output of ACL LIST to the ACL file",
+            )
         )
 
 
@@ -199,7 +212,9 @@ def validate_rules(wanted, version):
     for key, text in wanted.items():
         if key.startswith(redis_users.KEY) and text.startswith(redis_users.REFUSED):
             name, problem = key[len(redis_users.KEY) :], re.sub("^.*ACL SETUSER modifier ", "", text)
-            raise Unusable(f"[ACL_RULES_REJECTED] redis_users: Redis {version} rejects the rules of {name}: {problem}")
+            raise Unusable(
+                Finding("ACL_RULES_REJECTED", f"redis_users: Redis {version} rejects the rules of {name}: {problem}")
+            )
 
 
 def adjust_user_lines_for_acl_file_change(text, previous_path, path):
@@ -266,7 +281,9 @@ def raise_acl_errors(output, temporary_path, path):
     if found:
         words = found[1].replace(temporary_path, path).replace(DEFAULT_USER_ALIAS, USER).strip(" .")
         raise Unusable(
-            f"[ACL_FILE_REJECTED] Redis rejects {_format_acl_path_for_message(path)} and would not start: {words}"
+            Finding(
+                "ACL_FILE_REJECTED", f"Redis rejects {_format_acl_path_for_message(path)} and would not start: {words}"
+            )
         )
 
 

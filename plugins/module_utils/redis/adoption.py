@@ -5,6 +5,7 @@ import os
 
 from ..host import files, fs, systemd
 from ..host.errors import Refused
+from ..host.findings import Finding
 from . import client as redis_server
 from . import conf as redis_conf
 from . import flavors, include, modules, temporary_server, topology, users
@@ -128,7 +129,9 @@ def _read_pid(unit):
     if state["active"] == "active":
         return state["pid"]
     if state["enabled"] == "enabled":
-        raise Refused(f"[ADOPT_SERVER_STOPPED] {unit} is enabled but not running. Start it or disable it, and rerun")
+        raise Refused(
+            Finding("ADOPT_SERVER_STOPPED", f"{unit} is enabled but not running. Start it or disable it, and rerun")
+        )
     return 0
 
 
@@ -140,8 +143,11 @@ def _read_as_server():
             yield
     except PermissionError as error:
         raise Refused(
-            f"[ADOPT_FILE_UNREADABLE] the user {redis_server.USER} cannot read {error.filename}, so the server could "
-            "not restart. Correct the configuration or the file's permissions, and rerun"
+            Finding(
+                "ADOPT_FILE_UNREADABLE",
+                f"the user {redis_server.USER} cannot read {error.filename}, so the server could "
+                "not restart. Correct the configuration or the file's permissions, and rerun",
+            )
         ) from error
 
 
@@ -174,8 +180,11 @@ def _connect(unit, pid, path, text, passwords, sentinel):
     uses_tls = [redis_conf.get_directive_value(text, name, "no").lower() for name in ("tls-replication", "tls-cluster")]
     if port == "0" or "yes" in uses_tls:
         raise Refused(
-            f"[ADOPT_TLS_UNSUPPORTED] {unit} has no plaintext port, or uses TLS between servers. Write its inventory "
-            "manually; see docs/redis-tls.md"
+            Finding(
+                "ADOPT_TLS_UNSUPPORTED",
+                f"{unit} has no plaintext port, or uses TLS between servers. Write its inventory "
+                "manually; see docs/redis-tls.md",
+            )
         )
     addresses = redis_conf.get_directive_value(text, "bind", "127.0.0.1").split()
     known = filter(None, [*passwords, redis_conf.get_directive_value(text, "requirepass")])
@@ -187,12 +196,18 @@ def _connect(unit, pid, path, text, passwords, sentinel):
         info = client.info("server")
         if info["process_id"] != pid or fs.realpath(info["config_file"]) != fs.realpath(path):
             raise Refused(
-                f"[ADOPT_SERVICE_UNSUPPORTED] port {port} is not served by {unit} with {path}. Cistern manages only "
-                "the packaged units and configuration files; see docs/migrating.md"
+                Finding(
+                    "ADOPT_SERVICE_UNSUPPORTED",
+                    f"port {port} is not served by {unit} with {path}. Cistern manages only "
+                    "the packaged units and configuration files; see docs/migrating.md",
+                )
             )
         return client, password
     variable = "redis_sentinel_password" if sentinel else "redis_password"
     raise Refused(
-        f"[ADOPT_LOGIN_FAILED] cannot log in to {unit} as the user default with the password in {path}. Enable that "
-        f"user if it is disabled, and set {variable} to its password"
+        Finding(
+            "ADOPT_LOGIN_FAILED",
+            f"cannot log in to {unit} as the user default with the password in {path}. Enable that "
+            f"user if it is disabled, and set {variable} to its password",
+        )
     )

@@ -10,6 +10,7 @@ import typing
 
 from ..host import fs
 from ..host.endpoint import convert_to_connect_address
+from ..host.findings import Finding
 from . import flavors, modules
 from .connection import ADMIN_USER, Client, RedisError, parse_pairs
 
@@ -198,7 +199,9 @@ def wait_until_loaded(client, seconds=3600):
             return
         time.sleep(0.1)
     raise TimeoutError(
-        f"[REDIS_LOAD_TIMEOUT] The server is still loading its data after {seconds} s. Rerun when it has finished."
+        Finding(
+            "REDIS_LOAD_TIMEOUT", f"The server is still loading its data after {seconds} s. Rerun when it has finished."
+        )
     )
 
 
@@ -285,9 +288,13 @@ def _wait_for_background_save(client, busy, scheduled, status, seconds):
         if not int(state[busy]) and (not int(state.get(scheduled, 0)) or (status and has_failed)):
             if status and state[status] != "ok":
                 raise RuntimeError(
-                    f"[REDIS_PERSISTENCE_FAILED] The server cannot write its data ({status} is {state[status]}). "
-                    "See its log for the cause."
+                    Finding(
+                        "REDIS_PERSISTENCE_FAILED",
+                        f"The server cannot write its data ({status} is {state[status]}). See its log for the cause.",
+                    )
                 )
             return
         time.sleep(0.05)
-    raise TimeoutError(f"[REDIS_SAVE_TIMEOUT] The server is still writing its data after {seconds} s ({busy})")
+    raise TimeoutError(
+        Finding("REDIS_SAVE_TIMEOUT", f"The server is still writing its data after {seconds} s ({busy})")
+    )

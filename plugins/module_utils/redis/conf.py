@@ -4,6 +4,7 @@ import os
 import re
 
 from ..host import fs, secrets
+from ..host.findings import Finding
 
 # Redis maintains its replication source and ACL users in the file. These lines are kept when the file is replaced.
 SERVER_OWNED = ("replicaof", "slaveof", "user")
@@ -55,7 +56,7 @@ def _read_argument(raw, index):
             word, index = word + "'", index + 2
         elif quote and char == quote:
             if raw[index + 1 : index + 2].strip(SPACES):
-                raise ValueError("[REDIS_TEXT_AFTER_QUOTE] has text right after a closing quote")
+                raise ValueError(Finding("REDIS_TEXT_AFTER_QUOTE", "has text right after a closing quote"))
             return word, index + 1
         elif not quote and char in _ENDS:
             return word, index
@@ -63,7 +64,7 @@ def _read_argument(raw, index):
             opens = not quote and char in "\"'"
             word, quote, index = (word, char, index + 1) if opens else (word + char, quote, index + 1)
     if quote:
-        raise ValueError("[REDIS_QUOTE_UNCLOSED] has a quote that is not closed")
+        raise ValueError(Finding("REDIS_QUOTE_UNCLOSED", "has a quote that is not closed"))
     return word, index
 
 

@@ -5,6 +5,7 @@ import glob
 import os
 
 from ..host import directories, fs
+from ..host.findings import Finding
 from . import client, conf
 
 # The maximum nesting depth, which stops include cycles.
@@ -41,14 +42,19 @@ def expand_includes(text, user=None, parents=()):
         name, words = next(((name, args or []) for name, args, _line in conf.parse_directives(line)), ("", []))
         if parents and name in FORBIDDEN_DIRECTIVES:
             raise Unreadable(
-                f"[REDIS_INCLUDE_FORBIDDEN_DIRECTIVE] {current_file} line {number} must not set {name}: "
-                f"{FORBIDDEN_DIRECTIVES[name]}"
+                Finding(
+                    "REDIS_INCLUDE_FORBIDDEN_DIRECTIVE",
+                    f"{current_file} line {number} must not set {name}: {FORBIDDEN_DIRECTIVES[name]}",
+                )
             )
         if name == "include" and len(words) == 1:
             if parents and not os.path.isabs(words[0]):
                 raise Unreadable(
-                    f"[REDIS_INCLUDE_RELATIVE_PATH] {current_file} line {number} includes the relative path "
-                    f"{words[0]}, which depends on the server's working directory; use an absolute path"
+                    Finding(
+                        "REDIS_INCLUDE_RELATIVE_PATH",
+                        f"{current_file} line {number} includes the relative path "
+                        f"{words[0]}, which depends on the server's working directory; use an absolute path",
+                    )
                 )
             lines += [_read_included_file(path, user, parents) for path in _expand_glob_pattern(words[0])]
         else:
@@ -80,18 +86,22 @@ def _expand_glob_pattern(pattern):
 def _read_included_file(path, user, parents):
     path = os.path.normpath(path)
     if path in parents or len(parents) >= MAX_DEPTH:
-        raise Unreadable(f"[REDIS_INCLUDE_CYCLE] {path} includes itself through {' and '.join(parents)}")
+        raise Unreadable(Finding("REDIS_INCLUDE_CYCLE", f"{path} includes itself through {' and '.join(parents)}"))
     origin = f"{path} ({f'included by {parents[-1]}' if parents else 'include in redis_config'})"
     if reason := directories.explain_unreadable(path, user) if user else "":
         raise Unreadable(
-            f"[REDIS_INCLUDE_PERMISSION_DENIED] {origin} cannot be read by the server: {reason}; make the file "
-            f"readable for {user}"
+            Finding(
+                "REDIS_INCLUDE_PERMISSION_DENIED",
+                f"{origin} cannot be read by the server: {reason}; make the file readable for {user}",
+            )
         )
     try:
         text = read_as_server(path)
     except OSError as error:
         raise Unreadable(
-            f"[REDIS_INCLUDE_UNREADABLE] {origin} cannot be read ({error.strerror}); create the file or remove the "
-            "include"
+            Finding(
+                "REDIS_INCLUDE_UNREADABLE",
+                f"{origin} cannot be read ({error.strerror}); create the file or remove the include",
+            )
         ) from error
     return expand_includes(text, user, (*parents, path))

@@ -14,6 +14,7 @@ import typing
 
 from ..host import fs, sandbox
 from ..host.errors import ConfigRejected
+from ..host.findings import Finding
 from . import conf, modules
 
 # [name, argument, ...]
@@ -75,7 +76,9 @@ class Server:
                 done = self._process.wait()
                 raise Exited(done.stdout + done.stderr)
             time.sleep(min(0.1, 0.002 + elapsed / 50))
-        raise TimeoutError(f"[REDIS_TEMPORARY_SERVER_TIMEOUT] the temporary server was not ready within {seconds} s")
+        raise TimeoutError(
+            Finding("REDIS_TEMPORARY_SERVER_TIMEOUT", f"the temporary server was not ready within {seconds} s")
+        )
 
 
 @contextlib.contextmanager
@@ -121,9 +124,12 @@ def _check_modules(directives: list[Directive], declared: str) -> list[str]:
     for words in wanted:
         if words not in allowed and words not in [[path] for path in modules.list_packaged()]:
             raise ModuleUndeclared(
-                f"[REDIS_MODULE_UNDECLARED] the file loads the module {words[0]!r}, but the inventory does not declare "
-                "that module with these arguments. Add its loadmodule line to redis_config, or run cistern.core.redis "
-                "to remove the line"
+                Finding(
+                    "REDIS_MODULE_UNDECLARED",
+                    f"the file loads the module {words[0]!r}, but the inventory does not declare "
+                    "that module with these arguments. Add its loadmodule line to redis_config, or run cistern.core.redis "
+                    "to remove the line",
+                )
             )
     return [words[0] for words in wanted]
 

@@ -8,6 +8,7 @@ import typing
 from concurrent.futures import ThreadPoolExecutor
 
 from ..host.endpoint import Endpoint
+from ..host.findings import Finding
 from . import client as redis_server
 from . import data_sets, flavors, tls
 from .connection import parse_pairs
@@ -277,6 +278,6 @@ def wait_until_replicas_in_sync(observe_view, deployment: Deployment, primary, s
             return
         if time.monotonic() > deadline:
             raise TimeoutError(
-                f"[REDIS_SYNC_TIMEOUT] replication is not in sync after {seconds} s: {'; '.join(problems)}"
+                Finding("REDIS_SYNC_TIMEOUT", f"replication is not in sync after {seconds} s: {'; '.join(problems)}")
             )
         time.sleep(0.2)

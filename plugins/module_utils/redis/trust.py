@@ -4,8 +4,6 @@ The Redis role writes a directory for each deployment. The file `endpoints` has 
 of its servers and Sentinels, and `ca.crt` has its CAs. Callers therefore need no TLS options, and cannot use plaintext
 by mistake. A loopback endpoint has its machine's address in a third column, because other machines may run a different
 server on the same endpoint.
-
-The programs on the hosts include a copy of this module; see PROGRAM_IMPORTS before adding an import.
 """
 
 import functools

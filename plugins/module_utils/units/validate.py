@@ -7,6 +7,7 @@ import subprocess
 
 from ..host import fs
 from ..host.errors import Refused
+from ..host.findings import Finding
 from .contract import COMMAND_TIMEOUT_SECONDS, Step, Want
 
 # Placeholder in a check's command for the directory that contains the candidate files.
@@ -50,12 +51,16 @@ def _run_validation_command(command, root):
     try:
         process = subprocess.run(command, capture_output=True, text=True, check=False, timeout=COMMAND_TIMEOUT_SECONDS)
     except subprocess.TimeoutExpired as error:
-        raise Refused(f"[FILE_VALIDATION_FAILED] {command[0]} did not finish in {COMMAND_TIMEOUT_SECONDS} s") from error
+        raise Refused(
+            Finding("FILE_VALIDATION_FAILED", f"{command[0]} did not finish in {COMMAND_TIMEOUT_SECONDS} s")
+        ) from error
     except FileNotFoundError as error:
-        raise Refused(f"[FILE_VALIDATOR_MISSING] {command[0]} is not installed") from error
+        raise Refused(Finding("FILE_VALIDATOR_MISSING", f"{command[0]} is not installed")) from error
     if process.returncode:
         lines = [line.strip() for line in (process.stdout + process.stderr).splitlines() if "SUCCESS" not in line]
         # Quoted text in a parser's error may be a secret. Go escapes double quotes in it, but not backticks.
         masked = [re.sub(r'`.*`|"(\\.|[^"\\])*"', "(hidden)", line) for line in lines if line]
         message = " ".join(masked).replace(root, "")
-        raise Refused(f"[FILE_VALIDATION_FAILED] {' '.join(command[:-1]).replace(root, '')} failed: {message}")
+        raise Refused(
+            Finding("FILE_VALIDATION_FAILED", f"{' '.join(command[:-1]).replace(root, '')} failed: {message}")
+        )

@@ -2,6 +2,7 @@
 
 from urllib.parse import quote
 
+from ...module_utils.host.findings import Finding
 from ..common import role_files
 from .inputs import InvalidVariables, format_endpoint, format_variable_with_location, read_password
 
@@ -31,13 +32,16 @@ def build_database_url(host, variables, inventory, cluster):
     choices = role_files.load_role_argument_spec("app_env")["app_env_database_sslmode"]["choices"]
     if mode not in choices:
         label = format_variable_with_location("app_env_database_sslmode", mode)
-        raise InvalidVariables(f"[VAR_INVALID_CHOICE] {label}: must be {' or '.join(choices)}, not {mode!r}")
+        raise InvalidVariables(Finding("VAR_INVALID_CHOICE", f"{label}: must be {' or '.join(choices)}, not {mode!r}"))
     for node in cluster["nodes"]:
         if inventory.get_ssh_address_and_port(host) == inventory.get_ssh_address_and_port(node["host"]):
             raise InvalidVariables(
-                f"[APP_ON_DATABASE_HOST] ansible_host of {host}: puts this application on the same machine as the "
-                f"Citus node {node['host']}. PostgreSQL accepts connections from that machine only with the client "
-                "certificate of a Citus node. Move the application to another machine"
+                Finding(
+                    "APP_ON_DATABASE_HOST",
+                    f"ansible_host of {host}: puts this application on the same machine as the "
+                    f"Citus node {node['host']}. PostgreSQL accepts connections from that machine only with the client "
+                    "certificate of a Citus node. Move the application to another machine",
+                )
             )
     coordinator = cluster["coordinator"]
     secret = read_password(inventory, coordinator, "citus_password")

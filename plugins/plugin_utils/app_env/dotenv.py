@@ -2,6 +2,7 @@
 
 import re
 
+from ...module_utils.host.findings import Finding
 from ..common.validation import describe_type
 
 # A shell expands these characters in double quotes, and python-dotenv has no escape for them, so they are inserted
@@ -58,16 +59,22 @@ def format_value(value):
     if isinstance(value, bool):
         return "true" if value else "false"
     if not isinstance(value, (str, int, float)):
-        raise ValueError(f"[VAR_WRONG_TYPE] must be a string, number or boolean, not {describe_type(value)}; quote it")
+        raise ValueError(
+            Finding("VAR_WRONG_TYPE", f"must be a string, number or boolean, not {describe_type(value)}; quote it")
+        )
     text = str(value)
     if re.search(r"[\n\r\0]", text):
         raise ValueError(
-            "[VAR_LINE_BREAK] must not contain line breaks or NUL characters; encode it, for example in base64"
+            Finding(
+                "VAR_LINE_BREAK", "must not contain line breaks or NUL characters; encode it, for example in base64"
+            )
         )
     try:
         text.encode()
     except UnicodeEncodeError:
-        raise ValueError("[APP_ENV_INVALID_ENCODING] is not valid UTF-8; encode it, for example in base64") from None
+        raise ValueError(
+            Finding("APP_ENV_INVALID_ENCODING", "is not valid UTF-8; encode it, for example in base64")
+        ) from None
     return text
 
 

@@ -8,6 +8,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ...module_utils.host.codes import add_context_to_message
 from ...module_utils.host.endpoint import is_loopback
+from ...module_utils.host.findings import Finding
 from ...module_utils.host.spelling import format_spelling_hint
 from ...module_utils.redis import modes
 from ...module_utils.redis.topology import get_monitor_name
@@ -140,8 +141,10 @@ def _merge_env_settings(declared, broken, baseline, ttls):
     computed = {**COMPUTED, **dict.fromkeys(ttls, "set the deployment's cache_ttls")}
     if not isinstance(declared, dict):
         raise InvalidVariables(
-            f"[VAR_WRONG_TYPE] {format_variable_with_location('app_env', declared)}: "
-            "must be a mapping of keys and values"
+            Finding(
+                "VAR_WRONG_TYPE",
+                f"{format_variable_with_location('app_env', declared)}: must be a mapping of keys and values",
+            )
         )
     merged, messages = {**baseline, **declared}, []
     for key, value in declared.items():
@@ -197,15 +200,19 @@ def _select_deployment(name, deployments):
         return name or known
     if not name:
         raise InvalidVariables(
-            f"[VAR_MISSING] app_env_deployment: is required with several deployments; set it to one of {known}"
+            Finding(
+                "VAR_MISSING", f"app_env_deployment: is required with several deployments; set it to one of {known}"
+            )
         )
     label, hint = (
         format_variable_with_location("app_env_deployment", name),
         format_spelling_hint(name, deployments) or ".",
     )
     raise InvalidVariables(
-        f"[APP_DEPLOYMENT_UNKNOWN] {label}: there is no deployment {name}{hint} The inventory has these deployments: "
-        f"{known}"
+        Finding(
+            "APP_DEPLOYMENT_UNKNOWN",
+            f"{label}: there is no deployment {name}{hint} The inventory has these deployments: {known}",
+        )
     )
 
 
@@ -214,8 +221,10 @@ def _build_standalone_env_values(name, deployment, host, chosen, inventory):
     if not chosen and len(nodes) > 1:
         hosts = ", ".join(node["host"] for node in nodes)
         raise InvalidVariables(
-            f"[VAR_MISSING] app_env_primary: is required because {name} has several standalone servers; "
-            f"set it to one of {hosts}"
+            Finding(
+                "VAR_MISSING",
+                f"app_env_primary: is required because {name} has several standalone servers; set it to one of {hosts}",
+            )
         )
     node = _find_redis_node_by_host(name, nodes, chosen or nodes[0]["host"])
     return _build_redis_url_and_password(_resolve_reachable_address(host, node, inventory), inventory), []
@@ -239,8 +248,11 @@ def _build_replication_env_values(name, deployment, _host, chosen, inventory):
 def _build_sentinel_env_values(name, deployment, _host, chosen, inventory):
     if chosen:
         raise InvalidVariables(
-            f"[APP_PRIMARY_NOT_APPLICABLE] {format_variable_with_location('app_env_primary', chosen)}: "
-            f"the application finds the primary of {name} through Sentinel; remove this variable"
+            Finding(
+                "APP_PRIMARY_NOT_APPLICABLE",
+                f"{format_variable_with_location('app_env_primary', chosen)}: "
+                f"the application finds the primary of {name} through Sentinel; remove this variable",
+            )
         )
     nodes, sentinels = deployment["nodes"], deployment["sentinels"]
     endpoints = ",".join(map(format_endpoint, sentinels))
@@ -269,8 +281,11 @@ def _read_discovery_password(inventory, sentinel, fallback):
 def _build_cluster_env_values(name, deployment, _host, chosen, inventory):
     if chosen:
         raise InvalidVariables(
-            f"[APP_PRIMARY_NOT_APPLICABLE] {format_variable_with_location('app_env_primary', chosen)}: "
-            f"the application finds the primaries of {name} through the cluster nodes; remove this variable"
+            Finding(
+                "APP_PRIMARY_NOT_APPLICABLE",
+                f"{format_variable_with_location('app_env_primary', chosen)}: "
+                f"the application finds the primaries of {name} through the cluster nodes; remove this variable",
+            )
         )
     nodes = deployment["nodes"]
     values = {
@@ -297,7 +312,10 @@ def _find_redis_node_by_host(name, nodes, host):
         return nodes[hosts.index(host)]
     label = format_variable_with_location("app_env_primary", host)
     raise InvalidVariables(
-        f"[APP_PRIMARY_UNKNOWN] {label}: {host} is not in the deployment {name}; set it to one of {', '.join(hosts)}"
+        Finding(
+            "APP_PRIMARY_UNKNOWN",
+            f"{label}: {host} is not in the deployment {name}; set it to one of {', '.join(hosts)}",
+        )
     )
 
 
@@ -314,6 +332,8 @@ def _resolve_reachable_address(host, node, inventory):
         return {**node, "address": local[0]}
     label = f"{format_variable_with_location('redis_bind', bind)} of {node['host']}"
     raise InvalidVariables(
-        f"[APP_REDIS_LOOPBACK_ONLY] {label}: has only loopback addresses, which {host} cannot reach; add "
-        f"{node['address']} to redis_bind"
+        Finding(
+            "APP_REDIS_LOOPBACK_ONLY",
+            f"{label}: has only loopback addresses, which {host} cannot reach; add {node['address']} to redis_bind",
+        )
     )

@@ -3,6 +3,7 @@
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ...module_utils.host.codes import add_context_to_message
+from ...module_utils.host.findings import Finding
 from ...module_utils.host.spelling import format_spelling_hint
 from ..redis import users as redis_users
 from . import dotenv
@@ -23,8 +24,11 @@ def select_credentials(name, node, inventory, values):
         return {}
     if not name:
         raise InvalidVariables(
-            f"[VAR_MISSING] app_env_redis_user: is required because redis_default_user of {node['host']} is false; "
-            "set it to a user in redis_users"
+            Finding(
+                "VAR_MISSING",
+                f"app_env_redis_user: is required because redis_default_user of {node['host']} is false; "
+                "set it to a user in redis_users",
+            )
         )
     users = {
         user["name"]: user
@@ -34,15 +38,18 @@ def select_credentials(name, node, inventory, values):
     if name not in users:
         hint = format_spelling_hint(name, users) or "; add the user there, or choose an existing user"
         raise InvalidVariables(
-            f"[APP_REDIS_USER_UNKNOWN] {label}: {name} is not in redis_users of {node['host']}{hint}"
+            Finding("APP_REDIS_USER_UNKNOWN", f"{label}: {name} is not in redis_users of {node['host']}{hint}")
         )
     secret = users[name].get("password")
     by_certificate = not secret
     if by_certificate and "REDIS_TLS_CERT" not in values:
         raise InvalidVariables(
-            f"[APP_REDIS_USER_NO_CREDENTIALS] {label}: {name} has no password, and the deployment does not accept "
-            "client certificates yet; run playbooks/redis.yml again to finish enabling them, or set a password for "
-            "the user"
+            Finding(
+                "APP_REDIS_USER_NO_CREDENTIALS",
+                f"{label}: {name} has no password, and the deployment does not accept "
+                "client certificates yet; run playbooks/redis.yml again to finish enabling them, or set a password for "
+                "the user",
+            )
         )
     problem = "" if by_certificate else dotenv.validate_value(secret)
     if problem:
@@ -57,12 +64,18 @@ def reject_admin_passwords(name, values, inventory, deployments):
         secret = read_host_variable(inventory, each["nodes"][0]["host"], "redis_password")
         if secret and secret == values.get("REDIS_SENTINEL_PASSWORD"):
             raise InvalidVariables(
-                f"[APP_SENTINEL_PASSWORD_SHARED] {label}: the Sentinels use the redis_password of {deployment}, so the "
-                ".env file would reveal that administrator password to the application; set a separate "
-                "redis_sentinel_password"
+                Finding(
+                    "APP_SENTINEL_PASSWORD_SHARED",
+                    f"{label}: the Sentinels use the redis_password of {deployment}, so the "
+                    ".env file would reveal that administrator password to the application; set a separate "
+                    "redis_sentinel_password",
+                )
             )
         if secret and secret == values["REDIS_PASSWORD"]:
             raise InvalidVariables(
-                f"[ACL_ADMIN_PASSWORD_REUSED] {label}: the password of {name} is the redis_password of {deployment}, "
-                "which grants all permissions; use a separate password"
+                Finding(
+                    "ACL_ADMIN_PASSWORD_REUSED",
+                    f"{label}: the password of {name} is the redis_password of {deployment}, "
+                    "which grants all permissions; use a separate password",
+                )
             )

@@ -18,6 +18,7 @@ from ...module_utils.citus.restore.hazards import STEP_HAZARDS
 from ...module_utils.host import safety
 from ...module_utils.host.codes import add_context_to_message
 from ...module_utils.host.errors import LosesData
+from ...module_utils.host.findings import Finding
 from ...module_utils.host.spelling import format_spelling_hint
 
 LATEST = "latest"
@@ -157,8 +158,10 @@ def _select_restore_points_of_cluster(points, nodes, source):
     own = [node["stanza"] for node in nodes if node["is_coordinator"] and node["stanza"] in known]
     if not source and not own and len(known) > 1:
         raise BackupFailed(
-            "[RESTORE_SOURCE_AMBIGUOUS] the repository contains backups of several clusters; set "
-            f"citus_restore_source: {' or '.join(known)}"
+            Finding(
+                "RESTORE_SOURCE_AMBIGUOUS",
+                f"the repository contains backups of several clusters; set citus_restore_source: {' or '.join(known)}",
+            )
         )
     wanted = source or (own or known or [""])[0]
     return [each for each in points if each["of"] == wanted]
@@ -196,7 +199,7 @@ def select_restore_point(to, points):
     time.
     """
     if not points:
-        raise BackupFailed("[RESTORE_NO_POINTS] the repository has no restore point")
+        raise BackupFailed(Finding("RESTORE_NO_POINTS", "the repository has no restore point"))
     if to == LATEST:
         return points[0]
     named = [each for each in points if each["name"] == to]
@@ -205,14 +208,19 @@ def select_restore_point(to, points):
     until = parse_timestamp(to)
     if until is None:
         raise BackupFailed(
-            f"[RESTORE_POINT_NOT_FOUND] restore point {to} does not "
-            f"exist{format_spelling_hint(to, [each['name'] for each in points])}"
+            Finding(
+                "RESTORE_POINT_NOT_FOUND",
+                f"restore point {to} does not exist{format_spelling_hint(to, [each['name'] for each in points])}",
+            )
         )
     before = [each for each in points if each["at"] <= until]
     if not before:
         raise BackupFailed(
-            f"[RESTORE_TIME_TOO_EARLY] no restore point was created at or before {to}; the oldest is "
-            f"{points[-1]['name']} from {format_timestamp(points[-1]['at'])}"
+            Finding(
+                "RESTORE_TIME_TOO_EARLY",
+                f"no restore point was created at or before {to}; the oldest is "
+                f"{points[-1]['name']} from {format_timestamp(points[-1]['at'])}",
+            )
         )
     return before[0]
 

@@ -16,6 +16,7 @@ from ...module_utils.host.endpoint import normalize_host_name
 from ...module_utils.host.spelling import format_spelling_hint
 from .. import ansible_compat
 from . import role_files
+from .results import Results
 from .validation import separate_values_from_type_errors
 from .variable_names import REPLACED_VARIABLES, describe_unknown_variable
 from .yaml_literals import find_unintended_yaml_conversions
@@ -72,6 +73,7 @@ class Inventory(Mapping):
 
     def __init__(self, source, role):
         self.source, self._role, self._hosts = source, role, {}
+        self.results = Results(source)
         # Set by `groups` if the role manages the hosts of the play instead of an inventory group.
         self.has_implicit_group = False
 

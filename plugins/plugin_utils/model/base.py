@@ -5,6 +5,8 @@ A model is pure Python over a hostvars.HostVariables. Tasks read it through the 
 
 import functools
 import hashlib
+import re
+from collections.abc import Iterable
 from pathlib import Path
 
 from ansible.errors import AnsibleError
@@ -12,37 +14,7 @@ from ansible.module_utils.common.validation import check_type_list
 from ansible.module_utils.parsing.convert_bool import boolean
 
 PROGRAMS = Path(__file__).resolve().parents[2] / "module_utils"
-_ELECTION_MODULES = (
-    *(f"redis/{name}.py" for name in ("__init__", "connection", "contract", "election", "flavors", "trust")),
-    *(f"redis/cluster/{name}.py" for name in ("__init__", "contract", "nodes", "slots")),
-)
-_HOST_MODULES = tuple(
-    f"host/{name}.py" for name in ("__init__", "codes", "endpoint", "errors", "fs", "libraries", "textfile")
-)
-# The modules that each program imports from outside its own package.
-PROGRAM_IMPORTS = {
-    "cache": (*_HOST_MODULES, *_ELECTION_MODULES),
-    "backup": (
-        *_HOST_MODULES,
-        *_ELECTION_MODULES,
-        *(
-            "host/secrets.py",
-            "host/sandbox.py",
-            "redis/conf.py",
-            "redis/launcher.py",
-            "redis/modules.py",
-            "redis/value.py",
-        ),
-        *("citus/__init__.py", "citus/client.py"),
-    ),
-    "redis/start_guard": (
-        *(f"host/{name}.py" for name in ("directories", "endpoint", "errors", "fs", "libraries", "sandbox", "secrets")),
-        *(f"redis/{name}.py" for name in ("client", "connection", "flavors", "launcher", "modules", "trust")),
-        *(f"redis/{name}.py" for name in ("conf", "contract", "data_files", "data_sets", "include", "modes")),
-        *(f"redis/cluster/{name}.py" for name in ("contract", "nodes", "slots")),
-    ),
-    "monitoring": ("host/__init__.py", "host/errors.py", "host/fs.py", "host/textfile.py"),
-}
+_RELATIVE_IMPORT = re.compile(r"^ *from (\.+)([\w.]*) import (\([^)]*\)|.*)", re.MULTILINE)
 
 
 class Model:
@@ -54,6 +26,7 @@ class Model:
     def __init__(self, variables):
         self.variables, self.host = variables, variables["inventory_hostname"]
         self.inventory = variables["hostvars"]
+        self.results = self.inventory.results
 
     def __getitem__(self, name):
         return self.variables[name]
@@ -120,8 +93,25 @@ def build_python_package_file_specs(directory, package):
 
     Do not put that directory on sys.path: its `redis` package would hide redis-py.
     """
-    files = [*sorted(PROGRAMS.glob(f"{package}/**/*.py")), *(PROGRAMS / name for name in PROGRAM_IMPORTS[package])]
+    files = _add_imported_files(PROGRAMS.glob(f"{package}/**/*.py"))
     return [build_file_spec(f"{directory}/{file.relative_to(PROGRAMS)}", source=str(file)) for file in files]
+
+
+def _add_imported_files(files: Iterable[Path]) -> list[Path]:
+    """Return `files` and the files that they import, directly or not. A pattern is ten times as fast as `ast`."""
+    found: set[Path] = set()
+    pending = list(files)
+    while pending:
+        if (file := pending.pop()) in found or not file.is_file():
+            continue
+        found.add(file)
+        for dots, module, names in _RELATIVE_IMPORT.findall(file.read_text(encoding="utf-8")):
+            base = file.parents[len(dots) - 1].joinpath(*module.split("."))
+            pending += [
+                base.with_suffix(".py"),
+                *(base / f"{name}.py" for name in re.findall(r"(\w+)(?: as \w+)?", names)),
+            ]
+    return sorted(found)
 
 
 def build_release_file_specs(directory, sources):

@@ -9,6 +9,7 @@ import re
 import typing
 
 from ...module_utils.host.errors import Refused
+from ...module_utils.host.findings import Finding
 from ...module_utils.redis import modes, users
 from ...module_utils.redis.acl_file import hash_password
 from ...module_utils.redis.client import parse_major_minor_version
@@ -59,7 +60,7 @@ def describe_deployment(name, hosts) -> Adopted:
     """
     instances = {host: each["instance"] for host, each in hosts.items() if each["instance"]}
     if not instances:
-        raise Refused("[ADOPT_MEMBER_MISSING] no host runs a Redis server. Add the servers to the inventory")
+        raise Refused(Finding("ADOPT_MEMBER_MISSING", "no host runs a Redis server. Add the servers to the inventory"))
     sentinels, notes = _select_monitors(hosts, instances)
     addresses = _find_addresses(hosts, instances, sentinels)
     endpoints = {host: normalize_endpoint(addresses[host], _get_port(each)) for host, each in instances.items()}
@@ -142,8 +143,11 @@ def _select_monitors(hosts, instances):
                 )
             elif host in found:
                 raise Refused(
-                    f"[SENTINEL_MONITOR_NAME_CONFLICT] {host} monitors the servers as {found[host]['name']} and as "
-                    f"{name}. Remove one monitor with SENTINEL REMOVE"
+                    Finding(
+                        "SENTINEL_MONITOR_NAME_CONFLICT",
+                        f"{host} monitors the servers as {found[host]['name']} and as "
+                        f"{name}. Remove one monitor with SENTINEL REMOVE",
+                    )
                 )
             else:
                 found[host] = monitor
@@ -175,9 +179,12 @@ def _find_addresses(hosts, instances, sentinels):
 def _require_known_endpoints(host, kind, listed, known):
     if unknown := sorted({*listed} - {*known}):
         raise Refused(
-            f"[ADOPT_MEMBER_MISSING] {host} lists the {kind} {', '.join(unknown)}, which matches no host. Add the host "
-            "to the inventory or set its redis_address. If it no longer exists, remove it with SENTINEL RESET or "
-            "CLUSTER FORGET"
+            Finding(
+                "ADOPT_MEMBER_MISSING",
+                f"{host} lists the {kind} {', '.join(unknown)}, which matches no host. Add the host "
+                "to the inventory or set its redis_address. If it no longer exists, remove it with SENTINEL RESET or "
+                "CLUSTER FORGET",
+            )
         )
 
 
@@ -187,8 +194,11 @@ def _describe_replication(instances, endpoints, sentinels):
         _require_known_endpoints(host, "server", filter(None, [state["of"], *state["replicas"]]), endpoints.values())
         if instances[host]["sentinels"] and not sentinels:
             raise Refused(
-                f"[ADOPT_MEMBER_MISSING] Sentinels monitor {host}, but no host runs them as redis-sentinel.service. "
-                "Add their hosts to the inventory"
+                Finding(
+                    "ADOPT_MEMBER_MISSING",
+                    f"Sentinels monitor {host}, but no host runs them as redis-sentinel.service. "
+                    "Add their hosts to the inventory",
+                )
             )
     primaries = [host for host, state in states.items() if state["role"] == "primary"]
     if len(primaries) == len(states) and not sentinels:
@@ -197,8 +207,11 @@ def _describe_replication(instances, endpoints, sentinels):
         (state["of"], state["link"]) != (endpoints[primaries[0]], True) for state in states.values() if state["of"]
     ):
         raise Refused(
-            f"[ADOPT_TOPOLOGY_UNSUPPORTED] the servers must be one primary and its connected, direct replicas, but the "
-            f"primaries are [{', '.join(primaries)}]. Repair the replication, or select one deployment with --limit"
+            Finding(
+                "ADOPT_TOPOLOGY_UNSUPPORTED",
+                f"the servers must be one primary and its connected, direct replicas, but the "
+                f"primaries are [{', '.join(primaries)}]. Repair the replication, or select one deployment with --limit",
+            )
         )
     return {"redis_mode": "sentinel" if sentinels else "replication", "redis_initial_primary": primaries[0]}
 
@@ -209,17 +222,22 @@ def _describe_cluster(instances, endpoints):
         _require_known_endpoints(host, "node", listed, endpoints.values())
         if len(listed) != len(instances):
             raise Refused(
-                f"[ADOPT_TOPOLOGY_UNSUPPORTED] {host} is not in one cluster with all other hosts. Select one "
-                "deployment with --limit"
+                Finding(
+                    "ADOPT_TOPOLOGY_UNSUPPORTED",
+                    f"{host} is not in one cluster with all other hosts. Select one deployment with --limit",
+                )
             )
     primaries = [node for node in next(iter(instances.values()))["cluster"]["nodes"].values() if not node["of"]]
     replicas = len(instances) // len(primaries) - 1
     serving = sum(bool(node["slots"]) for node in primaries)
     if not serving == len(primaries) == compute_primary_count(len(instances), replicas):
         raise Refused(
-            f"[ADOPT_TOPOLOGY_UNSUPPORTED] no redis_cluster_replicas describes {len(instances)} nodes with "
-            f"{len(primaries)} primaries, of which {serving} have slots, so the first run would move slots. Give every "
-            "primary slots and the same number of replicas"
+            Finding(
+                "ADOPT_TOPOLOGY_UNSUPPORTED",
+                f"no redis_cluster_replicas describes {len(instances)} nodes with "
+                f"{len(primaries)} primaries, of which {serving} have slots, so the first run would move slots. Give every "
+                "primary slots and the same number of replicas",
+            )
         )
     return {"redis_mode": "cluster", "redis_cluster_replicas": replicas}
 
@@ -235,13 +253,19 @@ def _describe_monitor(hosts, sentinels, addresses, primary, notes):
         _require_known_endpoints(host, "Sentinel", monitor["peers"], known)
         if (monitor["name"], conf.get_primary(monitor)) != (first["name"], primary):
             raise Refused(
-                f"[ADOPT_TOPOLOGY_UNSUPPORTED] {host} monitors {conf.get_primary(monitor)} as "
-                f"{monitor['name']}, but all Sentinels must monitor {primary} as {first['name']}. Correct the monitor"
+                Finding(
+                    "ADOPT_TOPOLOGY_UNSUPPORTED",
+                    f"{host} monitors {conf.get_primary(monitor)} as "
+                    f"{monitor['name']}, but all Sentinels must monitor {primary} as {first['name']}. Correct the monitor",
+                )
             )
         if own[host]["own"].get("sentinel-user"):
             raise Refused(
-                f"[ADOPT_TOPOLOGY_UNSUPPORTED] {host} sets sentinel-user, but adoption requires Sentinels that log in "
-                "to each other as default. Remove sentinel-user and sentinel-pass"
+                Finding(
+                    "ADOPT_TOPOLOGY_UNSUPPORTED",
+                    f"{host} sets sentinel-user, but adoption requires Sentinels that log in "
+                    "to each other as default. Remove sentinel-user and sentinel-pass",
+                )
             )
         notes += [
             f"[ADOPT_NOT_EXPRESSED] {host}: {option} is {monitor[option]}. The first run sets {first[option]}, "
@@ -373,8 +397,11 @@ def _check_paths_and_addresses(host, variables, inspected, notes):
         for word in value if isinstance(value, list) else [value]:
             if not SAFE_WORD.fullmatch(word) or ".." in word.split("/"):
                 raise Refused(
-                    f"[ADOPT_VALUE_UNSAFE] {host}: {name} would be {word!r}, which contains .. or a special character. "
-                    "If you did not set it, find out who did. Change it on the server, and rerun"
+                    Finding(
+                        "ADOPT_VALUE_UNSAFE",
+                        f"{host}: {name} would be {word!r}, which contains .. or a special character. "
+                        "If you did not set it, find out who did. Change it on the server, and rerun",
+                    )
                 )
     foreign = {path for part in ("instance", "sentinel") for path in (inspected[part] or {}).get("foreign_paths", [])}
     paths = [(name, value) for name, value in files.items() if value.startswith("/")]
@@ -387,9 +414,12 @@ def _check_paths_and_addresses(host, variables, inspected, notes):
             )
         elif path in foreign:
             raise Refused(
-                f"[ADOPT_PATH_NOT_OWNED] {host}: {name} would be {path}, which does not belong to the user redis, and "
-                "the first run would give that user access. If you did not set it, find out who did, and correct it "
-                "on the server. Otherwise make redis its owner, and rerun"
+                Finding(
+                    "ADOPT_PATH_NOT_OWNED",
+                    f"{host}: {name} would be {path}, which does not belong to the user redis, and "
+                    "the first run would give that user access. If you did not set it, find out who did, and correct it "
+                    "on the server. Otherwise make redis its owner, and rerun",
+                )
             )
         elif not USUAL_PATH.fullmatch(path):
             effect = " The first run gives its directory to redis:adm with mode 2750." * name.endswith("log_file")

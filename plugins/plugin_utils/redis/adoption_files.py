@@ -14,6 +14,7 @@ from ansible.template import is_trusted_as_template
 
 from ...module_utils.host import secrets
 from ...module_utils.host.errors import Refused
+from ...module_utils.host.findings import Finding
 from ...module_utils.host.quoting import escape_unprintable, has_template_marker
 from ..ansible_compat import trust_as_template
 from .adoption import Adopted
@@ -64,7 +65,9 @@ def format_files(adopted: Adopted, encrypt):
     """
     for name in adopted.hosts:
         if re.search(r"[\[\]]|^[^:]*:\d+$", name):
-            raise Refused(f"[ADOPT_VALUE_UNSAFE] Ansible would read the host name {name} as a pattern. Rename the host")
+            raise Refused(
+                Finding("ADOPT_VALUE_UNSAFE", f"Ansible would read the host name {name} as a pattern. Rename the host")
+            )
     group = adopted.name.replace("-", "_")
     group = f"adopted_{group}" if RESERVED_GROUPS.fullmatch(group) else group
     vault: dict = {}
@@ -137,8 +140,11 @@ def _format_yaml(path, data, comment=""):
     except AnsibleError:  # Its message would quote the text, which may be a secret.
         pass
     raise Refused(
-        f"[ADOPT_VALUE_UNSAFE] Ansible would not read {path} as intended. A setting, user or password of the servers "
-        "is probably not valid UTF-8. Find it with CONFIG GET * and ACL LIST, change it, and rerun"
+        Finding(
+            "ADOPT_VALUE_UNSAFE",
+            f"Ansible would not read {path} as intended. A setting, user or password of the servers "
+            "is probably not valid UTF-8. Find it with CONFIG GET * and ACL LIST, change it, and rerun",
+        )
     )
 
 
@@ -172,5 +178,8 @@ def create_directory(directory, files):
             staged.rename(target)
     except OSError as error:
         raise Refused(
-            f"[ADOPT_WRITE_FAILED] redis_adopt_dir: cannot create {directory} ({error.strerror}). Choose another one"
+            Finding(
+                "ADOPT_WRITE_FAILED",
+                f"redis_adopt_dir: cannot create {directory} ({error.strerror}). Choose another one",
+            )
         ) from error

@@ -2,6 +2,7 @@
 
 import re
 
+from ...module_utils.host.findings import Finding
 from ...module_utils.redis.conf import SPACES, split_arguments
 from ..common.validation import describe_type
 
@@ -27,7 +28,7 @@ def parse_size(size: str | int) -> int:
     """Convert a size to bytes as Redis does: 1k is 1000 and 1kb is 1024. Raises ValueError if it is invalid."""
     found = re.fullmatch(r"([0-9]{1,20})([a-z]{0,2})", str(size).lower(), re.ASCII)
     if isinstance(size, bool) or not found or found[2] not in UNITS:
-        raise ValueError(f"[VAR_INVALID_SIZE] must be a size such as 256mb, not {size!r}")
+        raise ValueError(Finding("VAR_INVALID_SIZE", f"must be a size such as 256mb, not {size!r}"))
     return int(found[1]) * UNITS[found[2]]
 
 
@@ -55,9 +56,9 @@ def format_scalar(value: object) -> str:
     if isinstance(value, (str, int, float)):
         text = str(value)
         if re.search(r"[\n\r\0]", text):
-            raise ValueError("[VAR_LINE_BREAK] must be one line, without line breaks and NUL")
+            raise ValueError(Finding("VAR_LINE_BREAK", "must be one line, without line breaks and NUL"))
         return text
-    raise ValueError(f"[VAR_NOT_SCALAR] must be a string, number or boolean, not {describe_type(value)}")
+    raise ValueError(Finding("VAR_NOT_SCALAR", f"must be a string, number or boolean, not {describe_type(value)}"))
 
 
 def _parse_arguments(item: object) -> list[str]:
@@ -77,7 +78,7 @@ def convert_value_to_conf_lines(value: object, spec: dict) -> list[list[str]]:
     items: list = list(value) if isinstance(value, (list, tuple)) else [value]
     if kind not in MULTI_ARGUMENT_TYPES:
         if listed and not many:
-            raise ValueError("[REDIS_DIRECTIVE_NOT_REPEATABLE] takes one value, not a list")
+            raise ValueError(Finding("REDIS_DIRECTIVE_NOT_REPEATABLE", "takes one value, not a list"))
         return [[format_scalar(item)] for item in items]
     if not many:
         return [_parse_arguments(value)]

@@ -13,6 +13,7 @@ from typing import NamedTuple
 
 from ...module_utils.host import secrets
 from ...module_utils.host.codes import add_default_error_code, extract_error_code
+from ...module_utils.host.findings import Finding
 from ...module_utils.host.spelling import format_spelling_hint, is_misspelling
 from .acl import validate_rename_command_lines, validate_user_lines
 from .conf_syntax import convert_value_to_conf_lines, format_scalar, parse_size, quote_argument
@@ -72,7 +73,7 @@ class Version(NamedTuple):
             return cls(True, (7, 2))
         found = VERSION_PATTERN.search(text)
         if not found:
-            raise ValueError(f"[REDIS_VERSION_INVALID] {text!r} is not a version such as 7.0.15")
+            raise ValueError(Finding("REDIS_VERSION_INVALID", f"{text!r} is not a version such as 7.0.15"))
         return cls(False, (int(found[1]), int(found[2])))
 
     @classmethod

@@ -9,6 +9,7 @@ import os
 
 from ...citus import client
 from ...host import fs
+from ...host.findings import Finding
 from ..errors import BackupFailed
 from .listing import open_repository
 from .temporary_postgres import TemporaryServer
@@ -20,8 +21,10 @@ def main(job):
         request = job.request()
         if not request:
             raise BackupFailed(
-                "[RESTORE_REQUEST_MISSING] the file with the restore request is missing because another job consumed "
-                "it; rerun the restore"
+                Finding(
+                    "RESTORE_REQUEST_MISSING",
+                    "the file with the restore request is missing because another job consumed it; rerun the restore",
+                )
             )
         with open_repository(job, request) as pgbackrest:
             found = restore_and_verify(job, pgbackrest, request)
@@ -63,7 +66,7 @@ def restore_and_verify(job, pgbackrest, request):
                     client.execute_statement(connection, "ALTER SYSTEM SET archive_command = ''")
     except (client.Error, client.Absent) as error:
         raise BackupFailed(
-            f"[RESTORE_QUERY_FAILED] cannot query the restored server: {client.format_error(error)}"
+            Finding("RESTORE_QUERY_FAILED", f"cannot query the restored server: {client.format_error(error)}")
         ) from error
     return found
 
@@ -93,14 +96,19 @@ def _reserve_archived_timelines(job, request):
 def _check_restored_node(found, group):
     if group not in (None, found["group"]):
         raise BackupFailed(
-            f"[RESTORE_WRONG_NODE_GROUP] the restored data belongs to Citus node group {found['group']} (`groupid` in "
-            f"pg_dist_node), but this node needs the data of group {group}"
+            Finding(
+                "RESTORE_WRONG_NODE_GROUP",
+                f"the restored data belongs to Citus node group {found['group']} (`groupid` in "
+                f"pg_dist_node), but this node needs the data of group {group}",
+            )
         )
     if found["missing"]:
         examples = ", ".join(found["missing"][:5])
         raise BackupFailed(
-            f"[BACKUP_SHARDS_MISSING] the backup lacks {len(found['missing'])} shards of this node, including "
-            f"{examples}"
+            Finding(
+                "BACKUP_SHARDS_MISSING",
+                f"the backup lacks {len(found['missing'])} shards of this node, including {examples}",
+            )
         )
 
 

@@ -3,6 +3,7 @@
 import contextlib
 
 from ...citus import client
+from ...host.findings import Finding
 from .. import job
 from ..errors import BackupFailed
 from ..pgbackrest import PgBackRest
@@ -28,5 +29,5 @@ class Job(job.Job):
                 yield connection
         except (client.Error, client.Absent) as error:
             raise BackupFailed(
-                f"[BACKUP_QUERY_FAILED] cannot query the local node: {client.format_error(error)}"
+                Finding("BACKUP_QUERY_FAILED", f"cannot query the local node: {client.format_error(error)}")
             ) from error

@@ -5,6 +5,7 @@ import json
 import time
 
 from ...citus import client
+from ...host.findings import Finding
 from ..errors import BackupFailed
 
 # The advisory lock on the coordinator that allows one backup at a time.
@@ -68,7 +69,9 @@ def _acquire_backup_lock(coordinator):
     until = time.monotonic() + BACKUP_LOCK_TIMEOUT_SECONDS
     while not client.fetch_value(coordinator, f"SELECT pg_catalog.pg_try_advisory_lock({BACKUP_LOCK})"):
         if time.monotonic() > until:
-            raise BackupFailed("[BACKUP_CLUSTER_LOCK_TIMEOUT] timed out waiting for the backup of another node")
+            raise BackupFailed(
+                Finding("BACKUP_CLUSTER_LOCK_TIMEOUT", "timed out waiting for the backup of another node")
+            )
         time.sleep(2)
 
 
@@ -83,8 +86,11 @@ def query_all_nodes(connection, command):
     for row in rows:
         if not row["success"]:
             raise BackupFailed(
-                f"[BACKUP_NODE_UNREACHABLE] cannot query the Citus node {row['nodename']} port {row['nodeport']}: "
-                f"{' '.join(row['result'].split())}"
+                Finding(
+                    "BACKUP_NODE_UNREACHABLE",
+                    f"cannot query the Citus node {row['nodename']} port {row['nodeport']}: "
+                    f"{' '.join(row['result'].split())}",
+                )
             )
     return {(row["nodename"], row["nodeport"]): (row["groupid"], json.loads(row["result"])) for row in rows}
 

@@ -10,6 +10,7 @@ import re
 import time
 
 from ...citus import client
+from ...host.findings import Finding
 from ..errors import BackupFailed
 from ..pgbackrest import LOCKED, Failure
 from . import metrics, nodes, retention
@@ -85,15 +86,17 @@ def _validate_restore_point_name(job, name):
     """
     if not re.fullmatch(NAME, name):
         raise BackupFailed(
-            f"[BACKUP_POINT_NAME_INVALID] {name!r} is not a valid restore point name; use up to 63 letters, digits, "
-            "dots, - and _"
+            Finding(
+                "BACKUP_POINT_NAME_INVALID",
+                f"{name!r} is not a valid restore point name; use up to 63 letters, digits, dots, - and _",
+            )
         )
     annotations = [each.get("annotation") or {} for each in job.pgbackrest.info().get(job.stanza, {}).get("backup", [])]
     known = job.load_state()
     if name in [*known.get("points", {}), *known.get("names", [])] or any(
         f"{PREFIX}{name}" in each for each in annotations
     ):
-        raise BackupFailed(f"[BACKUP_POINT_EXISTS] restore point {name} already exists; choose another name")
+        raise BackupFailed(Finding("BACKUP_POINT_EXISTS", f"restore point {name} already exists; choose another name"))
 
 
 def create_restore_point(job, connection, name, at):
@@ -107,8 +110,10 @@ def create_restore_point(job, connection, name, at):
     unknown = [" ".join(map(str, each)) for each in before if each not in stanzas]
     if unknown:
         raise BackupFailed(
-            f"[BACKUP_UNKNOWN_NODE] cannot create a restore point: node {', '.join(unknown)} is not in the inventory "
-            "and has no backup"
+            Finding(
+                "BACKUP_UNKNOWN_NODE",
+                f"cannot create a restore point: node {', '.join(unknown)} is not in the inventory and has no backup",
+            )
         )
     nodes.retry_on_lock_timeout(lambda: _execute_create_restore_point(job, connection, name))
     # Measure afterwards, so that a point that follows a deletion is never recorded with the old size.
@@ -118,8 +123,11 @@ def create_restore_point(job, connection, name, at):
         nodes.query_all_nodes(connection, POSITION_QUERY)
     ) != _map_groups_to_timelines(before):
         raise BackupFailed(
-            f"[BACKUP_POINT_INTERRUPTED] the primary of a Citus node group changed while restore point {name} was "
-            "being created; create another restore point with a new name"
+            Finding(
+                "BACKUP_POINT_INTERRUPTED",
+                f"the primary of a Citus node group changed while restore point {name} was "
+                "being created; create another restore point with a new name",
+            )
         )
     return {
         "at": round(at),
@@ -173,8 +181,10 @@ def _wait_until_wal_archived(connection, segments):
         if time.monotonic() > until:
             names = " and ".join(address for address, _port in late)
             raise BackupFailed(
-                f"[BACKUP_WAL_ARCHIVE_TIMEOUT] timed out waiting for WAL archiving on {names}; check the PostgreSQL "
-                "log there"
+                Finding(
+                    "BACKUP_WAL_ARCHIVE_TIMEOUT",
+                    f"timed out waiting for WAL archiving on {names}; check the PostgreSQL log there",
+                )
             )
         time.sleep(0.5)
 

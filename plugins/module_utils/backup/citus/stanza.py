@@ -2,6 +2,7 @@
 
 import time
 
+from ...host.findings import Finding
 from ..errors import BackupFailed, NotReachable, OtherCluster
 from ..pgbackrest import LOCKED, Failure
 from . import metrics
@@ -29,9 +30,12 @@ def _ensure_stanza(job, upgrade):
         if not upgrade:
             config, stanza = job.config, job.stanza
             raise BackupFailed(
-                f"[BACKUP_STANZA_MISMATCH] the pgBackRest stanza {stanza} contains backups of a different database "
-                "cluster. Restore them with playbooks/citus_restore.yml, or keep them and start new backups with: "
-                f"sudo -u postgres pgbackrest --config={config} --stanza={stanza} stanza-upgrade"
+                Finding(
+                    "BACKUP_STANZA_MISMATCH",
+                    f"the pgBackRest stanza {stanza} contains backups of a different database "
+                    "cluster. Restore them with playbooks/citus_restore.yml, or keep them and start new backups with: "
+                    f"sudo -u postgres pgbackrest --config={config} --stanza={stanza} stanza-upgrade",
+                )
             ) from error
         job.pgbackrest.call("stanza-upgrade")
     except Failure as error:

@@ -2,6 +2,7 @@
 
 import time
 
+from ...host.findings import Finding
 from ..errors import BackupFailed, Damaged, NotReachable
 from . import metrics, nodes, point, retention
 from .standby import skip_unless_primary
@@ -39,8 +40,10 @@ def take_backup(job, kind=""):
     if newest and newest.get("error"):
         metrics.record_job_results(job, run={"ok": False, "at": job_start})
         raise Damaged(
-            f"[BACKUP_PAGE_CHECKSUM_ERRORS] backup {newest['label']} completed, but has pages with invalid checksums; "
-            "check this node's disk"
+            Finding(
+                "BACKUP_PAGE_CHECKSUM_ERRORS",
+                f"backup {newest['label']} completed, but has pages with invalid checksums; check this node's disk",
+            )
         )
     text = f"[BACKUP_CREATE] backed up {job.stanza}, {size}, in {time.time() - backup_start:.1f} s"
     return {"text": "; ".join(filter(None, (text, note, deferred))), "label": newest["label"] if newest else ""}

@@ -4,6 +4,7 @@ import os
 import time
 
 from ...host import fs
+from ...host.findings import Finding
 from ..errors import BackupFailed, NotReachable
 from . import listing, metrics, nodes
 from .base_backup import find_base_backup
@@ -40,7 +41,7 @@ def _verify_newest_restore_point(job, directory):
     found = job.pgbackrest.info()
     backups = listing.list_backups(found).get(job.stanza, [])
     if not backups:
-        raise BackupFailed("[BACKUP_REPOSITORY_EMPTY] this node has no backup yet")
+        raise BackupFailed(Finding("BACKUP_REPOSITORY_EMPTY", "this node has no backup yet"))
     for point in listing.list_restore_points(found):
         for node in point["nodes"].values():
             backup = find_base_backup(node, backups, point["at"]) if node[0] == job.stanza else None
@@ -55,9 +56,12 @@ def _run_test_restore(job, directory, backup, target):
     free = fs.read_free_bytes(parent)
     if free < backup["bytes"] + SPARE_BYTES:
         raise BackupFailed(
-            f"[BACKUP_NO_SPACE] {parent} has {free >> 20} MiB free, but the test restore needs "
-            f"{backup['bytes'] >> 20} MiB. Free disk space, or disable scheduled test restores (`verify: ''` in "
-            "citus_backup) and test the backups on another host"
+            Finding(
+                "BACKUP_NO_SPACE",
+                f"{parent} has {free >> 20} MiB free, but the test restore needs "
+                f"{backup['bytes'] >> 20} MiB. Free disk space, or disable scheduled test restores (`verify: ''` in "
+                "citus_backup) and test the backups on another host",
+            )
         )
     fs.rmtree(directory, ignore_errors=True)
     for path in (directory, f"{directory}.tablespaces"):

@@ -11,6 +11,7 @@ import re
 import subprocess
 
 from ...host import fs
+from ...host.findings import Finding
 from ...redis import flavors
 from ..errors import BackupFailed, Damaged
 from . import rdb
@@ -47,8 +48,11 @@ def copy_aof(job, directory):
             continue
     else:
         raise BackupFailed(
-            f"[BACKUP_AOF_UNSTABLE] Redis rewrote the append-only file {source} during every attempt to copy it; raise "
-            "auto-aof-rewrite-percentage"
+            Finding(
+                "BACKUP_AOF_UNSTABLE",
+                f"Redis rewrote the append-only file {source} during every attempt to copy it; raise "
+                "auto-aof-rewrite-percentage",
+            )
         )
     # Like the server, write the manifest last, so that every file it lists exists.
     name = f"{job.aof['file']}.manifest"
@@ -67,7 +71,7 @@ def _read_manifest(directory, name):
         found = [re.match(r'file "?([^" /]+)"? seq', line) for line in file if line.startswith("file ")]
     if not all(found):
         raise BackupFailed(
-            f"[BACKUP_AOF_MANIFEST_INVALID] {file.name} names a file outside its directory; run BGREWRITEAOF"
+            Finding("BACKUP_AOF_MANIFEST_INVALID", f"{file.name} names a file outside its directory; run BGREWRITEAOF")
         )
     return [match[1] for match in found if match]
 
@@ -105,7 +109,7 @@ def truncate_aof(directory, moment):
     """Remove the commands written after the Unix time `moment` from the backup's AOF. Return its appendfilename."""
     path = _find_manifest_path(directory)
     if not path:
-        raise BackupFailed("[BACKUP_AOF_MISSING] this backup has no append-only file")
+        raise BackupFailed(Finding("BACKUP_AOF_MISSING", "this backup has no append-only file"))
     _run_redis_check_aof("--truncate-to-timestamp", str(int(moment)), _list_paths_to_check(path)[-1])
     return os.path.basename(path).removesuffix(".manifest")
 
@@ -134,5 +138,8 @@ def _run_redis_check_aof(*words):
     if done.returncode:
         lines = [line for line in (done.stdout + done.stderr).splitlines() if line.strip()]
         raise Damaged(
-            f"[BACKUP_AOF_CORRUPT] redis-check-aof reports a corrupt append-only file: {(lines or ['no output'])[-1]}"
+            Finding(
+                "BACKUP_AOF_CORRUPT",
+                f"redis-check-aof reports a corrupt append-only file: {(lines or ['no output'])[-1]}",
+            )
         )

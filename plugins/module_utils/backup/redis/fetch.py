@@ -4,6 +4,7 @@ import os
 
 from ...host import fs
 from ...host.codes import add_context_to_message
+from ...host.findings import Finding
 from ..errors import BackupFailed, Damaged
 from ..timestamps import format_timestamp
 from . import aof, rdb
@@ -47,8 +48,11 @@ def _find_shard_snapshot(found, original_id):
     [part] = [each for each in found["parts"] if each["was"] == original_id] or [None]
     if part is None:
         raise BackupFailed(
-            f"[BACKUP_SHARD_COPY_MISSING] Redis Cluster backup {found['id']} is incomplete: the restic snapshot "
-            f"{original_id} of one shard no longer exists"
+            Finding(
+                "BACKUP_SHARD_COPY_MISSING",
+                f"Redis Cluster backup {found['id']} is incomplete: the restic snapshot "
+                f"{original_id} of one shard no longer exists",
+            )
         )
     return part
 

@@ -3,6 +3,7 @@
 import re
 from datetime import datetime
 
+from ...host.findings import Finding
 from .. import shrink
 from ..errors import BackupFailed
 from ..timestamps import format_timestamp, parse_timestamp
@@ -42,12 +43,12 @@ def select_backup(found, wanted):
         return named[0]
     regular = filter_usable_backups(found)
     if not regular:
-        raise BackupFailed("[BACKUP_REPOSITORY_EMPTY] the repository contains no backup of this deployment")
+        raise BackupFailed(Finding("BACKUP_REPOSITORY_EMPTY", "the repository contains no backup of this deployment"))
     if wanted == "latest":
         return regular[0]
     if until is None:
         newest = f"{regular[0]['id']} from {format_timestamp(regular[0]['at'])}"
-        raise BackupFailed(f"[BACKUP_NOT_FOUND] backup {wanted} does not exist; the newest is {newest}")
+        raise BackupFailed(Finding("BACKUP_NOT_FOUND", f"backup {wanted} does not exist; the newest is {newest}"))
     # Of the backups whose AOF covers the time, use the oldest.
     covering = [each for each in regular if each.get("aof_since", until + 1) <= until <= each.get("aof_until", 0)]
     before = [each for each in regular if each["at"] <= until]
@@ -60,8 +61,10 @@ def select_backup(found, wanted):
         }
     if not before:
         raise BackupFailed(
-            f"[RESTORE_TIME_TOO_EARLY] no backup was taken at or before {wanted}; the oldest is from "
-            f"{format_timestamp(regular[-1]['at'])}"
+            Finding(
+                "RESTORE_TIME_TOO_EARLY",
+                f"no backup was taken at or before {wanted}; the oldest is from {format_timestamp(regular[-1]['at'])}",
+            )
         )
     return before[0]
 

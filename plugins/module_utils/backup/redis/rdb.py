@@ -6,6 +6,7 @@ import subprocess
 import time
 
 from ...host import fs
+from ...host.findings import Finding
 from ...redis import flavors, trust
 from ..errors import BackupFailed, Damaged
 
@@ -43,7 +44,9 @@ def download_rdb(job, client, path):
     if copier.returncode:
         lines = [line for line in output.splitlines() if line.strip()]
         raise BackupFailed(
-            f"[BACKUP_TRANSFER_FAILED] cannot download the RDB file: {lines[-1] if lines else copier.returncode}"
+            Finding(
+                "BACKUP_TRANSFER_FAILED", f"cannot download the RDB file: {lines[-1] if lines else copier.returncode}"
+            )
         )
     return latencies
 
@@ -62,7 +65,7 @@ def _monitor_rdb_download(copier, client, path):
         if now != size:
             size, since = now, time.monotonic()
         elif time.monotonic() - since > STALLED_SECONDS:
-            raise BackupFailed(f"[BACKUP_TRANSFER_STALLED] the server sent no data for {STALLED_SECONDS} s")
+            raise BackupFailed(Finding("BACKUP_TRANSFER_STALLED", f"the server sent no data for {STALLED_SECONDS} s"))
         time.sleep(PING_SECONDS)
     return {
         "mean": sum(latencies) / max(1, len(latencies)),
@@ -76,8 +79,11 @@ def require_free_space(path, expected):
     free = fs.read_free_bytes(os.path.dirname(path))
     if free < expected + SPARE_BYTES:
         raise BackupFailed(
-            f"[BACKUP_NO_SPACE] {os.path.dirname(path)} has {free >> 20} MiB free, but the backup may need "
-            f"{(expected + SPARE_BYTES) >> 20} MiB; free disk space"
+            Finding(
+                "BACKUP_NO_SPACE",
+                f"{os.path.dirname(path)} has {free >> 20} MiB free, but the backup may need "
+                f"{(expected + SPARE_BYTES) >> 20} MiB; free disk space",
+            )
         )
 
 
@@ -90,7 +96,7 @@ def validate_rdb(path):
     with fs.open(path, "rb") as file:
         magic = file.read(9)
     if not re.fullmatch(rb"(REDIS|VALKEY)\d{3,4}", magic):
-        raise Damaged("[BACKUP_RDB_HEADER_INVALID] the backup is not an RDB file")
+        raise Damaged(Finding("BACKUP_RDB_HEADER_INVALID", "the backup is not an RDB file"))
     done = subprocess.run([CHECK, path], capture_output=True, text=True, errors="replace", check=False)
     output = done.stdout + done.stderr
     if done.returncode:
@@ -100,10 +106,13 @@ def validate_rdb(path):
         newer = re.search(r"Can't handle RDB format version (\d+)", reason)
         if newer:
             raise BackupFailed(
-                "[BACKUP_RDB_VERSION_UNSUPPORTED] the backup is from a newer Redis version; the installed version "
-                f"cannot read RDB format {newer[1]}"
+                Finding(
+                    "BACKUP_RDB_VERSION_UNSUPPORTED",
+                    "the backup is from a newer Redis version; the installed version "
+                    f"cannot read RDB format {newer[1]}",
+                )
             )
-        raise Damaged(f"[BACKUP_RDB_CORRUPT] redis-check-rdb reports a corrupt file: {reason}")
+        raise Damaged(Finding("BACKUP_RDB_CORRUPT", f"redis-check-rdb reports a corrupt file: {reason}"))
     module_state = sorted({*re.findall(r"MODULE AUX for: ([\w-]+)", output)})
     return {
         **({"module_state": module_state} if module_state else {}),
@@ -118,7 +127,9 @@ def _parse_count(pattern, output):
     found = re.search(pattern, output)
     if not found:
         raise BackupFailed(
-            "[BACKUP_RDB_CHECK_UNPARSABLE] cannot parse the output of redis-check-rdb: it does not match the regular "
-            f"expression {pattern}"
+            Finding(
+                "BACKUP_RDB_CHECK_UNPARSABLE",
+                f"cannot parse the output of redis-check-rdb: it does not match the regular expression {pattern}",
+            )
         )
     return int(found[1])

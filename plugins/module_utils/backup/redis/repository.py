@@ -4,6 +4,7 @@ import os
 import time
 
 from ...host import fs
+from ...host.findings import Finding
 from ..errors import BackupFailed
 
 # The delay for each preceding host, so that two hosts do not create one repository concurrently.
@@ -21,9 +22,12 @@ def main(job):
             text = f"[BACKUP_CREATE_REPOSITORY] created repository {job.shown}"
         elif not job.restic.repository_exists():
             raise BackupFailed(
-                f"[BACKUP_REPOSITORY_LOST] repository {job.shown} and its backups have disappeared. Recover the "
-                f"repository. To start with an empty repository instead, delete {job.path('facts.json')} on each host "
-                "of the deployment and run playbooks/redis_backup.yml"
+                Finding(
+                    "BACKUP_REPOSITORY_LOST",
+                    f"repository {job.shown} and its backups have disappeared. Recover the "
+                    f"repository. To start with an empty repository instead, delete {job.path('facts.json')} on each host "
+                    "of the deployment and run playbooks/redis_backup.yml",
+                )
             )
         job.update_state(repository=job.shown)
     return {"text": text}
@@ -49,8 +53,10 @@ def _wait_for_repository_creation(job):
     if position and not is_directory:
         first = job.nodes[0]["host"]
         raise BackupFailed(
-            f"[BACKUP_REPOSITORY_NOT_INITIALIZED] repository {job.shown} does not exist; run "
-            f"playbooks/redis_backup.yml on {first} to create it"
+            Finding(
+                "BACKUP_REPOSITORY_NOT_INITIALIZED",
+                f"repository {job.shown} does not exist; run playbooks/redis_backup.yml on {first} to create it",
+            )
         )
     return False
 

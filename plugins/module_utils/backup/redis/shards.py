@@ -7,6 +7,7 @@ migrations, so all nodes are queried.
 import time
 import typing
 
+from ...host.findings import Finding
 from ...redis import connection
 from ...redis.cluster import nodes
 from ...redis.connection import redis
@@ -70,15 +71,18 @@ def query_slot_assignment(job):
             texts[node["host"]] = client.execute_command("CLUSTER", "NODES").decode()
         except (redis.AuthenticationError, redis.ResponseError) as error:
             raise BackupFailed(
-                f"[BACKUP_NODE_AUTH_FAILED] {node['host']} rejected the backup user ({error}); to update that user "
-                "and its password, run playbooks/redis.yml, then playbooks/redis_backup.yml"
+                Finding(
+                    "BACKUP_NODE_AUTH_FAILED",
+                    f"{node['host']} rejected the backup user ({error}); to update that user "
+                    "and its password, run playbooks/redis.yml, then playbooks/redis_backup.yml",
+                )
             ) from error
         except (redis.RedisError, OSError):
             continue
         if nodes.parse_cluster_nodes(texts[node["host"]].splitlines())[2]:
             moving.append(node["host"])
     if job.host not in texts:
-        raise BackupFailed(f"[BACKUP_NODE_UNREACHABLE] {job.host} is unreachable at its cluster address")
+        raise BackupFailed(Finding("BACKUP_NODE_UNREACHABLE", f"{job.host} is unreachable at its cluster address"))
     return Cluster(moving, _parse_shard_slots(texts[job.host]), texts[job.host])
 
 
@@ -96,8 +100,11 @@ def wait_for_slot_migrations(job):
             return found
         if time.monotonic() > until:
             raise BackupFailed(
-                f"[BACKUP_SLOTS_MIGRATING] slots are still migrating on {', '.join(found.moving)}, so a backup could "
-                "miss keys; run playbooks/redis.yml to finish an interrupted migration"
+                Finding(
+                    "BACKUP_SLOTS_MIGRATING",
+                    f"slots are still migrating on {', '.join(found.moving)}, so a backup could "
+                    "miss keys; run playbooks/redis.yml to finish an interrupted migration",
+                )
             )
         time.sleep(5)
 
@@ -116,11 +123,14 @@ def copy_shard_and_retry_if_slots_moved(job, client, copy):
             slots = query_shard_members(client).slots
             if not slots:
                 raise BackupFailed(
-                    f"[BACKUP_SHARD_HAS_NO_SLOTS] {job.host} no longer owns any slots; other shards back up its keys"
+                    Finding(
+                        "BACKUP_SHARD_HAS_NO_SLOTS",
+                        f"{job.host} no longer owns any slots; other shards back up its keys",
+                    )
                 )
             return found, {sets.SLOTS: sets.format_slot_ranges_as_restic_tag(slots), "cluster": after.text.splitlines()}
     raise BackupFailed(
-        f"[BACKUP_SLOTS_MOVED] slots migrated during each of {TRIES} backup attempts; the next job will retry"
+        Finding("BACKUP_SLOTS_MOVED", f"slots migrated during each of {TRIES} backup attempts; the next job will retry")
     )
 
 
@@ -131,6 +141,6 @@ def find_primaries(job):
     found = [node for node in job.nodes if normalize_endpoint(node["address"], node["port"]) in serving]
     if len(found) < len(serving):
         raise BackupFailed(
-            "[BACKUP_UNKNOWN_NODE] a node that is not in the inventory serves slots; run playbooks/doctor.yml"
+            Finding("BACKUP_UNKNOWN_NODE", "a node that is not in the inventory serves slots; run playbooks/doctor.yml")
         )
     return found

@@ -6,6 +6,7 @@ The primary saved the file while writes were blocked. Retention never deletes th
 import time
 
 from ...host import fs
+from ...host.findings import Finding
 from ...redis.connection import redis
 from ..errors import BackupFailed
 from . import metrics, samples, take
@@ -17,7 +18,9 @@ def main(job):
     with job.locked():
         path = job.path("copy", take.DUMP)
         if not fs.exists(path):
-            raise BackupFailed(f"[BACKUP_DUMP_MISSING] cannot store the backup: the RDB file {path} does not exist")
+            raise BackupFailed(
+                Finding("BACKUP_DUMP_MISSING", f"cannot store the backup: the RDB file {path} does not exist")
+            )
         try:
             open_database = take.make_database_connector(job)
             client = open_database(0)

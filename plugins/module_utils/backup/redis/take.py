@@ -5,6 +5,7 @@ import time
 
 from ...host import fs
 from ...host.codes import strip_error_code
+from ...host.findings import Finding
 from ...redis import connection, flavors
 from ...redis.cluster import slots
 from ...redis.connection import redis
@@ -89,8 +90,11 @@ def _elect_backup_source(job):
     if election.mine and election.role == "primary" and job.sentinels:
         # Sentinel would see the SYNC client as a replica and never forget it.
         raise BackupFailed(
-            f"[BACKUP_NO_REPLICA_AVAILABLE] no replica can take the backup ({strip_error_code(election.why)}). A "
-            "primary that Sentinel monitors is never backed up directly. Wait until a replica is in sync"
+            Finding(
+                "BACKUP_NO_REPLICA_AVAILABLE",
+                f"no replica can take the backup ({strip_error_code(election.why)}). A "
+                "primary that Sentinel monitors is never backed up directly. Wait until a replica is in sync",
+            )
         )
     return election
 
@@ -110,7 +114,7 @@ def make_database_connector(job):
 
 def _take_backup(job, begun, set_fields, is_accepted):
     if make_database_connector(job)(0).info("persistence").get("loading"):
-        raise BackupFailed("[BACKUP_SERVER_LOADING] the server is still loading its data")
+        raise BackupFailed(Finding("BACKUP_SERVER_LOADING", "the server is still loading its data"))
     tags = [MANUAL if job.operation == "now" else SCHEDULED, *([ACCEPTED] if is_accepted else [])]
     unused = (
         {"set": _find_unused_cluster_backup_id(job, set_fields["set"])}

@@ -4,6 +4,7 @@ import contextlib
 import re
 
 from ...host import fs
+from ...host.findings import Finding
 from ...redis import flavors, launcher, modules
 from ...redis.connection import build_resp2_option, redis
 from ..errors import BackupFailed, Damaged
@@ -35,8 +36,11 @@ class TemporaryServer:
         free = _read_available_memory()
         if free < self._limit:
             raise BackupFailed(
-                f"[BACKUP_MEMORY_LOW] loading the backup may need {self._limit >> 20} MiB of memory, but this host "
-                f"has {free >> 20} MiB available"
+                Finding(
+                    "BACKUP_MEMORY_LOW",
+                    f"loading the backup may need {self._limit >> 20} MiB of memory, but this host "
+                    f"has {free >> 20} MiB available",
+                )
             )
 
     def __enter__(self):
@@ -56,7 +60,10 @@ class TemporaryServer:
                 raise _explain_exit(str(error)) from None
             except TimeoutError:
                 raise BackupFailed(
-                    f"[BACKUP_LOAD_TIMEOUT] the temporary Redis server did not load the backup within {LOAD_SECONDS} s"
+                    Finding(
+                        "BACKUP_LOAD_TIMEOUT",
+                        f"the temporary Redis server did not load the backup within {LOAD_SECONDS} s",
+                    )
                 ) from None
             self.version = flavors.get_server_version(self.client(0).info("server"))
             self._cleanup = stack.pop_all()

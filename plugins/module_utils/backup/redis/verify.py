@@ -6,6 +6,7 @@ import time
 
 from ...host import fs
 from ...host.codes import add_context_to_message, strip_error_code
+from ...host.findings import Finding
 from ...redis.connection import redis
 from ...redis.election import elect_instance_to_scan
 from ..errors import BackupFailed, Damaged, NotReachable
@@ -120,8 +121,11 @@ def download_snapshot(restic, snapshot, directory):
     for name in ("keys", "bytes", "rdb"):
         if found[name] != manifest[name]:
             raise Damaged(
-                f"[BACKUP_MANIFEST_MISMATCH] backup {snapshot['id']} is damaged: the restored RDB file has "
-                f"{found[name]} for the field `{name}`, but the backup's manifest records {manifest[name]}"
+                Finding(
+                    "BACKUP_MANIFEST_MISMATCH",
+                    f"backup {snapshot['id']} is damaged: the restored RDB file has "
+                    f"{found[name]} for the field `{name}`, but the backup's manifest records {manifest[name]}",
+                )
             )
     return manifest
 

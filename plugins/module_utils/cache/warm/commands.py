@@ -5,6 +5,7 @@ import random
 import re
 import time
 
+from ...host.findings import Finding
 from ...redis.connection import pack_command
 from ..key_patterns import Pattern
 
@@ -61,7 +62,9 @@ class Packer:
         try:
             return self._build_key(row)
         except KeyError as error:
-            raise InvalidRow(f"[CACHE_ROW_COLUMN_MISSING] the source row has no column {error.args[0]}") from error
+            raise InvalidRow(
+                Finding("CACHE_ROW_COLUMN_MISSING", f"the source row has no column {error.args[0]}")
+            ) from error
 
     def compute_jittered_ttl_ms(self):
         """Return a TTL in milliseconds, with random jitter."""
@@ -73,7 +76,9 @@ class Packer:
         try:
             value = row["value"]
         except KeyError as error:
-            raise InvalidRow("[CACHE_ROW_COLUMN_MISSING] the source row has no column named `value`") from error
+            raise InvalidRow(
+                Finding("CACHE_ROW_COLUMN_MISSING", "the source row has no column named `value`")
+            ) from error
         if value is None:
             raise EmptyRow
         if self.type == "string":
@@ -118,14 +123,19 @@ def _make_key_builder(pattern):
 def _format_placeholder_value(name, value):
     if isinstance(value, bool) or not isinstance(value, (str, int)):
         raise InvalidRow(
-            f"[CACHE_ROW_KEY_WRONG_TYPE] the source row has {_encode_json(value)} in the key column {name}, which must "
-            "be a string or an integer"
+            Finding(
+                "CACHE_ROW_KEY_WRONG_TYPE",
+                f"the source row has {_encode_json(value)} in the key column {name}, which must "
+                "be a string or an integer",
+            )
         )
     text = str(value)
     if not text or ":" in text:
         raise InvalidRow(
-            f"[CACHE_ROW_KEY_INVALID] the source row has {text!r} in the key column {name}, which must not be empty or "
-            "contain a colon"
+            Finding(
+                "CACHE_ROW_KEY_INVALID",
+                f"the source row has {text!r} in the key column {name}, which must not be empty or contain a colon",
+            )
         )
     return text
 
@@ -140,18 +150,22 @@ def _encode_collection_elements(kind, value):
         try:
             value = json.loads(value)
         except ValueError as error:
-            raise InvalidRow(f"[CACHE_ROW_VALUE_INVALID_JSON] the column `value` is not valid JSON: {error}") from error
+            raise InvalidRow(
+                Finding("CACHE_ROW_VALUE_INVALID_JSON", f"the column `value` is not valid JSON: {error}")
+            ) from error
     if isinstance(value, list) and kind in ("list", "set"):
         return [_convert_to_string(each) for each in value]
     if not isinstance(value, dict) or kind in ("list", "set"):
         if kind in ("list", "set"):
-            raise InvalidRow("[CACHE_ROW_VALUE_NOT_ARRAY] the column `value` is not a JSON array")
+            raise InvalidRow(Finding("CACHE_ROW_VALUE_NOT_ARRAY", "the column `value` is not a JSON array"))
         wanted = {"hash": "of fields", "zset": "of members and their scores"}
-        raise InvalidRow(f"[CACHE_ROW_VALUE_NOT_OBJECT] the column `value` is not a JSON object {wanted[kind]}")
+        raise InvalidRow(
+            Finding("CACHE_ROW_VALUE_NOT_OBJECT", f"the column `value` is not a JSON object {wanted[kind]}")
+        )
     if kind == "hash":
         return [_convert_to_string(each) for pair in value.items() for each in pair]
     if not all(isinstance(score, (int, float)) and not isinstance(score, bool) for score in value.values()):
-        raise InvalidRow("[CACHE_ROW_SCORE_INVALID] the column `value` has a score that is not a number")
+        raise InvalidRow(Finding("CACHE_ROW_SCORE_INVALID", "the column `value` has a score that is not a number"))
     return [_convert_to_string(each) for member, score in value.items() for each in (score, member)]
 
 

@@ -12,6 +12,7 @@ import time
 from time import monotonic as clock
 
 from ...host import fs
+from ...host.findings import Finding
 from ...redis import connection as redis_connection
 from . import checkpoint, sources
 from . import warmer as warm
@@ -41,7 +42,7 @@ def hold_warming_lock(directory, seconds=0):
                 break
             except BlockingIOError as error:
                 if time.monotonic() >= deadline:
-                    raise Busy("[CACHE_WARM_LOCKED] another run is warming this cache") from error
+                    raise Busy(Finding("CACHE_WARM_LOCKED", "another run is warming this cache")) from error
                 time.sleep(0.2)
         yield descriptor
     finally:
@@ -58,7 +59,7 @@ def connect_to_instance(job, seconds=30):
         if connection:
             connection.close()
         raise type(error)(
-            f"[CACHE_SERVER_UNAVAILABLE] cannot connect to {job['host']} port {job['port']}: {error}"
+            Finding("CACHE_SERVER_UNAVAILABLE", f"cannot connect to {job['host']} port {job['port']}: {error}")
         ) from error
     return connection
 

@@ -10,6 +10,7 @@ import sys
 
 from ...host import fs
 from ...host.codes import add_context_to_message, add_default_error_code
+from ...host.findings import Finding
 from ...redis import connection
 from . import job as warm_job
 from . import watch
@@ -34,7 +35,9 @@ def read_job_config(names=()):
     unknown = [name for name in names if name not in job["families"]]
     if unknown:
         raise SystemExit(
-            f"[CACHE_FAMILY_NOT_WARMED] cache warming is not configured for the key families {', '.join(unknown)}"
+            Finding(
+                "CACHE_FAMILY_NOT_WARMED", f"cache warming is not configured for the key families {', '.join(unknown)}"
+            )
         )
     job["families"] = {name: job["families"][name] for name in names or job["families"]}
     job["password"] = _read_credential("redis.password")

@@ -10,6 +10,7 @@ import json
 import re
 
 from ...host import fs
+from ...host.findings import Finding
 from ..key_patterns import Pattern
 
 ROWS_AT_ONCE = 2000
@@ -49,7 +50,7 @@ class File:
         try:
             self.digest = hash_file(path)
         except OSError as error:
-            raise Failed(f"[CACHE_WARM_FILE_UNREADABLE] {path} cannot be read: {error.strerror}") from error
+            raise Failed(Finding("CACHE_WARM_FILE_UNREADABLE", f"{path} cannot be read: {error.strerror}")) from error
 
     def iter_rows(self, position=None):
         count, offset = position or (0, 0)
@@ -135,7 +136,9 @@ class Query:
         try:
             import psycopg2  # Not needed on hosts that warm from files.
         except ImportError as error:
-            raise Failed("[HOST_PYTHON_LIBRARY_MISSING] python3-psycopg2 is not installed on this host") from error
+            raise Failed(
+                Finding("HOST_PYTHON_LIBRARY_MISSING", "python3-psycopg2 is not installed on this host")
+            ) from error
         database = self._database
         try:
             connection = psycopg2.connect(
@@ -154,8 +157,10 @@ class Query:
             )
         except psycopg2.Error as error:
             raise Failed(
-                f"[CACHE_WARM_DATABASE_UNAVAILABLE] cannot connect to the database at {database['host']}: "
-                f"{format_database_error(error)}"
+                Finding(
+                    "CACHE_WARM_DATABASE_UNAVAILABLE",
+                    f"cannot connect to the database at {database['host']}: {format_database_error(error)}",
+                )
             ) from error
         try:
             connection.set_session(readonly=True, isolation_level="REPEATABLE READ")
@@ -166,10 +171,12 @@ class Query:
         except psycopg2.OperationalError as error:
             lost = connection.closed and not getattr(error, "pgcode", None)
             raise (SourceLost if lost else Failed)(
-                f"[CACHE_WARM_QUERY_FAILED] the query failed: {format_database_error(error)}"
+                Finding("CACHE_WARM_QUERY_FAILED", f"the query failed: {format_database_error(error)}")
             ) from error
         except psycopg2.Error as error:
-            raise Failed(f"[CACHE_WARM_QUERY_FAILED] the query failed: {format_database_error(error)}") from error
+            raise Failed(
+                Finding("CACHE_WARM_QUERY_FAILED", f"the query failed: {format_database_error(error)}")
+            ) from error
         finally:
             connection.close()
 

@@ -9,6 +9,7 @@ import uuid
 
 from ...host import fs
 from ...host.codes import add_default_error_code
+from ...host.findings import Finding
 from ...redis import connection
 from . import checkpoint
 from . import job as warm_job
@@ -96,10 +97,10 @@ def poll_job_state(directory, name, until):
             fs.unlink(path)
             return state
         if not state:
-            raise JobLost("[CACHE_WARM_JOB_UNKNOWN] the cache warming job does not exist")
+            raise JobLost(Finding("CACHE_WARM_JOB_UNKNOWN", "the cache warming job does not exist"))
         if state["pid"] and not _is_running(state["pid"]) and not checkpoint.read_json_file(path).get("ended"):
             fs.unlink(path)
-            raise JobLost("[CACHE_WARM_KILLED] cache warming was killed; rerun to resume")
+            raise JobLost(Finding("CACHE_WARM_KILLED", "cache warming was killed; rerun to resume"))
         if time.monotonic() >= until:
             return state
         time.sleep(0.1)

@@ -1,6 +1,7 @@
 """Plan the steps that make a cluster's nodes match the inventory. Does no I/O."""
 
 from ...host.errors import Refused
+from ...host.findings import Finding
 from ...host.formatting import format_pg_size
 from ..cluster import COORDINATOR, find_shard_move_blockers, format_endpoint
 from ..contract import NodeState
@@ -84,18 +85,25 @@ def _can_rejoin_as_new_worker(endpoint, have: Have):
 def _validate_requested_nodes(want: Want, have: Have):
     if have["group"] != 0:
         raise Refused(
-            f"[CITUS_NOT_COORDINATOR] this server is a worker (group {have['group']}); nodes must be managed on the "
-            "coordinator"
+            Finding(
+                "CITUS_NOT_COORDINATOR",
+                f"this server is a worker (group {have['group']}); nodes must be managed on the coordinator",
+            )
         )
     if have["port"] != want["coordinator"]["port"]:
         raise Refused(
-            f"[CITUS_COORDINATOR_PORT_MISMATCH] this server listens on port {have['port']}, but the coordinator is "
-            f"configured with port {want['coordinator']['port']}; correct one of them"
+            Finding(
+                "CITUS_COORDINATOR_PORT_MISMATCH",
+                f"this server listens on port {have['port']}, but the coordinator is "
+                f"configured with port {want['coordinator']['port']}; correct one of them",
+            )
         )
     endpoints = [format_endpoint(want["coordinator"]), *[format_endpoint(node) for node in want["nodes"]]]
     twice = sorted({endpoint for endpoint in endpoints if endpoints.count(endpoint) > 1})
     if twice:
-        raise Refused(f"[CITUS_ENDPOINT_DUPLICATE] two nodes have the same address and port: {', '.join(twice)}")
+        raise Refused(
+            Finding("CITUS_ENDPOINT_DUPLICATE", f"two nodes have the same address and port: {', '.join(twice)}")
+        )
 
 
 def _plan_shard_moves(want: Want, have: Have, steps: list[Step], drained) -> list[Step]:

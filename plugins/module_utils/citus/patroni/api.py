@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 
 from ...host import sandbox
+from ...host.findings import Finding
 from .contract import Group
 
 QUERY_SECONDS, PATRONICTL_SECONDS = 5, 90
@@ -38,9 +39,13 @@ def send_request(want, method, path, body=None, seconds=QUERY_SECONDS) -> str:
         finally:
             connection.close()
     except (OSError, http.client.HTTPException) as error:
-        raise ApiError(f"[CITUS_PATRONI_UNAVAILABLE] Patroni did not answer {method} {path}: {error}") from error
+        raise ApiError(
+            Finding("CITUS_PATRONI_UNAVAILABLE", f"Patroni did not answer {method} {path}: {error}")
+        ) from error
     if status >= 300:
-        raise ApiError(f"[CITUS_PATRONI_REQUEST_FAILED] Patroni answered {method} {path} with {status}: {text[:300]}")
+        raise ApiError(
+            Finding("CITUS_PATRONI_REQUEST_FAILED", f"Patroni answered {method} {path} with {status}: {text[:300]}")
+        )
     return text
 
 
@@ -78,8 +83,11 @@ def run_patronictl(want, *words, answers=()) -> str:
         problem = [f"no result within {PATRONICTL_SECONDS} s: {error}"]
     if problem is not None:
         raise ApiError(
-            f"[CITUS_ETCD_UNAVAILABLE] patronictl {words[0]} failed: {''.join(problem)}. Check that etcd is running, "
-            "that this node can reach it, and that each side trusts the CA of the other"
+            Finding(
+                "CITUS_ETCD_UNAVAILABLE",
+                f"patronictl {words[0]} failed: {''.join(problem)}. Check that etcd is running, "
+                "that this node can reach it, and that each side trusts the CA of the other",
+            )
         )
     return done.stdout
 

@@ -10,6 +10,7 @@ import time
 from ...host import fs, sandbox, systemd
 from ...host.codes import strip_error_code
 from ...host.errors import Refused
+from ...host.findings import Finding
 from .. import client
 from ..server.observe import connect_to_local_database, format_unit_name, get_config_dir
 from . import api, drift, observe
@@ -33,8 +34,11 @@ def wait_for(want, condition, description, seconds=STATE_SECONDS):
             problem = f" ({strip_error_code(error)})"
         if time.monotonic() > until:
             raise StateTimeout(
-                f"[CITUS_PATRONI_TIMEOUT] Timed out after {seconds} s waiting until {description}{problem}. "
-                f"The log of {want['patroni']['unit']} ends with:\n{systemd.read_journal_tail(want['patroni']['unit'])}"
+                Finding(
+                    "CITUS_PATRONI_TIMEOUT",
+                    f"Timed out after {seconds} s waiting until {description}{problem}. "
+                    f"The log of {want['patroni']['unit']} ends with:\n{systemd.read_journal_tail(want['patroni']['unit'])}",
+                )
             )
         time.sleep(0.5)
 
@@ -93,8 +97,11 @@ def put_server_under_patroni(want):
     if others:
         names = ", ".join(f"{each['Member']} ({each.get('Host')})" for each in others)
         raise Refused(
-            f"[CITUS_PATRONI_SCOPE_IN_USE] etcd already has running Patroni members in the scope {patroni['scope']}: "
-            f"{names}. If they belong to another cluster, set another citus_patroni_scope"
+            Finding(
+                "CITUS_PATRONI_SCOPE_IN_USE",
+                f"etcd already has running Patroni members in the scope {patroni['scope']}: "
+                f"{names}. If they belong to another cluster, set another citus_patroni_scope",
+            )
         )
     # State from an earlier cluster would make Patroni reject this data directory, or start paused.
     answers = (patroni["scope"], "Yes I am aware")
@@ -110,8 +117,11 @@ def put_server_under_patroni(want):
             fs.unlink(f"{want['data_dir']}/standby.signal")
         systemd.run_systemctl("start", format_unit_name(want))
         raise RuntimeError(
-            "[CITUS_HA_ROLLED_BACK] Patroni failed to take over the server, so PostgreSQL was started without Patroni "
-            f"again: {strip_error_code(error)}"
+            Finding(
+                "CITUS_HA_ROLLED_BACK",
+                "Patroni failed to take over the server, so PostgreSQL was started without Patroni "
+                f"again: {strip_error_code(error)}",
+            )
         ) from error
     wait_until_member_is_ready(want)
 
@@ -263,7 +273,7 @@ def stop_patroni_and_server(want):
         limits = sandbox.Limits(RESTART_SECONDS + 60, libraries=None, overrides=("ProtectHome=read-only",))
         done = sandbox.run(command, "postgres", limits=limits)
         if done.returncode:
-            raise RuntimeError(f"[CITUS_STOP_FAILED] pg_ctl stop failed: {done.stderr.strip()}")
+            raise RuntimeError(Finding("CITUS_STOP_FAILED", f"pg_ctl stop failed: {done.stderr.strip()}"))
     systemd.run_systemctl("unmask", format_unit_name(want))
     if has_patroni_configuration(want):
         fs.rename(f"{get_config_dir(want)}/postgresql.base.conf", f"{get_config_dir(want)}/postgresql.conf")

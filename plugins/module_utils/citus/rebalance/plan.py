@@ -1,6 +1,7 @@
 """Plan a rebalance of a Citus cluster. Does no I/O."""
 
 from ...host.errors import Refused
+from ...host.findings import Finding
 from ...host.formatting import format_pg_size
 from ...host.safety import HARMLESS, Effect, Hazard
 from ..cluster import (
@@ -32,8 +33,10 @@ def plan_shard_rebalance(want: Want, have: Have) -> list[Step]:
     """
     if have["group"] != 0:
         raise Refused(
-            f"[CITUS_NOT_COORDINATOR] this server is a worker (group {have['group']}); run the rebalance on the "
-            "coordinator"
+            Finding(
+                "CITUS_NOT_COORDINATOR",
+                f"this server is a worker (group {have['group']}); run the rebalance on the coordinator",
+            )
         )
     if want["stop"]:
         return [{"do": "stop", "job": have["job"]["id"]}] if have["job"] else []

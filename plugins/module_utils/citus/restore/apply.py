@@ -7,6 +7,7 @@ import time
 from ...host import files, fs, systemd, unit_start
 from ...host.codes import add_default_error_code
 from ...host.errors import Failed, Refused
+from ...host.findings import Finding
 from .. import client, roles
 from .. import health as citus_health
 from . import journal
@@ -96,7 +97,9 @@ class Restore:
         former = self.journal.get("former") or max(candidates, default="")
         if not fs.isdir(former):
             raise Refused(
-                "[RESTORE_PREVIOUS_DATA_MISSING] the data directory from before the last restore does not exist"
+                Finding(
+                    "RESTORE_PREVIOUS_DATA_MISSING", "the data directory from before the last restore does not exist"
+                )
             )
         return former
 
@@ -229,7 +232,9 @@ class Restore:
             except (client.Error, client.Absent) as error:
                 why = client.format_error(error)
             if time.monotonic() > until:
-                raise Failed(f"[RESTORE_START_TIMEOUT] {self.unit} is not ready after {READY_SECONDS} s: {why}")
+                raise Failed(
+                    Finding("RESTORE_START_TIMEOUT", f"{self.unit} is not ready after {READY_SECONDS} s: {why}")
+                )
             time.sleep(0.2)
 
     def _reload_config(self):

@@ -6,6 +6,7 @@ import re
 
 from ...host import fs
 from ...host.errors import Refused
+from ...host.findings import Finding
 from .contract import Journal, are_client_connections_allowed
 
 NAME = "journal.json"
@@ -31,8 +32,11 @@ def validate_paths(journal: Journal, state: str, data_dir: str) -> None:
     for path in filter(None, (journal.get("incoming"), journal.get("tablespaces"), journal.get("former"))):
         if not re.fullmatch(pattern, str(path)):
             raise Refused(
-                f"[RESTORE_JOURNAL_INVALID] {os.path.join(state, NAME)} names {path!r}, which is not part of a restore "
-                f"of {data_dir}. If citus_data_dir has changed since the last restore, delete that file"
+                Finding(
+                    "RESTORE_JOURNAL_INVALID",
+                    f"{os.path.join(state, NAME)} names {path!r}, which is not part of a restore "
+                    f"of {data_dir}. If citus_data_dir has changed since the last restore, delete that file",
+                )
             )
 
 

@@ -9,6 +9,7 @@ import time
 from ...host import certificate, files, fs, systemd, unit_start
 from ...host.codes import strip_error_code
 from ...host.errors import ConfigRejected
+from ...host.findings import Finding
 from .. import client, sandbox
 from ..patroni import apply as patroni
 from ..patroni.drift import is_cloned_by_patroni, is_managed
@@ -106,8 +107,11 @@ def _start_or_roll_back(action, want: Want, have: Have):
             _start_and_wait_ready("restart", want, have)
         except RuntimeError as second_error:
             raise RuntimeError(
-                "[CITUS_ROLLBACK_FAILED] The server starts with neither the new configuration "
-                f"({strip_error_code(error)}) nor the previous one ({strip_error_code(second_error)})"
+                Finding(
+                    "CITUS_ROLLBACK_FAILED",
+                    "The server starts with neither the new configuration "
+                    f"({strip_error_code(error)}) nor the previous one ({strip_error_code(second_error)})",
+                )
             ) from error
         raise _make_rollback_error(error) from error
 
@@ -168,7 +172,9 @@ def _run_as_postgres(command: list[str]) -> None:
         ["runuser", "-u", USER, "--", *command], capture_output=True, text=True, cwd="/", timeout=CREATE_SECONDS
     )
     if done.returncode:
-        raise RuntimeError(f"[CITUS_CLUSTER_CREATE_FAILED] {command[0]} failed: {(done.stderr or done.stdout).strip()}")
+        raise RuntimeError(
+            Finding("CITUS_CLUSTER_CREATE_FAILED", f"{command[0]} failed: {(done.stderr or done.stdout).strip()}")
+        )
 
 
 def _run_pg_createcluster(want: Want, data_dir):
@@ -199,7 +205,7 @@ def _reload_config_or_roll_back(want: Want, have: Have):
         if wrong:
             rollback.restore_previous_settings(want, have)
             errors = "; ".join(f"line {each['line']}: {each['error']}" for each in wrong)
-            raise ConfigRejected(f"[CITUS_HBA_REJECTED] PostgreSQL rejects the new pg_hba.conf: {errors}")
+            raise ConfigRejected(Finding("CITUS_HBA_REJECTED", f"PostgreSQL rejects the new pg_hba.conf: {errors}"))
         _reload_config_and_wait(connection)
         try:
             with connect_to_local_database(want, have):
@@ -229,7 +235,9 @@ def _reload_config_and_wait(connection, service=None):
     until = time.monotonic() + 10 + (service["settings"]["ttl"] if service else 0)
     while client.fetch_value(connection, "SELECT pg_conf_load_time()") == before:
         if time.monotonic() > until:
-            raise RuntimeError("[CITUS_RELOAD_TIMEOUT] The server did not reload its configuration; check its log")
+            raise RuntimeError(
+                Finding("CITUS_RELOAD_TIMEOUT", "The server did not reload its configuration; check its log")
+            )
         time.sleep(0.05)
 
 
@@ -242,7 +250,9 @@ def _wait_until_accepting_connections(want: Want, have: Have):
         except (client.Error, client.Absent) as error:
             if time.monotonic() > until:
                 raise RuntimeError(
-                    f"[CITUS_START_TIMEOUT] {want['cluster']} is not ready after {READY_SECONDS} s: "
-                    f"{strip_error_code(error)}"
+                    Finding(
+                        "CITUS_START_TIMEOUT",
+                        f"{want['cluster']} is not ready after {READY_SECONDS} s: {strip_error_code(error)}",
+                    )
                 ) from error
             time.sleep(0.2)

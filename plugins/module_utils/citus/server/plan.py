@@ -2,6 +2,7 @@
 
 from ...host import files
 from ...host.errors import Refused
+from ...host.findings import Finding
 from ..patroni import drift as patroni
 from .contract import Have, Running, Step, Want
 from .settings import PATRONI_PARAMETERS, format_value
@@ -54,22 +55,31 @@ def _refuse_unsupported_changes(want: Want, have: Have):
         raise Refused(*reasons)
     if have["running"] and have["running"]["standby"] and not patroni.is_managed(have):
         raise Refused(
-            f"[CITUS_SERVER_IS_STANDBY] {want['cluster']} on {want['host']} is a standby that Patroni does not "
-            "manage; promote it, or remove the host from the inventory. If citus_ha is true, stop the standby and "
-            "rerun, so that Patroni can take it over"
+            Finding(
+                "CITUS_SERVER_IS_STANDBY",
+                f"{want['cluster']} on {want['host']} is a standby that Patroni does not "
+                "manage; promote it, or remove the host from the inventory. If citus_ha is true, stop the standby and "
+                "rerun, so that Patroni can take it over",
+            )
         )
     if outside := have.get("data_outside"):
         raise Refused(
-            f"[CITUS_DATA_OUTSIDE_SANDBOX] {want['host']} has tablespaces or WAL in {outside}, which PostgreSQL "
-            "could not write in its systemd sandbox. If you put them there, add these paths to citus_writable_paths"
+            Finding(
+                "CITUS_DATA_OUTSIDE_SANDBOX",
+                f"{want['host']} has tablespaces or WAL in {outside}, which PostgreSQL "
+                "could not write in its systemd sandbox. If you put them there, add these paths to citus_writable_paths",
+            )
         )
     configured = have["configured_data"]
     if have["exists"] and configured and configured["path"] != have["data"]["path"]:
         raise Refused(
-            f"[CITUS_DATA_DIR_CHANGED] citus_data_dir is {want['data_dir']}, but {want['host']} uses "
-            f"{configured['path']}, and Cistern does not move data. Set citus_data_dir back to the previous value, or "
-            f"stop the server, move the directory and run: pg_conftool {want['version']} {want['cluster']} set "
-            f"data_directory {want['data_dir']}"
+            Finding(
+                "CITUS_DATA_DIR_CHANGED",
+                f"citus_data_dir is {want['data_dir']}, but {want['host']} uses "
+                f"{configured['path']}, and Cistern does not move data. Set citus_data_dir back to the previous value, or "
+                f"stop the server, move the directory and run: pg_conftool {want['version']} {want['cluster']} set "
+                f"data_directory {want['data_dir']}",
+            )
         )
 
 

@@ -5,6 +5,7 @@ import os
 
 from ...host import fs, sandbox
 from ...host.errors import ConfigRejected
+from ...host.findings import Finding
 from .contract import Want
 from .observe import USER, get_config_dir
 from .settings import render_settings
@@ -37,7 +38,9 @@ def _query_setting(command: list[str], work: str, name: str) -> str:
         done = process.wait()
     if done.returncode:
         raise ConfigRejected(
-            f"[CITUS_CONFIG_REJECTED] PostgreSQL rejects the new configuration: {_summarize_errors(done.stderr)}"
+            Finding(
+                "CITUS_CONFIG_REJECTED", f"PostgreSQL rejects the new configuration: {_summarize_errors(done.stderr)}"
+            )
         )
     return done.stdout.strip()
 

@@ -3,6 +3,7 @@
 import contextlib
 
 from ...host.errors import Refused
+from ...host.findings import Finding
 from .. import client
 from . import observe
 from .contract import Have
@@ -13,8 +14,10 @@ def read_tables_on_coordinator(connection) -> Have:
     have = observe.read_tables_and_foreign_keys(connection)
     if have["group"] != 0:
         raise Refused(
-            f"[CITUS_NOT_COORDINATOR] this server is a worker (group {have['group']}); tables must be distributed on "
-            "the coordinator"
+            Finding(
+                "CITUS_NOT_COORDINATOR",
+                f"this server is a worker (group {have['group']}); tables must be distributed on the coordinator",
+            )
         )
     return have
 

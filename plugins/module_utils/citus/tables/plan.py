@@ -4,6 +4,7 @@ import typing
 
 from ...host.codes import add_context_to_message
 from ...host.errors import Refused
+from ...host.findings import Finding
 from ...host.formatting import format_pg_size
 from ...host.safety import Effect, Hazard
 from ...host.spelling import find_closest_name
@@ -65,8 +66,11 @@ def _build_colocation_groups(tables: dict[str, Table], have: Have) -> dict[str, 
         if len(counts) > 1:
             found = ", ".join(strip_public_schema(each) for each in members)
             raise Refused(
-                f"[CITUS_SHARD_COUNT_CONFLICT] citus_tables: {found} are colocated and need the same shard_count, but "
-                f"are declared with the shard counts {counts}"
+                Finding(
+                    "CITUS_SHARD_COUNT_CONFLICT",
+                    f"citus_tables: {found} are colocated and need the same shard_count, but "
+                    f"are declared with the shard counts {counts}",
+                )
             )
         default = head in distributed and (distributed[head]["colocate_with"] or DEFAULT) == DEFAULT
         groups[name] = {"head": head, "default": default, "shards": counts[0] if counts else None}
@@ -86,15 +90,21 @@ def _resolve_colocation(name, distributed, tables: dict[str, Table], have: Have)
         where = f"citus_tables.{strip_public_schema(seen[-1])}.colocate_with"
         if qualify_table_name(to) in tables and qualify_table_name(to) not in distributed:
             raise Refused(
-                f"[CITUS_COLOCATION_TARGET_NOT_DISTRIBUTED] {where} is {to}, a "
-                f"{tables[qualify_table_name(to)]['type']} table; only "
-                "distributed tables can be colocated"
+                Finding(
+                    "CITUS_COLOCATION_TARGET_NOT_DISTRIBUTED",
+                    f"{where} is {to}, a "
+                    f"{tables[qualify_table_name(to)]['type']} table; only "
+                    "distributed tables can be colocated",
+                )
             )
         if qualify_table_name(to) in seen:
             raise Refused(
-                f"[CITUS_COLOCATION_CYCLE] {where} forms a cycle: "
-                f"{', '.join(strip_public_schema(each) for each in seen)}; remove colocate_with from one of these "
-                "tables"
+                Finding(
+                    "CITUS_COLOCATION_CYCLE",
+                    f"{where} forms a cycle: "
+                    f"{', '.join(strip_public_schema(each) for each in seen)}; remove colocate_with from one of these "
+                    "tables",
+                )
             )
         if qualify_table_name(to) not in distributed:
             return qualify_table_name(to) if _is_distributed(qualify_table_name(to), have) else to
@@ -105,9 +115,12 @@ def _reject_misspelled_colocate_with(head, members, distributed):
     near = find_closest_name(head, [strip_public_schema(name) for name in distributed if name not in members], 0.8)
     if len(members) == 1 and near and head not in distributed:
         raise Refused(
-            f"[CITUS_COLOCATION_TARGET_UNKNOWN] citus_tables.{strip_public_schema(members[0])}.colocate_with is "
-            f"{head}, which is "
-            f"not a table; did you mean {near}?"
+            Finding(
+                "CITUS_COLOCATION_TARGET_UNKNOWN",
+                f"citus_tables.{strip_public_schema(members[0])}.colocate_with is "
+                f"{head}, which is "
+                f"not a table; did you mean {near}?",
+            )
         )
 
 

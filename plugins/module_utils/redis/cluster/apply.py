@@ -8,6 +8,7 @@ import socket
 import time
 import typing
 
+from ...host.findings import Finding
 from .. import client as redis_server
 from . import atomic, failover, functions, tasks
 from . import slots as redis_slots
@@ -111,9 +112,12 @@ class Run:
                 return
             if time.monotonic() > deadline:
                 raise TimeoutError(
-                    f"[CLUSTER_MEET_TIMEOUT] {missing[0]} has not connected to {missing[1]} after "
-                    f"{GOSSIP_TIMEOUT_SECONDS} s; check "
-                    f"that the cluster bus port {missing[2]} is open between them"
+                    Finding(
+                        "CLUSTER_MEET_TIMEOUT",
+                        f"{missing[0]} has not connected to {missing[1]} after "
+                        f"{GOSSIP_TIMEOUT_SECONDS} s; check "
+                        f"that the cluster bus port {missing[2]} is open between them",
+                    )
                 )
             time.sleep(0.1)
 
@@ -166,8 +170,10 @@ class Run:
             if time.monotonic() > until:
                 host = self.nodes.hosts[self._syncing[0]]
                 raise TimeoutError(
-                    f"[CLUSTER_REPLICA_LINK_DOWN] {host} has not synchronized with its primary after "
-                    f"{until - began:.0f} s; see its log"
+                    Finding(
+                        "CLUSTER_REPLICA_LINK_DOWN",
+                        f"{host} has not synchronized with its primary after {until - began:.0f} s; see its log",
+                    )
                 )
             time.sleep(0.1)
 
@@ -187,8 +193,11 @@ class Run:
             while not _is_node_ready_for_slot_migration(self.nodes.query_node_state(endpoint), self.ids[source]):
                 if time.monotonic() > until:
                     raise TimeoutError(
-                        f"[CLUSTER_STATE_FAIL] {self.nodes.hosts[endpoint]} still reports cluster_state:fail or an "
-                        f"incomplete slot map after {GOSSIP_TIMEOUT_SECONDS} s"
+                        Finding(
+                            "CLUSTER_STATE_FAIL",
+                            f"{self.nodes.hosts[endpoint]} still reports cluster_state:fail or an "
+                            f"incomplete slot map after {GOSSIP_TIMEOUT_SECONDS} s",
+                        )
                     )
                 time.sleep(0.1)
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 import contextlib
 import time
 
+from ...host.findings import Finding
 from .. import client as redis_server
 from . import slots as redis_slots
 from . import tasks
@@ -89,8 +90,11 @@ class AtomicMigrator(SlotMigrator):
                 source, target = self._hosts
                 why = task.error if task and task.error else f"the task did not start within {START_TIMEOUT_SECONDS} s"
                 raise redis_server.RedisError(
-                    f"[CLUSTER_MIGRATION_FAILED] {target} could not import "
-                    f"{redis_slots.format_ranges(redis_slots.convert_to_ranges(slots))} from {source}: {why}"
+                    Finding(
+                        "CLUSTER_MIGRATION_FAILED",
+                        f"{target} could not import "
+                        f"{redis_slots.format_ranges(redis_slots.convert_to_ranges(slots))} from {source}: {why}",
+                    )
                 )
             if task.state != "none":
                 self._set_slots_importing(marks_to_restore)

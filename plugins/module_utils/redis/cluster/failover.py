@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 
 from ...host.errors import Failed, Refused
+from ...host.findings import Finding
 from ...host.safety import Effect, Hazard, Risk
 from . import gate, hazards
 from .cluster_state import compute_slot_owners, select_reachable_nodes
@@ -23,7 +24,7 @@ def find_primary(have: Have, replica: str, hosts) -> str:
     """
     view = have["nodes"][replica]
     if not view["answers"]:
-        raise Refused(f"[CLUSTER_NODE_UNREACHABLE] {hosts[replica]} is unreachable ({view['why']})")
+        raise Refused(Finding("CLUSTER_NODE_UNREACHABLE", f"{hosts[replica]} is unreachable ({view['why']})"))
     primary_id = view["knows"][view["id"]]["of"]
     if not primary_id:
         return ""
@@ -111,8 +112,11 @@ def promote_replica(nodes: Nodes, replica: str, primary: str, how="") -> None:
                 return
             time.sleep(0.02)
     raise Failed(
-        f"[CLUSTER_FAILOVER_FAILED] {nodes.hosts[replica]} did not take over from {nodes.hosts.get(primary, primary)} "
-        f"in {ATTEMPTS} attempts; see its log"
+        Finding(
+            "CLUSTER_FAILOVER_FAILED",
+            f"{nodes.hosts[replica]} did not take over from {nodes.hosts.get(primary, primary)} "
+            f"in {ATTEMPTS} attempts; see its log",
+        )
     )
 
 
@@ -132,8 +136,11 @@ def fail_over_to_best_replica(deployment, passwords) -> None:
     ]
     if not replicas:
         raise Failed(
-            f"[CLUSTER_NO_FAILOVER_CANDIDATE] cannot fail over: {nodes.hosts[me]} has no synchronized replica that "
-            "has its keys and enough maxmemory for them"
+            Finding(
+                "CLUSTER_NO_FAILOVER_CANDIDATE",
+                f"cannot fail over: {nodes.hosts[me]} has no synchronized replica that "
+                "has its keys and enough maxmemory for them",
+            )
         )
     promote_replica(nodes, max(replicas, key=lambda endpoint: views[endpoint]["offset"]), me)
 

@@ -6,6 +6,7 @@ A node in the inventory is expected to return. An unknown node may also return, 
 from __future__ import annotations
 
 from ...host.errors import Refused
+from ...host.findings import Finding
 from . import slots as redis_slots
 from .cluster_state import Topology, has_no_address
 from .contract import Have, Step, Want
@@ -61,10 +62,13 @@ def refuse_if_lost_primary_awaits_failover(want: Want, now: Topology) -> None:
             slots = redis_slots.format_ranges(redis_slots.convert_to_ranges(now.list_owned_slots(name)))
             successor = now.endpoints.get(successors[0]) or now.unknown_nodes[successors[0]]
             raise Refused(
-                f"[CLUSTER_FAILOVER_PENDING] {host} is no longer available, but still owns {slots} of {want['name']}. "
-                f"Its replica {hosts.get(successor, _format_endpoint(successor))} takes over after "
-                "cluster-node-timeout; rerun the playbook once it has. If the replica does not take over, promote it "
-                "with playbooks/redis_failover.yml"
+                Finding(
+                    "CLUSTER_FAILOVER_PENDING",
+                    f"{host} is no longer available, but still owns {slots} of {want['name']}. "
+                    f"Its replica {hosts.get(successor, _format_endpoint(successor))} takes over after "
+                    "cluster-node-timeout; rerun the playbook once it has. If the replica does not take over, promote it "
+                    "with playbooks/redis_failover.yml",
+                )
             )
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 import typing
 
+from ...host.findings import Finding
 from . import slots
 from .cluster_state import compute_slot_owners, select_reachable_nodes
 from .contract import Have, NodeView
@@ -90,7 +91,9 @@ def wait_until_healthy(nodes: Nodes, replicas=0, leaving: typing.Container[str] 
             deadline = max(deadline, min(time.monotonic() + 30, began + SYNC_TIMEOUT_SECONDS))
         if time.monotonic() > deadline:
             raise TimeoutError(
-                f"[CLUSTER_HEALTH_TIMEOUT] the cluster is still degraded after {deadline - began:.0f} s: "
-                f"{'; '.join(found)}"
+                Finding(
+                    "CLUSTER_HEALTH_TIMEOUT",
+                    f"the cluster is still degraded after {deadline - began:.0f} s: {'; '.join(found)}",
+                )
             )
         time.sleep(0.2)

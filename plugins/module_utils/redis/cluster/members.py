@@ -6,6 +6,7 @@ import collections
 import typing
 
 from ...host.errors import LosesData, Refused
+from ...host.findings import Finding
 from . import slots as redis_slots
 from .contract import NodeView
 
@@ -76,8 +77,11 @@ def validate_unique_node_ids(views: dict[str, NodeView], hosts):
     for name, duplicates in by_id.items():
         if len(duplicates) > 1:
             raise Refused(
-                f"[CLUSTER_DUPLICATE_NODE_ID] {' and '.join(duplicates)} have the same node ID {name[:8]}, so one has "
-                f"a copy of the other's nodes.conf. Stop {duplicates[-1]}, delete its nodes.conf, and rerun"
+                Finding(
+                    "CLUSTER_DUPLICATE_NODE_ID",
+                    f"{' and '.join(duplicates)} have the same node ID {name[:8]}, so one has "
+                    f"a copy of the other's nodes.conf. Stop {duplicates[-1]}, delete its nodes.conf, and rerun",
+                )
             )
 
 
@@ -100,10 +104,13 @@ def validate_joining_nodes(cluster: str, views: dict[str, NodeView], member_endp
         contested = [slot for slot in slots if owner[slot] == view["id"] and served[slot] not in (None, view["id"])]
         if contested:
             raise LosesData(
-                f"[CLUSTER_SLOT_OWNERSHIP_CONFLICT] {hosts[endpoint]} is not a member of {cluster}, but claims "
-                f"{redis_slots.format_ranges(redis_slots.convert_to_ranges(contested))} with a higher config epoch "
-                "than their current owners. If it joined, these owners would delete their keys in these slots. Reset "
-                "the node (FLUSHALL, then CLUSTER RESET HARD), or remove it from the inventory group"
+                Finding(
+                    "CLUSTER_SLOT_OWNERSHIP_CONFLICT",
+                    f"{hosts[endpoint]} is not a member of {cluster}, but claims "
+                    f"{redis_slots.format_ranges(redis_slots.convert_to_ranges(contested))} with a higher config epoch "
+                    "than their current owners. If it joined, these owners would delete their keys in these slots. Reset "
+                    "the node (FLUSHALL, then CLUSTER RESET HARD), or remove it from the inventory group",
+                )
             )
         was_member = any(views[each]["id"] in view["knows"] for each in member_endpoints)
         serves = bool(slots) and all(owner[slot] == view["id"] for slot in slots)
@@ -119,9 +126,12 @@ def validate_joining_nodes(cluster: str, views: dict[str, NodeView], member_endp
         ]
         if foreign:
             raise Refused(
-                f"[CLUSTER_FOREIGN_NODE] {hosts[endpoint]} belongs to another cluster, which includes "
-                f"{', '.join(sorted(foreign)[:3])}. Joining would merge the two clusters. Run CLUSTER RESET HARD on "
-                f"{hosts[endpoint]}, or remove it from the inventory group"
+                Finding(
+                    "CLUSTER_FOREIGN_NODE",
+                    f"{hosts[endpoint]} belongs to another cluster, which includes "
+                    f"{', '.join(sorted(foreign)[:3])}. Joining would merge the two clusters. Run CLUSTER RESET HARD on "
+                    f"{hosts[endpoint]}, or remove it from the inventory group",
+                )
             )
 
 

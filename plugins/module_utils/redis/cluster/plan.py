@@ -9,6 +9,7 @@ from __future__ import annotations
 import collections
 
 from ...host.errors import Refused
+from ...host.findings import Finding
 from . import forget, functions, moves, open_slots, placement, spread
 from . import slots as redis_slots
 from .cluster_state import Topology, build_topology, select_reachable_nodes
@@ -73,8 +74,10 @@ def _require_all_nodes_reachable(want: Want, have: Have, action):
     ]
     if unreachable:
         raise NodesUnreachable(
-            f"[CLUSTER_NODE_UNREACHABLE] {want['name']} can only be {action} while all of its nodes are reachable: "
-            f"{'; '.join(unreachable)}"
+            Finding(
+                "CLUSTER_NODE_UNREACHABLE",
+                f"{want['name']} can only be {action} while all of its nodes are reachable: {'; '.join(unreachable)}",
+            )
         )
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 import typing
 
+from ...host.findings import Finding
 from .. import connection
 from . import slots as redis_slots
 from .contract import OpenSlot
@@ -71,9 +72,12 @@ def raise_if_migration_timed_out(task: Task, began: float) -> None:
     """Raise TimeoutError if a slot migration task is still unfinished TIMEOUT_SECONDS after `began` (monotonic)."""
     if time.monotonic() > began + TIMEOUT_SECONDS:
         raise TimeoutError(
-            "[CLUSTER_MIGRATION_TIMEOUT] the migration of "
-            f"{redis_slots.format_ranges(redis_slots.convert_to_ranges(task.slots))} is "
-            f"still in state {task.state} after {TIMEOUT_SECONDS} s; see CLUSTER MIGRATION STATUS ALL"
+            Finding(
+                "CLUSTER_MIGRATION_TIMEOUT",
+                "the migration of "
+                f"{redis_slots.format_ranges(redis_slots.convert_to_ranges(task.slots))} is "
+                f"still in state {task.state} after {TIMEOUT_SECONDS} s; see CLUSTER MIGRATION STATUS ALL",
+            )
         )
 
 

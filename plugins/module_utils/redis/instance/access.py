@@ -2,6 +2,7 @@
 
 from ...host import files
 from ...host.errors import Refused
+from ...host.findings import Finding
 from .. import acl_file, users
 from .contract import Have, Settings, Step, Want
 
@@ -78,8 +79,11 @@ def plan_default_user_enable_or_disable(want: Want, have: Have) -> list[Step]:
         return []
     if have["by_default"]:
         raise DefaultUserInUse(
-            "[ACL_DEFAULT_USER_IN_USE] Cannot disable the default user (redis_default_user): clients from "
-            f"{', '.join(have['by_default'])} are logged in as default. Switch them to a user in redis_users first"
+            Finding(
+                "ACL_DEFAULT_USER_IN_USE",
+                "Cannot disable the default user (redis_default_user): clients from "
+                f"{', '.join(have['by_default'])} are logged in as default. Switch them to a user in redis_users first",
+            )
         )
     return [{"do": "open default" if want["default_user"] else "close default"}]
 

@@ -5,6 +5,7 @@ import time
 from ...host import certificate, files, fs, kernel, systemd, unit_start
 from ...host.codes import add_context_to_message, add_default_error_code, strip_error_code
 from ...host.errors import Failed
+from ...host.findings import Finding
 from .. import acl_file, conf, modes, tls, topology, users
 from .. import client as redis_server
 from ..client import Link
@@ -176,9 +177,12 @@ def _run_acl_save(client, path):
         client.execute_command("ACL", "SAVE")
     except redis_server.RedisError as error:
         raise RuntimeError(
-            f"[ACL_FILE_UNWRITABLE] the server cannot write {path} ({error}). The file's directory must be writable "
-            f"for {redis_server.USER} and listed in ReadWritePaths of the unit; /etc/{redis_server.USER} meets both "
-            "conditions"
+            Finding(
+                "ACL_FILE_UNWRITABLE",
+                f"the server cannot write {path} ({error}). The file's directory must be writable "
+                f"for {redis_server.USER} and listed in ReadWritePaths of the unit; /etc/{redis_server.USER} meets both "
+                "conditions",
+            )
         ) from error
 
 
@@ -303,15 +307,20 @@ def wait_for_replica_link(client, seconds=60):
             return
         if time.monotonic() > sync_deadline:
             raise TimeoutError(
-                f"[REDIS_SYNC_TIMEOUT] Synchronization with {state['of']} did not finish within "
-                f"{FULL_SYNC_TIMEOUT_SECONDS} s. If the synchronization keeps restarting, raise "
-                "client-output-buffer-limit for replicas."
+                Finding(
+                    "REDIS_SYNC_TIMEOUT",
+                    f"Synchronization with {state['of']} did not finish within "
+                    f"{FULL_SYNC_TIMEOUT_SECONDS} s. If the synchronization keeps restarting, raise "
+                    "client-output-buffer-limit for replicas.",
+                )
             )
         if state["syncs"]:
             until = time.monotonic() + seconds
         if time.monotonic() > until:
             raise TimeoutError(
-                f"[REDIS_REPLICA_LINK_TIMEOUT] the replica has not connected to its primary {state['of']} after "
-                f"{seconds} s; see its log"
+                Finding(
+                    "REDIS_REPLICA_LINK_TIMEOUT",
+                    f"the replica has not connected to its primary {state['of']} after {seconds} s; see its log",
+                )
             )
         time.sleep(0.2)

@@ -9,6 +9,7 @@ import time
 from ...host.codes import add_context_to_message
 from ...host.endpoint import convert_to_connect_address
 from ...host.errors import Refused
+from ...host.findings import Finding
 from .. import client as redis_server
 from .. import topology, users
 from . import health as redis_health
@@ -82,8 +83,10 @@ def verify_connections(connections, timeout=RETRY_SECONDS):
     if failures:
         details = "; ".join(_format_failure(*each) for each in failures)
         raise Refused(
-            "[REDIS_CONNECTION_CHECK_FAILED] The change was applied, but a connection that the deployment requires "
-            f"fails: {details}"
+            Finding(
+                "REDIS_CONNECTION_CHECK_FAILED",
+                f"The change was applied, but a connection that the deployment requires fails: {details}",
+            )
         )
 
 

@@ -6,6 +6,7 @@ the previous endpoint, and Sentinels discover replicas from that list.
 
 import time
 
+from ...host.findings import Finding
 from .. import topology
 from .contract import Have, Step, Want
 
@@ -41,8 +42,11 @@ def reconnect_to_primary(step: Step, want: Want, have: Have, client):
     while me not in topology.query_instance_state(primary, have["passwords"]).get("replicas", []):
         if time.monotonic() > deadline:
             raise TimeoutError(
-                f"[REDIS_RECONNECT_TIMEOUT] {primary['host']} does not list a replica at {me} after "
-                f"{RECONNECT_TIMEOUT_SECONDS} s; see the replica's log"
+                Finding(
+                    "REDIS_RECONNECT_TIMEOUT",
+                    f"{primary['host']} does not list a replica at {me} after "
+                    f"{RECONNECT_TIMEOUT_SECONDS} s; see the replica's log",
+                )
             )
         time.sleep(0.1)
 

@@ -4,6 +4,7 @@ import time
 
 from ...host import certificate, directories, files, kernel, systemd
 from ...host.errors import ConfigRejected, LosesData, Refused
+from ...host.findings import Finding
 from .. import acl_file, client_list, conf, data_files, flavors, include, modes, temporary_server, tls, topology
 from .. import client as redis_server
 from .. import users as redis_users
@@ -118,8 +119,11 @@ def _refuse_non_cluster_server(want: Want, have: Have):
     if have["keys"]:
         raise LosesData(format_joining_node_has_keys_error(want["host"], have["keys"], want["deployment_name"]))
     raise Refused(
-        "[CLUSTER_MODE_DISABLED] The running server cannot join the cluster because cluster-enabled is off. Stop the "
-        f"server with `systemctl stop {want['unit']}` and rerun."
+        Finding(
+            "CLUSTER_MODE_DISABLED",
+            "The running server cannot join the cluster because cluster-enabled is off. Stop the "
+            f"server with `systemctl stop {want['unit']}` and rerun.",
+        )
     )
 
 
@@ -220,8 +224,11 @@ def _read_running_server_state(want: Want, have: Have, text, link: Link):
     info = client.info()
     if int(info["process_id"]) != have["unit"]["pid"]:
         raise ConnectionError(
-            f"[REDIS_WRONG_PROCESS] port {want['port']} is served by process {info['process_id']}, which does not "
-            f"belong to the unit {want['unit']}"
+            Finding(
+                "REDIS_WRONG_PROCESS",
+                f"port {want['port']} is served by process {info['process_id']}, which does not "
+                f"belong to the unit {want['unit']}",
+            )
         )
     databases = {
         int(name[2:]): value["keys"] for name, value in info.items() if name.startswith("db") and name[2:].isdigit()

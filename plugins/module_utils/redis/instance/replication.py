@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from ...host.codes import strip_error_code
 from ...host.errors import Refused
+from ...host.findings import Finding
 from .. import modes, topology
 from .contract import Have, Step, Want
 
@@ -31,7 +32,10 @@ def select_primary_to_replicate(want: Want, have: Have) -> str | None:
         if is_running or have["replicaof"] is not None:
             return None
         raise Refused(
-            f"[REDIS_PRIMARY_UNKNOWN] Cannot determine the primary for this instance: {strip_error_code(decision.why)}."
+            Finding(
+                "REDIS_PRIMARY_UNKNOWN",
+                f"Cannot determine the primary for this instance: {strip_error_code(decision.why)}.",
+            )
         )
     return "" if decision.primary == me else decision.primary
 

@@ -4,6 +4,7 @@ import contextlib
 import re
 
 from ...host.errors import Refused
+from ...host.findings import Finding
 from .. import client, commands, conf, include
 
 
@@ -41,7 +42,10 @@ def fail_on_renamed_commands(unit, renamed, link):
     if missing:
         lines = ", ".join(f"{name} ({renamed.get(name, 'no longer in the configuration file')})" for name in missing)
         raise Unmanageable(
-            f"[REDIS_COMMAND_UNAVAILABLE] rename-command has disabled commands that Cistern needs: {lines}. Remove "
-            f"these lines, make sure that the data is saved, run `systemctl restart {unit}` and rerun. To deny "
-            "commands to applications, use redis_users."
+            Finding(
+                "REDIS_COMMAND_UNAVAILABLE",
+                f"rename-command has disabled commands that Cistern needs: {lines}. Remove "
+                f"these lines, make sure that the data is saved, run `systemctl restart {unit}` and rerun. To deny "
+                "commands to applications, use redis_users.",
+            )
         )

@@ -10,6 +10,7 @@ import os
 
 from ...host import files, fs, systemd
 from ...host.codes import strip_error_code
+from ...host.findings import Finding
 from .. import conf as redis_conf
 from .. import data_files, modules
 from .. import users as redis_users
@@ -160,8 +161,11 @@ def restore_previous_config(unit, previous, start, error) -> StartFailed:
         start()
     except (RuntimeError, OSError) as second_error:
         raise StartFailed(
-            "[REDIS_ROLLBACK_FAILED] The server is down. It starts with neither the new nor the previous configuration."
-            f"\nNew configuration: {error}\nPrevious configuration: {second_error}"
+            Finding(
+                "REDIS_ROLLBACK_FAILED",
+                "The server is down. It starts with neither the new nor the previous configuration."
+                f"\nNew configuration: {error}\nPrevious configuration: {second_error}",
+            )
         ) from error
     return StartFailed(
         f"[REDIS_CONFIG_ROLLED_BACK] The server did not start with the new {', '.join(paths)}: "

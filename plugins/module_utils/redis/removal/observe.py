@@ -8,6 +8,7 @@ import os
 
 from ...host import files, fs, systemd
 from ...host.errors import Refused
+from ...host.findings import Finding
 from .. import client as redis_server
 from .. import conf as redis_conf
 from .. import data_files, flavors, modes, tls, topology
@@ -147,9 +148,12 @@ def _refuse_during_tls_migration(deployment: Deployment, conf):
     )
     if present and present != deployment.get("tls", present):
         raise Refused(
-            f"[TLS_MIGRATION_IN_PROGRESS] redis_tls: {deployment['name']} is migrating from the TLS mode {present} to "
-            f"{deployment['tls']}. Nothing was removed. Run playbooks/redis.yml until the migration is complete, then "
-            "rerun the removal."
+            Finding(
+                "TLS_MIGRATION_IN_PROGRESS",
+                f"redis_tls: {deployment['name']} is migrating from the TLS mode {present} to "
+                f"{deployment['tls']}. Nothing was removed. Run playbooks/redis.yml until the migration is complete, then "
+                "rerun the removal.",
+            )
         )
 
 
@@ -197,7 +201,10 @@ def _get_file_names(text: str) -> dict[str, str]:
     for directive, name in names.items():
         if "/" in name or name in ("", ".", ".."):
             raise Refused(
-                f"[REDIS_PATH_OUTSIDE_DATA_DIR] The instance's configuration file sets {directive} to {name!r}, which "
-                "is not a name in the data directory. Nothing was removed. Correct or delete that line, and rerun."
+                Finding(
+                    "REDIS_PATH_OUTSIDE_DATA_DIR",
+                    f"The instance's configuration file sets {directive} to {name!r}, which "
+                    "is not a name in the data directory. Nothing was removed. Correct or delete that line, and rerun.",
+                )
             )
     return names

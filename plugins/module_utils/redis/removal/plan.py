@@ -1,6 +1,7 @@
 """Plan the removal of a Redis server or Sentinel from the module options (`want`) and its observed state (`have`)."""
 
 from ...host.errors import Refused
+from ...host.findings import Finding
 from ..cluster import slots
 from .contract import Have, Step, Want
 from .hazards import describe_data_missing_on_primary
@@ -24,18 +25,27 @@ def plan_server_removal(want: Want, have: Have) -> list[Step]:
         if decision.primary == want["deployment"]["me"]:
             name = want["deployment"]["name"]
             raise Refused(
-                f"[REDIS_REMOVAL_IS_PRIMARY] This instance is the primary of {name}. Switch over first: "
-                f"ansible-playbook playbooks/redis_failover.yml -e cistern_target={name}"
+                Finding(
+                    "REDIS_REMOVAL_IS_PRIMARY",
+                    f"This instance is the primary of {name}. Switch over first: "
+                    f"ansible-playbook playbooks/redis_failover.yml -e cistern_target={name}",
+                )
             )
     if have["serves"] is None and have["unit"]["active"] == "active":
         raise Refused(
-            f"[CLUSTER_NODE_SLOTS_UNKNOWN] This node of {want['deployment']['name']} is running but does not report "
-            "its slots; it may still be loading its data. Nothing was removed; rerun when it responds."
+            Finding(
+                "CLUSTER_NODE_SLOTS_UNKNOWN",
+                f"This node of {want['deployment']['name']} is running but does not report "
+                "its slots; it may still be loading its data. Nothing was removed; rerun when it responds.",
+            )
         )
     if have["serves"]:
         raise Refused(
-            f"[CLUSTER_NODE_HAS_SLOTS] This node still serves {slots.format_ranges(have['serves'])} of "
-            f"{want['deployment']['name']}. Nothing was removed; rerun to migrate the slots first."
+            Finding(
+                "CLUSTER_NODE_HAS_SLOTS",
+                f"This node still serves {slots.format_ranges(have['serves'])} of "
+                f"{want['deployment']['name']}. Nothing was removed; rerun to migrate the slots first.",
+            )
         )
     steps: list[Step] = []
     is_unique = bool(describe_data_missing_on_primary(have))

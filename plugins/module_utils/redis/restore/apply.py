@@ -10,6 +10,7 @@ import typing
 from ...host import fs
 from ...host.codes import add_default_error_code
 from ...host.errors import Failed, LosesData, Refused
+from ...host.findings import Finding
 from ...host.quoting import format_extra_variable
 from .. import client as redis_server
 from .. import topology, value
@@ -190,8 +191,10 @@ class Restore:
         self._undo.append(lambda: self.servers.command(self.me, "CONFIG", "SET", REPLICAS, original))
         if int(self.have["settings"][LAG]) == 0:  # A lag of 0 disables min-replicas-to-write.
             raise Refused(
-                f"[RESTORE_CANNOT_BLOCK_WRITES] Cannot block writes during the restore because {LAG} is 0; set it to "
-                "a positive value"
+                Finding(
+                    "RESTORE_CANNOT_BLOCK_WRITES",
+                    f"Cannot block writes during the restore because {LAG} is 0; set it to a positive value",
+                )
             )
         self.servers.command(self.me, "CONFIG", "SET", REPLICAS, step["to"])
 
@@ -239,8 +242,10 @@ class Restore:
             state = client.info()
             if state["role"] != "slave" or state.get("master_port") != self.source.link:
                 raise Failed(
-                    f"[RESTORE_ROLE_CHANGED] {self.servers.hosts[self.me]} was restarted, or another client changed "
-                    "its role"
+                    Finding(
+                        "RESTORE_ROLE_CHANGED",
+                        f"{self.servers.hosts[self.me]} was restarted, or another client changed its role",
+                    )
                 )
             # A rollback is possible until the server flushes its data.
             self._loaded = self._loaded or bool(int(state.get("loading", 0))) or state["master_replid"] != original_id
@@ -257,8 +262,10 @@ class Restore:
             )
             if time.monotonic() - last_progress_time > STALL_TIMEOUT_SECONDS or time.monotonic() > deadline:
                 raise Failed(
-                    f"[RESTORE_LOAD_STALLED] {self.servers.hosts[self.me]} is making no progress loading the backup; "
-                    "see its log"
+                    Finding(
+                        "RESTORE_LOAD_STALLED",
+                        f"{self.servers.hosts[self.me]} is making no progress loading the backup; see its log",
+                    )
                 )
             time.sleep(0.05)
         self._loaded = True
@@ -284,7 +291,10 @@ class Restore:
                         f"{key_counts.get(number, 0)} keys in database {number}, but the backup has {expected['keys']}"
                     )
                     raise Failed(
-                        f"[RESTORE_KEY_COUNT_MISMATCH] the key count is wrong after the restore: {host} has {counts}"
+                        Finding(
+                            "RESTORE_KEY_COUNT_MISMATCH",
+                            f"the key count is wrong after the restore: {host} has {counts}",
+                        )
                     )
         self._compare_sampled_values_with_backup()
 
@@ -302,7 +312,9 @@ class Restore:
                 one, other = (value.hash_value(each.execute_command, key) for each in (source, client))
                 if one != other and one and value.hash_value(source.execute_command, key) == one:
                     raise Failed(
-                        f"[RESTORE_VALUE_MISMATCH] the value of {key} in database {number} differs from the backup"
+                        Finding(
+                            "RESTORE_VALUE_MISMATCH", f"the value of {key} in database {number} differs from the backup"
+                        )
                     )
             for each in (client, source):
                 each.execute_command("SELECT", 0)

@@ -18,6 +18,7 @@ import time
 
 from ...host import safety
 from ...host.errors import Refused
+from ...host.findings import Finding
 from .. import topology
 from .contract import Have, Step, Want
 from .hazards import STEP_HAZARDS
@@ -35,8 +36,10 @@ def plan_restore(want: Want, have: Have) -> list[Step]:
         return []
     if not have["settings"]:
         raise Refused(
-            "[RESTORE_INSTANCE_UNREACHABLE] the instance on this host is unreachable "
-            f"({have['nodes'][me].get('why', '')}); start it first"
+            Finding(
+                "RESTORE_INSTANCE_UNREACHABLE",
+                f"the instance on this host is unreachable ({have['nodes'][me].get('why', '')}); start it first",
+            )
         )
     if have["journal"] is None:
         _require_healthy_deployment(want, have, me)
@@ -83,12 +86,17 @@ def _require_healthy_deployment(want: Want, have: Have, me):
         host = next(each["host"] for each in deployment["sentinels"] if topology.get_endpoint(each) == endpoint)
         if not state["answers"]:
             raise Refused(
-                f"[RESTORE_SENTINEL_UNREACHABLE] the Sentinel on {host} is unreachable ({state['why']}) and could "
-                "start a failover during the restore"
+                Finding(
+                    "RESTORE_SENTINEL_UNREACHABLE",
+                    f"the Sentinel on {host} is unreachable ({state['why']}) and could "
+                    "start a failover during the restore",
+                )
             )
         if have["timeout"].get(endpoint) is None:
             raise Refused(
-                f"[RESTORE_SENTINEL_NOT_MONITORING] the Sentinel on {host} does not monitor {deployment['name']}"
+                Finding(
+                    "RESTORE_SENTINEL_NOT_MONITORING", f"the Sentinel on {host} does not monitor {deployment['name']}"
+                )
             )
 
 
@@ -100,16 +108,22 @@ def validate_backup_fits_server(have: Have, found) -> None:
     limit = int(have["settings"].get("maxmemory", 0))
     if limit and found["memory"] > limit:
         raise Refused(
-            f"[RESTORE_EXCEEDS_MAXMEMORY] the backup needs {found['memory'] >> 20} MiB of memory, but maxmemory is "
-            f"{limit >> 20} MiB, so keys would be evicted or writes rejected; raise maxmemory first, or restore fewer "
-            "keys"
+            Finding(
+                "RESTORE_EXCEEDS_MAXMEMORY",
+                f"the backup needs {found['memory'] >> 20} MiB of memory, but maxmemory is "
+                f"{limit >> 20} MiB, so keys would be evicted or writes rejected; raise maxmemory first, or restore fewer "
+                "keys",
+            )
         )
     databases = int(have["settings"].get("databases", 16))
     if found["databases"] > databases:
         raise Refused(
-            f"[RESTORE_TOO_FEW_DATABASES] the backup has keys in database {found['databases'] - 1}, but the server "
-            f"has only {databases} databases and would exit while loading the backup; raise the setting `databases` "
-            "first"
+            Finding(
+                "RESTORE_TOO_FEW_DATABASES",
+                f"the backup has keys in database {found['databases'] - 1}, but the server "
+                f"has only {databases} databases and would exit while loading the backup; raise the setting `databases` "
+                "first",
+            )
         )
 
 

@@ -8,6 +8,7 @@ import time
 
 from ...host import fs, sandbox, secrets
 from ...host.errors import ConfigRejected, Failed, Refused
+from ...host.findings import Finding
 from .. import client as redis_server
 from .. import launcher, modules, temporary_server
 
@@ -55,12 +56,16 @@ class TemporaryServer:
                 # The output quotes the rejected line, which may contain a password.
                 output = " ".join(map(secrets.mask_log_line, str(error).splitlines()[-3:]))
                 raise Failed(
-                    f"[RESTORE_TEMPORARY_SERVER_FAILED] the temporary server for the backup exited: {output[:300]}"
+                    Finding(
+                        "RESTORE_TEMPORARY_SERVER_FAILED", f"the temporary server for the backup exited: {output[:300]}"
+                    )
                 ) from None
             except TimeoutError:
                 raise Failed(
-                    "[RESTORE_TEMPORARY_SERVER_TIMEOUT] the temporary server did not load the backup within "
-                    f"{LOAD_SECONDS} s"
+                    Finding(
+                        "RESTORE_TEMPORARY_SERVER_TIMEOUT",
+                        f"the temporary server did not load the backup within {LOAD_SECONDS} s",
+                    )
                 ) from None
             self._cleanup = stack.pop_all()
         return self
@@ -122,13 +127,18 @@ def require_loaded_modules(module_lines: str, clients: dict) -> None:
             temporary_server.parse_settings(module_lines, declared=module_lines)["loadmodule"]
         )
     except ConfigRejected as error:
-        raise Refused(f"[REDIS_CONFIG_REJECTED] Redis cannot load the modules of the inventory: {error}") from error
+        raise Refused(
+            Finding("REDIS_CONFIG_REJECTED", f"Redis cannot load the modules of the inventory: {error}")
+        ) from error
     for host, connect in clients.items():
         with contextlib.suppress(OSError):
             if missing := sorted(needed.keys() - modules.parse_loaded(modules.query_loaded(connect())).keys()):
                 raise Refused(
-                    f"[RESTORE_MODULE_NOT_LOADED] {host} has not loaded the modules {', '.join(missing)}, which the "
-                    "inventory selects and the backup may need; run cistern.core.redis first"
+                    Finding(
+                        "RESTORE_MODULE_NOT_LOADED",
+                        f"{host} has not loaded the modules {', '.join(missing)}, which the "
+                        "inventory selects and the backup may need; run cistern.core.redis first",
+                    )
                 )
 
 
@@ -154,7 +164,9 @@ def persist_data_to_disk(client):
         if not busy and state.get("aof_last_bgrewrite_status", "ok") == "ok":
             break
         if time.monotonic() > until or not busy:
-            raise Failed("[RESTORE_AOF_REWRITE_FAILED] a server cannot rewrite its append-only file; see its log")
+            raise Failed(
+                Finding("RESTORE_AOF_REWRITE_FAILED", "a server cannot rewrite its append-only file; see its log")
+            )
         time.sleep(0.1)
     if client.execute_command("CONFIG", "GET", "save")[1]:
         redis_server.save_snapshot(client)

@@ -4,6 +4,7 @@ import re
 import time
 
 from ...host import certificate, files, fs, systemd, unit_start
+from ...host.findings import Finding
 from .. import client as redis_server
 from .. import conf as redis_conf
 from .. import topology, users
@@ -216,6 +217,9 @@ def _restart_with_new_config(step: Step, want: Want, have: Have, link: Link):
     while any(check_quorum(link.client, name) for name in quorate):
         if time.monotonic() > until:
             raise RuntimeError(
-                "[SENTINEL_QUORUM_TIMEOUT] the Sentinel cannot reach enough peers for a failover 20 s after its restart"
+                Finding(
+                    "SENTINEL_QUORUM_TIMEOUT",
+                    "the Sentinel cannot reach enough peers for a failover 20 s after its restart",
+                )
             )
         time.sleep(0.2)

@@ -2,6 +2,7 @@
 
 import time
 
+from ...host.findings import Finding
 from ..connection import parse_pairs
 from . import observe
 
@@ -17,8 +18,11 @@ def reset_monitor(client, name, expected_replicas, expected_sentinels, unwanted,
     before = _read_primary(client, name)
     if before["trouble"]:
         raise RuntimeError(
-            f"[SENTINEL_RESET_UNSAFE] Cannot run SENTINEL RESET {name} while the primary is down or failing over: "
-            f"{before['endpoint']} has the flags {', '.join(before['trouble'])}"
+            Finding(
+                "SENTINEL_RESET_UNSAFE",
+                f"Cannot run SENTINEL RESET {name} while the primary is down or failing over: "
+                f"{before['endpoint']} has the flags {', '.join(before['trouble'])}",
+            )
         )
     client.execute_command("SENTINEL", "RESET", name)
     deadline = time.monotonic() + seconds
@@ -30,8 +34,11 @@ def reset_monitor(client, name, expected_replicas, expected_sentinels, unwanted,
             return
         if time.monotonic() > deadline:
             raise TimeoutError(
-                f"[SENTINEL_RESET_TIMEOUT] The Sentinel has not reached the expected state {seconds} s after SENTINEL "
-                f"RESET: it {'; '.join(problems)}"
+                Finding(
+                    "SENTINEL_RESET_TIMEOUT",
+                    f"The Sentinel has not reached the expected state {seconds} s after SENTINEL "
+                    f"RESET: it {'; '.join(problems)}",
+                )
             )
         time.sleep(0.5)
 

@@ -3,6 +3,7 @@
 from ...host import certificate, files, fs, systemd
 from ...host import names as host_names
 from ...host.codes import strip_error_code
+from ...host.findings import Finding
 from .. import client as redis_server
 from .. import conf as redis_conf
 from .. import flavors, temporary_server, tls, topology, users
@@ -180,8 +181,11 @@ def _read_running_sentinel_state(want: Want, have: Have, reported, link: Link):
     info = client.info()
     if int(info["process_id"]) != have["unit"]["pid"]:
         raise ConnectionError(
-            f"[SENTINEL_WRONG_PROCESS] the Sentinel port is served by process {info['process_id']}, which does not "
-            f"belong to the unit {want['unit']}"
+            Finding(
+                "SENTINEL_WRONG_PROCESS",
+                f"the Sentinel port is served by process {info['process_id']}, which does not "
+                f"belong to the unit {want['unit']}",
+            )
         )
     link.client = client
     have["running_version"] = flavors.get_server_version(info)

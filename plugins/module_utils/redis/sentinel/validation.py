@@ -1,6 +1,7 @@
 """Reject settings with which a Sentinel cannot run. Does no I/O."""
 
 from ...host.errors import Refused
+from ...host.findings import Finding
 from . import conf, logins
 from .contract import Have, Want
 
@@ -14,8 +15,11 @@ def validate_settings(want: Want, have: Have) -> None:
     ]:
         if not conf.is_password_safe_without_quotes(password):
             raise Refused(
-                f"[SENTINEL_PASSWORD_INVALID_CHARACTER] {variable} is empty or contains whitespace or quotes. "
-                "Sentinel writes it to sentinel.conf unquoted and would fail to restart. Choose another password."
+                Finding(
+                    "SENTINEL_PASSWORD_INVALID_CHARACTER",
+                    f"{variable} is empty or contains whitespace or quotes. "
+                    "Sentinel writes it to sentinel.conf unquoted and would fail to restart. Choose another password.",
+                )
             )
     version, own = have["running_version"] or have["version"], conf.parse_config(want["conf"]["content"])["own"]
     if not conf.supports_runtime_config_changes(version) and "yes" in (
@@ -23,26 +27,38 @@ def validate_settings(want: Want, have: Have) -> None:
         own.get("announce-hostnames"),
     ):
         raise Refused(
-            f"[SENTINEL_HOSTNAMES_UNSUPPORTED] Sentinel {version} does not support host names. Set redis_address to "
-            "IP addresses, or install Redis 6.2 or later."
+            Finding(
+                "SENTINEL_HOSTNAMES_UNSUPPORTED",
+                f"Sentinel {version} does not support host names. Set redis_address to "
+                "IP addresses, or install Redis 6.2 or later.",
+            )
         )
     if not want["password"] and (not conf.supports_runtime_config_changes(version) or logins.is_shared(have)):
         raise Refused(
-            "[SENTINEL_ANONYMOUS_UNSUPPORTED] redis_sentinel_anonymous_discovery requires Redis 6.2 or later on all "
-            "Sentinels, because Sentinel 6.0 would allow every command without a password. Upgrade the Sentinels, or "
-            "remove the variable and give the clients redis_sentinel_password."
+            Finding(
+                "SENTINEL_ANONYMOUS_UNSUPPORTED",
+                "redis_sentinel_anonymous_discovery requires Redis 6.2 or later on all "
+                "Sentinels, because Sentinel 6.0 would allow every command without a password. Upgrade the Sentinels, or "
+                "remove the variable and give the clients redis_sentinel_password.",
+            )
         )
     if "".join(have["settings"].get("aclfile", [])):
         raise Refused(
-            f"[SENTINEL_ACL_FILE_UNSUPPORTED] {want['conf']['path']} sets aclfile, so a restart would undo the "
-            "Sentinel's logins. Stop the Sentinel, replace that line with the lines of the ACL file, and start it."
+            Finding(
+                "SENTINEL_ACL_FILE_UNSUPPORTED",
+                f"{want['conf']['path']} sets aclfile, so a restart would undo the "
+                "Sentinel's logins. Stop the Sentinel, replace that line with the lines of the ACL file, and start it.",
+            )
         )
     if conf.version_logs_passwords(version) and not have["first"] and not conf.get_log_file(want["conf"]["content"]):
         for each in want["deployments"]:
             known = have["monitors"].get(each["name"], {}).get("auth-pass")
             if known != each["auth_pass"] and each["name"] not in have["blocked"]:
                 raise Refused(
-                    f"[SENTINEL_LOG_FILE_REQUIRED] Sentinel {version} logs the redis_password of {each['name']} when "
-                    "Cistern configures the Sentinel, and the password cannot be masked in the systemd journal. Set "
-                    "redis_sentinel_log_file to a file path."
+                    Finding(
+                        "SENTINEL_LOG_FILE_REQUIRED",
+                        f"Sentinel {version} logs the redis_password of {each['name']} when "
+                        "Cistern configures the Sentinel, and the password cannot be masked in the systemd journal. Set "
+                        "redis_sentinel_log_file to a file path.",
+                    )
                 )

@@ -21,6 +21,7 @@ import typing
 
 from ...host.codes import add_default_error_code
 from ...host.errors import Failed, Refused
+from ...host.findings import Finding
 from .. import topology
 from ..contract import Deployment
 from .contract import Have, Step
@@ -106,7 +107,7 @@ class Run(TemporaryChanges):
         self.servers.run_sentinel_command(step["by"], "FAILOVER", topology.get_monitor_name(self.servers.deployment))
         self._wait_for_failover()
         if not self.new:
-            raise Failed("[SWITCHOVER_ABORTED_BY_SENTINEL] the Sentinel aborted the failover; see its log")
+            raise Failed(Finding("SWITCHOVER_ABORTED_BY_SENTINEL", "the Sentinel aborted the failover; see its log"))
 
     def _wait_for_failover(self):
         """Wait until the failover has completed or been aborted. Keep writes paused while it can still complete."""
@@ -141,8 +142,11 @@ class Run(TemporaryChanges):
                 return
             if time.monotonic() > self.failover_deadline:
                 raise Failed(
-                    f"[SWITCHOVER_FAILOVER_TIMEOUT] the failover is still in progress after {FAILOVER_TIMEOUT_SECONDS} "
-                    f"s; see the Sentinel log on {self.servers.sentinels[coordinator]}"
+                    Finding(
+                        "SWITCHOVER_FAILOVER_TIMEOUT",
+                        f"the failover is still in progress after {FAILOVER_TIMEOUT_SECONDS} "
+                        f"s; see the Sentinel log on {self.servers.sentinels[coordinator]}",
+                    )
                 )
             if self.paused and time.monotonic() - renewed > 20:
                 renewed = time.monotonic()
@@ -177,7 +181,7 @@ class Run(TemporaryChanges):
         self.set_min_replicas_to_write(endpoint, 1)
         self.servers.execute_transaction(endpoint, ["REPLICAOF", "NO", "ONE"], ["CONFIG", "REWRITE"])
         if self.servers.query_instance_state(endpoint)["role"] != "primary":
-            raise Failed(f"[SWITCHOVER_PROMOTION_FAILED] {self.hosts[endpoint]} did not become primary")
+            raise Failed(Finding("SWITCHOVER_PROMOTION_FAILED", f"{self.hosts[endpoint]} did not become primary"))
 
     def replicate_from_new_primary(self, step):
         endpoint = step["endpoint"]

@@ -4,6 +4,7 @@ import time
 import typing
 
 from ...host.errors import Failed
+from ...host.findings import Finding
 from .contract import Have
 from .plan import LAG, PING, REPLICAS, TEMPORARY_OFFSET, supports_client_pause_write
 
@@ -97,8 +98,11 @@ class TemporaryChanges:
             if time.monotonic() > until:
                 name = self.servers.sentinels[step["by"]]
                 raise Failed(
-                    f"[SWITCHOVER_PRIORITY_TIMEOUT] the Sentinel on {name} has not seen the new replica priorities "
-                    f"after {REFRESH_TIMEOUT_SECONDS} s"
+                    Finding(
+                        "SWITCHOVER_PRIORITY_TIMEOUT",
+                        f"the Sentinel on {name} has not seen the new replica priorities "
+                        f"after {REFRESH_TIMEOUT_SECONDS} s",
+                    )
                 )
             time.sleep(0.1)
 
@@ -144,7 +148,7 @@ class TemporaryChanges:
     def _wait_until_replicas_catch_up(self, replicas):
         primary_state, until = self.servers.query_instance_state(self.old), time.monotonic() + CATCH_UP_TIMEOUT_SECONDS
         if primary_state["role"] != "primary":
-            raise Failed(f"[SWITCHOVER_PRIMARY_DEMOTED] {self.hosts[self.old]} is no longer primary")
+            raise Failed(Finding("SWITCHOVER_PRIMARY_DEMOTED", f"{self.hosts[self.old]} is no longer primary"))
         for endpoint in replicas:
             while True:
                 state = self.servers.query_instance_state(endpoint)
@@ -154,8 +158,11 @@ class TemporaryChanges:
                 if time.monotonic() > until:
                     lag = f"{self.hosts[endpoint]} is {behind} bytes behind {self.hosts[self.old]}"
                     raise Failed(
-                        "[SWITCHOVER_CATCH_UP_TIMEOUT] the replica did not catch up within "
-                        f"{CATCH_UP_TIMEOUT_SECONDS:.0f} s after writes were paused: {lag}"
+                        Finding(
+                            "SWITCHOVER_CATCH_UP_TIMEOUT",
+                            "the replica did not catch up within "
+                            f"{CATCH_UP_TIMEOUT_SECONDS:.0f} s after writes were paused: {lag}",
+                        )
                     )
                 time.sleep(POLL_SECONDS)
 

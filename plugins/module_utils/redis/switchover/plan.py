@@ -2,6 +2,7 @@
 
 from ...host.codes import add_default_error_code
 from ...host.errors import Refused
+from ...host.findings import Finding
 from .. import modes, topology
 from ..contract import Deployment
 from .contract import Have, Step, Want
@@ -22,8 +23,10 @@ def plan_switchover(want: Want, have: Have) -> list[Step]:
     hosts = topology.map_endpoints_to_hosts(deployment)
     if target is not None and target not in hosts:
         raise Refused(
-            f"[SWITCHOVER_UNKNOWN_TARGET] {target} is not an instance of {deployment['name']}; choose one of: "
-            f"{', '.join(hosts.values())}"
+            Finding(
+                "SWITCHOVER_UNKNOWN_TARGET",
+                f"{target} is not an instance of {deployment['name']}; choose one of: {', '.join(hosts.values())}",
+            )
         )
     if primary is None or primary not in hosts or not have["settled"]:
         why = add_default_error_code("[REDIS_PRIMARY_UNKNOWN]", have["why"])
@@ -49,11 +52,15 @@ def plan_switchover(want: Want, have: Have) -> list[Step]:
     candidates = [endpoint for endpoint in hosts if priorities.get(endpoint)]
     if target and target not in candidates:
         raise Refused(
-            f"[SWITCHOVER_TARGET_PRIORITY_ZERO] {hosts[target]} has replica-priority 0, which excludes it from "
-            "promotion"
+            Finding(
+                "SWITCHOVER_TARGET_PRIORITY_ZERO",
+                f"{hosts[target]} has replica-priority 0, which excludes it from promotion",
+            )
         )
     if not candidates:
-        raise Refused(f"[SWITCHOVER_NO_CANDIDATE] {deployment['name']} has no replica that may become primary")
+        raise Refused(
+            Finding("SWITCHOVER_NO_CANDIDATE", f"{deployment['name']} has no replica that may become primary")
+        )
     if modes.get_deployment_mode(deployment).has_sentinels:
         return steps + _plan_with_sentinel(deployment, target, have, primary, candidates, priorities)
     best = target or min(candidates, key=lambda endpoint: _compute_promotion_rank(have["nodes"][endpoint]))

@@ -10,6 +10,7 @@ import typing
 from ....host import fs
 from ....host.codes import add_default_error_code
 from ....host.errors import Failed, LosesData, Refused
+from ....host.findings import Finding
 from ....host.quoting import format_extra_variable
 from ...cluster import cluster_state
 from ...cluster.observe import ERRORS, Nodes
@@ -109,8 +110,10 @@ class Restore:
             found = self.programs.run_backup_operation("fetch", request)
             if set(found["databases"]) - {0}:
                 raise Refused(
-                    "[RESTORE_MULTIPLE_DATABASES] the backup has keys outside database 0, which a cluster does not "
-                    "support"
+                    Finding(
+                        "RESTORE_MULTIPLE_DATABASES",
+                        "the backup has keys outside database 0, which a cluster does not support",
+                    )
                 )
             if found["module_state"]:
                 # Only the downloaded file shows this risk, so the guard must check the plan again.
@@ -178,8 +181,11 @@ class Restore:
         # Keys with a TTL may have expired.
         if not 0 <= missing <= self._expires:
             raise Failed(
-                f"[RESTORE_KEY_COUNT_MISMATCH] {self.want['name']} has {self._sent - missing} keys after the restore, "
-                f"but {self._sent} keys were sent to it from the backup"
+                Finding(
+                    "RESTORE_KEY_COUNT_MISMATCH",
+                    f"{self.want['name']} has {self._sent - missing} keys after the restore, "
+                    f"but {self._sent} keys were sent to it from the backup",
+                )
             )
         for endpoint in cluster_state.select_reachable_nodes(self.nodes.query_all_nodes()):
             persist_data_to_disk(self.nodes.client(endpoint))
@@ -195,8 +201,10 @@ class Restore:
                 return
             if time.monotonic() > until:
                 raise Failed(
-                    f"[RESTORE_REPLICA_SYNC_TIMEOUT] {self.nodes.hosts[behind[0]]} has not synchronized with its "
-                    "primary; see its log"
+                    Finding(
+                        "RESTORE_REPLICA_SYNC_TIMEOUT",
+                        f"{self.nodes.hosts[behind[0]]} has not synchronized with its primary; see its log",
+                    )
                 )
             time.sleep(0.5)
 

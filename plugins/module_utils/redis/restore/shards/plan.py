@@ -18,6 +18,7 @@ from __future__ import annotations
 import typing
 
 from ....host.errors import Refused
+from ....host.findings import Finding
 from ....host.safety import HARMLESS, Effect, Hazard, Risk, refuse_unconfirmed_risks
 from ...cluster import cluster_state, gate
 from ...cluster import slots as redis_slots
@@ -79,9 +80,12 @@ def plan_cluster_restore(want: Want, have: Have) -> list[Step]:
     missing_slots = want["snapshot"].get("lacks")
     if missing_slots:
         raise Refused(
-            f"[RESTORE_BACKUP_INCOMPLETE] backup {want['snapshot']['id']} lacks "
-            f"{redis_slots.format_ranges(missing_slots)}; "
-            "select another backup"
+            Finding(
+                "RESTORE_BACKUP_INCOMPLETE",
+                f"backup {want['snapshot']['id']} lacks "
+                f"{redis_slots.format_ranges(missing_slots)}; "
+                "select another backup",
+            )
         )
     # An interrupted restore is completed even if the cluster is degraded.
     problems = gate.find_health_problems(have, want["hosts"]) if have["journal"] is None else []
@@ -117,9 +121,12 @@ def validate_backup_fits_maxmemory(want: Want, have: Have, memory: list[int]) ->
         if limit and needed > limit:
             host = want["hosts"][endpoint]
             raise Refused(
-                f"[RESTORE_EXCEEDS_MAXMEMORY] the keys for {host} need about {int(needed) >> 20} MiB of memory, but "
-                f"maxmemory is {limit >> 20} MiB, so some keys would be evicted or rejected; raise maxmemory first, "
-                "or restore fewer keys"
+                Finding(
+                    "RESTORE_EXCEEDS_MAXMEMORY",
+                    f"the keys for {host} need about {int(needed) >> 20} MiB of memory, but "
+                    f"maxmemory is {limit >> 20} MiB, so some keys would be evicted or rejected; raise maxmemory first, "
+                    "or restore fewer keys",
+                )
             )
 
 

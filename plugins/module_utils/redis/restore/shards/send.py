@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 
 from ....host.errors import Failed
+from ....host.findings import Finding
 from ... import client as redis_server
 from ... import value
 from ...cluster import cluster_state
@@ -40,8 +41,10 @@ class Sender:
             uncovered = redis_slots.convert_to_ranges(slot for slot, endpoint in enumerate(found) if not endpoint)
             if uncovered:
                 raise Failed(
-                    "[CLUSTER_SLOTS_UNCOVERED] no reachable node in the inventory serves "
-                    f"{redis_slots.format_ranges(uncovered)}"
+                    Finding(
+                        "CLUSTER_SLOTS_UNCOVERED",
+                        f"no reachable node in the inventory serves {redis_slots.format_ranges(uncovered)}",
+                    )
                 )
             self._serving = found
         return self._serving
@@ -74,8 +77,10 @@ class Sender:
             except (redis_server.RedisError, ValueError) as error:
                 if time.monotonic() > until:
                     raise Failed(
-                        "[RESTORE_KEY_TRANSFER_FAILED] cannot send keys to "
-                        f"{self.nodes.hosts.get(endpoint, 'an unknown node')}: {error}"
+                        Finding(
+                            "RESTORE_KEY_TRANSFER_FAILED",
+                            f"cannot send keys to {self.nodes.hosts.get(endpoint, 'an unknown node')}: {error}",
+                        )
                     ) from error
                 self._serving = []
                 time.sleep(1)
@@ -97,7 +102,7 @@ class Sender:
             client = self.nodes.client(self.list_slot_owners()[slot])
             one, other = (value.hash_value(each.execute_command, key) for each in (source, client))
             if one != other and one and value.hash_value(source.execute_command, key) == one:
-                raise Failed(f"[RESTORE_VALUE_MISMATCH] the value of {key} differs from the backup")
+                raise Failed(Finding("RESTORE_VALUE_MISMATCH", f"the value of {key} differs from the backup"))
 
     def copy_functions(self, source, policy="FLUSH") -> str:
         """Copy the backup's Redis function libraries to each primary, using FUNCTION RESTORE with the given `policy`.

@@ -1,0 +1,79 @@
+"""Apply the steps of a plan and verify the result. Also the harmless steps that several planners share."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+
+from . import files, systemd
+from .findings import Finding
+from .safety import HARMLESS, Spec, State, Step, Target
+
+
+def apply_steps(
+    steps: Iterable[Step[Spec, State, Target]],
+    target: Target,
+    failures: tuple[type[Exception], ...] = (OSError, RuntimeError),
+) -> None:
+    """Apply steps in order. If one raises any of `failures`, raise a RuntimeError that names the step."""
+    for step in steps:
+        try:
+            step.apply(target)
+        except failures as error:
+            cause = Finding.from_error("HOST_STEP_FAILED", error).about(step.describe())
+            raise RuntimeError(dataclasses.replace(cause, subject=f"Failed to {cause.subject}")) from error
+
+
+def require_convergence(remaining: Sequence[object]) -> None:
+    """Raise RuntimeError if planning again after all changes still yields steps."""
+    if remaining:
+        problem = "The changes were applied, but the host still differs from the inventory"
+        raise RuntimeError(Finding("HOST_NOT_CONVERGED", f"{problem}. Still pending: {'; '.join(map(str, remaining))}"))
+
+
+@dataclass(frozen=True)
+class WriteFile(Step[object, object, object]):
+    """Writes a file or creates a directory that contains neither a server's data nor its settings."""
+
+    code, hazard = "FILE_WRITE", HARMLESS
+    file: files.File
+
+    def describe(self) -> str:
+        return f"write {self.file.path}"
+
+    def apply(self, target: object) -> None:
+        files.write_managed_file(self.file)
+
+
+@dataclass(frozen=True)
+class RemoveFile(WriteFile):
+    """Removes a managed file that is declared as absent."""
+
+    code = "FILE_REMOVE"
+
+    def describe(self) -> str:
+        return f"remove {self.file.path}"
+
+
+@dataclass(frozen=True)
+class ReloadSystemd(Step[object, object, object]):
+    code, hazard = "UNIT_DAEMON_RELOAD", HARMLESS
+
+    def describe(self) -> str:
+        return "run systemctl daemon-reload"
+
+    def apply(self, target: object) -> None:
+        systemd.run_systemctl("daemon-reload")
+
+
+@dataclass(frozen=True)
+class EnableUnit(Step[object, object, object]):
+    code, hazard = "UNIT_ENABLE", HARMLESS
+    unit: str
+
+    def describe(self) -> str:
+        return f"enable {self.unit}"
+
+    def apply(self, target: object) -> None:
+        systemd.run_systemctl("enable", self.unit)
