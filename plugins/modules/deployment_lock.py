@@ -2,9 +2,13 @@
 """Take or renew the lease of a deployment lock on one host."""
 
 import os
+from dataclasses import dataclass
+from typing import Annotated
 
-from ..module_utils.host import lease
+from ..module_utils.host import lock
+from ..module_utils.host.findings import Finding
 from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.host.records import OPAQUE, FilePath
 
 DOCUMENTATION = r"""
 module: deployment_lock
@@ -20,7 +24,7 @@ options:
   name: {description: Name of the lock., type: str, required: true}
   directory: {description: Directory of the locks on the host., type: path, default: /run/cistern/locks}
   duration: {description: Seconds after which a lease expires unless it is renewed., type: int, default: 60}
-  holder: {description: Identity of this run. The action plugin sets it., type: dict}
+  holder: {description: Identity of this run. The action plugin sets it., type: dict, required: true}
   replace: {description: ID of a holder that has exited. The action plugin sets it., type: str, default: ''}
 """
 EXAMPLES = r"""
@@ -36,25 +40,29 @@ lease: {description: "The lease, with C(holder), C(renewed) and C(duration).", t
 path: {description: The lease file on the host., type: str, returned: unless skipped}
 """
 
-SPEC = {
-    "name": {"type": "str", "required": True},
-    "directory": {"type": "path", "default": "/run/cistern/locks"},
-    "duration": {"type": "int", "default": 60},
-    "holder": {"type": "dict"},
-    "replace": {"type": "str", "default": ""},
-}
+
+@dataclass(frozen=True)
+class Options:
+    name: str
+    holder: Annotated[lock.Holder, OPAQUE]
+    directory: FilePath = "/run/cistern/locks"
+    duration: int = 60
+    replace: str = ""
 
 
-def main():
-    os.umask(0o022)
-    module = AnsibleModule(argument_spec=SPEC)
-    params = module.params
-    directory = os.path.join(params["directory"], params["name"])
+OPTIONS = Options
+
+
+def main() -> None:
+    module = AnsibleModule(OPTIONS)
+    options = module.options
+    directory = os.path.join(options.directory, options.name)
     try:
-        current = lease.acquire_lease(directory, params["holder"], params["duration"], params["replace"])
+        current = lock.acquire_lease(directory, options.holder, options.duration, options.replace)
     except OSError as error:
-        module.fail_json(msg=f"[LOCK_NOT_WRITABLE] Cannot write the deployment lock in {directory}: {error.strerror}.")
-    module.exit_json(changed=False, lease=current, path=lease.get_lease_path(directory, current["holder"]))
+        problem = f"Cannot write the deployment lock in {directory}: {error.strerror}."
+        module.fail_json(Finding("LOCK_NOT_WRITABLE", problem))
+    module.exit_json(changed=False, lease=current, path=lock.get_lease_path(directory, current.holder))
 
 
 if __name__ == "__main__":

@@ -1,10 +1,11 @@
 #!/usr/bin/python
 """Manage several files and directories in one module call."""
 
-import os
+from dataclasses import dataclass, field
 
-from ..module_utils.host import directories, files, libraries
-from ..module_utils.host.converge import report_changed_on_failure
+from ..module_utils.host import files, packages
+from ..module_utils.host.files import File
+from ..module_utils.host.findings import Finding
 from ..module_utils.host.module import AnsibleModule, run_main
 
 DOCUMENTATION = r"""
@@ -14,7 +15,7 @@ description:
   - The action plugin of the same name renders the templates and calls this module.
 author: Cistern (@cistern)
 version_added: 0.1.0
-extends_documentation_fragment: [cistern.core.file.any]
+extends_documentation_fragment: [cistern.core.file]
 options:
   libraries: {description: "Python libraries to look for, as import name and APT package.", type: dict, default: {}}
 """
@@ -30,56 +31,36 @@ missing_packages: {description: The packages of O(libraries) that APT should ins
 written: {description: "Paths that were written or removed, or would be in check mode.", type: list, returned: always}
 """
 
-SPEC = {
-    "libraries": {"type": "dict", "default": {}},
-    "files": {
-        "type": "list",
-        "elements": "dict",
-        "required": True,
-        "options": {
-            "path": {"type": "path", "required": True},
-            "content": {"type": "str"},
-            "secret_content": {"type": "str", "no_log": True},
-            "owner": {"type": "str", "required": True},
-            "absent": {"type": "bool", "default": False},
-            "group": {"type": "str", "required": True},
-            "mode": {"type": "str", "required": True},
-        },
-    },
-}
+
+@dataclass(frozen=True)
+class Options:
+    files: list[File]
+    libraries: dict[str, str] = field(default_factory=dict)
 
 
-def main():
-    os.umask(0o022)  # A stricter session umask would make new files unreadable for services.
-    module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
-    secret = {file["path"] for file in module.params["files"] if file["secret_content"] is not None}
-    wanted = [
-        {**file, "content": file["secret_content"] if file["path"] in secret else file["content"]}
-        for file in module.params["files"]
-    ]
-    have = files.read_file_states([file["path"] for file in wanted])
-    changed = [file for file in wanted if files.list_differences(file, have[file["path"]])]
-    inaccessible = [
-        text for file in changed if (text := directories.explain_inaccessible_parent(file["path"], file["owner"]))
-    ]
-    if inaccessible:
+OPTIONS = Options
+
+
+def main() -> None:
+    module = AnsibleModule(OPTIONS, supports_check_mode=True)
+    have = files.read_file_states(file.path for file in module.options.files)
+    changed = [file for file in module.options.files if files.list_differences(file, have[file.path])]
+    if inaccessible := [text for file in changed if (text := files.explain_inaccessible_parent(file.path, file.owner))]:
+        problem = f"Nothing was written: {'; '.join(inaccessible)}"
         module.fail_json(
-            msg=(
-                f"[FILE_DIRECTORY_INACCESSIBLE] Nothing was written: {'; '.join(inaccessible)}. "
-                "Grant access (chmod o+x), or choose another path."
-            )
+            Finding("FILE_DIRECTORY_INACCESSIBLE", problem, "Grant access (chmod o+x), or choose another path.")
         )
     try:
         for file in changed if not module.check_mode else []:
-            report_changed_on_failure(module)
+            module.begin_changes()
             files.write_managed_file(file)
     except (OSError, KeyError) as error:
-        module.fail_json(msg=f"[FILE_WRITE_FAILED] {file['path']} cannot be written: {error}")
+        module.fail_json(Finding("FILE_WRITE_FAILED", f"{file.path} cannot be written: {error}"))
     module.exit_json(
         changed=bool(changed),
-        missing_packages=libraries.find_missing_library_packages(module.params["libraries"]),
-        written=[file["path"] for file in changed],
-        diff=[files.build_file_diff(file, have[file["path"]]) for file in changed if file["path"] not in secret],
+        missing_packages=packages.find_missing_library_packages(module.options.libraries),
+        written=[file.path for file in changed],
+        diff=[files.build_file_diff(file, have[file.path]) for file in changed if file.secret_content is None],
     )
 
 

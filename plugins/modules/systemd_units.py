@@ -1,22 +1,11 @@
 #!/usr/bin/python
 """Manage systemd units, their files and their users in one module call."""
 
-import os
-
-from ..module_utils.host import facts, files, fs, lock, safety
-from ..module_utils.host.claims import conflicts
-from ..module_utils.host.claims import observe as claims
-from ..module_utils.host.codes import add_context_to_message, insert_after_error_code
-from ..module_utils.host.converge import apply_and_verify_steps, make_step_runner
 from ..module_utils.host.errors import Refused
+from ..module_utils.host.findings import Finding
 from ..module_utils.host.module import AnsibleModule, run_main
-from ..module_utils.units import health as units_health
-from ..module_utils.units import validate as units_checks
-from ..module_utils.units.apply import apply_unit_step
-from ..module_utils.units.contract import Want
-from ..module_utils.units.observe import read_units_files_and_users
-from ..module_utils.units.options import UNITS, parse_desired_state
-from ..module_utils.units.plan import STEP_HAZARDS, describe_step, plan_unit_changes, summarize_steps
+from ..module_utils.units.apply import converge
+from ..module_utils.units.spec import UnitsSpec
 
 DOCUMENTATION = r"""
 module: systemd_units
@@ -29,7 +18,7 @@ description:
 author: Cistern (@cistern)
 version_added: 0.1.0
 extends_documentation_fragment:
-  - cistern.core.file.any
+  - cistern.core.file
 options:
   users: {description: System users that the sysusers.d files define., type: list, elements: str, default: []}
   units:
@@ -77,7 +66,7 @@ options:
     default: false
   checks_exporters: {description: Whether to report exporters that any host can reach., type: bool, default: false}
   packages: {description: Packages to check for., type: list, elements: str, default: []}
-  claims: {description: Required ports and other resources. A conflict prevents all changes., type: dict, default: {}}
+  claims: {description: Required ports and other resources. A conflict prevents all changes., type: dict}
 """
 EXAMPLES = r"""
 - name: Run a timer
@@ -89,84 +78,27 @@ EXAMPLES = r"""
       - {name: a.timer, files: [/etc/systemd/system/a.timer]}
 """
 RETURN = r"""
-steps: {description: "The changes that were made, or would be made in check mode.", type: list, returned: always}
+steps: {description: "The changes that were made, or would be made in check mode.", type: list, returned: success}
 health: {description: Failed units and exposed exporters., type: list, returned: when observed}
-refused: {description: A message for each conflict with O(claims)., type: list, returned: always}
-missing: {description: The O(packages) that are not installed., type: list, returned: always}
+refused: {description: A message for each conflict with O(claims)., type: list, returned: success}
+missing: {description: The O(packages) that are not installed., type: list, returned: success}
 versions_unknown_reason:
   description: The reason why check mode cannot determine their versions.
   type: str
-  returned: always
+  returned: success
 """
 
-SPEC = UNITS
+OPTIONS = UnitsSpec
 
 
-def main():
-    os.umask(0o022)  # A stricter session umask would make new files unreadable for services.
-    module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
-    want, secret = parse_desired_state(module.params)
-    missing = facts.find_missing_packages(want["packages"])
-    apt = {"missing": missing, "versions_unknown_reason": facts.explain_unknown_package_versions(missing)}
-    refused = conflicts.find_host_resource_conflicts(
-        want["claims"], claims.inspect_required_host_resources(want["claims"])
-    )
-    if (
-        refused
-        or (want["only_if_exists"] and not fs.exists(want["only_if_exists"]))
-        or (want["requires_packages"] and missing)
-    ):
-        module.exit_json(changed=False, steps=[], refused=refused, **apt)
-    have = read_units_files_and_users(want)
-    if module.check_mode or not plan_unit_changes(want, have):
-        apply_unit_changes_and_exit(module, want, have, secret, apt)
-    with lock.hold_machine_lock("units"):
-        apply_unit_changes_and_exit(module, want, read_units_files_and_users(want), secret, apt)
-
-
-def apply_unit_changes_and_exit(module, want: Want, have, secret, apt):
-    """Bring the systemd units, their files and their users to the desired state, then exit the module."""
-    steps = plan_unit_changes(want, have)
-    safety.refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
-    result = {
-        "health": units_health.describe_failed_units(want),
-        "steps": summarize_steps(steps),
-        "diff": [
-            files.build_file_diff(step["file"], have["files"][step["path"]])
-            for step in steps
-            if is_non_secret_file_write(step, secret)
-        ],
-        **apt,
-        "refused": [],
-    }
+def main() -> None:
+    module = AnsibleModule(OPTIONS, supports_check_mode=True)
     try:
-        units_checks.validate_files_before_install(
-            units_checks.select_validation_commands(want, steps), want["files"], module.check_mode
-        )
+        module.exit_json(converge(module.options, module.check_mode, module.begin_changes))
     except Refused as error:
-        module.fail_json(
-            msg=add_context_to_message("Nothing was replaced", error), **{**result, "steps": [], "diff": []}
-        )
-    # Skip each `check_command` during verification: newly loaded state may still await confirmation.
-    loaded = want.copy()
-    loaded["units"] = [{**unit, "check_command": []} for unit in want["units"]]
-    try:
-        apply_and_verify_steps(
-            module,
-            steps,
-            make_step_runner(apply_unit_step, describe_step),
-            lambda: plan_unit_changes(loaded, read_units_files_and_users(loaded)),
-            describe_step,
-            result,
-        )
+        module.fail_json(Finding.from_error("FILE_VALIDATION_FAILED", error).about("Nothing was replaced"))
     except RuntimeError as error:
-        module.fail_json(msg=insert_after_error_code("Failed to", error), steps=result["steps"], **apt)
-    result["health"] += units_health.describe_exposed_exporters(want)
-    module.exit_json(changed=bool(steps), **result)
-
-
-def is_non_secret_file_write(step, secret):
-    return step["do"] == "write" and step["path"] not in secret
+        module.fail_json(error)
 
 
 if __name__ == "__main__":

@@ -65,7 +65,7 @@ class Node:
         account, connection = pwd.getpwuid(os.getuid()), types.SimpleNamespace(close=lambda: None)
         for target, name, replacement in (
             (apply.systemd, "run_systemctl", self.steps.each(self.stop)),
-            (apply.systemd, "read_service_state", lambda _unit: {"active": "active" if self.active else "inactive"}),
+            (apply.systemd, "read_unit_state", lambda _unit: {"active": "active" if self.active else "inactive"}),
             (apply.unit_start, "start_or_restart_unit", self.steps.each(self.start)),
             (apply.files, "write_managed_file", self.steps.each(self.write_hba)),
             (apply.citus_roles, "set_password", self.steps.each(self.give)),

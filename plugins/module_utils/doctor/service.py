@@ -13,7 +13,7 @@ UNIT_PROPERTIES = ("SubState", "Result", "NRestarts", "ExecMainStatus")
 def collect_unit_state_and_logs(unit, log=""):
     """Return a unit's state. If it is not active or was restarted, include the end of its journal and log file."""
     try:
-        state: dict = {**systemd.read_service_state(unit)}
+        state: dict = {**systemd.read_unit_state(unit)}
     except OSError:
         return {"load": "unknown", "active": "unknown", "pid": 0, "replaced": "", "why": "systemd is not available"}
     output = logs.read_command_output("systemctl", "show", unit, "--property", ",".join(UNIT_PROPERTIES))

@@ -15,7 +15,7 @@ def has_data():
 
 def observe_member(want) -> Have:
     return {
-        "unit": systemd.read_service_state(UNIT),
+        "unit": systemd.read_unit_state(UNIT),
         "files": files.read_file_states([file["path"] for file in want["files"]]),
         "why": certificate.find_renewal_reason(want["tls"]),
         "has_data": has_data(),

@@ -3,111 +3,126 @@
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import functools
 import ipaddress
 import time
 import typing
+from collections.abc import Iterable
+from dataclasses import dataclass, field
+from typing import Annotated
 
 from . import files, fs
 from .findings import Finding
+from .records import NOT_SECRET
+
+if typing.TYPE_CHECKING:
+    import ssl
 
 DAY = 24 * 3600
 # OpenSSL's X509_V_FLAG_PARTIAL_CHAIN and X509_V_ERR_CERT_HAS_EXPIRED. Python defines the first only since 3.10.
 PARTIAL_CHAIN, HAS_EXPIRED = 0x80000, 10
-CA_MISSING = "[TLS_CA_MISSING] the CA is missing on the controller"
-OTHER_CA = "[TLS_CERT_OTHER_CA] the certificate was issued by a different CA"
+CA_MISSING = Finding("TLS_CA_MISSING", "the CA is missing on the controller")
+OTHER_CA = Finding("TLS_CERT_OTHER_CA", "the certificate was issued by a different CA")
 # Clients that trust only the configured CAs, including Cistern, can no longer connect.
-UNTRUSTED = "[TLS_CERT_UNTRUSTED] the certificate was issued by a CA that is no longer trusted"
-ROTATION_REQUESTED = "[TLS_CERT_ROTATION_REQUESTED] certificate rotation was requested"
-CERTIFICATE_MISSING = "[TLS_CERT_MISSING] no certificate is installed"
-REISSUED = "[TLS_CERT_REISSUED] the controller has a different certificate"
-EXPIRED = "[TLS_CERT_EXPIRED] the certificate has expired"
-KEY_MISMATCH = "[TLS_CERT_KEY_MISMATCH] the certificate does not match the private key"
+UNTRUSTED = Finding("TLS_CERT_UNTRUSTED", "the certificate was issued by a CA that is no longer trusted")
+ROTATION_REQUESTED = Finding("TLS_CERT_ROTATION_REQUESTED", "certificate rotation was requested")
+CERTIFICATE_MISSING = Finding("TLS_CERT_MISSING", "no certificate is installed")
+REISSUED = Finding("TLS_CERT_REISSUED", "the controller has a different certificate")
+EXPIRED = Finding("TLS_CERT_EXPIRED", "the certificate has expired")
+KEY_MISMATCH = Finding("TLS_CERT_KEY_MISMATCH", "the certificate does not match the private key")
 
 
-class Pair(typing.TypedDict):
+@dataclass(frozen=True)
+class Pair:
     """Paths of a certificate and its private key."""
 
     certificate: str
-    key: str
+    key: Annotated[str, NOT_SECRET]
 
 
-class Certificate(typing.TypedDict):
-    # Paths on the host.
+@dataclass(frozen=True)
+class Certificate(Pair):
+    """The desired state of a server's certificate."""
+
+    # Path of the CA bundle on the host.
     ca: str
-    certificate: str
-    key: str
     # PEM text of the trusted CAs and of the signing CA.
-    ca_content: str
-    authority: str
-    names: list[str]
-    days_left: int
-    rotate: bool
+    ca_content: str = ""
+    authority: str = ""
+    names: list[str] = field(default_factory=list)
+    days_left: int = 0
+    rotate: bool = False
     # Empty if no certificate has been signed in this run.
-    certificate_content: str
+    certificate_content: str = ""
     # True if an external CA issues the certificate, so Cistern cannot renew it.
-    issued: bool
+    issued: bool = False
     # The client certificate that the machine's services use for mTLS.
-    client: Pair | None
+    client: Pair | None = None
 
 
-class CertificateState(typing.TypedDict):
-    trusts: bool
-    # The reason for replacing the certificate, or "".
-    why: str
+@dataclass(frozen=True)
+class CertificateState:
+    is_bundle_current: bool = True
+    # The reasons for replacing the server's certificate and the client certificate.
+    renewal: Finding | None = None
+    client_renewal: Finding | None = None
 
 
-def check_certificate_and_ca_bundle(tls: Certificate) -> CertificateState:
-    """Return whether the CA bundle is up to date (`trusts`) and the reason to replace the certificate (`why`)."""
-    return {"trusts": _read_text_or_none(tls["ca"]) == tls["ca_content"], "why": find_renewal_reason(tls)}
+def observe_certificate(tls: Certificate | None) -> CertificateState:
+    """Check the certificates and the CA bundle on disk, without connecting to the server."""
+    if not tls:
+        return CertificateState()
+    is_current = _read_text_or_none(tls.ca) == tls.ca_content
+    return CertificateState(is_current, find_renewal_reason(tls), find_client_certificate_renewal_reason(tls))
 
 
-def find_renewal_reason(tls: Certificate) -> str:
-    """Return a message that explains why the server certificate must be replaced, or "" if it need not be."""
+def find_renewal_reason(tls: Certificate) -> Finding | None:
+    """Return the reason why the server certificate must be replaced, or None if it need not be."""
     if not _has_certificate_and_key(tls):
         return CERTIFICATE_MISSING
-    if not tls["authority"]:
+    if not tls.authority:
         return CA_MISSING
     reason = _find_renewal_reason(tls)
-    return UNTRUSTED if reason and not _is_trusted(tls["certificate"], tls["key"], tls["ca_content"]) else reason
+    return UNTRUSTED if reason and not _is_trusted(tls.certificate, tls.key, tls.ca_content) else reason
 
 
-def _find_renewal_reason(tls):
-    if tls.get("issued"):
-        if not _key_matches_certificate(tls["certificate"], tls["key"], _stat_certificate_and_key(tls)):
+def _find_renewal_reason(tls: Certificate) -> Finding | None:
+    if tls.issued:
+        if not _key_matches_certificate(tls.certificate, tls.key, _stat_certificate_and_key(tls)):
             return KEY_MISMATCH
-        if _read_text_or_none(tls["certificate"]) == tls["certificate_content"]:
-            return ""
-        has_same_ca = _is_trusted(tls["certificate"], tls["key"], tls["authority"])
+        if _read_text_or_none(tls.certificate) == tls.certificate_content:
+            return None
+        has_same_ca = _is_trusted(tls.certificate, tls.key, tls.authority)
         return REISSUED if has_same_ca else OTHER_CA
-    return _find_key_pair_renewal_reason(tls, tls, tls["names"])
+    return _find_key_pair_renewal_reason(tls, tls, tls.names)
 
 
-def find_client_certificate_renewal_reason(tls: Certificate, common_name="") -> str:
-    """Return a message that explains why the mTLS client certificate must be replaced, or "" if it need not be.
+def find_client_certificate_renewal_reason(tls: Certificate, common_name: str = "") -> Finding | None:
+    """Return the reason why the mTLS client certificate must be replaced, or None if it need not be.
 
-    Also "" without mTLS.
+    Also None without mTLS.
     If `common_name` is set, the certificate's subject must match it.
     """
-    pair = tls.get("client")
-    if not pair or (_has_certificate_and_key(pair) and not tls["authority"]):
-        return ""
+    pair = tls.client
+    if not pair or (_has_certificate_and_key(pair) and not tls.authority):
+        return None
     if not _has_certificate_and_key(pair):
         return CERTIFICATE_MISSING
     return _find_key_pair_renewal_reason(pair, tls, (), common_name)
 
 
-def find_reason_to_renew_client_certificate_now(tls: Certificate | None) -> str:
-    """Return the reason why the mTLS client certificate must be replaced immediately, or "" if there is none.
+def find_reason_to_renew_client_certificate_now(tls: Certificate | None) -> Finding | None:
+    """Return the reason why the mTLS client certificate must be replaced immediately, or None if there is none.
 
-    A certificate whose only problem is that a previous CA issued it can be replaced later, so it also gives "".
+    A certificate whose only problem is that a previous CA issued it can be replaced later, so it also gives None.
     """
-    reason = find_client_certificate_renewal_reason(tls) if tls else ""
-    return "" if reason == OTHER_CA else reason
+    reason = find_client_certificate_renewal_reason(tls) if tls else None
+    return None if reason == OTHER_CA else reason
 
 
-def detect_client_certificate_from_old_ca(tls: Certificate | None) -> str:
-    """Return a reason to renew the mTLS client certificate if it is from an old CA, otherwise "".
+def detect_client_certificate_from_old_ca(tls: Certificate | None) -> Finding | None:
+    """Return a reason to renew the mTLS client certificate if it is from an old CA, otherwise None.
 
     Servers reject a certificate from a CA that they do not trust yet. The reason is therefore returned only once this
     host's CA bundle contains the new CA.
@@ -116,45 +131,33 @@ def detect_client_certificate_from_old_ca(tls: Certificate | None) -> str:
         OTHER_CA
         if tls
         and find_client_certificate_renewal_reason(tls) == OTHER_CA
-        and tls["authority"] in (_read_text_or_none(tls["ca"]) or "")
-        else ""
+        and tls.authority in (_read_text_or_none(tls.ca) or "")
+        else None
     )
 
 
-def check_certificate_files_for_renewal(tls: Certificate | None) -> dict:
-    """Check whether the certificates need renewal and the CA bundle is up to date, without connecting to the server.
-
-    Return the renewal reasons (`certificate`, `client_certificate`) and whether the bundle is up to date (`trusts`), or
-    {} without TLS.
-    """
-    if not tls:
-        return {}
-    trusts = _read_text_or_none(tls["ca"]) == tls["ca_content"]
-    return {
-        "certificate": find_renewal_reason(tls),
-        "client_certificate": find_client_certificate_renewal_reason(tls),
-        "trusts": trusts,
-    }
+def _has_certificate_and_key(pair: Pair) -> bool:
+    return fs.exists(pair.certificate) and fs.exists(pair.key)
 
 
-def _has_certificate_and_key(pair):
-    return fs.exists(pair["certificate"]) and fs.exists(pair["key"])
-
-
-def _stat_certificate_and_key(pair):
+def _stat_certificate_and_key(pair: Pair) -> tuple[tuple[int, int], ...]:
     """Return the inode and mtime of the certificate and key files, for use as a cache key."""
-    return tuple((state.st_ino, state.st_mtime_ns) for state in map(fs.stat, (pair["certificate"], pair["key"])))
+    return tuple((state.st_ino, state.st_mtime_ns) for state in map(fs.stat, (pair.certificate, pair.key)))
 
 
-def _find_key_pair_renewal_reason(pair, tls, names, common_name=""):
-    identity = pair["certificate"], pair["key"], _stat_certificate_and_key(pair)
-    reason = _check_certificate(*identity, tls["authority"], tls["days_left"], tuple(names), common_name)
-    return reason or (ROTATION_REQUESTED if tls.get("rotate") else "")
+def _find_key_pair_renewal_reason(
+    pair: Pair, tls: Certificate, names: Iterable[str], common_name: str = ""
+) -> Finding | None:
+    identity = pair.certificate, pair.key, _stat_certificate_and_key(pair)
+    reason = _check_certificate(*identity, tls.authority, tls.days_left, tuple(names), common_name)
+    return reason or (ROTATION_REQUESTED if tls.rotate else None)
 
 
 @functools.lru_cache(maxsize=8)
-def _check_certificate(certificate, key, stamps, authority, days_left, names, common_name):
-    """Check a certificate's key, CA, expiry and names. Return the reason to replace it, or "" if it is valid."""
+def _check_certificate(
+    certificate: str, key: str, stamps: object, authority: str, days_left: int, names: tuple[str, ...], common_name: str
+) -> Finding | None:
+    """Check a certificate's key, CA, expiry and names. Return the reason to replace it, or None if it is valid."""
     if not _key_matches_certificate(certificate, key, stamps):
         # A run was killed between writing the key and writing the certificate.
         return KEY_MISMATCH
@@ -166,16 +169,16 @@ def _check_certificate(certificate, key, stamps, authority, days_left, names, co
         decoded = _verify_and_decode_certificate(certificate, key, authority)
     except ssl.SSLCertVerificationError as error:
         return EXPIRED if error.verify_code == HAS_EXPIRED else OTHER_CA
-    if ssl.cert_time_to_seconds(decoded["notAfter"]) < time.time() + days_left * DAY:
-        return f"[TLS_CERT_EXPIRING] the certificate expires within {days_left} days"
+    if ssl.cert_time_to_seconds(str(decoded["notAfter"])) < time.time() + days_left * DAY:
+        return Finding("TLS_CERT_EXPIRING", f"the certificate expires within {days_left} days")
     if common_name and decoded["subject"] != ((("commonName", common_name),),):
-        return f"[TLS_CERT_WRONG_COMMON_NAME] the certificate's common name is not {common_name}"
-    named = {_normalize_host_name_or_ip(name) for _kind, name in decoded.get("subjectAltName", ())}
+        return Finding("TLS_CERT_WRONG_COMMON_NAME", f"the certificate's common name is not {common_name}")
+    named = {_normalize_host_name_or_ip(str(entry[1])) for entry in decoded.get("subjectAltName", ())}
     missing = [name for name in names if _normalize_host_name_or_ip(name) not in named]
-    return f"[TLS_CERT_NAME_MISMATCH] the certificate is not valid for {missing[0]}" if missing else ""
+    return Finding("TLS_CERT_NAME_MISMATCH", f"the certificate is not valid for {missing[0]}") if missing else None
 
 
-def _is_trusted(certificate, key, authorities):
+def _is_trusted(certificate: str, key: str, authorities: str) -> bool:
     """Return whether one of the CAs issued the certificate, ignoring expiry. An unreadable certificate gives True."""
     import ssl
 
@@ -189,7 +192,7 @@ def _is_trusted(certificate, key, authorities):
 
 
 @functools.lru_cache(maxsize=8)
-def _key_matches_certificate(certificate, key, _cache_key):
+def _key_matches_certificate(certificate: str, key: str, _cache_key: object) -> bool:
     import ssl
 
     try:
@@ -199,7 +202,7 @@ def _key_matches_certificate(certificate, key, _cache_key):
     return True
 
 
-def _verify_and_decode_certificate(certificate, key, authority):
+def _verify_and_decode_certificate(certificate: str, key: str, authority: str) -> ssl._PeerCertRetDictType:
     """Verify a certificate against a CA and return it as `getpeercert` does. Raises ssl.SSLError.
 
     Uses an in-memory TLS handshake, because each call of the openssl command takes 50 ms.
@@ -220,10 +223,10 @@ def _verify_and_decode_certificate(certificate, key, authority):
     for end in (connecting, accepting) * 2:
         with contextlib.suppress(ssl.SSLWantReadError):
             end.do_handshake()
-    return accepting.getpeercert()
+    return accepting.getpeercert() or {}
 
 
-def _normalize_host_name_or_ip(name):
+def _normalize_host_name_or_ip(name: str) -> str:
     """Return the canonical form of a host name or IP address."""
     try:
         return str(ipaddress.ip_address(name.strip()))
@@ -231,9 +234,9 @@ def _normalize_host_name_or_ip(name):
         return name.lower()
 
 
-def disable_rotation_unless_allowed(tls, may_rotate):
+def disable_rotation_unless_allowed(tls: Certificate | None, may_rotate: bool) -> Certificate | None:
     """Return a copy of the TLS options, with `rotate` (force a new certificate) off unless `may_rotate` is true."""
-    return {**tls, "rotate": tls["rotate"] and may_rotate} if tls else None
+    return dataclasses.replace(tls, rotate=tls.rotate and may_rotate) if tls else None
 
 
 def have_tls_files_changed_since(tls: Certificate | None, since: float) -> bool:
@@ -241,10 +244,10 @@ def have_tls_files_changed_since(tls: Certificate | None, since: float) -> bool:
 
     This happens if a run was killed before the reload, or if two instances share a CA bundle.
     """
-    return tls is not None and files.is_any_modified_after([tls["ca"], tls["certificate"], tls["key"]], since)
+    return tls is not None and files.is_any_modified_after([tls.ca, tls.certificate, tls.key], since)
 
 
-def _read_text_or_none(path):
+def _read_text_or_none(path: str) -> str | None:
     try:
         with fs.open(path, encoding="utf-8", errors="replace") as file:
             return file.read()
@@ -252,17 +255,15 @@ def _read_text_or_none(path):
         return None
 
 
-def install_certificate_and_key(tls: Certificate, user):
+def install_certificate_and_key(tls: Certificate, user: str) -> None:
     """Install a new TLS key and certificate in quick succession, so that the two files mismatch only briefly."""
-    if not tls["certificate_content"]:
+    if not tls.certificate_content:
         raise RuntimeError(Finding("TLS_CERT_NOT_SIGNED", "no signed certificate is available to install"))
-    attributes = {"owner": user, "group": user}
-    with fs.open(f"{tls['key']}.new", encoding="utf-8") as file:
-        key = {"path": tls["key"], "content": file.read(), "mode": "0600", **attributes}
-    certificate = {"path": tls["certificate"], "content": tls["certificate_content"], "mode": "0644", **attributes}
+    with fs.open(f"{tls.key}.new", encoding="utf-8") as file:
+        key = file.read()
     # libpq reads both files for each connection, so both are flushed to disk before the first one is replaced.
-    for each in (key, certificate):
-        files.write_managed_file({**each, "path": f"{each['path']}.next"})
-    for each in (key, certificate):
-        fs.rename(f"{each['path']}.next", each["path"])
-    fs.unlink(f"{tls['key']}.new")
+    files.write_managed_file(files.File(f"{tls.key}.next", user, user, "0600", key))
+    files.write_managed_file(files.File(f"{tls.certificate}.next", user, user, "0644", tls.certificate_content))
+    for path in (tls.key, tls.certificate):
+        fs.rename(f"{path}.next", path)
+    fs.unlink(f"{tls.key}.new")

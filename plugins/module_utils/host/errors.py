@@ -2,9 +2,9 @@
 
 
 class Refused(Exception):
-    """The operation is unsafe or impossible, and nothing was changed. Each argument is a reason with its remedy."""
+    """The operation is unsafe or impossible, and nothing was changed. Each argument is a Finding."""
 
-    def __str__(self):
+    def __str__(self) -> str:
         return "; ".join(map(str, self.args))
 
 

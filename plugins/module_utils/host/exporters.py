@@ -12,6 +12,7 @@ import socket
 import typing
 
 from .endpoint import is_loopback
+from .findings import Finding, Severity
 from .logs import read_command_output
 
 UNITS = tuple(f"prometheus-{name}-exporter.service" for name in ("node", "redis", "postgres"))
@@ -39,12 +40,14 @@ def find_unfiltered() -> list[Exporter]:
     return found
 
 
-def describe_unfiltered() -> list[str]:
+def describe_unfiltered() -> list[Finding]:
     """Return a warning about the exporters of find_unfiltered(), or []."""
     ports = ", ".join(str(each.port) for each in find_unfiltered())
-    warning = (
-        f"[MONITORING_EXPORTER_EXPOSED] systemd's IP filter is not in effect, so any host can use the exporters on "
-        f"port {ports}. Set `cistern_firewall: true` in the inventory, and run cistern.core.firewall"
+    warning = Finding(
+        "MONITORING_EXPORTER_EXPOSED",
+        f"systemd's IP filter is not in effect, so any host can use the exporters on port {ports}",
+        "Set `cistern_firewall: true` in the inventory, and run cistern.core.firewall",
+        severity=Severity.WARNING,
     )
     return [warning] if ports else []
 

@@ -1,11 +1,17 @@
 """Gather a machine's release, memory and packages. Replaces Ansible's fact gathering."""
 
+from __future__ import annotations
+
 import os
 import re
-import subprocess
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, field
 
-from . import files, fs, kernel, libraries, packages
-from .claims import observe as host_claims
+from . import files, fs, kernel, packages
+from .claims.observe import Usage, observe_usage
+from .claims.spec import Claims
+from .files import Fingerprint
+from .packages import Package
 
 FIREWALL = "/etc/systemd/system/cistern-firewall.service"
 # Every monitored machine has the node exporter.
@@ -24,42 +30,55 @@ PROGRAMS = (
 )
 
 
-def gather_host_facts(names, paths, claims=None):
-    """Gather this host's OS release and hardware, and the state of the given packages (`names`) and files (`paths`).
+@dataclass(frozen=True)
+class Facts:
+    distribution: str = ""
+    # The code name, such as bookworm.
+    release: str = ""
+    memory_mb: int = 0
+    cores: int = 0
+    container: bool = False
+    # Those of the requested packages and files that exist.
+    packages: dict[str, Package] = field(default_factory=dict)
+    files: dict[str, Fingerprint] = field(default_factory=dict)
+    # The existing paths that match PROGRAMS.
+    programs: list[str] = field(default_factory=list)
+    # The version that apt would install for the first missing package.
+    offered: str = ""
+    # The reason why check mode cannot determine the versions of missing packages, or "".
+    versions_unknown_reason: str = ""
+    # None without claims.
+    usage: Usage | None = None
 
-    * distribution, release, memory_mb, cores, container: the OS and hardware.
-    * packages: {name: {version, hold}} of the installed packages.
-    * files: {path: {owner, group, mode, sha256}} of the existing files.
-    * programs: the paths of files that Cistern has installed for its services, such as backup units.
-    * offered: the version that apt would install for the first missing package.
-    * versions_unknown_reason: why check mode cannot determine the versions of missing packages, or "".
-    * host: what currently uses the ports, directories and units that `claims` lists as required.
-    """
+
+def gather_host_facts(names: Sequence[str], paths: Iterable[str], claims: Claims | None = None) -> Facts:
+    """Gather this host's OS release and hardware, and the state of the given packages (`names`), files and claims."""
     release = _read_os_release()
     installed = packages.query_installed_packages(names)
-    missing = [name for name in names if name not in installed]
-    return {
-        "distribution": release.get("ID", "").capitalize(),
-        "release": release.get("VERSION_CODENAME", ""),
-        "memory_mb": read_memory_mb(),
-        "cores": len(os.sched_getaffinity(0)),
-        "container": kernel.is_container(),
-        "packages": installed,
-        "files": {
+    offered, reason = packages.query_first_candidate([name for name in names if name not in installed])
+    return Facts(
+        distribution=release.get("ID", "").capitalize(),
+        release=release.get("VERSION_CODENAME", ""),
+        memory_mb=read_memory_mb(),
+        cores=len(os.sched_getaffinity(0)),
+        container=kernel.is_container(),
+        packages=installed,
+        files={
             path: files.compute_fingerprint(found) for path, found in files.read_file_states(paths).items() if found
         },
-        "programs": [path for pattern in PROGRAMS for path in fs.glob(pattern)],
-        **_query_apt_candidates(missing),
-        "host": host_claims.inspect_required_host_resources(claims),
-    }
+        programs=[path for pattern in PROGRAMS for path in fs.glob(pattern)],
+        offered=offered,
+        versions_unknown_reason=reason,
+        usage=observe_usage(claims) if claims else None,
+    )
 
 
-def _read_os_release():
+def _read_os_release() -> dict[str, str]:
     with fs.open("/etc/os-release", encoding="utf-8") as file:
         return {key: text.strip('"') for key, _sep, text in (line.strip().partition("=") for line in file)}
 
 
-def read_memory_mb():
+def read_memory_mb() -> int:
     with fs.open("/proc/meminfo", encoding="utf-8") as file:
         total = int(re.findall(r"MemTotal:\s+(\d+)", file.read())[0]) // 1024
     for path in ("/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"):
@@ -68,59 +87,3 @@ def read_memory_mb():
                 limit = file.read().strip()
             return min(total, int(limit) >> 20) if limit.isdigit() else total
     return total
-
-
-def find_missing_packages(names):
-    """Return the packages that are not installed."""
-    installed = packages.query_installed_packages(names) if names else {}
-    return [name for name in names if name not in installed]
-
-
-def explain_unknown_package_versions(names):
-    """Return the reason why check mode cannot determine the versions of these packages, or "".
-
-    A new machine may have no package lists, and Ansible's apt module cannot run in check mode without python3-apt.
-    """
-    return _query_apt_candidates(names)["versions_unknown_reason"]
-
-
-def query_package_updates(names: list[str]) -> dict[str, dict]:
-    """Return the installed packages whose apt candidate is newer, according to the current package lists.
-
-    The result is {name: {version, hold, offered, security}}. `offered` is the candidate, which follows pins but ignores
-    holds. `security` is true if the update includes a version from a suite named *-security.
-    """
-    policies = dict(re.findall(r"^(\S+):\n((?: .*\n)+)", _run_apt_policy(names), re.MULTILINE))
-    updates = {}
-    for name, installed in packages.query_installed_packages(names).items():
-        summary, _sep, table = policies.get(name, "").partition("Version table:")
-        offered = "".join(re.findall(r"Candidate: (\S+)", summary))
-        # apt lists the versions newest first, each followed by its sources, and marks the installed one with ***.
-        _excluded, is_newer, sources = table.partition("\n *** ")[0].partition(f"\n     {offered} ")
-        if offered and is_newer:
-            is_security = bool(re.search(r"^ +-?\d+ \S+ \S+-security/", sources, re.MULTILINE))
-            updates[name] = {**installed, "offered": offered, "security": is_security}
-    return updates
-
-
-def _query_apt_candidates(names):
-    """Query apt for the candidate versions of packages that are not installed.
-
-    Return {offered, versions_unknown_reason}, as described in gather_host_facts().
-    """
-    if not names:
-        return {"offered": "", "versions_unknown_reason": ""}
-    found = dict(re.findall(r"^(\S+):\n.*\n +Candidate: (\d\S*)", _run_apt_policy(names), re.MULTILINE))
-    unlisted = [name for name in names if name not in found]
-    reason = ""
-    if unlisted:
-        reason = f"the package lists do not contain {', '.join(unlisted)}; a normal run updates them"
-    elif not fs.exists(f"{libraries.PACKAGED}/apt"):
-        reason = "python3-apt is missing; a normal run installs it"
-    return {"offered": found.get(names[0], ""), "versions_unknown_reason": reason}
-
-
-def _run_apt_policy(names):
-    command = ["apt-cache", "policy", *names]
-    environment = {**os.environ, "LC_ALL": "C"}
-    return subprocess.run(command, capture_output=True, text=True, check=False, env=environment).stdout

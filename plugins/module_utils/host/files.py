@@ -1,163 +1,187 @@
 """Read, compare and atomically write managed files."""
 
+from __future__ import annotations
+
+import dataclasses
+import fnmatch
 import grp
 import hashlib
 import os
+import pwd
+import stat
 import subprocess
 import time
-from stat import S_ISDIR
+import typing
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass
+from typing import Literal
 
 from . import fs, lock
-
-# Module options that describe a managed file.
-OPTIONS = {
-    "path": {"type": "path", "required": True},
-    "owner": {"type": "str", "required": True},
-    "group": {"type": "str", "required": True},
-    "mode": {"type": "str", "required": True},
-}
-# `unit` marks a file that takes effect on a restart, `manager` one that takes effect on a daemon-reload.
-UNIT_OPTIONS = {
-    **OPTIONS,
-    "content": {"type": "str"},
-    "unit": {"type": "bool", "default": False},
-    "manager": {"type": "bool", "default": False},
-    "unless_container": {"type": "bool", "default": False},
-    "absent": {"type": "bool", "default": False},
-}
-SECRET_OPTIONS = {**OPTIONS, "secret_content": {"type": "str", "required": True, "no_log": True}}
-# An entry in a list of files, which may be secret. Without content, it is a directory.
-ANY_OPTIONS = {
-    **OPTIONS,
-    "content": {"type": "str"},
-    "secret_content": {"type": "str", "no_log": True},
-    "absent": {"type": "bool", "default": False},
-}
+from .records import FilePath, Secret
 
 
-def merge_secret_content(wanted):
-    """Return a copy of the files to write, in which `secret_content`, where set, replaces `content`.
+@dataclass(frozen=True)
+class File:
+    """A managed file, or a directory if it has no content."""
 
-    The result is (list of files, set of the paths that have secret content).
-    """
-    secret = {file["path"] for file in wanted if file["secret_content"] is not None}
-    merged = [
-        {**file, "content": file["secret_content"] if file["path"] in secret else file["content"]} for file in wanted
-    ]
-    return merged, secret
+    path: FilePath
+    owner: str
+    group: str
+    # Four octal digits.
+    mode: str
+    content: str | None = None
+    # Replaces `content`, and is masked in all output.
+    secret_content: Secret | None = None
+    absent: bool = False
+    # Whether a change takes effect at the service's next restart, or at the next `systemctl daemon-reload`.
+    needs_restart: bool = False
+    needs_daemon_reload: bool = False
+    unless_container: bool = False
+
+    @property
+    def text(self) -> str | None:
+        return self.content if self.secret_content is None else self.secret_content
+
+    def with_text(self, text: str) -> File:
+        if self.secret_content is None:
+            return dataclasses.replace(self, content=text)
+        return dataclasses.replace(self, secret_content=text)
 
 
-def read_file_states(paths):
-    """Read the content, owner, group, mode and mtime of each path.
+@dataclass(frozen=True)
+class FileState:
+    kind: Literal["file", "directory"]
+    # Invalid UTF-8 is kept as surrogate escapes.
+    text: str | None
+    owner: str
+    group: str
+    mode: str
+    mtime: float = 0
 
-    Return {path: {kind, text, owner, group, mode, mtime}, or None if missing}. Invalid UTF-8 is kept as surrogate
-    escapes.
-    """
-    return {path: _read_file_state(path) for path in paths}
+
+@dataclass(frozen=True)
+class Fingerprint:
+    """Allows comparing a file without its content."""
+
+    owner: str
+    group: str
+    mode: str
+    sha256: str
 
 
-def _read_file_state(path):
+@dataclass(frozen=True)
+class Diff:
+    """An entry of Ansible's --diff output."""
+
+    before_header: str
+    after_header: str
+    before: str
+    after: str
+
+
+def read_file_states(paths: Iterable[str]) -> dict[str, FileState | None]:
+    return {path: read_file_state(path) for path in paths}
+
+
+def read_file_state(path: str) -> FileState | None:
+    """Return the state of a file or directory, or None if it is missing."""
     try:
-        stat = fs.stat(path)
+        found = fs.stat(path)
     except FileNotFoundError:
         return None
-    kind, text = "directory", None
-    if not S_ISDIR(stat.st_mode):
-        kind = "file"
+    text = None
+    if not stat.S_ISDIR(found.st_mode):
         with fs.open(path, encoding="utf-8", errors="surrogateescape", newline="") as file:
             text = file.read()
-    return {
-        "kind": kind,
-        "text": text,
-        "owner": fs.get_user_name(stat.st_uid),
-        "group": _get_group_name(stat.st_gid),
-        "mode": f"{stat.st_mode & 0o7777:04o}",
-        "mtime": stat.st_mtime,
-    }
+    return FileState(
+        kind="directory" if text is None else "file",
+        text=text,
+        owner=fs.get_user_name(found.st_uid),
+        group=_get_group_name(found.st_gid),
+        mode=f"{found.st_mode & 0o7777:04o}",
+        mtime=found.st_mtime,
+    )
 
 
-def is_any_modified_after(paths, than):
+def is_any_modified_after(paths: Iterable[str], than: float) -> bool:
     """Return whether any file was modified after the Unix time `than`. Future timestamps are ignored."""
     mtimes = [fs.stat(path).st_mtime for path in paths if fs.exists(path)]
     return any(than < each <= time.time() for each in mtimes)
 
 
-def _get_group_name(number):
+def _get_group_name(number: int) -> str:
     try:
         return grp.getgrgid(number).gr_name
     except KeyError:
         return str(number)
 
 
-def list_differences(want, have):
+def list_differences(want: File, have: FileState | None) -> list[str]:
     """Return the differences between a desired and an observed file.
 
     Each is one of missing, present (but must be absent), content, owner, group and mode.
     """
-    if want.get("absent"):
+    if want.absent:
         return ["present"] if have else []
     if have is None:
         return ["missing"]
-    found = [key for key in ("owner", "group", "mode") if want[key] != have[key]]
-    if want.get("content") is not None and want["content"] != have["text"]:
-        found.insert(0, "content")
-    return found
+    found = [key for key, value in _get_attributes(want).items() if value != _get_attributes(have)[key]]
+    return ["content", *found] if want.text is not None and want.text != have.text else found
 
 
-def compute_fingerprint(have):
-    """Return a file's owner, group, mode and SHA-256, so that it can be compared without its content."""
-    digest = hashlib.sha256((have["text"] or "").encode(errors="surrogateescape")).hexdigest()
-    return {**{name: have[name] for name in ("owner", "group", "mode")}, "sha256": digest}
+def _get_attributes(file: File | FileState | Fingerprint) -> dict[str, str]:
+    return {"owner": file.owner, "group": file.group, "mode": file.mode}
 
 
-def differs_from_fingerprint(want, have):
-    """Return whether a file's desired content or permissions differ from its observed checksum and permissions.
-
-    `have` is the result of compute_fingerprint(), or None if the file does not exist.
-    """
-    if want.get("absent") or have is None:
-        return bool(want.get("absent")) == (have is not None)
-    wanted = compute_fingerprint({**want, "text": want.get("content")})
-    if want.get("content") is None:
-        wanted.pop("sha256")
-    return any(have[name] != value for name, value in wanted.items())
+def _hash(text: str) -> str:
+    return hashlib.sha256(text.encode(errors="surrogateescape")).hexdigest()
 
 
-def strip_comments(text):
+def compute_fingerprint(have: FileState) -> Fingerprint:
+    return Fingerprint(have.owner, have.group, have.mode, _hash(have.text or ""))
+
+
+def differs_from_fingerprint(want: File, have: Fingerprint | None) -> bool:
+    """Like list_differences(), for a file whose content has stayed on the host."""
+    if want.absent or have is None:
+        return want.absent == (have is not None)
+    return _get_attributes(want) != _get_attributes(have) or (want.text is not None and _hash(want.text) != have.sha256)
+
+
+def strip_comments(text: str | None) -> list[str]:
     """Return the lines that are neither blank nor comments."""
     return [line for line in (text or "").splitlines() if line.strip() and not line.lstrip().startswith("#")]
 
 
-def write_managed_file(want, modified=None):
+def write_managed_file(want: File, modified: float | None = None) -> None:
     """Create, atomically replace or remove a file, or create a directory, as described by `want`.
 
     A new mtime makes Cistern restart the service that uses the file. To avoid that when only comments change, pass the
     old mtime as `modified`.
     """
-    if want.get("absent"):
-        fs.unlink(want["path"], missing_ok=True)
+    if want.absent:
+        fs.unlink(want.path, missing_ok=True)
         return
-    path, mode = want["path"], int(want["mode"], 8)
-    owner = fs.get_owner(want["owner"], want["group"])
-    if want.get("content") is None:
-        fs.makedirs(path)
-        fs.set_attributes(path, owner, mode)
+    owner, mode = fs.get_owner(want.owner, want.group), int(want.mode, 8)
+    if want.text is None:
+        fs.makedirs(want.path)
+        fs.set_attributes(want.path, owner, mode)
         return
-    fs.makedirs(os.path.dirname(path))
-    fs.write_text(path, want["content"], mode, "surrogateescape", owner=owner, mtime=modified, durable=True)
+    fs.makedirs(os.path.dirname(want.path))
+    fs.write_text(want.path, want.text, mode, "surrogateescape", owner=owner, mtime=modified, durable=True)
 
 
-def write_shared_file_if_changed(want, modified=None):
+def write_shared_file_if_changed(want: File, modified: float | None = None) -> None:
     """Write a file shared by several instances on a host, under a lock and only if it differs from the desired state.
 
     Rewriting an unchanged file would update its mtime, which makes it look changed.
     """
     with lock.hold_machine_lock("files"):
-        if list_differences(want, _read_file_state(want["path"])):
+        if list_differences(want, read_file_state(want.path)):
             write_managed_file(want, modified)
 
 
-def is_unmodified_package_conffile(path, text):
+def is_unmodified_package_conffile(path: str, text: str) -> bool:
     """Return whether `text` is the unmodified conffile that a package installed at `path`."""
     conffiles = subprocess.run(
         ["dpkg-query", "--show", "--showformat", "${Conffiles}\n"], capture_output=True, text=True, check=False
@@ -166,22 +190,74 @@ def is_unmodified_package_conffile(path, text):
     return f" {path} {digest}" in conffiles
 
 
-def _summarize_code(text):
-    digest = hashlib.sha256(text.encode(errors="surrogateescape")).hexdigest()
-    return f"Cistern's Python code, SHA-256 {digest}\n" if text else ""
+def _summarize_code(text: str) -> str:
+    return f"Cistern's Python code, SHA-256 {_hash(text)}\n" if text else ""
 
 
-def build_file_diff(want, have, show=lambda text: text):
-    """Return an entry for Ansible's --diff output. `show` masks secrets in the content.
+def build_file_diff(want: File, have: FileState | None, show: Callable[[str], str] = str) -> Diff:
+    """Return the difference between two files. `show` must mask any secrets in the content.
 
     Cistern's own Python code appears as a checksum, because its thousands of lines would hide the configuration.
     """
-    if want["path"].startswith("/usr/local/lib/cistern") and want["path"].endswith(".py"):
+    if want.path.startswith("/usr/local/lib/cistern") and want.path.endswith(".py"):
         show = _summarize_code
-    before = show((have or {}).get("text") or "")
-    after = "" if want.get("absent") else show(want.get("content") or "")
-    marks = {key: (have or {}).get(key) for key in ("owner", "group", "mode")}
-    wanted = {key: want[key] for key in marks}
-    if have and marks != wanted and not want.get("absent"):
-        before, after = f"{marks}\n{before}", f"{wanted}\n{after}"
-    return {"before_header": want["path"], "after_header": want["path"], "before": before, "after": after}
+    before = show((have and have.text) or "")
+    after = "" if want.absent else show(want.text or "")
+    if have and _get_attributes(have) != _get_attributes(want) and not want.absent:
+        before, after = f"{_get_attributes(have)}\n{before}", f"{_get_attributes(want)}\n{after}"
+    return Diff(want.path, want.path, before, after)
+
+
+# -- Check that a service user can access a path, and that a directory can be handed over to that user.
+
+
+def explain_inaccessible_parent(path: str, user: str) -> str:
+    """Return a phrase that names the first existing parent directory that `user` cannot traverse, or "".
+
+    A user who does not exist yet has the permissions of "other". POSIX ACLs are ignored.
+    """
+    parent = os.path.dirname(os.path.abspath(path))
+    for number in range(1, len(parent.split("/")) + 1):
+        directory = "/".join(parent.split("/")[:number]) or "/"
+        try:
+            found = fs.stat(directory)
+        except OSError:
+            return ""
+        if not fs.has_permission(found, _get_uid(user), stat.S_IXUSR):
+            owner = fs.get_user_name(found.st_uid)
+            return f"{user} cannot traverse {directory} (mode {stat.S_IMODE(found.st_mode):04o}, owner {owner})"
+    return ""
+
+
+def explain_unreadable(path: str, user: str) -> str:
+    """Return a phrase that explains why `user` cannot read a file, or "" if the file is readable or missing."""
+    text = explain_inaccessible_parent(path, user)
+    if not text and fs.exists(path) and not fs.has_permission(found := fs.stat(path), _get_uid(user), stat.S_IRUSR):
+        text = f"its mode is {stat.S_IMODE(found.st_mode):04o} and its owner is {fs.get_user_name(found.st_uid)}"
+    return text
+
+
+def list_foreign_files(directory: str, users: typing.Collection[str], patterns: typing.Collection[str]) -> list[str]:
+    """Return the names of other software's files that a service would control if it became the directory's owner.
+
+    The service runs as one of `users`. Files of those users, and files that match a glob pattern, are its own.
+    """
+
+    def is_own(path: str, follow: bool) -> bool:
+        return fs.get_user_name(fs.stat(path, follow).st_uid) in users
+
+    if not fs.isdir(directory) or is_own(directory, True):
+        return []
+    return [
+        name
+        for name in sorted(fs.listdir(directory))
+        if not any(fnmatch.fnmatchcase(name, pattern) for pattern in ("lost+found", *patterns))
+        and not is_own(os.path.join(directory, name), False)
+    ]
+
+
+def _get_uid(user: str) -> int:
+    try:
+        return pwd.getpwnam(user).pw_uid
+    except KeyError:
+        return -2  # No file has this owner.

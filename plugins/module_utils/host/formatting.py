@@ -1,29 +1,34 @@
-"""Format sizes and counts for messages."""
+"""Format sizes, counts and spelling hints for messages."""
+
+from __future__ import annotations
+
+import difflib
+from collections.abc import Iterable
 
 UNITS = ("B", "KiB", "MiB", "GiB")
 # Like pg_size_pretty(), switch to the next unit at ten times its size.
 PG_UNITS, PG_FULL = ("bytes", "kB", "MB", "GB", "TB"), 10240
 
 
-def format_size(number, narrow=False):
+def format_size(number: float, narrow: bool = False) -> str:
     """Format bytes in binary units. `narrow` omits the decimal for values of 100 or more."""
     value, unit = _scale_to_unit(number, UNITS, 1024)
     is_integer = unit == UNITS[0] or (narrow and value >= 100)
     return f"{value:.0f} {unit}" if is_integer else f"{value:.1f} {unit}"
 
 
-def format_redis_size(number):
+def format_redis_size(number: float) -> str:
     """Format a byte count in redis.conf syntax. For example, 1048576 becomes "1mb"."""
     return f"{number / (1 << 20):.1f}".removesuffix(".0") + "mb"
 
 
-def format_pg_size(number):
+def format_pg_size(number: float) -> str:
     """Format bytes like pg_size_pretty()."""
     value, unit = _scale_to_unit(number, PG_UNITS, PG_FULL)
     return f"{value:.0f} {unit}"
 
 
-def _scale_to_unit(number, units, limit):
+def _scale_to_unit(number: float, units: tuple[str, ...], limit: int) -> tuple[float, str]:
     """Return (value, unit) for the first unit in which the value is below `limit`, or for the last unit."""
     value = float(number)
     for unit in units[:-1]:
@@ -33,5 +38,26 @@ def _scale_to_unit(number, units, limit):
     return value, units[-1]
 
 
-def format_count(number, word):
+def format_count(number: int, word: str) -> str:
     return f"{number} {word}{'' if number == 1 else 's'}"
+
+
+# -- Suggest corrections for misspelled names.
+
+
+def find_closest_name(name: object, names: Iterable[str], alike: float = 0.6) -> str | None:
+    """Return the most similar name, or None if none reaches the similarity `alike` (0 to 1)."""
+    found = difflib.get_close_matches(str(name), list(names), 1, alike)
+    return found[0] if found else None
+
+
+def is_misspelling(name: str, names: Iterable[str]) -> bool:
+    """Whether an unknown name is one typing error away from a known one, and so is unlikely to be a new name."""
+    found = find_closest_name(name, names, 0.7)
+    return found is not None and sum(line[0] != " " for line in difflib.ndiff(name, found)) <= 2
+
+
+def format_spelling_hint(name: object, names: Iterable[str], alike: float = 0.6) -> str:
+    """Return "; did you mean X?", or "" if no name is similar."""
+    found = find_closest_name(name, names, alike)
+    return f"; did you mean {found}?" if found else ""

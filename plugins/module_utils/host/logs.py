@@ -1,5 +1,7 @@
 """Read command output and log excerpts."""
 
+from __future__ import annotations
+
 import os
 import subprocess
 
@@ -9,7 +11,7 @@ SECONDS = 5
 LINES = 8
 
 
-def read_command_output(*words, seconds=SECONDS, text=""):
+def read_command_output(*words: str, seconds: float = SECONDS, text: str = "") -> str:
     """Return a command's standard output, or "" if it cannot be started or times out. `text` is its input."""
     try:
         done = subprocess.run(
@@ -27,7 +29,7 @@ def read_command_output(*words, seconds=SECONDS, text=""):
     return done.stdout
 
 
-def read_file_tail(path, size=4096, user=None):
+def read_file_tail(path: str, size: int = 4096, user: str | None = None) -> str:
     """Return the last `size` bytes of a file as text, or "" if it is unsafe or unreadable (for `user`, if given)."""
     try:
         with fs.as_user(user), fs.open(path, "rb") as file:
@@ -38,7 +40,7 @@ def read_file_tail(path, size=4096, user=None):
         return ""
 
 
-def extract_last_lines(text):
+def extract_last_lines(text: str) -> list[str]:
     """Return the last non-blank lines, truncated and with secrets masked."""
     lines = [line.strip() for line in text.splitlines() if line.strip()]
     return [secrets.mask_log_line(line)[:300] for line in lines[-LINES:]]

@@ -7,18 +7,22 @@ backslashes, quotes and line breaks.
 from __future__ import annotations
 
 import json
+import os
 import re
 import shlex
 import sys
 import traceback
 from collections.abc import Callable
-from typing import Any, ClassVar
+from typing import Any, ClassVar, Generic, NoReturn, TypeVar
 from urllib.parse import quote, quote_plus
 
 from ansible.module_utils import basic
 
-from .codes import extract_error_code
+from . import records
+from .findings import Finding
 from .secrets import HIDDEN
+
+Options = TypeVar("Options")
 
 
 def list_spellings(secret: str) -> set[str]:
@@ -44,14 +48,23 @@ def _list_reprs(text: str) -> tuple[str, str]:
     return repr(text)[1:-1], repr(f'"{text}')[2:-1]
 
 
-class AnsibleModule(basic.AnsibleModule):
-    """Logs nothing on the host, does not return its arguments, and masks `no_log` values also if they are escaped."""
+class AnsibleModule(basic.AnsibleModule, Generic[Options]):
+    """A module whose options are the fields of a record, and whose results may contain records.
 
-    current: ClassVar[AnsibleModule | None] = None
+    It logs nothing on the host, does not return its arguments, and masks `no_log` values also if they are escaped.
+    """
 
-    def __init__(self, *args: Any, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
+    current: ClassVar[AnsibleModule[Any] | None] = None
+    check_mode: bool
+
+    def __init__(self, options_type: type[Options], **settings: Any) -> None:
+        """`settings` are further arguments of Ansible's class, such as supports_check_mode."""
+        self._has_begun_changes = False
+        super().__init__(records.build_argument_spec(options_type), **settings)
         AnsibleModule.current = self
+        # A stricter session umask would make new files unreadable for services.
+        os.umask(0o022)
+        self.options = records.load(options_type, self.params)
 
     @property
     def no_log(self) -> bool:
@@ -61,14 +74,24 @@ class AnsibleModule(basic.AnsibleModule):
     def no_log(self, _value: bool) -> None:
         """Ignore the controller's setting, which is false by default."""
 
-    def exit_json(self, **result: Any) -> None:
-        super().exit_json(**self._hide_secrets(result))
+    def begin_changes(self) -> None:
+        """Make a later failure report `changed`, because a failed step may have changed the host."""
+        self._has_begun_changes = not self.check_mode
 
-    def fail_json(self, msg: str, **result: Any) -> None:
+    def exit_json(self, result: object = None, /, **fields: object) -> NoReturn:
+        """Return the fields of the record `result`, and further `fields`."""
+        super().exit_json(**self._hide_secrets({**records.dump(result or {}), **records.dump(fields)}))
+        raise SystemExit
+
+    def fail_json(self, msg: object, result: object = None, **fields: object) -> NoReturn:
+        """Fail with a Finding or an exception that carries findings. The other arguments are as in exit_json()."""
+        data = {**records.dump(result or {}), **records.dump(fields), "msg": str(msg)}
+        data["changed"] = self._has_begun_changes or fields.get("changed", False)
         if sys.exc_info()[1]:
             # Ansible would add the traceback itself, after the masking.
-            result["exception"] = traceback.format_exc()
-        super().fail_json(**self._hide_secrets({**result, "msg": str(msg)}))
+            data["exception"] = traceback.format_exc()
+        super().fail_json(**self._hide_secrets(data))
+        raise SystemExit
 
     def _hide_secrets(self, result: dict[str, Any]) -> dict[str, Any]:
         # ansible-core 2.22 no longer masks results, only the controller's output.
@@ -94,8 +117,9 @@ def run_main(main: Callable[[], object]) -> None:
     except Exception as error:
         if AnsibleModule.current is None:
             raise
-        unexpected = (
-            f"[HOST_UNEXPECTED_ERROR] {type(error).__name__}: {error}. "
-            "For a traceback, rerun with ANSIBLE_DISPLAY_TRACEBACK=error"
+        unexpected = Finding(
+            "HOST_UNEXPECTED_ERROR",
+            f"{type(error).__name__}: {error}",
+            "For a traceback, rerun with ANSIBLE_DISPLAY_TRACEBACK=error",
         )
-        AnsibleModule.current.fail_json(str(error) if extract_error_code(error) else unexpected)
+        AnsibleModule.current.fail_json(error if error.args and isinstance(error.args[0], Finding) else unexpected)

@@ -73,7 +73,7 @@ class BackupJobRunner:
     def _wait_until_stopped(self, unit):
         """Wait while the unit is stopping, because it cannot be started until then."""
         deadline = time.monotonic() + STOP_TIMEOUT_SECONDS
-        while systemd.read_service_state(unit)["active"] == "deactivating" and time.monotonic() < deadline:
+        while systemd.read_unit_state(unit)["active"] == "deactivating" and time.monotonic() < deadline:
             time.sleep(0.2)
 
     def _read_job_result_file(self, operation):

@@ -98,7 +98,7 @@ def _list_fields(record_type: Any) -> dict[str, _Field]:
         owner = next(base for base in record_type.__mro__ if field.name in vars(base).get("__annotations__", ()))
         hint = _evaluate(field.type, owner.__init__.__globals__) if isinstance(field.type, str) else field.type
         has_factory = field.default_factory is not dataclasses.MISSING
-        found[field.name] = _Field(hint, field.default_factory() if has_factory else field.default)  # type: ignore[misc]
+        found[field.name] = _Field(hint, field.default_factory() if has_factory else field.default)  # type: ignore[operator]
     return found
 
 

@@ -172,7 +172,7 @@ class Process:
     def __exit__(self, *_: object) -> None:
         self._cleanup.close()
 
-    def _start_child(self) -> subprocess.Popen:
+    def _start_child(self) -> subprocess.Popen[bytes]:
         account = pwd.getpwnam(self._user) if self._user and os.geteuid() == 0 else None
         switch = [f"--reuid={account.pw_uid}", f"--regid={account.pw_gid}", "--clear-groups"] if account else []
         stdin, stdout, stderr, _log = self._files
@@ -182,7 +182,7 @@ class Process:
             command, stdin=stdin, stdout=stdout, stderr=stderr, cwd=self._directory, env=environment
         )
 
-    def _start_unit(self, stack: contextlib.ExitStack) -> subprocess.Popen:
+    def _start_unit(self, stack: contextlib.ExitStack) -> subprocess.Popen[bytes]:
         *streams, log = self._files
         stopper = stack.enter_context(
             subprocess.Popen(

@@ -1,5 +1,7 @@
 """The names of secret settings and variables, used to mask them in diffs, messages and logs."""
 
+from __future__ import annotations
+
 import re
 
 HIDDEN = "(hidden)"
@@ -22,13 +24,13 @@ _WORDS = (*REDIS, *SENTINEL, "AUTH", r"PASSWORD(?=\s+')")
 _IN_LOG = re.compile(rf"\b({'|'.join(_WORDS)})(\s+).*", re.IGNORECASE)
 
 
-def mask_setting(name, value):
+def mask_setting(name: str, value: str | None) -> str:
     """Return the value of a Redis or Sentinel setting for display, masked if it is secret."""
     if name in REDIS or name in SENTINEL:
         return HIDDEN
-    return value if value not in (None, "") else '""'
+    return value if value is not None and value != "" else '""'
 
 
-def mask_log_line(line):
+def mask_log_line(line: str) -> str:
     """Return a log line with possible secrets masked."""
     return _IN_LOG.sub(rf"\1\2{HIDDEN}", line)

@@ -1,15 +1,18 @@
 """Query and control systemd units with systemctl."""
 
+from __future__ import annotations
+
 import contextlib
 import math
 import os
 import re
 import subprocess
 import time
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import dataclass
 
-from . import fs, logs
+from . import fs, logs, wait
 from .claims import processes
-from .contract import UnitOfAnyKind, UnitState
 from .findings import Finding
 
 # Holds a timestamp file for each reloaded unit. A reboot clears it, and also restarts the units.
@@ -31,6 +34,23 @@ PROPERTIES = (
 )
 
 
+@dataclass(frozen=True)
+class UnitState:
+    # systemd's LoadState, ActiveState and UnitFileState.
+    load: str = "not-found"
+    active: str = "inactive"
+    enabled: str = ""
+    needs_daemon_reload: bool = False
+    pid: int = 0
+    # Unix times at which the main process started and the unit became active, or 0.
+    started: float = 0
+    activated: float = 0
+    # Automatic restarts since the last manual start.
+    restarts: int = 0
+    # A phrase that names the running executable or library that an upgrade replaced on disk, or "".
+    replaced: str = ""
+
+
 class Timeout(RuntimeError):
     """systemctl did not return in time. The job continues in systemd."""
 
@@ -39,7 +59,9 @@ class NotNotified(Timeout):
     """A server is running, but systemd will wait forever for it to report that it is ready."""
 
 
-def _call_systemctl(*words, seconds=QUERY_TIMEOUT_SECONDS, watch=None):
+def _call_systemctl(
+    *words: str, seconds: float | None = QUERY_TIMEOUT_SECONDS, watch: Callable[[], None] | None = None
+) -> subprocess.CompletedProcess[str]:
     """Run systemctl and return its result. `watch()` is called periodically, and may raise to stop waiting."""
     deadline = time.monotonic() + (math.inf if seconds is None else seconds)
     with subprocess.Popen(["systemctl", *words], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:
@@ -68,60 +90,40 @@ def require_notification(unit: str) -> None:
         raise NotNotified(
             Finding(
                 "UNIT_NOT_NOTIFIED",
-                f"{unit} is running as process {pid}, but does not notify systemd, so the unit stays "
-                "in the state activating. The server needs `supervised systemd` in its configuration file, no other value "
-                f"in ExecStart (see `systemctl cat {unit}`), and a build with systemd support. Correct that, make sure "
-                f"that its data is saved, run `systemctl restart {unit}` and rerun.",
+                f"{unit} is running as process {pid}, but does not notify systemd, so the unit stays in the state "
+                "activating. The server needs `supervised systemd` in its configuration file, no other value in "
+                f"ExecStart (see `systemctl cat {unit}`), and a build with systemd support",
+                f"Correct that, make sure that its data is saved, run `systemctl restart {unit}` and rerun.",
             )
         )
 
 
-def read_service_state(unit) -> UnitState:
-    """Return the state of a systemd service, such as whether it is active and enabled, and its PID."""
-    return read_service_states([unit])[unit]
+def read_unit_state(unit: str) -> UnitState:
+    return read_unit_states([unit])[unit]
 
 
-def read_service_states(units) -> dict[str, UnitState]:
-    """Return the state of several systemd services by name, with one call of systemctl."""
+def read_unit_states(units: Iterable[str]) -> dict[str, UnitState]:
+    """Return the state of several units by name, with one call of systemctl."""
     boot = time.time() - time.clock_gettime(time.CLOCK_MONOTONIC)
-    return {
-        unit: _parse_unit_state(properties, boot)
-        for unit, properties in _query_properties_after_daemon_reload(units).items()
-    }
+    found = _query_properties_after_daemon_reload(list(dict.fromkeys(units)))
+    return {unit: _parse_unit_state(properties, boot) for unit, properties in found.items()}
 
 
-def read_unit_states(names) -> dict[str, UnitOfAnyKind]:
-    """Return the state of systemd units of any type by name. `since` is the Unix time of activation, or 0."""
-    boot = time.time() - time.clock_gettime(time.CLOCK_MONOTONIC)
-    found: dict[str, UnitOfAnyKind] = {}
-    for name, properties in _query_properties_after_daemon_reload(names).items():
-        state, since = _parse_unit_state(properties, boot), int(properties.get("ActiveEnterTimestampMonotonic") or 0)
-        found[name] = {
-            "load": state["load"],
-            "active": state["active"],
-            "enabled": state["enabled"],
-            "reload": state["reload"],
-            "since": boot + since / 1e6 if since else 0,
-            "restarts": int(properties.get("NRestarts") or 0),
-        }
-    return found
-
-
-def _query_properties_after_daemon_reload(units):
+def _query_properties_after_daemon_reload(units: Sequence[str]) -> dict[str, dict[str, str]]:
     """Return {unit: {property: text}} from `systemctl show`, after waiting briefly for NeedDaemonReload to clear.
 
     Enabling any unit sets that flag on all units until the next daemon-reload (unit_file_state_outdated in systemd's
     src/core/unit.c). A parallel task on this machine may be between those two steps.
     """
-    deadline = time.monotonic() + DAEMON_RELOAD_SECONDS
-    while True:
-        found = _query_properties(list(dict.fromkeys(units)))
-        if time.monotonic() > deadline or all(each.get("NeedDaemonReload") != "yes" for each in found.values()):
-            return found
-        time.sleep(0.2)
+    return wait.until(
+        lambda: _query_properties(units),
+        DAEMON_RELOAD_SECONDS,
+        0.2,
+        lambda found: all(each.get("NeedDaemonReload") != "yes" for each in found.values()),
+    )
 
 
-def _query_properties(units):
+def _query_properties(units: Sequence[str]) -> dict[str, dict[str, str]]:
     if not units:
         return {}
     # systemctl prints one block per unit, in order, separated by blank lines.
@@ -132,30 +134,35 @@ def _query_properties(units):
     return {unit: {key: text for key, _sep, text in each} for unit, each in zip(units, lines)}
 
 
-def _parse_unit_state(properties, boot) -> UnitState:
-    started = int(properties.get("ExecMainStartTimestampMonotonic") or 0)
+def _parse_unit_state(properties: dict[str, str], boot: float) -> UnitState:
+    def get_time(name: str) -> float:
+        microseconds = int(properties.get(name) or 0)
+        return boot + microseconds / 1e6 if microseconds else 0
+
     pid = int(properties.get("MainPID") or 0)
-    return {
-        "load": properties.get("LoadState", "not-found"),
-        "active": properties.get("ActiveState", "inactive"),
-        "enabled": properties.get("UnitFileState", ""),
-        "reload": properties.get("NeedDaemonReload") == "yes",
-        "pid": pid,
-        "started": boot + started / 1e6 if started else 0,
-        "replaced": find_binary_replaced_since_process_start(pid),
-    }
+    return UnitState(
+        load=properties.get("LoadState", "not-found"),
+        active=properties.get("ActiveState", "inactive"),
+        enabled=properties.get("UnitFileState", ""),
+        needs_daemon_reload=properties.get("NeedDaemonReload") == "yes",
+        pid=pid,
+        started=get_time("ExecMainStartTimestampMonotonic"),
+        activated=get_time("ActiveEnterTimestampMonotonic"),
+        restarts=int(properties.get("NRestarts") or 0),
+        replaced=find_binary_replaced_since_process_start(pid),
+    )
 
 
-def find_binary_replaced_since_process_start(pid):
+def find_binary_replaced_since_process_start(pid: int) -> str:
     """Return "its program" or "its library NAME" if an upgrade has replaced that file of a process, otherwise ""."""
     try:
         owner = fs.stat(f"/proc/{pid}")
     except OSError:  # The process is starting or has exited.
         return ""
-    return "".join(processes.probe_processes((owner.st_uid, owner.st_gid), [pid], _list_replaced_binary))
+    return "".join(processes.probe_processes((owner.st_uid, owner.st_gid), [pid], _list_replaced_binary, str))
 
 
-def _list_replaced_binary(pid) -> list[str]:
+def _list_replaced_binary(pid: int) -> list[str]:
     if os.readlink(f"/proc/{pid}/exe").endswith(" (deleted)"):
         return ["its program"]
     with fs.open(f"/proc/{pid}/maps", encoding="utf-8", errors="replace") as file:
@@ -163,32 +170,34 @@ def _list_replaced_binary(pid) -> list[str]:
     return [f"its library {library[1]}"] if library else []
 
 
-def read_reload_time(unit) -> float:
+def read_reload_time(unit: str) -> float:
     """Return the Unix time at which Cistern last reloaded the unit, or 0."""
     path = os.path.join(RUNTIME_DIRECTORY, unit)
     return fs.stat(path).st_mtime if fs.exists(path) else 0
 
 
-def record_reload_time(unit, at):
+def record_reload_time(unit: str, at: float) -> None:
     """Record that the unit was reloaded at the Unix time `at`."""
     fs.makedirs(RUNTIME_DIRECTORY)
     path = os.path.join(RUNTIME_DIRECTORY, unit)
     fs.write_text(path, "", mtime=at)
 
 
-def read_open_files_limit(pid):
+def read_open_files_limit(pid: int) -> int:
     """Return a process's hard limit on open files."""
     with fs.open(f"/proc/{pid}/limits", encoding="utf-8") as limits:
         return int(next(line.split()[4] for line in limits if line.startswith("Max open files")))
 
 
-def read_journal_tail(unit):
+def read_journal_tail(unit: str) -> str:
     """Return the unit's last journal lines as one string."""
     command = ["journalctl", "--no-pager", "--output=cat", "--lines=15", f"--unit={unit}"]
     return logs.read_command_output(*command, seconds=QUERY_TIMEOUT_SECONDS).strip()
 
 
-def run_systemctl(operation, *units, seconds=JOB_TIMEOUT_SECONDS, notifies=False):
+def run_systemctl(
+    operation: str, *units: str, seconds: float | None = JOB_TIMEOUT_SECONDS, notifies: bool = False
+) -> None:
     """Run a systemctl command. Raises RuntimeError with the unit's last journal lines if it fails.
 
     After a failed start, the unit is stopped. Otherwise systemd would keep restarting it, possibly on another server's
@@ -197,7 +206,7 @@ def run_systemctl(operation, *units, seconds=JOB_TIMEOUT_SECONDS, notifies=False
     Raises Timeout after `seconds`. Use seconds=None (no timeout) only for a unit that sets TimeoutStartSec. With
     `notifies`, which is for Redis and Sentinel, raises NotNotified instead of waiting for a silent server.
     """
-    was_stopped = operation == "start" and read_service_state(units[0])["active"] in ("inactive", "failed")
+    was_stopped = operation == "start" and read_unit_state(units[0]).active in ("inactive", "failed")
     if operation in ("start", "restart"):
         # Clear the start rate limit (five failures in ten seconds), which outlasts the cause of the failures.
         _call_systemctl("reset-failed", *units)
@@ -211,3 +220,47 @@ def run_systemctl(operation, *units, seconds=JOB_TIMEOUT_SECONDS, notifies=False
     if was_stopped:
         _call_systemctl("stop", *units)
     raise RuntimeError(Finding("UNIT_SYSTEMCTL_FAILED", f"systemctl {operation} {' '.join(units)} failed: {message}"))
+
+
+# -- Start a systemd service and, if it fails, report the errors from its own log file, which the journal lacks.
+
+
+def start_or_restart_unit(
+    operation: str,
+    unit: str,
+    log: str = "",
+    user: str | None = None,
+    seconds: float | None = JOB_TIMEOUT_SECONDS,
+    notifies: bool = False,
+) -> None:
+    """Start or restart a systemd unit. `seconds` and `notifies` are as in run_systemctl().
+
+    On failure, raise RuntimeError with systemd's error and the lines that were added to `log`, with secrets masked.
+    If the service's configuration names the log, pass the service's `user` to read it with that user's permissions.
+    """
+    before = _get_log_size(log, user)
+    try:
+        run_systemctl(operation, unit, seconds=seconds, notifies=notifies)
+    except RuntimeError as error:
+        cause = Finding.from_error("UNIT_SYSTEMCTL_FAILED", error)
+        lines = [cause.text, *_read_new_log_lines(log, user, before)]
+        raise type(error)(Finding(cause.code, "\n".join(lines))) from error
+
+
+def _get_log_size(log: str, user: str | None) -> int:
+    try:
+        with fs.as_user(user):
+            return fs.stat(log).st_size
+    except (OSError, ValueError, fs.UnsafePath):
+        return 0
+
+
+def _read_new_log_lines(log: str, user: str | None, before: int) -> list[str]:
+    """Return the last lines that were appended to a log file after byte offset `before`.
+
+    A log that is smaller than that counts as rotated.
+    """
+    written = _get_log_size(log, user) - before
+    if written < 0:
+        written += before
+    return logs.extract_last_lines(logs.read_file_tail(log, min(written, 4096), user)) if written else []

@@ -1,14 +1,24 @@
 """Format metrics for the textfile collector of the node exporter."""
 
+from __future__ import annotations
+
 import sys
+from collections.abc import Iterable, Mapping
+from typing import NamedTuple
 
 from .findings import Finding
 
 
-def format_gauges(samples):
+class Sample(NamedTuple):
+    name: str
+    description: str
+    labels: Mapping[str, str]
+    value: float
+
+
+def format_gauges(samples: Iterable[Sample]) -> str:
     """Format samples as gauges in the Prometheus text format.
 
-    A sample is (name, help text, {label: value}, value).
     All samples of a metric must have the same label names. Raises ImportError if prometheus_client is missing.
     """
     # Jobs on unmonitored hosts load this file but do not have the library.

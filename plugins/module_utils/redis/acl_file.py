@@ -8,7 +8,7 @@ import hashlib
 import re
 import shlex
 
-from ..host import directories, fs
+from ..host import files, fs
 from ..host.errors import Refused
 from ..host.findings import Finding
 from . import commands, include, modes
@@ -45,7 +45,7 @@ def hash_password(password):
 
 def read_acl_file(path, user=None):
     """Return the text of an ACL file. Raises Unusable if the server, whose OS account is `user`, cannot read it."""
-    if reason := directories.explain_unreadable(path, user) if user else "":
+    if reason := files.explain_unreadable(path, user) if user else "":
         raise Unusable(
             Finding(
                 "ACL_FILE_PERMISSION_DENIED",

@@ -125,7 +125,7 @@ def inspect_sentinel(unit, path, password):
 
 def _read_pid(unit):
     """Return the process ID of a unit, or 0 if it is neither running nor enabled."""
-    state = systemd.read_service_state(unit)
+    state = systemd.read_unit_state(unit)
     if state["active"] == "active":
         return state["pid"]
     if state["enabled"] == "enabled":

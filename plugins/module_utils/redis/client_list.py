@@ -23,9 +23,9 @@ def _filter_by_port(connections, port):
     if all("laddr" in entry for entry in connections):
         return [entry for entry in connections if _parse_endpoint(entry["laddr"])[1] == port]
     # Imported here because only old servers need it.
-    from ..host.claims import ports
+    from ..host.claims import processes
 
-    peers = ports.list_connected_clients(port)
+    peers = processes.list_connected_clients(port)
     return [entry for entry in connections if _parse_endpoint(entry["addr"]) in peers]
 
 

@@ -17,7 +17,7 @@ import threading
 import time
 import typing
 
-from ..host import fs, libraries
+from ..host import fs, packages
 from ..host.endpoint import convert_to_connect_address
 from . import flavors, trust
 
@@ -71,16 +71,16 @@ def import_redis():
     `python3 -S`.
     """
     with _IMPORT_LOCK:
-        is_searched = libraries.PACKAGED in sys.path
+        is_searched = packages.PACKAGED in sys.path
         if not is_searched:
-            sys.path.append(libraries.PACKAGED)
+            sys.path.append(packages.PACKAGED)
         try:
             import redis.connection
         except Exception as error:  # A damaged installation can raise anything, including OSError.
             raise LibraryMissing(f"{LIBRARY_MISSING_MESSAGE} Import error: {error}.") from error
         finally:
             if not is_searched:
-                sys.path.remove(libraries.PACKAGED)
+                sys.path.remove(packages.PACKAGED)
     return redis
 
 

@@ -14,7 +14,7 @@ import shlex
 import time
 import typing
 
-from ..host import directories, fs, sandbox
+from ..host import files, fs, sandbox
 from . import client as redis_server
 from . import flavors, launcher, modules
 
@@ -159,7 +159,7 @@ def check_directory_handover(wanted: list, names: typing.Sequence[str] = ()) -> 
         for file in wanted
         if file["owner"] in flavors.FLAVORS and file.get("content") is None and not file.get("absent")
         if os.path.basename(file["path"]) not in flavors.FLAVORS
-        if (found := directories.list_foreign_files(file["path"], flavors.FLAVORS, patterns))
+        if (found := files.list_foreign_files(file["path"], flavors.FLAVORS, patterns))
     ]
 
 

@@ -4,7 +4,7 @@ import contextlib
 import glob
 import os
 
-from ..host import directories, fs
+from ..host import files, fs
 from ..host.findings import Finding
 from . import client, conf
 
@@ -88,7 +88,7 @@ def _read_included_file(path, user, parents):
     if path in parents or len(parents) >= MAX_DEPTH:
         raise Unreadable(Finding("REDIS_INCLUDE_CYCLE", f"{path} includes itself through {' and '.join(parents)}"))
     origin = f"{path} ({f'included by {parents[-1]}' if parents else 'include in redis_config'})"
-    if reason := directories.explain_unreadable(path, user) if user else "":
+    if reason := files.explain_unreadable(path, user) if user else "":
         raise Unreadable(
             Finding(
                 "REDIS_INCLUDE_PERMISSION_DENIED",

@@ -1,41 +1,68 @@
-"""Apply one step of a plan for systemd units and their files."""
+"""Observe, plan, validate, apply and verify the changes of auxiliary units."""
 
-import subprocess
-import time
+from __future__ import annotations
 
-from ..host import files, fs, systemd
-from . import readiness
-from .contract import COMMAND_TIMEOUT_SECONDS, Step
+import dataclasses
+from collections.abc import Callable
+from dataclasses import dataclass, field
 
-
-def apply_unit_step(step: Step):
-    """Apply one planned change to a systemd unit or file. Raises RuntimeError with a failed command's output."""
-    try:
-        _apply_step(step)
-    except (KeyError, subprocess.SubprocessError) as error:
-        raise RuntimeError(getattr(error, "stderr", "") or str(error)) from error
+from ..host import files, fs, lock, packages, safety
+from ..host.findings import Finding
+from ..host.steps import WriteFile, apply_steps, require_convergence
+from . import observe, validate
+from .plan import plan_unit_changes, summarize_steps
+from .spec import UnitsSpec
 
 
-def _apply_step(step: Step):
-    if step["do"] == "write":
-        files.write_managed_file(step["file"])
-    elif step["do"] == "keep":
-        fs.rename(step["path"], step["to"])
-    elif step["do"] == "remove":
-        fs.unlink(step["path"])
-    elif step["do"] == "users":
-        subprocess.run(
-            ["systemd-sysusers"], check=True, capture_output=True, text=True, timeout=COMMAND_TIMEOUT_SECONDS
-        )
-    elif step["do"] == "reload":
-        systemd.run_systemctl("daemon-reload")
-    elif step["do"] == "stop":
-        systemd.run_systemctl("disable", "--now", step["unit"])
-    elif step["do"] == "reload unit":
-        began = time.time()
-        systemd.run_systemctl("reload", step["unit"])
-        systemd.record_reload_time(step["unit"], began)
-    elif step["do"] == "wait":
-        readiness.wait_until_responding(step["unit"], step["for"])
-    else:
-        systemd.run_systemctl(step["do"], step["unit"])
+@dataclass(frozen=True)
+class UnitsResult:
+    """The result of the module systemd_units, which documents it."""
+
+    changed: bool = False
+    steps: list[str] = field(default_factory=list)
+    diff: list[files.Diff] = field(default_factory=list)
+    health: list[Finding] | None = None
+    refused: list[str] = field(default_factory=list)
+    missing: list[str] = field(default_factory=list)
+    versions_unknown_reason: str = ""
+
+
+def converge(spec: UnitsSpec, check_mode: bool, begin_changes: Callable[[], None]) -> UnitsResult:
+    """Bring the units to the desired state. Raises Refused before any change, or RuntimeError after one."""
+    missing = packages.find_missing_packages(spec.packages)
+    result = UnitsResult(
+        refused=[*map(str, observe.find_claim_conflicts(spec))],
+        missing=missing,
+        versions_unknown_reason=packages.explain_unknown_package_versions(missing),
+    )
+    is_unmanaged = spec.only_if_exists and not fs.exists(spec.only_if_exists)
+    if result.refused or is_unmanaged or (spec.requires_packages and missing):
+        return result
+    state = observe.observe_units(spec)
+    if check_mode or not plan_unit_changes(spec, state):
+        return _apply(spec, state, result, check_mode, begin_changes)
+    with lock.hold_machine_lock("units"):
+        return _apply(spec, observe.observe_units(spec), result, check_mode, begin_changes)
+
+
+def _apply(
+    spec: UnitsSpec, state: observe.UnitsState, result: UnitsResult, check_mode: bool, begin_changes: Callable[[], None]
+) -> UnitsResult:
+    steps = plan_unit_changes(spec, state)
+    safety.refuse_unconfirmed_risks(steps, spec, state)
+    health = observe.find_failed_units(spec)
+    validate.validate_files_before_install(validate.select_validation_commands(spec, steps), spec.files, check_mode)
+    if steps and not check_mode:
+        begin_changes()
+        apply_steps(steps, spec, (OSError, RuntimeError, KeyError))
+        # Skip each `check_command` during verification: newly loaded state may still await confirmation.
+        loaded = dataclasses.replace(spec, units=[dataclasses.replace(unit, check_command=[]) for unit in spec.units])
+        require_convergence(plan_unit_changes(loaded, observe.observe_units(loaded)))
+    public = [step.file for step in steps if isinstance(step, WriteFile) and step.file.secret_content is None]
+    return dataclasses.replace(
+        result,
+        changed=bool(steps),
+        steps=summarize_steps(steps),
+        diff=[files.build_file_diff(file, state.files[file.path]) for file in public],
+        health=health + observe.find_exposed_exporters(spec),
+    )

@@ -1,26 +1,84 @@
-"""Detect drift in systemd units, their files and their users."""
+"""Gather a host's facts and detect drift in its auxiliary units. The inspections of Redis and Citus extend this."""
 
-from ..host import facts, fs
-from ..host.claims import conflicts
-from ..host.claims import observe as claims
-from . import health
-from .observe import read_units_files_and_users
-from .options import parse_desired_state
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import Annotated
+
+from ..host import facts, fs, packages
+from ..host.claims.spec import Claims
+from ..host.facts import Facts
+from ..host.findings import Finding
+from ..host.records import OPAQUE
+from . import observe
 from .plan import plan_unit_changes
+from .spec import UnitsSpec
 
 
-def detect_unit_drift(params):
-    """Check whether systemd units, their files or their users differ from the desired state.
+@dataclass(frozen=True)
+class Drift:
+    """The result of inspecting one component."""
 
-    Return {differs, notes, health}. Resource conflicts and missing packages count as drift.
-    """
-    want, _secret = parse_desired_state(params)
-    if conflicts.find_host_resource_conflicts(
-        want["claims"], claims.inspect_required_host_resources(want["claims"])
-    ) or facts.find_missing_packages(want["packages"]):
-        return {"differs": True, "notes": []}
-    if want["only_if_exists"] and not fs.exists(want["only_if_exists"]):
-        return {"differs": False, "notes": []}
-    steps = plan_unit_changes(want, read_units_files_and_users(want))
-    problems = health.describe_failed_units(want) + health.describe_exposed_exporters(want)
-    return {"differs": bool(steps), "notes": [], "health": problems}
+    # Whether a run would change it. True also if the changes cannot be planned.
+    differs: bool
+    # Messages about differences that Cistern reports but does not change.
+    notes: list[str] = field(default_factory=list)
+    # None if the inspection ended before the health check.
+    health: list[Finding] | None = None
+
+
+@dataclass(frozen=True)
+class HostRequest:
+    """The options of the module observe, which documents them."""
+
+    packages: list[str] = field(default_factory=list)
+    files: list[str] = field(default_factory=list)
+    claims: Annotated[Claims, OPAQUE] | None = None
+    cache: UnitsSpec | None = None
+    backup: UnitsSpec | None = None
+    node_backup: UnitsSpec | None = None
+    pgbouncer: UnitsSpec | None = None
+    exporters: UnitsSpec | None = None
+    firewall: UnitsSpec | None = None
+
+
+@dataclass(frozen=True)
+class HostObservation:
+    """The result of the action observe. A component is None unless it was requested."""
+
+    facts: Facts
+    cache: Drift | None = None
+    backup: Drift | None = None
+    node_backup: Drift | None = None
+    pgbouncer: Drift | None = None
+    exporters: Drift | None = None
+    firewall: Drift | None = None
+    notes: list[str] = field(default_factory=list)
+    # The action adds these: the requested files that differ, and whether each component needs changes.
+    differing_files: list[str] = field(default_factory=list)
+    needs_changes: dict[str, bool] = field(default_factory=dict)
+
+
+def observe_host(request: HostRequest) -> HostObservation:
+    """Call this after any other inspection that forks, because it may leave a resolver thread running."""
+    return HostObservation(
+        cache=detect_unit_drift(request.cache),
+        backup=detect_unit_drift(request.backup),
+        node_backup=detect_unit_drift(request.node_backup),
+        pgbouncer=detect_unit_drift(request.pgbouncer),
+        exporters=detect_unit_drift(request.exporters),
+        firewall=detect_unit_drift(request.firewall),
+        facts=facts.gather_host_facts(request.packages, request.files, request.claims),
+    )
+
+
+def detect_unit_drift(spec: UnitsSpec | None) -> Drift | None:
+    """Compare units, their files and their users with `spec`. Conflicts and missing packages count as drift."""
+    if spec is None:
+        return None
+    if observe.find_claim_conflicts(spec) or packages.find_missing_packages(spec.packages):
+        return Drift(differs=True)
+    if spec.only_if_exists and not fs.exists(spec.only_if_exists):
+        return Drift(differs=False)
+    steps = plan_unit_changes(spec, observe.observe_units(spec))
+    return Drift(bool(steps), health=observe.find_failed_units(spec) + observe.find_exposed_exporters(spec))

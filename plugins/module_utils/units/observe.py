@@ -1,65 +1,112 @@
 """Observe systemd units, their files and their users."""
 
+from __future__ import annotations
+
+import http.client
 import itertools
 import os
 import pwd
 import subprocess
+import urllib.request
+from dataclasses import dataclass, field
 
-from ..host import files, fs, systemd
-from . import readiness
-from .contract import COMMAND_TIMEOUT_SECONDS, Have, Want
-from .plan import BACKUP_SUFFIX
+from ..host import exporters, files, fs, systemd
+from ..host.claims.conflicts import find_conflicts
+from ..host.claims.observe import observe_usage
+from ..host.files import FileState
+from ..host.findings import Finding, Severity
+from ..host.systemd import UnitState
+from .spec import BACKUP_SUFFIX, COMMAND_TIMEOUT_SECONDS, Unit, UnitsSpec
+
+JOURNAL_LINES = 3
 
 
-def read_units_files_and_users(want: Want) -> Have:
-    swept = [path for pattern in want["remove_unlisted"] for path in fs.glob(pattern) if BACKUP_SUFFIX not in path]
-    names = [unit["name"] for unit in want["units"]] + [os.path.basename(path) for path in swept]
-    paths = [file["path"] for file in want["files"]]
-    named = [path for unit in want["units"] for path in unit["files"] + unit["reloads"]]
+@dataclass(frozen=True)
+class UnitsState:
+    files: dict[str, FileState | None]
+    users: list[str]
+    units: dict[str, UnitState]
+    # The Unix time at which Cistern last reloaded each unit.
+    reload_times: dict[str, float] = field(default_factory=dict)
+    # Units that do not respond, although systemd reports them as active between crashes.
+    crash_looping: list[str] = field(default_factory=list)
+    # Units whose `check_command` fails.
+    failing_check: list[str] = field(default_factory=list)
+    # The existing paths that match `remove_unlisted`.
+    removable: list[str] = field(default_factory=list)
+    # {path: backup path} for unmanaged files that exist before the first run.
+    backup_paths: dict[str, str] = field(default_factory=dict)
+
+
+def observe_units(spec: UnitsSpec) -> UnitsState:
+    removable = [path for pattern in spec.remove_unlisted for path in fs.glob(pattern) if BACKUP_SUFFIX not in path]
+    paths = [file.path for file in spec.files]
+    named = [path for unit in spec.units for path in unit.files + unit.reloads]
     paths += [path for each in named for path in (fs.glob(each) if "*" in each else [each])]
-    is_ours = not want["ownership_marker"] or fs.exists(want["ownership_marker"])
-    # Read swept files only on the first run, when they may be unmanaged. Cache warming files are large.
-    found = files.read_file_states(list(dict.fromkeys(paths + ([] if is_ours else swept))))
-    intact = {unit["name"]: _passes_integrity_check(unit) for unit in want["units"]}
-    ready = {unit["name"]: unit["ready"] for unit in want["units"] if unit["ready"]}
-    return {
-        "files": found,
-        "users": [user for user in want["users"] if _has_user(user)],
-        "units": {
-            name: {
-                **state,
-                "reloaded": systemd.read_reload_time(name),
-                "intact": intact.get(name, True),
-                "ends": _is_crash_looping(state, ready.get(name)),
-            }
-            for name, state in systemd.read_unit_states(names).items()
-        },
-        "swept": swept,
-        "aside": {}
-        if is_ours
-        else {path: _choose_backup_path(path) for path, file in found.items() if _is_custom_file(path, file)},
-    }
+    is_ours = not spec.ownership_marker or fs.exists(spec.ownership_marker)
+    # Read removable files only on the first run, when they may be unmanaged. Cache warming files are large.
+    found = files.read_file_states(dict.fromkeys(paths + ([] if is_ours else removable)))
+    units = systemd.read_unit_states([unit.name for unit in spec.units] + [*map(os.path.basename, removable)])
+    unmanaged = [] if is_ours else [path for path, file in found.items() if _is_custom_file(path, file)]
+    return UnitsState(
+        files=found,
+        users=[user for user in spec.users if _has_user(user)],
+        units=units,
+        reload_times={name: systemd.read_reload_time(name) for name in units},
+        crash_looping=[
+            unit.name for unit in spec.units if units[unit.name].restarts and unit.ready and request_url(unit.ready)
+        ],
+        failing_check=[unit.name for unit in spec.units if not _passes_integrity_check(unit)],
+        removable=removable,
+        backup_paths={path: _choose_backup_path(path) for path in unmanaged},
+    )
 
 
-def _passes_integrity_check(unit):
-    if unit["absent"] or not unit["check_command"]:
+def find_claim_conflicts(spec: UnitsSpec) -> list[Finding]:
+    return find_conflicts(spec.claims, observe_usage(spec.claims)) if spec.claims else []
+
+
+def find_failed_units(spec: UnitsSpec) -> list[Finding]:
+    """Return a warning with the last journal lines for each failed unit, including the services that timers start."""
+    names = [unit.name for unit in spec.units if not unit.absent]
+    names += [name.removesuffix(".timer") + ".service" for name in names if name.endswith(".timer")]
+    failed = [name for name, state in systemd.read_unit_states(names).items() if state.active == "failed"]
+    journals = {name: " | ".join(systemd.read_journal_tail(name).splitlines()[-JOURNAL_LINES:]) for name in failed}
+    return [
+        Finding("UNIT_FAILED", f"{name} has failed; journal: {text}", severity=Severity.WARNING, values={"unit": name})
+        for name, text in journals.items()
+    ]
+
+
+def find_exposed_exporters(spec: UnitsSpec) -> list[Finding]:
+    return exporters.describe_unfiltered() if spec.checks_exporters else []
+
+
+def request_url(url: str) -> Exception | None:
+    """Send an HTTP request, ignoring any proxy in the environment. Return the error, or None if it succeeds."""
+    try:
+        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url, timeout=5) as response:
+            response.read()
+    except (OSError, http.client.HTTPException) as error:
+        return error
+    return None
+
+
+def _passes_integrity_check(unit: Unit) -> bool:
+    if unit.absent or not unit.check_command:
         return True
     try:
-        subprocess.run(unit["check_command"], capture_output=True, check=True, timeout=COMMAND_TIMEOUT_SECONDS)
+        subprocess.run(unit.check_command, capture_output=True, check=True, timeout=COMMAND_TIMEOUT_SECONDS)
     except subprocess.SubprocessError:
         return False
     return True
 
 
-def _is_crash_looping(state, address):
-    return bool(state["restarts"] and address and not readiness.is_responding(address))
+def _is_custom_file(path: str, file: FileState | None) -> bool:
+    return file is not None and file.text is not None and not files.is_unmodified_package_conffile(path, file.text)
 
 
-def _is_custom_file(path, file):
-    return bool(file) and file["kind"] == "file" and not files.is_unmodified_package_conffile(path, file["text"])
-
-
-def _choose_backup_path(path):
+def _choose_backup_path(path: str) -> str:
     """Return an unused backup path for a file."""
     names = itertools.chain(
         [path + BACKUP_SUFFIX], (f"{path}{BACKUP_SUFFIX}-{number}" for number in itertools.count(2))
@@ -67,7 +114,7 @@ def _choose_backup_path(path):
     return next(name for name in names if not fs.lexists(name))
 
 
-def _has_user(user):
+def _has_user(user: str) -> bool:
     try:
         return bool(pwd.getpwnam(user))
     except KeyError:

@@ -1,125 +1,104 @@
-"""Plan the steps that bring systemd units and their files to the desired state."""
+"""Plan the steps that bring systemd units and their files to the desired state. Does no I/O."""
+
+from __future__ import annotations
 
 import fnmatch
 import os
+from collections.abc import Iterator, Sequence
 
 from ..host import files
-from ..host.safety import HARMLESS
-from .contract import Have, Step, Unit, Want
-
-UNITS, USERS = "/etc/systemd/system/", "/etc/sysusers.d/"
-# Suffix for backups of unmanaged files that existed before the first run.
-BACKUP_SUFFIX = ".before-cistern"
-MAX_LISTED_WRITES = 4
-# This planner manages auxiliary services and generated files, never a Redis or PostgreSQL server or its data.
-STEP_HAZARDS = dict.fromkeys(
-    ("keep", "stop", "write", "remove", "users", "reload", "start", "restart", "reload unit", "wait", "enable"),
-    HARMLESS,
+from ..host.steps import EnableUnit, ReloadSystemd, RemoveFile, WriteFile
+from .observe import UnitsState
+from .spec import Unit, UnitsSpec
+from .steps import (
+    BackUpFile,
+    CreateUsers,
+    ReloadUnit,
+    RemoveUnlistedFile,
+    RestartUnit,
+    StartUnit,
+    StopUnit,
+    UnitsStep,
+    WaitUntilReady,
 )
 
+UNITS, USERS = "/etc/systemd/system/", "/etc/sysusers.d/"
+MAX_LISTED_WRITES = 4
 
-def plan_unit_changes(want: Want, have: Have) -> list[Step]:
-    """Return the ordered steps that bring systemd units, their files and their users to the desired state.
 
-    Each step has its type in "do".
-    """
-    obsolete = [path for path in have["swept"] if path not in {file["path"] for file in want["files"]}]
-    changed = [file for file in want["files"] if files.list_differences(file, have["files"][file["path"]])]
-    backup_paths = have["aside"]
-    unmanaged = [path for path in [file["path"] for file in changed] + obsolete if path in backup_paths]
+def plan_unit_changes(spec: UnitsSpec, state: UnitsState) -> list[UnitsStep]:
+    """Return the ordered steps that bring systemd units, their files and their users to the desired state."""
+    obsolete = [path for path in state.removable if path not in {file.path for file in spec.files}]
+    changed = [file for file in spec.files if files.list_differences(file, state.files[file.path])]
+    paths = [file.path for file in changed]
+    unmanaged = [path for path in paths + obsolete if path in state.backup_paths]
     # Back up all unmanaged files before writing any file, because one of those marks the first run as done.
-    steps: list[Step] = [{"do": "keep", "path": path, "to": backup_paths[path]} for path in unmanaged]
-    steps += [{"do": "stop", "unit": name} for name in _select_units_to_stop(want, have, obsolete)]
-    steps += [{"do": "write", "path": file["path"], "file": file} for file in changed]
-    steps += [{"do": "remove", "path": path} for path in obsolete if path not in unmanaged]
-    paths = [file["path"] for file in changed]
-    if [user for user in want["users"] if user not in have["users"]] or any(path.startswith(USERS) for path in paths):
-        steps.append({"do": "users"})
+    steps: list[UnitsStep] = [BackUpFile(path, state.backup_paths[path]) for path in unmanaged]
+    steps += map(StopUnit, _select_units_to_stop(spec, state, obsolete))
+    steps += [RemoveFile(file) if file.absent else WriteFile(file) for file in changed]
+    steps += [RemoveUnlistedFile(path) for path in obsolete if path not in unmanaged]
+    if {*spec.users} - {*state.users} or any(path.startswith(USERS) for path in paths):
+        steps.append(CreateUsers())
     paths += obsolete
-    if any(path.startswith(UNITS) for path in paths) or any(unit["reload"] for unit in have["units"].values()):
-        steps.append({"do": "reload"})
+    if any(path.startswith(UNITS) for path in paths) or any(unit.needs_daemon_reload for unit in state.units.values()):
+        steps.append(ReloadSystemd())
     # Removing a file counts as a change to its directory.
     paths += [os.path.dirname(path) for path in obsolete]
-    for unit in want["units"]:
-        if not unit["absent"]:
-            steps += _plan_steps_for_unit(unit, have, paths)
-    return steps
+    return steps + [step for unit in spec.units if not unit.absent for step in _plan_unit(unit, state, paths)]
 
 
-def _select_units_to_stop(want: Want, have: Have, obsolete):
+def _select_units_to_stop(spec: UnitsSpec, state: UnitsState, obsolete: list[str]) -> list[str]:
     """Return the units to stop. Timers come first, so that they cannot start their services again."""
-    names = [os.path.basename(path) for path in obsolete] + [unit["name"] for unit in want["units"] if unit["absent"]]
-    timers = [name for name in names if name.endswith(".timer") and _is_active_or_enabled(have, name)]
-    started = [name[: -len(".timer")] + ".service" for name in timers]
-    return list(
-        dict.fromkeys(timers + [name for name in names if name in started or _is_active_or_enabled(have, name)])
-    )
+    names = [os.path.basename(path) for path in obsolete] + [unit.name for unit in spec.units if unit.absent]
+    timers = [name for name in names if name.endswith(".timer") and _is_active_or_enabled(state, name)]
+    started = [name.removesuffix(".timer") + ".service" for name in timers]
+    others = [name for name in names if name in started or _is_active_or_enabled(state, name)]
+    return list(dict.fromkeys(timers + others))
 
 
-def _is_active_or_enabled(have: Have, name):
-    unit = have["units"].get(name)
-    return unit is not None and (unit["active"] not in ("inactive", "failed") or unit["enabled"] == "enabled")
+def _is_active_or_enabled(state: UnitsState, name: str) -> bool:
+    unit = state.units.get(name)
+    return unit is not None and (unit.active not in ("inactive", "failed") or unit.enabled == "enabled")
 
 
-def _plan_steps_for_unit(unit: Unit, have: Have, paths):
+def _plan_unit(unit: Unit, state: UnitsState, changed: list[str]) -> Iterator[UnitsStep]:
     """Yield the steps that start, restart, reload and enable a unit as needed."""
-    name, state, reloads = unit["name"], have["units"][unit["name"]], unit.get("reloads", [])
-    steps: list[Step] = []
+    found = state.units[unit.name]
+    loaded = max(found.activated, state.reload_times.get(unit.name, 0))
+    steps: list[UnitsStep] = []
     # Comparing mtimes also catches a run that was killed between writing a file and restarting the unit.
-    if state["active"] not in ("active", "activating"):
-        steps = [{"do": "start", "unit": name}]
-    elif _find_files_modified_since(unit["files"], have, state["since"]) or set(unit["files"]) & set(paths):
-        steps = [{"do": "restart", "unit": name}]
+    if found.active not in ("active", "activating"):
+        steps = [StartUnit(unit.name)]
+    elif _is_modified_since(unit.files, state, found.activated) or {*unit.files} & {*changed}:
+        steps = [RestartUnit(unit.name)]
     elif (
-        not state["intact"]
-        or _find_files_modified_since(reloads, have, max(state["since"], state.get("reloaded", 0)))
-        or set(reloads) & set(paths)
+        unit.name in state.failing_check
+        or _is_modified_since(unit.reloads, state, loaded)
+        or {*unit.reloads} & {*changed}
     ):
-        steps = [{"do": "reload unit", "unit": name}]
+        steps = [ReloadUnit(unit.name)]
     yield from steps
-    if (steps or state.get("ends")) and unit.get("ready"):
-        yield {"do": "wait", "unit": name, "for": unit["ready"]}
+    if (steps or unit.name in state.crash_looping) and unit.ready:
+        yield WaitUntilReady(unit.name, unit.ready)
     # Enable last, so that a unit that cannot start is not started at every boot.
-    if state["enabled"] != "enabled":
-        yield {"do": "enable", "unit": name}
+    if found.enabled != "enabled":
+        yield EnableUnit(unit.name)
 
 
-def _find_files_modified_since(paths, have: Have, since):
-    files = [(path, file["mtime"]) for path, file in have["files"].items() if file and file["mtime"] > since]
-    return [path for path, _mtime in files if any(fnmatch.fnmatchcase(path, pattern) for pattern in paths)]
+def _is_modified_since(patterns: list[str], state: UnitsState, since: float) -> bool:
+    modified = [path for path, file in state.files.items() if file and file.mtime > since]
+    return any(fnmatch.fnmatchcase(path, pattern) for path in modified for pattern in patterns)
 
 
-def summarize_steps(steps: list[Step]) -> list[str]:
-    """Return an operator message for each step. If many files in one directory are written, they share one message."""
-    directories: dict = {}
+def summarize_steps(steps: Sequence[UnitsStep]) -> list[str]:
+    """Return a message for each step. If many files in one directory are written, they share one message."""
+    directories: dict[str, list[UnitsStep]] = {}
     for step in steps:
-        if step["do"] == "write" and not step["file"].get("absent"):
-            directories.setdefault(os.path.dirname(step["path"]), []).append(step)
-    lines = []
-    for step in steps:
-        siblings = directories.get(os.path.dirname(step.get("path", "")), [])
-        if len(siblings) <= MAX_LISTED_WRITES or step not in siblings:
-            lines.append(describe_step(step))
-        elif step is siblings[0]:
-            lines.append(f"[FILE_WRITE] write {len(siblings)} files in {os.path.dirname(step['path'])}")
-    return lines
-
-
-def describe_step(step: Step) -> str:
-    """Describe a planned change to a systemd unit or file for the operator."""
-    messages = {
-        "stop": "[UNIT_STOP] stop and disable {unit}",
-        "keep": "[FILE_RENAME] rename {path} to {to}",
-        "write": "[FILE_WRITE] write {path}",
-        "remove": "[FILE_REMOVE] remove {path}",
-        "users": "[UNIT_CREATE_USERS] create the service users",
-        "reload": "[UNIT_DAEMON_RELOAD] run systemctl daemon-reload",
-        "enable": "[UNIT_ENABLE] enable {unit}",
-        "start": "[UNIT_START] start {unit}",
-        "restart": "[UNIT_RESTART] restart {unit}",
-        "reload unit": "[UNIT_RELOAD] reload {unit}",
-        "wait": "[UNIT_WAIT_READY] wait until {unit} responds",
-    }
-    if step["do"] == "write" and step["file"].get("absent"):
-        return f"[FILE_REMOVE] remove {step['path']}"
-    return messages[step["do"]].format(**step)
+        if isinstance(step, WriteFile) and not step.file.absent:
+            directories.setdefault(os.path.dirname(step.file.path), []).append(step)
+    lines = {id(step): str(step) for step in steps}
+    for directory, writes in directories.items():
+        if len(writes) > MAX_LISTED_WRITES:
+            lines |= dict.fromkeys(map(id, writes), "")
+            lines[id(writes[0])] = f"[{WriteFile.code}] write {len(writes)} files in {directory}"
+    return [line for line in lines.values() if line]

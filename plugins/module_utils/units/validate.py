@@ -1,53 +1,75 @@
 """Validate new configuration files with the program that reads them, before they replace the current files."""
 
+from __future__ import annotations
+
 import os
 import re
 import shutil
 import subprocess
+from collections.abc import Iterable, Sequence
 
 from ..host import fs
 from ..host.errors import Refused
+from ..host.files import File
 from ..host.findings import Finding
-from .contract import COMMAND_TIMEOUT_SECONDS, Step, Want
+from ..host.steps import EnableUnit, WriteFile
+from .spec import COMMAND_TIMEOUT_SECONDS, Check, UnitsSpec
+from .steps import (
+    BackUpFile,
+    ReloadUnit,
+    RemoveUnlistedFile,
+    RestartUnit,
+    StartUnit,
+    StopUnit,
+    UnitsStep,
+    WaitUntilReady,
+)
 
 # Placeholder in a check's command for the directory that contains the candidate files.
 ROOT = "{root}"
 
 
-def select_validation_commands(want: Want, steps: list[Step]):
+def select_validation_commands(spec: UnitsSpec, steps: Iterable[UnitsStep]) -> list[Check]:
     """Return the validation commands to run before the planned steps are applied.
 
-    A command is selected if the steps write one of the files that it checks, or act on a unit that reads one.
+    A command is selected if the steps change one of the files that it checks, or act on a unit that reads one.
     """
-    read_by = {unit["name"]: unit["files"] + unit["reloads"] for unit in want["units"]}
-    paths = [path for step in steps for path in [step.get("path", ""), *read_by.get(step.get("unit", ""), [])]]
-    return [check for check in want["checks"] if any(path.startswith(tuple(check["files"])) for path in paths)]
+    read_by = {unit.name: unit.files + unit.reloads for unit in spec.units}
+    paths = []
+    for step in steps:
+        if isinstance(step, WriteFile):
+            paths.append(step.file.path)
+        elif isinstance(step, (BackUpFile, RemoveUnlistedFile)):
+            paths.append(step.path)
+        elif isinstance(step, (StopUnit, StartUnit, RestartUnit, ReloadUnit, WaitUntilReady, EnableUnit)):
+            paths += read_by.get(step.unit, [])
+    return [check for check in spec.checks if any(path.startswith(tuple(check.files)) for path in paths)]
 
 
-def validate_files_before_install(checks, wanted, may_be_missing):
+def validate_files_before_install(checks: Iterable[Check], wanted: Sequence[File], may_be_missing: bool) -> None:
     """Run each validation command on temporary copies of the new files. Raises Refused if a command fails.
 
     The copies are staged under a private root directory.
     With `may_be_missing`, checks whose program is not installed are skipped.
     """
     for check in checks:
-        if may_be_missing and not shutil.which(check["command"][0]):
+        if may_be_missing and not shutil.which(check.command[0]):
             continue
         with fs.temporary_directory("cistern-candidate-") as root:
             for file in wanted:
-                if file["path"].startswith(tuple(check["files"])) and not file["absent"]:
-                    _write_temporary_copy(root + file["path"], file["content"])
-            _run_validation_command([word.replace(ROOT, root) for word in check["command"]], root)
+                if file.path.startswith(tuple(check.files)) and not file.absent:
+                    _write_temporary_copy(root + file.path, file.text)
+            _run_validation_command([word.replace(ROOT, root) for word in check.command], root)
 
 
-def _write_temporary_copy(path, content):
+def _write_temporary_copy(path: str, content: str | None) -> None:
     fs.makedirs(os.path.dirname(path) if content is not None else path)
     if content is not None:
         with fs.open(path, "w", encoding="utf-8") as file:
             file.write(content)
 
 
-def _run_validation_command(command, root):
+def _run_validation_command(command: list[str], root: str) -> None:
     try:
         process = subprocess.run(command, capture_output=True, text=True, check=False, timeout=COMMAND_TIMEOUT_SECONDS)
     except subprocess.TimeoutExpired as error:

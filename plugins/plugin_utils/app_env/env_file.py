@@ -9,7 +9,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ...module_utils.host.codes import add_context_to_message
 from ...module_utils.host.endpoint import is_loopback
 from ...module_utils.host.findings import Finding
-from ...module_utils.host.spelling import format_spelling_hint
+from ...module_utils.host.formatting import format_spelling_hint
 from ...module_utils.redis import modes
 from ...module_utils.redis.topology import get_monitor_name
 from ..common import role_files

@@ -4,7 +4,7 @@ from ansible.errors import AnsibleError
 
 from ...module_utils.host.codes import add_context_to_message
 from ...module_utils.host.endpoint import Endpoint
-from ...module_utils.host.spelling import format_spelling_hint
+from ...module_utils.host.formatting import format_spelling_hint
 from ..ansible_compat import format_source_location
 from ..common import role_files
 from ..common.hostvars import describe_template_error

@@ -4,7 +4,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ...module_utils.host.codes import add_context_to_message
 from ...module_utils.host.findings import Finding
-from ...module_utils.host.spelling import format_spelling_hint
+from ...module_utils.host.formatting import format_spelling_hint
 from ..redis import users as redis_users
 from . import dotenv
 from .inputs import InvalidVariables, format_variable_with_location, read_host_variable

@@ -1,6 +1,6 @@
 """Select the deployment and the instances for a cache operation."""
 
-from ...module_utils.host.spelling import format_spelling_hint
+from ...module_utils.host.formatting import format_spelling_hint
 from .policy import select_key_families_with_warming
 
 

@@ -4,7 +4,7 @@ The example application's tests import this module without Ansible.
 """
 
 from ...module_utils.cache.key_patterns import Pattern
-from ...module_utils.host.spelling import format_spelling_hint
+from ...module_utils.host.formatting import format_spelling_hint
 
 # Other roles may use these unprefixed names, so only an invalidation rejects them.
 REPLACED = {"event": "cache_event", "family": "cache_family", "flush": "cache_flush=true and cistern_confirm"}

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from ...module_utils.cache.key_patterns import Pattern, find_key_matching_both_patterns
 from ...module_utils.host.codes import add_context_to_message
-from ...module_utils.host.spelling import format_spelling_hint
+from ...module_utils.host.formatting import format_spelling_hint
 from ..app_env import dotenv
 from ..common import role_files, validation
 from ..common.validation import format_variable_with_location

@@ -4,7 +4,7 @@ import re
 
 from ...module_utils.cache.warm.commands import TYPES
 from ...module_utils.cache.warm.sources import parse_sql_parameters
-from ...module_utils.host.spelling import format_spelling_hint
+from ...module_utils.host.formatting import format_spelling_hint
 from ..common.validation import format_variable_with_location, parse_integer_or_default
 
 KEYS = {

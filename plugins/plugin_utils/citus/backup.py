@@ -4,7 +4,7 @@ import posixpath
 import re
 
 from ...module_utils.host.codes import add_context_to_message
-from ...module_utils.host.spelling import format_spelling_hint
+from ...module_utils.host.formatting import format_spelling_hint
 from ..common.calendar import is_systemd_calendar_expression
 from ..common.paths import SYSTEM_DIRECTORIES, normalize_path, validate_backup_path
 from ..common.validation import MIN_PASSWORD_LENGTH, format_variable_with_location, parse_integer_or_default

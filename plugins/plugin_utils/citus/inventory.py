@@ -9,7 +9,7 @@ import re
 from ...module_utils.citus.tables import validate as citus_tables
 from ...module_utils.host.codes import add_context_to_message
 from ...module_utils.host.endpoint import convert_to_connect_address, is_loopback, normalize_host_name
-from ...module_utils.host.spelling import format_spelling_hint, is_misspelling
+from ...module_utils.host.formatting import format_spelling_hint, is_misspelling
 from ..common import certificates, external_certificates
 from ..common import validation as variables
 from ..common.paths import normalize_path

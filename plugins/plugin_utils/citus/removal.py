@@ -1,6 +1,6 @@
 """Resolve cistern_target to Citus hosts. Pure."""
 
-from ...module_utils.host.spelling import format_spelling_hint
+from ...module_utils.host.formatting import format_spelling_hint
 
 
 def select_hosts(nodes, options, target):

@@ -19,7 +19,7 @@ from ...module_utils.host import safety
 from ...module_utils.host.codes import add_context_to_message
 from ...module_utils.host.errors import LosesData
 from ...module_utils.host.findings import Finding
-from ...module_utils.host.spelling import format_spelling_hint
+from ...module_utils.host.formatting import format_spelling_hint
 
 LATEST = "latest"
 PREVIOUS = "previous"

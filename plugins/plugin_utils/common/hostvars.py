@@ -13,7 +13,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ...module_utils.host.claims.conflicts import normalize_ip
 from ...module_utils.host.codes import add_context_to_message
 from ...module_utils.host.endpoint import normalize_host_name
-from ...module_utils.host.spelling import format_spelling_hint
+from ...module_utils.host.formatting import format_spelling_hint
 from .. import ansible_compat
 from . import role_files
 from .results import Results

@@ -10,7 +10,7 @@ import re
 
 from ...module_utils.host import secrets
 from ...module_utils.host.codes import add_context_to_message
-from ...module_utils.host.spelling import format_spelling_hint
+from ...module_utils.host.formatting import format_spelling_hint
 from .variable_names import REPLACED_CHOICES, REPLACED_KEYS, describe_unknown_variable
 
 MIN_PASSWORD_LENGTH = 16

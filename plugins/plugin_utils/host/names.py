@@ -15,7 +15,7 @@ import ipaddress
 
 from ...module_utils.host.claims.conflicts import WILDCARD_IP_VERSIONS, normalize_ip
 from ...module_utils.host.endpoint import is_loopback, normalize_host_name
-from ...module_utils.host.names import TIMED_OUT
+from ...module_utils.host.network import TIMED_OUT
 
 
 def find_dns_resolution_problems(targets, observed):

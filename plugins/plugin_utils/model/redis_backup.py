@@ -10,7 +10,7 @@ import time
 from ...module_utils.backup import shrink
 from ...module_utils.backup.redis import listing
 from ...module_utils.cache.key_patterns import Pattern
-from ...module_utils.host.spelling import format_spelling_hint
+from ...module_utils.host.formatting import format_spelling_hint
 from ...module_utils.redis.cluster import slots
 from ..cache import policy
 from ..redis import backup

@@ -14,7 +14,7 @@ from typing import NamedTuple
 from ...module_utils.host import secrets
 from ...module_utils.host.codes import add_default_error_code, extract_error_code
 from ...module_utils.host.findings import Finding
-from ...module_utils.host.spelling import format_spelling_hint, is_misspelling
+from ...module_utils.host.formatting import format_spelling_hint, is_misspelling
 from .acl import validate_rename_command_lines, validate_user_lines
 from .conf_syntax import convert_value_to_conf_lines, format_scalar, parse_size, quote_argument
 from .rules import find_conflicting_directives

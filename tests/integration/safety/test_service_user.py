@@ -10,7 +10,7 @@ from urllib.parse import quote
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import worker
 from ansible_collections.cistern.core.plugins.module_utils.doctor import application
-from ansible_collections.cistern.core.plugins.module_utils.host import unit_start
+from ansible_collections.cistern.core.plugins.module_utils.host import systemd
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file, client, data_files, include
 from local_deployment import Deployment
 from local_host import ModuleFailed
@@ -129,9 +129,9 @@ def test_does_not_report_a_file_of_root_as_the_log_of_a_failed_start(network, mo
         append(log, SECRET)
         raise RuntimeError("failed")
 
-    monkeypatch.setattr(unit_start.systemd, "run_systemctl", fail)
+    monkeypatch.setattr(systemd.systemd, "run_systemctl", fail)
     with pytest.raises(RuntimeError, match="^failed$"):
-        unit_start.start_or_restart_unit("start", "redis-server.service", str(log), ATTACKER.pw_name)
+        systemd.start_or_restart_unit("start", "redis-server.service", str(log), ATTACKER.pw_name)
 
 
 @pytest.mark.parametrize(("name", "is_refused"), [("e2scrub_all", True), ("dump.rdb", False), ("lost+found", False)])

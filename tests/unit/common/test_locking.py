@@ -4,7 +4,7 @@ import os
 import time
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host import lease
+from ansible_collections.cistern.core.plugins.module_utils.host import lock
 from ansible_collections.cistern.core.plugins.plugin_utils.common import locking
 
 DURATION = 60
@@ -21,9 +21,9 @@ def contend(tmp_path, monkeypatch):
         waits = []
         monkeypatch.setattr(time, "monotonic", lambda: sum(waits))
         monkeypatch.setattr(time, "sleep", lambda seconds: (waits.append(seconds), meanwhile()))
-        lease.acquire_lease(tmp_path, other, DURATION)
+        lock.acquire_lease(tmp_path, other, DURATION)
         result = locking.acquire_deployment_lock(
-            lambda replace: {"lease": lease.acquire_lease(tmp_path, ME, DURATION, replace)}, ME, print
+            lambda replace: {"lease": lock.acquire_lease(tmp_path, ME, DURATION, replace)}, ME, print
         )
         assert len([*tmp_path.glob("*.json")]) == 1
         return result.get("overlapped"), sum(waits)
@@ -47,17 +47,17 @@ def test_lock_abandoned_by_a_run_on_another_controller_expires(contend):
 
 
 def test_lock_is_refused_while_a_run_on_another_controller_keeps_renewing_it(contend, tmp_path):
-    assert contend(REMOTE, lambda: lease.acquire_lease(tmp_path, REMOTE, DURATION)) == (REMOTE, locking.POLL_SECONDS)
+    assert contend(REMOTE, lambda: lock.acquire_lease(tmp_path, REMOTE, DURATION)) == (REMOTE, locking.POLL_SECONDS)
 
 
 def test_run_that_waited_for_the_deployment_lock_is_refused_even_if_the_other_run_then_finishes(contend, tmp_path):
-    assert contend(REMOTE, lambda: os.unlink(lease.get_lease_path(tmp_path, REMOTE))) == (REMOTE, locking.POLL_SECONDS)
+    assert contend(REMOTE, lambda: os.unlink(lock.get_lease_path(tmp_path, REMOTE))) == (REMOTE, locking.POLL_SECONDS)
 
 
 @pytest.mark.parametrize("content", ["", "[]", "{}", '{"renewed": 1e18, "duration": 60}'])
 def test_corrupt_lock_file_is_replaced(tmp_path, content):
     (tmp_path / "other.json").write_text(content)
-    assert lease.acquire_lease(tmp_path, ME, DURATION)["holder"] == ME
+    assert lock.acquire_lease(tmp_path, ME, DURATION)["holder"] == ME
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,7 @@ import pwd
 import stat
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host import directories, files, fs
+from ansible_collections.cistern.core.plugins.module_utils.host import files, files, fs
 
 
 @pytest.fixture
@@ -103,11 +103,11 @@ def test_reports_directory_that_a_user_cannot_traverse(tmp_path):
     closed = tmp_path / "closed"
     closed.mkdir(mode=0o700)
     account = pwd.getpwuid(os.geteuid()).pw_name
-    assert directories.explain_inaccessible_parent(str(closed / "x" / "y"), account) == ""
-    message = directories.explain_inaccessible_parent(str(closed / "x" / "y"), "nobody")
+    assert files.explain_inaccessible_parent(str(closed / "x" / "y"), account) == ""
+    message = files.explain_inaccessible_parent(str(closed / "x" / "y"), "nobody")
     # The reported directory can be a parent of tmp_path.
     assert {"0700", account, "nobody"} <= {word.strip(",.()") for word in message.split()}
-    assert directories.explain_inaccessible_parent("/etc/nothing/there", "nobody-of-this-name") == ""
+    assert files.explain_inaccessible_parent("/etc/nothing/there", "nobody-of-this-name") == ""
 
 
 def test_interrupted_atomic_write_keeps_the_old_file(tmp_path):

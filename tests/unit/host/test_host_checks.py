@@ -7,7 +7,7 @@ variables that are located at hosts.yml:1.
 """
 
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import conflicts
-from ansible_collections.cistern.core.plugins.module_utils.host.names import TIMED_OUT
+from ansible_collections.cistern.core.plugins.module_utils.host.network import TIMED_OUT
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files

@@ -7,15 +7,8 @@ import sys
 import threading
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host import addresses, names
-from ansible_collections.cistern.core.plugins.module_utils.host.claims import (
-    at_boot,
-    conflicts,
-    ports,
-    postgresql,
-    processes,
-    unit_overrides,
-)
+from ansible_collections.cistern.core.plugins.module_utils.host import network, network
+from ansible_collections.cistern.core.plugins.module_utils.host.claims import units, conflicts, processes, postgresql, processes, units
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import observe as claims
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
 
@@ -35,7 +28,7 @@ def server(tmp_path):
 
 def test_listening_port_is_reported_with_its_process(server, tmp_path):
     process, port = server
-    [found] = ports.list_listening_sockets([port])
+    [found] = processes.list_listening_sockets([port])
     assert (found["port"], found["address"]) == (port, "127.0.0.1")
     assert found["process"]["pid"] == process.pid
     assert found["process"]["program"] == os.path.realpath(sys.executable)
@@ -47,16 +40,16 @@ def test_listening_port_is_reported_with_its_process(server, tmp_path):
 def test_free_port_has_no_listener():
     with socket.create_server(("127.0.0.1", 0)) as taken:
         free = taken.getsockname()[1]
-    assert ports.list_listening_sockets([free]) == []
+    assert processes.list_listening_sockets([free]) == []
 
 
 def test_lists_the_peers_connected_to_a_port():
     for family, address in ((socket.AF_INET, "127.0.0.1"), (socket.AF_INET6, "::1")):
         with socket.create_server((address, 0), family=family) as listening:
             port = listening.getsockname()[1]
-            assert ports.list_connected_clients(port) == set()
+            assert processes.list_connected_clients(port) == set()
             with socket.create_connection((address, port)) as client:
-                assert ports.list_connected_clients(port) == {client.getsockname()[:2]}
+                assert processes.list_connected_clients(port) == {client.getsockname()[:2]}
 
 
 def test_owner_of_a_listening_socket_is_reported_even_if_its_process_cannot_be_inspected(server, monkeypatch):
@@ -64,7 +57,7 @@ def test_owner_of_a_listening_socket_is_reported_even_if_its_process_cannot_be_i
         raise PermissionError
 
     monkeypatch.setattr(processes, "_find_open_sockets", refused)
-    [found] = ports.list_listening_sockets([server[1]])
+    [found] = processes.list_listening_sockets([server[1]])
     assert found["process"] is None and found["user"]
 
 
@@ -79,7 +72,7 @@ def test_process_on_a_port_is_found_even_if_root_is_denied_access_to_its_proc_en
         return look(pid, sockets)
 
     monkeypatch.setattr(processes, "_find_open_sockets", refused)
-    [found] = ports.list_listening_sockets([server[1]])
+    [found] = processes.list_listening_sockets([server[1]])
     assert found["process"]["pid"] == server[0].pid
 
 
@@ -121,14 +114,14 @@ def test_reads_the_unit_of_a_process_from_its_cgroup(text, unit, tmp_path, monke
     ],
 )
 def test_parses_addresses_from_proc_net_tcp(text, address):
-    assert ports.decode_proc_net_address(text) == address
+    assert processes.decode_proc_net_address(text) == address
 
 
 def test_finds_bind_addresses_that_are_not_assigned_to_the_machine():
     wanted = ["127.0.0.1", "203.0.113.11", "a.example.net", "0.0.0.0"]
-    assert addresses.find_unbindable_addresses(wanted) == ["203.0.113.11"]
+    assert network.find_unbindable_addresses(wanted) == ["203.0.113.11"]
     assert (
-        "127.0.0.1" not in addresses.list_local_addresses() and "203.0.113.11" not in addresses.list_local_addresses()
+        "127.0.0.1" not in network.list_local_addresses() and "203.0.113.11" not in network.list_local_addresses()
     )
 
 
@@ -145,15 +138,15 @@ def test_resolves_names_concurrently_with_a_timeout(monkeypatch, tmp_path):
 
     hosts = tmp_path / "hosts"
     hosts.write_text("127.0.1.1 A.Example.NET. a # none.example.net\n", encoding="utf-8")
-    monkeypatch.setattr(names, "HOSTS", str(hosts))
+    monkeypatch.setattr(network, "HOSTS", str(hosts))
     monkeypatch.setattr(socket, "getaddrinfo", slowly)
     finished = []
-    found = names.resolve_host_names(["a.example.net", "slow.example.net", "none.example.net"], seconds=1)
+    found = network.resolve_host_names(["a.example.net", "slow.example.net", "none.example.net"], seconds=1)
     assert finished == []
     released.set()
     assert found == {
         "a.example.net": {"addresses": ["fd00::1", "10.0.0.1"], "why": "", "in_hosts": True},
-        "slow.example.net": {"addresses": [], "why": names.TIMED_OUT, "in_hosts": False},
+        "slow.example.net": {"addresses": [], "why": network.TIMED_OUT, "in_hosts": False},
         "none.example.net": {"addresses": [], "why": "Name or service not known", "in_hosts": False},
     }
 
@@ -167,9 +160,9 @@ def test_endpoint_comparison_ignores_case_and_a_trailing_dot_in_the_host_name():
 def test_bind_name_that_resolves_to_no_local_address_is_unusable(monkeypatch):
     dns = {"here.net": ["203.0.113.9", "127.0.0.1"], "nat.net": ["203.0.113.9"], "gone.net": [], "slow.net": []}
     answers = {
-        name: {"addresses": each, "why": names.TIMED_OUT if name == "slow.net" else ""} for name, each in dns.items()
+        name: {"addresses": each, "why": network.TIMED_OUT if name == "slow.net" else ""} for name, each in dns.items()
     }
-    monkeypatch.setattr(names, "resolve_host_names", lambda _names: answers)
+    monkeypatch.setattr(network, "resolve_host_names", lambda _names: answers)
     binds = [{"addresses": [*dns, "127.0.0.1"]}]
     found = claims.inspect_required_host_resources(
         {"ours": [], "ports": [], "directories": [], "units": [], "binds": binds, "clusters": None, "names": []}
@@ -201,7 +194,7 @@ def test_detects_unmanaged_unit_file_that_replaces_the_packaged_one(tmp_path):
     # A unit file written by the collection.
     file.write_text("# Written by Cistern\n" + file.read_text(encoding="utf-8"), encoding="utf-8")
     assert claims.find_custom_unit_file("redis-server@a.service", [str(tmp_path)]) is None
-    assert unit_overrides.find_custom_unit_overrides("redis-server@a.service", [str(tmp_path)]) == {}
+    assert units.find_custom_unit_overrides("redis-server@a.service", [str(tmp_path)]) == {}
     file.unlink()
     # An enabled unit links to the packaged file, and a masked unit links to /dev/null.
     file.symlink_to("/dev/null")
@@ -218,23 +211,23 @@ def test_systemd_unit_overrides_are_read_in_systemd_order_of_precedence(tmp_path
         return str(path)
 
     unit = "redis-server@a.service"
-    assert unit_overrides.find_custom_unit_overrides(unit, directories) == {}
+    assert units.find_custom_unit_overrides(unit, directories) == {}
     write(f"etc/{unit}.d/limits.conf", "LimitNOFILE=5", "Restart=no", "# ExecStart=/x", "Environment=User=x")
-    assert unit_overrides.find_custom_unit_overrides(unit, directories) == {}
+    assert units.find_custom_unit_overrides(unit, directories) == {}
     second = write("etc/redis-server@.service.d/second.conf", "ExecStart=/y \\", "  --z 1")
     package = {"path": "", "value": ""}
-    found = unit_overrides.find_custom_unit_overrides(unit, directories)["ExecStart"]
+    found = units.find_custom_unit_overrides(unit, directories)["ExecStart"]
     assert found == [package, {"path": second, "value": "/y    --z 1"}]
     # An empty assignment in a later drop-in resets the list.
     other = write(f"run/{unit}.d/zz.conf", "ExecStart=", "ExecStart=/z", "[Unit]", "User=nobody")
     write("etc/redis-.service.d/user.conf", "User=bob", "User=eve")
-    found = unit_overrides.find_custom_unit_overrides(unit, directories)
+    found = units.find_custom_unit_overrides(unit, directories)
     assert found["ExecStart"] == [{"path": other, "value": "/z"}]
     assert [each["value"] for each in found["User"]] == ["eve"]
     # A drop-in with the same name in /etc hides the one in /run.
     write(f"etc/{unit}.d/zz.conf", "User=")
     (tmp_path / "etc/redis-server@.service.d/second.conf").unlink()
-    assert unit_overrides.find_custom_unit_overrides(unit, directories) == {}
+    assert units.find_custom_unit_overrides(unit, directories) == {}
 
 
 def test_custom_systemd_drop_in_is_reported_only_if_it_overrides_the_drop_in_of_the_role(tmp_path):
@@ -242,16 +235,16 @@ def test_custom_systemd_drop_in_is_reported_only_if_it_overrides_the_drop_in_of_
     directory.mkdir()
     for name in ("a.conf", "cistern.conf"):
         (directory / name).write_text(f"[Service]\nExecStart=\nExecStart=/{name}\n", encoding="utf-8")
-    assert unit_overrides.find_custom_unit_overrides("prometheus.service", [str(tmp_path)]) == {}
+    assert units.find_custom_unit_overrides("prometheus.service", [str(tmp_path)]) == {}
     (directory / "override.conf").write_text("[Service]\nExecStart=\nExecStart=/o\n", encoding="utf-8")
-    [found] = unit_overrides.find_custom_unit_overrides("prometheus.service", [str(tmp_path)])["ExecStart"]
+    [found] = units.find_custom_unit_overrides("prometheus.service", [str(tmp_path)])["ExecStart"]
     assert found == {"path": f"{directory}/override.conf", "value": "/o"}
 
 
 def test_custom_systemd_unit_file_is_reported_as_an_execstart_override(tmp_path):
     path = tmp_path / "redis-server.service"
     path.write_text("[Service]\nExecStart=/usr/bin/redis-server /etc/redis/redis.conf --hz 9\n", encoding="utf-8")
-    [found] = unit_overrides.find_custom_unit_overrides("redis-server.service", [str(tmp_path)])["ExecStart"]
+    [found] = units.find_custom_unit_overrides("redis-server.service", [str(tmp_path)])["ExecStart"]
     assert found["path"] == str(path)
 
 
@@ -324,7 +317,7 @@ def test_host_inspection_finds_the_port_and_directory_of_servers_enabled_at_boot
         (wants / name).write_text(f"[Service]\n{line}\n", encoding="utf-8")
     (tmp_path / "data").symlink_to("/srv/redis")
     claimed = [f"{tmp_path}/data"]
-    servers = at_boot.list_unmanaged_redis_units_enabled_at_boot(
+    servers = units.list_unmanaged_redis_units_enabled_at_boot(
         ["ours.service"], claimed, f"{tmp_path}/*.wants/*.service"
     )
     found = {each["unit"]: each for each in servers}

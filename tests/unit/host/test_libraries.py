@@ -3,18 +3,18 @@
 import sys
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host import libraries
+from ansible_collections.cistern.core.plugins.module_utils.host import packages
 from messages import Message
 
 
 @pytest.fixture
 def custom_python(monkeypatch):
-    monkeypatch.setattr(libraries, "PACKAGED", "/nowhere")
+    monkeypatch.setattr(packages, "PACKAGED", "/nowhere")
     monkeypatch.setattr(sys, "executable", "/opt/py/bin/python")
 
 
 def test_reports_library_missing_from_a_custom_python(custom_python):
-    [text] = libraries.check_python_libraries(["json", "nobody_has_this"], ["python3-nobody"])
+    [text] = packages.check_python_libraries(["json", "nobody_has_this"], ["python3-nobody"])
     assert text == Message(
         "HOST_PYTHON_LIBRARY_MISSING",
         "ansible_python_interpreter",
@@ -26,23 +26,23 @@ def test_reports_library_missing_from_a_custom_python(custom_python):
 
 
 def test_accepts_custom_python_that_has_the_library(custom_python):
-    assert libraries.check_python_libraries(["json"], ["python3-json"]) == []
+    assert packages.check_python_libraries(["json"], ["python3-json"]) == []
 
 
 def test_accepts_system_python_that_will_get_the_library_from_apt(monkeypatch, tmp_path):
     system = tmp_path / f"python{sys.version_info[0]}.{sys.version_info[1]}"
     system.touch()
-    monkeypatch.setattr(libraries, "SYSTEM", str(system))
-    monkeypatch.setattr(libraries, "PACKAGED", "/packaged")
+    monkeypatch.setattr(packages, "SYSTEM", str(system))
+    monkeypatch.setattr(packages, "PACKAGED", "/packaged")
     monkeypatch.setattr(sys, "path", [*sys.path, "/packaged"])
-    assert libraries.check_python_libraries(["nobody_has_this"], ["python3-nobody"]) == []
+    assert packages.check_python_libraries(["nobody_has_this"], ["python3-nobody"]) == []
     # Extensions built for another Python version cannot be imported.
-    monkeypatch.setattr(libraries, "SYSTEM", str(tmp_path / "python3.1"))
-    assert libraries.check_python_libraries(["nobody_has_this"], ["python3-nobody"]) != []
+    monkeypatch.setattr(packages, "SYSTEM", str(tmp_path / "python3.1"))
+    assert packages.check_python_libraries(["nobody_has_this"], ["python3-nobody"]) != []
 
 
 def test_apt_packages_for_missing_libraries_are_used_only_with_the_system_python(monkeypatch):
     packages = {"json": "python3-json", "no_such_library": "python3-missing"}
     for is_system, expected in ((True, ["python3-missing"]), (False, [])):
-        monkeypatch.setattr(libraries, "_is_system_python", lambda answer=is_system: answer)
-        assert libraries.find_missing_library_packages(packages) == expected
+        monkeypatch.setattr(packages, "_is_system_python", lambda answer=is_system: answer)
+        assert packages.find_missing_library_packages(packages) == expected

@@ -1,7 +1,7 @@
 """Which entries of CLIENT LIST count as clients, on old and new Redis versions."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host.claims import ports
+from ansible_collections.cistern.core.plugins.module_utils.host.claims import processes
 from ansible_collections.cistern.core.plugins.module_utils.redis import client_list
 
 OWN = "id=1 addr=10.0.0.1:5001 laddr=10.0.0.1:6379 name= flags=N user=default cmd=client|list"
@@ -62,7 +62,7 @@ def test_client_list_is_filtered_by_port_whether_or_not_redis_reports_laddr(monk
     """CLIENT LIST has no laddr before 6.2."""
     old = [" ".join(word for word in line.split() if word[:6] != "laddr=") for line in (WORKS, IDLE, CART)]
     monkeypatch.setattr(
-        ports, "list_connected_clients", lambda port: {6379: {("10.0.0.5", 5005), ("fd00::7", 5007)}}[port]
+        processes, "list_connected_clients", lambda port: {6379: {("10.0.0.5", 5005), ("fd00::7", 5007)}}[port]
     )
     for lines in ([WORKS, IDLE, CART], old):
         assert client_list.list_addresses_by_user(Server(lines), 6379) == {"default": ["10.0.0.5"], "cart": ["fd00::7"]}

@@ -4,7 +4,7 @@ import contextlib
 import glob
 import time
 
-from ...host import files, fs, systemd, unit_start
+from ...host import files, fs, systemd, systemd
 from ...host.codes import add_default_error_code
 from ...host.errors import Failed, Refused
 from ...host.findings import Finding
@@ -220,8 +220,8 @@ class Restore:
 
     def _start_server(self):
         log = f"/var/log/postgresql/postgresql-{self.node['version']}-{self.node['cluster']}.log"
-        if systemd.read_service_state(self.unit)["active"] != "active":
-            unit_start.start_or_restart_unit("start", self.unit, log)
+        if systemd.read_unit_state(self.unit)["active"] != "active":
+            systemd.start_or_restart_unit("start", self.unit, log)
         until = time.monotonic() + READY_SECONDS
         while True:
             try:

@@ -6,7 +6,7 @@ import signal
 import subprocess
 import time
 
-from ...host import certificate, files, fs, systemd, unit_start
+from ...host import certificate, files, fs, systemd, systemd
 from ...host.codes import strip_error_code
 from ...host.errors import ConfigRejected
 from ...host.findings import Finding
@@ -64,7 +64,7 @@ def apply_server_step(step: Step, want: Want, have: Have) -> None:
 def _has_outdated_sandbox(want: Want, have: Have) -> bool:
     """Whether Patroni's sandbox, which PostgreSQL inherits, differs from the one that Patroni would get now."""
     unit = want["patroni"]["unit"] if want["patroni"] else ""
-    started = systemd.read_service_state(unit)["started"]
+    started = systemd.read_unit_state(unit)["started"]
     return bool(have["blocked_paths"]) or files.is_any_modified_after([sandbox.format_drop_in_path(unit)], started)
 
 
@@ -91,7 +91,7 @@ def revert_settings(want: Want, have: Have) -> bool:
 
 
 def _start_and_wait_ready(action, want: Want, have: Have):
-    unit_start.start_or_restart_unit(action, format_unit_name(want), _get_log_path(want))
+    systemd.start_or_restart_unit(action, format_unit_name(want), _get_log_path(want))
     _wait_until_accepting_connections(want, have)
 
 

@@ -6,7 +6,7 @@ import contextlib
 import re
 import subprocess
 
-from ...host import certificate, directories, files, fs, libraries, systemd
+from ...host import certificate, files, files, fs, packages, systemd
 from ...host import facts as machine
 from ...host.claims import postgresql
 from .. import client, data_directory, membership, roles, sandbox
@@ -36,7 +36,7 @@ def read_server_state(want: Request) -> Have:
     configured = (
         data_directory.inspect_data_directory(clusters[0]["directory"] or want["data_dir"]) if clusters else None
     )
-    units = systemd.read_service_states(
+    units = systemd.read_unit_states(
         [format_unit_name(want), patroni.format_unit_name(want["version"], want["cluster"])]
     )
     unit, patroni_unit = units.values()
@@ -98,14 +98,14 @@ def _accepts_connections(want: Request, have: Have) -> bool:
 
 def find_host_problems(want: Request) -> list[str]:
     """Check that the OS user postgres can reach the data directory and Python has its libraries. Return the errors."""
-    text = directories.explain_inaccessible_parent(want["data_dir"], USER)
+    text = files.explain_inaccessible_parent(want["data_dir"], USER)
     found = (
         [f"[CITUS_DATA_DIR_INACCESSIBLE] citus_data_dir: {text}; grant access (chmod o+x), or set another path"]
         if text
         else []
     )
     packages = ["python3-psycopg2", "python3-cryptography"]
-    return found + libraries.check_python_libraries(["psycopg2", "cryptography"], packages)
+    return found + packages.check_python_libraries(["psycopg2", "cryptography"], packages)
 
 
 def connect_to_local_database(want: Request, have: Have, database="postgres"):

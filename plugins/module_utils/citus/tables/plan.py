@@ -7,7 +7,7 @@ from ...host.errors import Refused
 from ...host.findings import Finding
 from ...host.formatting import format_pg_size
 from ...host.safety import Effect, Hazard
-from ...host.spelling import find_closest_name
+from ...host.formatting import find_closest_name
 from ..client import strip_public_schema
 from . import keys, validate
 from .contract import Group, Have, Step, Table, Want

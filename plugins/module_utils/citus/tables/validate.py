@@ -1,7 +1,7 @@
 """Validate citus_tables, for both inventory validation and the citus_table module. Does no I/O."""
 
 from ...host.codes import extract_error_code, strip_error_code
-from ...host.spelling import format_spelling_hint
+from ...host.formatting import format_spelling_hint
 
 KEYS = ("type", "column", "colocate_with", "shard_count")
 TYPES = ("distributed", "reference", "local")

@@ -2,7 +2,7 @@
 
 import time
 
-from ...host import certificate, files, fs, kernel, systemd, unit_start
+from ...host import certificate, files, fs, kernel, systemd, systemd
 from ...host.codes import add_context_to_message, add_default_error_code, strip_error_code
 from ...host.errors import Failed
 from ...host.findings import Finding
@@ -218,7 +218,7 @@ def _reconnect_to_server(want: Want):
 
 
 def _run_unit(operation: str, unit: str, log: str, **options) -> None:
-    unit_start.start_or_restart_unit(operation, unit, log, redis_server.USER, notifies=True, **options)
+    systemd.start_or_restart_unit(operation, unit, log, redis_server.USER, notifies=True, **options)
 
 
 def _start_or_roll_back(want: Want, have: Have):
@@ -280,7 +280,7 @@ def _restart_unit(unit, pid, log, stop_seconds):
     except systemd.NotNotified:
         raise
     except systemd.Timeout as error:
-        if systemd.read_service_state(unit)["pid"] == pid:
+        if systemd.read_unit_state(unit)["pid"] == pid:
             raise systemd.Timeout(f"{describe_stuck_shutdown(unit, pid)}\n{strip_error_code(error)}") from error
         _run_unit("start", unit, log)
 

@@ -2,7 +2,7 @@
 
 import time
 
-from ...host import certificate, directories, files, kernel, systemd
+from ...host import certificate, files, files, kernel, systemd
 from ...host.errors import ConfigRejected, LosesData, Refused
 from ...host.findings import Finding
 from .. import acl_file, client_list, conf, data_files, flavors, include, modes, temporary_server, tls, topology
@@ -133,7 +133,7 @@ def _read_unit_state_after_shutdown(unit):
     During a shutdown, the server is neither running nor stopped.
     """
     until = time.monotonic() + SHUTDOWN_WAIT_SECONDS
-    while (state := systemd.read_service_state(unit))["active"] == "deactivating" and state["pid"]:
+    while (state := systemd.read_unit_state(unit))["active"] == "deactivating" and state["pid"]:
         if time.monotonic() > until:
             raise required_commands.Unmanageable(describe_stuck_shutdown(unit, state["pid"]))
         time.sleep(0.5)
@@ -189,7 +189,7 @@ def check_path_access(want: Want) -> list[str]:
     return data_files.check_directory_handover(want["files"], own) + [
         f"[FILE_DIRECTORY_INACCESSIBLE] {variable}: {text}; allow access (chmod o+x), or choose another path"
         for variable, path in found.items()
-        if path and (text := directories.explain_inaccessible_parent(path, redis_server.USER))
+        if path and (text := files.explain_inaccessible_parent(path, redis_server.USER))
     ]
 
 

@@ -32,7 +32,7 @@ def read_state_before_removal(want: Want) -> Have:
     """Return the server's unit, files and data, and the state of its primary."""
     _refuse_other_flavor(want["unit"])
     conf = _read_conf(want)
-    unit = systemd.read_service_state(want["unit"])
+    unit = systemd.read_unit_state(want["unit"])
     if want["deployment"] and unit["active"] == "active":
         _refuse_during_tls_migration(want["deployment"], conf)
     state = _query_local_instance_state(want) if want["data_dir"] and unit["active"] == "active" else None

@@ -3,7 +3,7 @@
 import re
 import time
 
-from ...host import certificate, files, fs, systemd, unit_start
+from ...host import certificate, files, fs, systemd, systemd
 from ...host.findings import Finding
 from .. import client as redis_server
 from .. import conf as redis_conf
@@ -166,7 +166,7 @@ def _start_or_roll_back(want: Want, have: Have, link: Link, previous):
     """Start the Sentinel. If that fails, roll back to `previous`, the earlier content of sentinel.conf or None."""
     kept = [path for path in _list_drop_ins(want) if fs.exists(path + PREVIOUS)]
     try:
-        unit_start.start_or_restart_unit("start", want["unit"], _get_log_path(want), redis_server.USER, notifies=True)
+        systemd.start_or_restart_unit("start", want["unit"], _get_log_path(want), redis_server.USER, notifies=True)
         link.client = _reconnect_to_sentinel(want)
     except systemd.NotNotified:  # The Sentinel is running.
         raise
@@ -187,7 +187,7 @@ def _restore_previous_files(want: Want, previous, drop_ins) -> str:
         for path in drop_ins:
             fs.rename(path + PREVIOUS, path)
         systemd.run_systemctl("daemon-reload")
-        unit_start.start_or_restart_unit(
+        systemd.start_or_restart_unit(
             "start", want["unit"], conf.get_log_file(previous), redis_server.USER, notifies=True
         )
     except (RuntimeError, OSError) as error:

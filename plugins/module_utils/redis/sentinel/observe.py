@@ -1,7 +1,7 @@
 """Observe the files, systemd unit, monitors and credentials of the local Sentinel. Read-only."""
 
 from ...host import certificate, files, fs, systemd
-from ...host import names as host_names
+from ...host import network as host_names
 from ...host.codes import strip_error_code
 from ...host.findings import Finding
 from .. import client as redis_server
@@ -31,7 +31,7 @@ def read_sentinel_state(want: Want, link: Link) -> Have:
     reported = conf.parse_config(text)
     have: Have = {
         "files": found,
-        "unit": systemd.read_service_state(want["unit"]),
+        "unit": systemd.read_unit_state(want["unit"]),
         "text": text,
         "ours": text is not None and redis_conf.HEADER_MARKER in text,
         "first": text is None or files.is_unmodified_package_conffile(path, text),

@@ -1,0 +1,54 @@
+"""The desired state of auxiliary systemd units, such as exporters and timers, with their files and users."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from typing import Annotated
+
+from ..host.claims.spec import Claims
+from ..host.files import File
+from ..host.records import OPAQUE, FilePath
+
+# Time limit for helper commands, such as validators.
+COMMAND_TIMEOUT_SECONDS = 300
+# Suffix for backups of unmanaged files that existed before the first run.
+BACKUP_SUFFIX = ".before-cistern"
+
+
+@dataclass(frozen=True)
+class Unit:
+    name: str
+    # Paths or globs whose change restarts the unit, and paths whose change reloads it.
+    files: list[str] = field(default_factory=list)
+    reloads: list[str] = field(default_factory=list)
+    # An HTTP URL that responds once the unit is ready.
+    ready: str = ""
+    # Verifies the unit's effect. If it fails, the unit is reloaded.
+    check_command: list[str] = field(default_factory=list)
+    absent: bool = False
+
+
+@dataclass(frozen=True)
+class Check:
+    """A command that validates the new files whose paths start with one of `files`."""
+
+    command: list[str]
+    files: list[str]
+
+
+@dataclass(frozen=True)
+class UnitsSpec:
+    """The options of the module systemd_units, which documents them."""
+
+    files: Sequence[File]
+    users: list[str] = field(default_factory=list)
+    units: list[Unit] = field(default_factory=list)
+    remove_unlisted: list[str] = field(default_factory=list)
+    only_if_exists: FilePath | None = None
+    ownership_marker: FilePath | None = None
+    checks: list[Check] = field(default_factory=list)
+    requires_packages: bool = False
+    checks_exporters: bool = False
+    packages: list[str] = field(default_factory=list)
+    claims: Annotated[Claims, OPAQUE] | None = None
