@@ -1,5 +1,6 @@
 """Render the files of systemd units on the controller and run the module of the same name."""
 
+from ..plugin_utils.ansible_compat import TaskData, Variables
 from ..plugin_utils.common.action import ReportingAction
 from ..plugin_utils.common.rendering import render_file_templates
 
@@ -7,6 +8,6 @@ from ..plugin_utils.common.rendering import render_file_templates
 class ActionModule(ReportingAction):
     """Renders the unit files and runs the systemd_units module. Options may also be nested in `service`."""
 
-    def execute(self, args, task_vars):
+    def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
         args = {**args.pop("service", {}), **args}
         return super().execute({**args, "files": render_file_templates(self, task_vars, args["files"])}, task_vars)

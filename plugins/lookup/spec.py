@@ -38,14 +38,15 @@ import importlib  # noqa: E402 - ansible-test requires the documentation first
 from ansible.plugins.lookup import LookupBase  # noqa: E402 - see above
 
 from ..module_utils.host import records  # noqa: E402 - see above
+from ..plugin_utils.ansible_compat import Unchecked, Variables  # noqa: E402 - see above
 from ..plugin_utils.common import hostvars  # noqa: E402 - see above
 
 
 class LookupModule(LookupBase):
-    def run(self, terms, variables=None, **kwargs):
+    def run(self, terms: list[str], variables: Unchecked = None, **kwargs: object) -> list[object]:
         return [self._derive_spec(term, variables) for term in terms]
 
-    def _derive_spec(self, term, variables):
+    def _derive_spec(self, term: str, variables: Variables) -> object:
         role, part = term.split(".")
         model = importlib.import_module(f"ansible_collections.cistern.core.plugins.plugin_utils.model.{role}")
         return records.dump(model.SPECS[part](hostvars.resolve_host_variables(self._templar, variables, role)))

@@ -92,7 +92,7 @@ def fetch_signing_key(source):
             raise Missing(
                 Finding(
                     "APT_KEY_INSECURE",
-                    f"the key {source['key_url']} would come from {url!r}, without HTTPS. "
+                    f"the key {source['key_url']} would come from {url!r}, without HTTPS",
                     f"Set another key or its fingerprints in {source.get('variable')}",
                 )
             )

@@ -72,8 +72,9 @@ def plan_switchover(want, have, candidate):
         raise Refused(
             Finding(
                 "CITUS_SHARD_MOVE_RUNNING",
-                "A switchover would abort the running shard move. Wait for the move to finish, "
-                "or cancel it with playbooks/citus_rebalance.yml -e citus_rebalance_stop=true",
+                "A switchover would abort the running shard move",
+                "Wait for the move to finish, or cancel it with playbooks/citus_rebalance.yml -e "
+                "citus_rebalance_stop=true",
             )
         )
     if not group.candidates or (candidate and candidate not in group.candidates):
@@ -102,8 +103,9 @@ def plan_standby_rebuild(want, have, _candidate):
         raise Refused(
             Finding(
                 "CITUS_REBUILD_UNSAFE",
-                f"citus_data_dir is a symbolic link on {want['host']}, and Patroni would delete the "
-                "link instead of the data. Set citus_data_dir to the link's target",
+                f"citus_data_dir is a symbolic link on {want['host']}, and Patroni would delete the link instead of "
+                "the data",
+                "Set citus_data_dir to the link's target",
             )
         )
     return [
@@ -114,15 +116,15 @@ def plan_standby_rebuild(want, have, _candidate):
 def _read_unpaused_group(want, have):
     if not have["patroni"]["is_running"]:
         raise Refused(
-            Finding("CITUS_PATRONI_NOT_RUNNING", f"Patroni is not running on {want['host']}. Run playbooks/citus.yml")
+            Finding("CITUS_PATRONI_NOT_RUNNING", f"Patroni is not running on {want['host']}", "Run playbooks/citus.yml")
         )
     group = api.read_group(want)
     if group.is_paused:
         raise Refused(
             Finding(
                 "CITUS_PATRONI_PAUSED",
-                "Patroni is paused for this node group. Run patronictl resume --group "
-                f"{want['patroni']['group']} first",
+                "Patroni is paused for this node group",
+                f"Run patronictl resume --group {want['patroni']['group']} first",
             )
         )
     return group

@@ -67,8 +67,8 @@ def inspect_host(params):
         raise Refused(
             Finding(
                 "ADOPT_SERVICE_UNSUPPORTED",
-                f"{unit} is not running. Set redis_instance for a redis-server@ unit. For "
-                "other installations, see docs/migrating.md",
+                f"{unit} is not running",
+                "Set redis_instance for a redis-server@ unit. For other installations, see docs/migrating.md",
             )
         )
     installed = packages.query_installed_packages(["redis-server", "redis-sentinel", "redis-tools"])

@@ -170,9 +170,10 @@ def run_password_rotation_phase(module, client):
         raise RuntimeError(
             Finding(
                 "ACL_DEFAULT_USER_MISMATCH",
-                f"The Redis user `default` is {'on' if is_on else 'off'} on the server, which "
-                "differs from redis_default_user. Put the previous passwords back in the inventory, run "
-                "playbooks/redis.yml to apply redis_default_user, then rotate the passwords",
+                f"The Redis user `default` is {'on' if is_on else 'off'} on the server, which differs from "
+                "redis_default_user",
+                "Put the previous passwords back in the inventory, run playbooks/redis.yml to apply "
+                "redis_default_user, then rotate the passwords",
             )
         )
     steps = plan_password_rotation_steps(client, module.params)

@@ -182,8 +182,8 @@ def list_or_restore_backups(module):
         raise Refused(
             Finding(
                 "RESTORE_NOT_TRANSFERRED",
-                f"backup {snapshot['id']} was not copied from {snapshot['stored_on']} to this "
-                "host, possibly because this host became the primary during the run; run playbooks/redis_restore.yml again",
+                f"backup {snapshot['id']} was not copied from {snapshot['stored_on']} to this host, possibly because "
+                "this host became the primary during the run; run playbooks/redis_restore.yml again",
             )
         )
     apply_restore_steps_and_exit(
@@ -217,8 +217,8 @@ def select_backup_from_all_hosts(params, selector, hosts):
         raise Refused(
             Finding(
                 "RESTORE_MEMBER_NOT_LISTED",
-                f"this run did not read the backup repository on {', '.join(missing)}, which "
-                "may contain a newer backup; include all hosts of the deployment in the run, or select a backup by its ID",
+                f"this run did not read the backup repository on {', '.join(missing)}, which may contain a newer "
+                "backup; include all hosts of the deployment in the run, or select a backup by its ID",
             )
         )
     snapshot = remove_path(listing.select_backup(listing.merge_backup_listings(params["listings"], me), selector))

@@ -1,12 +1,17 @@
 """Every use of Ansible's internals in the collection. Review this file for each new ansible-core release."""
 
+from __future__ import annotations
+
 import functools
 import os
-from collections.abc import Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
 from ansible import constants, release
 from ansible.errors import AnsibleError
+from ansible.parsing.dataloader import DataLoader
+from ansible.parsing.vault import VaultLib
+from ansible.plugins.action import ActionBase
 
 MINIMUM_VERSION = (2, 19)
 
@@ -16,16 +21,22 @@ if tuple(int(part) for part in release.__version__.split(".")[:2]) < MINIMUM_VER
         f"later, and this is {release.__version__}. Upgrade with: pip install --upgrade ansible-core"
     )
 
-from ansible._internal._datatag._tags import Origin  # noqa: E402 - missing in unsupported versions
-from ansible._internal._task import TaskContext  # noqa: E402 - see above
+from ansible._internal._task import TaskContext  # noqa: E402 - missing in unsupported versions
 from ansible._internal._templating._engine import TemplateMode  # noqa: E402 - see above
 from ansible.plugins.loader import filter_loader, test_loader  # noqa: E402 - see above
-from ansible.template import trust_as_template  # noqa: E402 - see above
+from ansible.template import Templar, trust_as_template  # noqa: E402 - see above
 from ansible.vars.plugins import get_vars_from_inventory_sources, get_vars_from_path  # noqa: E402 - see above
+
+try:
+    from ansible._internal._datatag._tags import Origin
+except ImportError:  # Messages then lack file names and line numbers.
+    Origin = None
 
 # Ansible's untyped data: a task's variables and arguments, and the result that an action returns.
 Variables = Mapping[str, Any]
 TaskData = dict[str, Any]
+# One variable before its type has been checked.
+Unchecked = Any
 
 __all__ = [
     "TaskVariableSource",
@@ -37,29 +48,38 @@ __all__ = [
 ]
 
 
-def preload_jinja_plugins():
+def preload_jinja_plugins() -> None:
     """Load Jinja's built-in filters and tests before Ansible forks, so that each worker need not load them again."""
     filter_loader.get("bool")
     test_loader.get("match")
 
 
-def get_vault(loader):
+def get_vault(loader: DataLoader) -> VaultLib:
     """Return the VaultLib of a DataLoader. Its `secrets` are the run's Vault passwords, and the first one encrypts."""
     return loader._vault
 
 
-def get_source_position(value):
+def _get_origin(value: object) -> Any:
+    """Return a value's origin tag, or None if it has none or if this release of Ansible stores origins differently."""
+    try:
+        tag = Origin.get_tag(value)
+        return tag if all(hasattr(tag, name) for name in ("path", "line_num", "col_num", "description")) else None
+    except (AttributeError, TypeError):
+        return None
+
+
+def get_source_position(value: object) -> tuple[str | None, int | None, int | None]:
     """Return (path, line, column) of a value's definition. Each is None if it is unknown."""
-    tag = Origin.get_tag(value)
+    tag = _get_origin(value)
     return (tag.path, tag.line_num, tag.col_num) if tag else (None, None, None)
 
 
-def format_source_location(*values):
+def format_source_location(*values: object) -> str:
     """Return where an Ansible value is defined, as "path:line", or "" if that is unknown.
 
     If several values are given, the first one with a known location is used.
     """
-    for tag in map(Origin.get_tag, values):
+    for tag in map(_get_origin, values):
         if tag and tag.path:
             path = os.path.relpath(tag.path)
             path = tag.path if path.startswith("..") else path
@@ -69,6 +89,22 @@ def format_source_location(*values):
     return ""
 
 
+def is_play_in_check_mode(action: ActionBase) -> bool:
+    """Whether the play has `check_mode: true`, regardless of the task's own setting."""
+    return bool(action._task.get_play().check_mode)
+
+
+def add_task_environment(action: ActionBase, variables: Mapping[str, str]) -> None:
+    """Set environment variables for the modules that an action runs from now on."""
+    current = action._task.environment or []
+    action._task.environment = [*(current if isinstance(current, list) else [current]), dict(variables)]
+
+
+def forget_remote_temporary_directory(action: ActionBase) -> None:
+    """Make the action's next module call create a new temporary directory on the host."""
+    action._connection._shell.tmpdir = None
+
+
 class TaskVariableSource:
     """Unevaluated variables of any host, as the running task would receive them on that host.
 
@@ -76,7 +112,7 @@ class TaskVariableSource:
     condition of a `meta` task), only the current host has them.
     """
 
-    def __init__(self, templar, task_vars):
+    def __init__(self, templar: Templar, task_vars: Variables) -> None:
         self.current, self._templar = task_vars, templar
         self._manager = task_vars["hostvars"]._variable_manager
         context = TaskContext.current(optional=True)
@@ -84,17 +120,17 @@ class TaskVariableSource:
         self._play = self._task.get_play() if self._task else None
 
     @property
-    def strategy(self):
+    def strategy(self) -> str:
         return self._play.strategy if self._play else ""
 
-    def list_play_pattern_hosts(self):
+    def list_play_pattern_hosts(self) -> list[str]:
         """Return the hosts that the play's pattern matches, regardless of --limit and serial."""
         if not self.current.get("ansible_limit") or not self._play:
             return self.current["ansible_play_hosts_all"]
         hosts = self._manager._inventory.get_hosts(self._play.hosts, ignore_limits=True, ignore_restrictions=True)
         return [host.name for host in hosts]
 
-    def get_task_variables(self, name):
+    def get_task_variables(self, name: str) -> Variables:
         if name == self.current["inventory_hostname"]:
             return self.current
         return self._manager.get_vars(
@@ -105,11 +141,11 @@ class TaskVariableSource:
             _hosts_all=self.current["ansible_play_hosts_all"],
         )
 
-    def get_inventory_variables(self, name):
+    def get_inventory_variables(self, name: str) -> Variables:
         """Return a host's unevaluated `hostvars`: inventory variables, facts, registers and extra variables."""
         return self.current["hostvars"].raw_get(name)
 
-    def iter_inventory_definitions(self, names):
+    def iter_inventory_definitions(self, names: Iterable[str]) -> Iterator[tuple[str, Variables]]:
         """Yield ("host NAME" or "group NAME", unevaluated variables) for these hosts and their groups.
 
         The sources are the inventory itself and the vars plugins, which read group_vars and host_vars next to the
@@ -128,18 +164,18 @@ class TaskVariableSource:
                 yield owner, get_vars_from_inventory_sources(loader, inventory._sources, [entity], "task")
                 yield from ((owner, get_vars_from_path(loader, path, [entity], "task")) for path in directories)
 
-    def get_registered_variables(self, name):
+    def get_registered_variables(self, name: str) -> Variables:
         """Return a host's registered task results and its set_fact variables."""
         return self._manager._nonpersistent_fact_cache.get(name, {})
 
-    def read_file(self, path):
+    def read_file(self, path: str) -> str:
         """Read a file on the controller as the `file` lookup does, including vault decryption. Raises AnsibleError."""
         variables = {"path": path, "ansible_search_path": self.current.get("ansible_search_path", [])}
         return self.create_template_evaluator(variables)(
             trust_as_template("{{ lookup('ansible.builtin.file', path) }}")
         )
 
-    def create_template_evaluator(self, variables):
+    def create_template_evaluator(self, variables: Variables) -> Callable[[object], Any]:
         """Return a function that evaluates the templates in a value and decrypts vault strings."""
         engine = self._templar.copy_with_new_env(available_variables=variables)._engine
         # Inside a lookup, Templar.template() would return lazy containers and defer errors.

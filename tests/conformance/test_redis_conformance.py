@@ -16,7 +16,7 @@ import subprocess
 
 import pytest
 import server_probe
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
+from messages import extract_error_code
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from config_generator import SPECIAL_STRINGS, Generator

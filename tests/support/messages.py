@@ -4,11 +4,29 @@ import contextlib
 import re
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import CODE, extract_error_code, strip_error_code
+from ansible_collections.cistern.core.plugins.module_utils.host import records
+from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
+
+CODE = re.compile(r"\[([A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+)\] ?")
+
+
+def format_message(message):
+    """Return the text of a string, Step, Finding or exception, or of a Finding in a module's result."""
+    return str(records.load(Finding, message) if isinstance(message, dict) else message)
+
+
+def extract_error_code(message):
+    """Return the code at the start of a message, or None."""
+    match = CODE.match(format_message(message))
+    return match[1] if match else None
+
+
+def strip_error_code(message):
+    return re.sub(f"^{CODE.pattern}", "", format_message(message))
 
 
 class Message:
-    """Compares equal to a string or exception that starts with `code` and contains all `values`.
+    """Compares equal to a message (see format_message) that starts with `code` and contains all `values`.
 
     Values are data: hosts, variables, paths, numbers. They match whole words in any order. The items of a nested
     list must appear in order, for example ["hz", 10, 20] for an old and a new value.
@@ -50,7 +68,8 @@ def extract_messages(output):
 
 def extract_codes(output):
     """Return the codes in a string, an exception or a list of messages, in order."""
-    return CODE.findall(str(output))
+    items = output if isinstance(output, (list, tuple)) else [output]
+    return [code for item in items for code in CODE.findall(format_message(item))]
 
 
 @contextlib.contextmanager

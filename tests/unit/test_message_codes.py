@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import (
+from messages import (
     CODE,
     add_context_to_message,
     add_default_error_code,

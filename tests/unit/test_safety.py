@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.describe import PHASES
 from ansible_collections.cistern.core.plugins.module_utils.host import safety
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
+from messages import extract_error_code
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData
 
 ROOT = Path(__file__).resolve().parents[2]

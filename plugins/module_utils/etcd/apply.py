@@ -139,8 +139,8 @@ def run_phase(want, phase, is_check_mode, before_change):
             raise RuntimeError(
                 Finding(
                     "ETCD_RESTART_UNSAFE",
-                    "etcd must restart to use the new CA, but would lose its quorum because another "
-                    "member is down. Restore the previous CA, repair or replace that member, and then change the CA",
+                    "etcd must restart to use the new CA, but would lose its quorum because another member is down",
+                    "Restore the previous CA, repair or replace that member, and then change the CA",
                 )
             )
         steps = []

@@ -141,7 +141,8 @@ def _read_link(directory: int, name: str, path: str) -> str | None:
             Finding(
                 "FILE_LINK_UNTRUSTED",
                 f"{path!r} is a symbolic link to {target!r} that belongs to "
-                f"{get_user_name(found.st_uid)}. Cistern follows only links that belong to root. If you created the link, "
+                f"{get_user_name(found.st_uid)}. Cistern follows only links that belong to root. "
+                "If you created the link, "
                 f"run `chown -h root {shlex.quote(path)}`. Otherwise remove it, and treat that user as compromised",
             )
         )
@@ -155,7 +156,7 @@ def _open_entry(entry: _Entry, flags: int, mode: int = 0o666, changes: bool = Fa
         found = os.fstat(descriptor)
         if modes.S_ISFIFO(found.st_mode):
             raise UnsafePath(
-                Finding("FILE_NOT_REGULAR", f"{entry.path!r} is a named pipe instead of a file. Remove it")
+                Finding("FILE_NOT_REGULAR", f"{entry.path!r} is a named pipe instead of a file", "Remove it")
             )
         _refuse_foreign_file(entry, descriptor, changes or flags & os.O_ACCMODE != os.O_RDONLY)
         if flags & os.O_TRUNC and found.st_size:

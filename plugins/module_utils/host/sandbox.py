@@ -242,7 +242,8 @@ class Process:
                 Finding(
                     "HOST_SANDBOX_FAILED",
                     f"{self._command[0]} did not run as {self._user} in a systemd sandbox, or failed "
-                    f"without output. See `journalctl -u {self._unit}`. The sandbox needs root, and a kernel that allows "
+                    f"without output. See `journalctl -u {self._unit}`. The sandbox needs root, and a kernel "
+                    "that allows "
                     f"user and mount namespaces. {log.strip()}",
                 )
             )

@@ -28,7 +28,8 @@ def format_gauges(samples: Iterable[Sample]) -> str:
         raise ImportError(
             Finding(
                 "HOST_PYTHON_LIBRARY_MISSING",
-                f"{sys.executable} cannot import prometheus_client. Install python3-prometheus-client.",
+                f"{sys.executable} cannot import prometheus_client",
+                "Install python3-prometheus-client.",
             )
         ) from error
 

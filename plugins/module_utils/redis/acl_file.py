@@ -59,8 +59,9 @@ def read_acl_file(path, user=None):
         raise Unusable(
             Finding(
                 "ACL_FILE_UNREADABLE",
-                f"{_format_acl_path_for_message(path)} cannot be read ({error.strerror}), so the "
-                f"server would not start. Create the file with a line for the user {USER}, or remove the aclfile directive",
+                f"{_format_acl_path_for_message(path)} cannot be read ({error.strerror}), so the server would not "
+                "start",
+                f"Create the file with a line for the user {USER}, or remove the aclfile directive",
             )
         ) from error
 
@@ -171,9 +172,9 @@ def validate_default_user_password(path, state, password):
         raise Unusable(
             Finding(
                 "ACL_FILE_PASSWORD_MISMATCH",
-                f"The password of the user {USER} in {_format_acl_path_for_message(path)} "
-                "differs from redis_password. Cistern can change that password only while Redis is running with this ACL "
-                "file. Add #<sha256 of redis_password> to that user's line, or set redis_password to the password in the "
+                f"The password of the user {USER} in {_format_acl_path_for_message(path)} differs from "
+                "redis_password. Cistern can change that password only while Redis is running with this ACL file",
+                "Add #<sha256 of redis_password> to that user's line, or set redis_password to the password in the "
                 "file",
             )
         )
@@ -200,9 +201,9 @@ def validate_no_users_lost(conf, users, path):
         raise Unusable(
             Finding(
                 "ACL_FILE_USERS_MISSING",
-                f"{_format_acl_path_for_message(path)} lacks the user{'s' * (len(lost) > 1)} "
-                f"{', '.join(lost)} defined in {conf}. Redis would load only the ACL file; copy the missing users from the "
-                "output of ACL LIST to the ACL file",
+                f"{_format_acl_path_for_message(path)} lacks the user{'s' * (len(lost) > 1)} {', '.join(lost)} "
+                f"defined in {conf}. Redis would load only the ACL file; copy the missing users from the output of "
+                "ACL LIST to the ACL file",
             )
         )
 
@@ -213,7 +214,11 @@ def validate_rules(wanted, version):
         if key.startswith(redis_users.KEY) and text.startswith(redis_users.REFUSED):
             name, problem = key[len(redis_users.KEY) :], re.sub("^.*ACL SETUSER modifier ", "", text)
             raise Unusable(
-                Finding("ACL_RULES_REJECTED", f"redis_users: Redis {version} rejects the rules of {name}: {problem}")
+                Finding(
+                    "ACL_RULES_REJECTED",
+                    f"Redis {version} rejects the rules of {name}: {problem}",
+                    subject="redis_users",
+                )
             )
 
 

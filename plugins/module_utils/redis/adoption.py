@@ -130,7 +130,7 @@ def _read_pid(unit):
         return state["pid"]
     if state["enabled"] == "enabled":
         raise Refused(
-            Finding("ADOPT_SERVER_STOPPED", f"{unit} is enabled but not running. Start it or disable it, and rerun")
+            Finding("ADOPT_SERVER_STOPPED", f"{unit} is enabled but not running", "Start it or disable it, and rerun")
         )
     return 0
 
@@ -145,8 +145,8 @@ def _read_as_server():
         raise Refused(
             Finding(
                 "ADOPT_FILE_UNREADABLE",
-                f"the user {redis_server.USER} cannot read {error.filename}, so the server could "
-                "not restart. Correct the configuration or the file's permissions, and rerun",
+                f"the user {redis_server.USER} cannot read {error.filename}, so the server could not restart",
+                "Correct the configuration or the file's permissions, and rerun",
             )
         ) from error
 
@@ -207,7 +207,7 @@ def _connect(unit, pid, path, text, passwords, sentinel):
     raise Refused(
         Finding(
             "ADOPT_LOGIN_FAILED",
-            f"cannot log in to {unit} as the user default with the password in {path}. Enable that "
-            f"user if it is disabled, and set {variable} to its password",
+            f"cannot log in to {unit} as the user default with the password in {path}",
+            f"Enable that user if it is disabled, and set {variable} to its password",
         )
     )

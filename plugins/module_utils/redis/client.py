@@ -200,7 +200,9 @@ def wait_until_loaded(client, seconds=3600):
         time.sleep(0.1)
     raise TimeoutError(
         Finding(
-            "REDIS_LOAD_TIMEOUT", f"The server is still loading its data after {seconds} s. Rerun when it has finished."
+            "REDIS_LOAD_TIMEOUT",
+            f"The server is still loading its data after {seconds} s",
+            "Rerun when it has finished.",
         )
     )
 

@@ -126,9 +126,9 @@ def _check_modules(directives: list[Directive], declared: str) -> list[str]:
             raise ModuleUndeclared(
                 Finding(
                     "REDIS_MODULE_UNDECLARED",
-                    f"the file loads the module {words[0]!r}, but the inventory does not declare "
-                    "that module with these arguments. Add its loadmodule line to redis_config, or run cistern.core.redis "
-                    "to remove the line",
+                    f"the file loads the module {words[0]!r}, but the inventory does not declare that module with "
+                    "these arguments",
+                    "Add its loadmodule line to redis_config, or run cistern.core.redis to remove the line",
                 )
             )
     return [words[0] for words in wanted]

@@ -32,15 +32,18 @@ def build_database_url(host, variables, inventory, cluster):
     choices = role_files.load_role_argument_spec("app_env")["app_env_database_sslmode"]["choices"]
     if mode not in choices:
         label = format_variable_with_location("app_env_database_sslmode", mode)
-        raise InvalidVariables(Finding("VAR_INVALID_CHOICE", f"{label}: must be {' or '.join(choices)}, not {mode!r}"))
+        raise InvalidVariables(
+            Finding("VAR_INVALID_CHOICE", f"must be {' or '.join(choices)}, not {mode!r}", subject=label)
+        )
     for node in cluster["nodes"]:
         if inventory.get_ssh_address_and_port(host) == inventory.get_ssh_address_and_port(node["host"]):
             raise InvalidVariables(
                 Finding(
                     "APP_ON_DATABASE_HOST",
-                    f"ansible_host of {host}: puts this application on the same machine as the "
-                    f"Citus node {node['host']}. PostgreSQL accepts connections from that machine only with the client "
-                    "certificate of a Citus node. Move the application to another machine",
+                    f"ansible_host of {host}: puts this application on the same machine as the Citus node "
+                    f"{node['host']}. PostgreSQL accepts connections from that machine only with the client "
+                    "certificate of a Citus node",
+                    "Move the application to another machine",
                 )
             )
     coordinator = cluster["coordinator"]

@@ -143,7 +143,8 @@ def _merge_env_settings(declared, broken, baseline, ttls):
         raise InvalidVariables(
             Finding(
                 "VAR_WRONG_TYPE",
-                f"{format_variable_with_location('app_env', declared)}: must be a mapping of keys and values",
+                "must be a mapping of keys and values",
+                subject=format_variable_with_location("app_env", declared),
             )
         )
     merged, messages = {**baseline, **declared}, []
@@ -201,7 +202,9 @@ def _select_deployment(name, deployments):
     if not name:
         raise InvalidVariables(
             Finding(
-                "VAR_MISSING", f"app_env_deployment: is required with several deployments; set it to one of {known}"
+                "VAR_MISSING",
+                f"is required with several deployments; set it to one of {known}",
+                subject="app_env_deployment",
             )
         )
     label, hint = (
@@ -211,7 +214,8 @@ def _select_deployment(name, deployments):
     raise InvalidVariables(
         Finding(
             "APP_DEPLOYMENT_UNKNOWN",
-            f"{label}: there is no deployment {name}{hint} The inventory has these deployments: {known}",
+            f"there is no deployment {name}{hint} The inventory has these deployments: {known}",
+            subject=label,
         )
     )
 
@@ -223,7 +227,8 @@ def _build_standalone_env_values(name, deployment, host, chosen, inventory):
         raise InvalidVariables(
             Finding(
                 "VAR_MISSING",
-                f"app_env_primary: is required because {name} has several standalone servers; set it to one of {hosts}",
+                f"is required because {name} has several standalone servers; set it to one of {hosts}",
+                subject="app_env_primary",
             )
         )
     node = _find_redis_node_by_host(name, nodes, chosen or nodes[0]["host"])
@@ -250,8 +255,8 @@ def _build_sentinel_env_values(name, deployment, _host, chosen, inventory):
         raise InvalidVariables(
             Finding(
                 "APP_PRIMARY_NOT_APPLICABLE",
-                f"{format_variable_with_location('app_env_primary', chosen)}: "
                 f"the application finds the primary of {name} through Sentinel; remove this variable",
+                subject=format_variable_with_location("app_env_primary", chosen),
             )
         )
     nodes, sentinels = deployment["nodes"], deployment["sentinels"]
@@ -283,8 +288,8 @@ def _build_cluster_env_values(name, deployment, _host, chosen, inventory):
         raise InvalidVariables(
             Finding(
                 "APP_PRIMARY_NOT_APPLICABLE",
-                f"{format_variable_with_location('app_env_primary', chosen)}: "
                 f"the application finds the primaries of {name} through the cluster nodes; remove this variable",
+                subject=format_variable_with_location("app_env_primary", chosen),
             )
         )
     nodes = deployment["nodes"]
@@ -314,7 +319,8 @@ def _find_redis_node_by_host(name, nodes, host):
     raise InvalidVariables(
         Finding(
             "APP_PRIMARY_UNKNOWN",
-            f"{label}: {host} is not in the deployment {name}; set it to one of {', '.join(hosts)}",
+            f"{host} is not in the deployment {name}; set it to one of {', '.join(hosts)}",
+            subject=label,
         )
     )
 
@@ -334,6 +340,7 @@ def _resolve_reachable_address(host, node, inventory):
     raise InvalidVariables(
         Finding(
             "APP_REDIS_LOOPBACK_ONLY",
-            f"{label}: has only loopback addresses, which {host} cannot reach; add {node['address']} to redis_bind",
+            f"has only loopback addresses, which {host} cannot reach; add {node['address']} to redis_bind",
+            subject=label,
         )
     )

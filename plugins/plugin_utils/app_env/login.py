@@ -26,8 +26,8 @@ def select_credentials(name, node, inventory, values):
         raise InvalidVariables(
             Finding(
                 "VAR_MISSING",
-                f"app_env_redis_user: is required because redis_default_user of {node['host']} is false; "
-                "set it to a user in redis_users",
+                f"is required because redis_default_user of {node['host']} is false; set it to a user in redis_users",
+                subject="app_env_redis_user",
             )
         )
     users = {
@@ -38,7 +38,7 @@ def select_credentials(name, node, inventory, values):
     if name not in users:
         hint = format_spelling_hint(name, users) or "; add the user there, or choose an existing user"
         raise InvalidVariables(
-            Finding("APP_REDIS_USER_UNKNOWN", f"{label}: {name} is not in redis_users of {node['host']}{hint}")
+            Finding("APP_REDIS_USER_UNKNOWN", f"{name} is not in redis_users of {node['host']}{hint}", subject=label)
         )
     secret = users[name].get("password")
     by_certificate = not secret
@@ -46,9 +46,9 @@ def select_credentials(name, node, inventory, values):
         raise InvalidVariables(
             Finding(
                 "APP_REDIS_USER_NO_CREDENTIALS",
-                f"{label}: {name} has no password, and the deployment does not accept "
-                "client certificates yet; run playbooks/redis.yml again to finish enabling them, or set a password for "
-                "the user",
+                f"{name} has no password, and the deployment does not accept client certificates yet; run "
+                "playbooks/redis.yml again to finish enabling them, or set a password for the user",
+                subject=label,
             )
         )
     problem = "" if by_certificate else dotenv.validate_value(secret)
@@ -66,16 +66,17 @@ def reject_admin_passwords(name, values, inventory, deployments):
             raise InvalidVariables(
                 Finding(
                     "APP_SENTINEL_PASSWORD_SHARED",
-                    f"{label}: the Sentinels use the redis_password of {deployment}, so the "
-                    ".env file would reveal that administrator password to the application; set a separate "
-                    "redis_sentinel_password",
+                    f"the Sentinels use the redis_password of {deployment}, so the .env file would reveal that "
+                    "administrator password to the application; set a separate redis_sentinel_password",
+                    subject=label,
                 )
             )
         if secret and secret == values["REDIS_PASSWORD"]:
             raise InvalidVariables(
                 Finding(
                     "ACL_ADMIN_PASSWORD_REUSED",
-                    f"{label}: the password of {name} is the redis_password of {deployment}, "
-                    "which grants all permissions; use a separate password",
+                    f"the password of {name} is the redis_password of {deployment}, which grants all permissions; use "
+                    "a separate password",
+                    subject=label,
                 )
             )

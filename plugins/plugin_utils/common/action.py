@@ -1,5 +1,7 @@
 """The base classes of the action plugins. They escape what a host returns, and print its steps, notes and report."""
 
+from __future__ import annotations
+
 import json
 import os
 import re
@@ -9,9 +11,9 @@ from ansible.plugins.action import ActionBase
 
 from ...module_utils.host import fs
 from ...module_utils.host.quoting import escape_unprintable
+from ..ansible_compat import TaskData, Unchecked, Variables
+from .results import list_reported_notes
 
-# The registers that contain a host's result of the observe module.
-OBSERVATIONS = ("__observed", "__redis_observed", "__redis_sentinel_observed", "__citus_observed")
 # Characters that control a terminal or change the direction of the text, apart from tabs and line ends.
 _CONTROL = re.compile("[\0-\x08\x0b-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069]")
 _JSON_ESCAPE = re.compile(r"\\(?:u[0-9a-fA-F]{4}|r(?!\\n)|[\\bf])")
@@ -20,7 +22,7 @@ _JSON_ESCAPE = re.compile(r"\\(?:u[0-9a-fA-F]{4}|r(?!\\n)|[\\bf])")
 def escape_module_output(text: str) -> str:
     r"""Return a module's JSON output with each control character replaced by visible text, such as \x1b."""
 
-    def escape(character, default):
+    def escape(character: str, default: str) -> str:
         return json.dumps(escape_unprintable(character))[1:-1] if _CONTROL.match(character) else default
 
     text = _JSON_ESCAPE.sub(lambda found: escape(json.loads(f'"{found[0]}"'), found[0]), text)
@@ -28,14 +30,7 @@ def escape_module_output(text: str) -> str:
     return _CONTROL.sub(lambda found: escape(found[0], ""), text.replace("\r\n", "\n"))
 
 
-def select_unreported_notices(notes, task_vars):
-    """Return the messages in `notes` that earlier tasks have not already shown for this host."""
-    parts = [part for name in OBSERVATIONS for part in task_vars.get(name, {}).values() if isinstance(part, dict)]
-    reported = {note for part in parts for note in part.get("notes", [])}
-    return [note for note in notes if note not in reported]
-
-
-def format_task_result_lines(host, result):
+def format_task_result_lines(host: str, result: Variables) -> list[str]:
     """Return the output lines for a module result: its changes, pending restarts, notes and report."""
     notes = [f"note: {note}" for note in result.get("notes", [])]
     lines = [f"  {host}: {line}" for line in [*result.get("steps", []), *result.get("pending", []), *notes]]
@@ -55,14 +50,14 @@ class Action(ActionBase):
     diffs unchanged. So control characters are escaped before Ansible parses the result.
     """
 
-    def run(self, tmp=None, task_vars=None):
+    def run(self, tmp: None = None, task_vars: Unchecked = None) -> TaskData:
         super().run(tmp, task_vars)
         return self.execute(dict(self._task.args), task_vars)
 
-    def execute(self, args, task_vars):
+    def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
         return self._execute_module(module_args=args, task_vars=task_vars)
 
-    def _low_level_execute_command(self, *args, **kwargs):
+    def _low_level_execute_command(self, *args: object, **kwargs: object) -> TaskData:
         result = super()._low_level_execute_command(*args, **kwargs)
         return {**result, **{name: escape_module_output(result[name]) for name in ("stdout", "stderr")}}
 
@@ -73,10 +68,11 @@ class ReportingAction(Action):
     Subclasses override execute().
     """
 
-    def run(self, tmp=None, task_vars=None):
+    def run(self, tmp: None = None, task_vars: Unchecked = None) -> TaskData:
         result = super().run(tmp, task_vars)
         if result.get("notes"):
-            result["notes"] = select_unreported_notices(result["notes"], task_vars)
+            reported = list_reported_notes(task_vars)
+            result["notes"] = [note for note in result["notes"] if note not in reported]
         callback = constants.DEFAULT_STDOUT_CALLBACK
         # Our callback prints the lines below the host's status. Lines would corrupt the output of a JSON callback.
         if callback != "cistern.core.steps" and "json" not in callback and not self._task.no_log:

@@ -12,6 +12,6 @@ _CALENDAR = re.compile(
 )
 
 
-def is_systemd_calendar_expression(text):
+def is_systemd_calendar_expression(text: str) -> bool:
     """Whether a string looks like an OnCalendar expression. systemd on the host makes the final check."""
     return bool(text) and text == text.strip() and bool(_CALENDAR.fullmatch(text))

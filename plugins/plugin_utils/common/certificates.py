@@ -7,83 +7,123 @@ The variables <role>_ca_certificate and <role>_ca_key replace `ca.crt` and `ca.k
 applies. The parameters `certificate` and `key` are their values, or "".
 """
 
+from __future__ import annotations
+
+import dataclasses
 import ipaddress
 import pathlib
-import shlex
 import time
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, NamedTuple
 
 from ...module_utils.host.certificate import CA_MISSING, OTHER_CA, UNTRUSTED
-from ...module_utils.host.codes import insert_after_error_code
+from ...module_utils.host.findings import Finding, Severity
+from ..ansible_compat import Unchecked
+
+if TYPE_CHECKING:
+    from cryptography import x509
 
 # Runs warn this many days before a CA expires.
 CA_EXPIRY_WARNING_DAYS = 90
 # Ansible parses every file in an inventory directory, except for names that start with a dot.
-DEFAULT_PARENT, PREVIOUS_PARENT = ".cistern-pki", "pki"
+DEFAULT_PARENT = ".cistern-pki"
 VAULT_HEADER = b"$ANSIBLE_VAULT"
 
 
-def get_default_ca_dir(inventory_dir, *names):
-    """Return the default CA directory, such as <inventory_dir>/.cistern-pki/citus.
+@dataclass(frozen=True)
+class Authority:
+    """The variables <role>_ca_dir, _ca_certificate, _ca_key and _ca_passphrase. The last two are secret."""
 
-    `names` are the subdirectories: ("citus",) or ("redis", deployment name). Earlier releases used pki/ instead of
-    .cistern-pki/. If that older directory contains files, it is returned instead.
-    """
-    previous, current = (
-        pathlib.Path(str(inventory_dir), parent, *map(str, names)) for parent in (PREVIOUS_PARENT, DEFAULT_PARENT)
-    )
-    return str(previous if any(previous.glob("*")) else current)
+    dir: str
+    certificate: str = ""
+    key: str = ""
+    passphrase: str = ""
 
 
-def read_ca_settings(variables, role):
-    """Return a role's CA settings from a host's variables, as {dir, certificate, key, passphrase}.
+class _DecodedCA(NamedTuple):
+    subject: str
+    issuer: str
+    not_before: int
+    not_after: int
 
-    The result contains secrets. `role` is "redis" or "citus".
-    """
-    return {name: variables[f"{role}_ca_{name}"] for name in ("dir", "certificate", "key", "passphrase")}
+
+def get_default_ca_dir(inventory_dir: str, *names: str) -> str:
+    """Return the default CA directory. `names` are its subdirectories: "citus", or "redis" and a deployment's name."""
+    return str(pathlib.Path(str(inventory_dir), DEFAULT_PARENT, *map(str, names)))
 
 
-def check_controller_has_ca(directory, variable, reports, host_copy, certificate=""):
-    """Check that the controller has the CA that signed the hosts' certificates, and return (errors, warnings).
+def _prefix(words: str, error: Finding) -> Finding:
+    return dataclasses.replace(error, problem=f"{words} {error.problem}")
+
+
+def check_controller_has_ca(
+    directory: str,
+    variable: str,
+    reports: Sequence[tuple[str, Finding | None]],
+    uninspected: Iterable[str],
+    host_copy: str,
+    certificate: str = "",
+) -> list[Finding]:
+    """Check that the controller has the CA that signed the hosts' certificates.
 
     A lost CA is an error. If no CA exists yet, a warning states that provisioning will create one.
 
     * directory: the CA directory on the controller.
     * variable: the name of the variable that sets `directory`, for messages.
-    * reports: [(host, why it needs a new certificate)]. The reason is None if the host was not inspected.
+    * reports: (host, why it needs a new certificate, or None) for the inspected hosts.
+    * uninspected: the other hosts.
     * host_copy: the path of ca.crt on the hosts, for messages.
     * certificate: the CA certificate as PEM, if the inventory provides it in a variable.
     """
     holders = ", ".join(dict.fromkeys(host for host, reason in reports if reason in (CA_MISSING, UNTRUSTED)))
-    unchecked = ", ".join(dict.fromkeys(host for host, reason in reports if reason is None))
+    unchecked = ", ".join(dict.fromkeys(uninspected))
     if holders and certificate:
         return [
-            f"[TLS_CA_LOST] {variable.replace('_dir', '_certificate')}: is not the CA that signed the certificates of "
-            f"{holders}, so clients and peers would be locked out. Set the variable to the certificate of the signing "
-            f"CA; these hosts have a copy in {host_copy}. To replace the CA, keep the previous one in "
-            f"{directory}/trusted (docs/certificate-authority.md)"
-        ], []
+            Finding(
+                "TLS_CA_LOST",
+                f"is not the CA that signed the certificates of {holders}, so clients and peers would be locked out",
+                f"Set the variable to the certificate of the signing CA; these hosts have a copy in {host_copy}. To "
+                f"replace the CA, keep the previous one in {directory}/trusted (docs/certificate-authority.md)",
+                subject=variable.replace("_dir", "_certificate"),
+            )
+        ]
     if holders:
         return [
-            f"[TLS_CA_LOST] {variable}: {directory} does not contain the CA that signed the certificates of "
-            f"{holders}. A different CA would lock out clients and peers. Restore the directory. If the key is lost, "
-            f"copy {host_copy} from a host into the directory and replace the CA (docs/certificate-authority.md)"
-        ], []
-    if certificate or pathlib.Path(directory, "ca.crt").is_file() or all(reason is None for _host, reason in reports):
-        return [], []
+            Finding(
+                "TLS_CA_LOST",
+                f"{directory} does not contain the CA that signed the certificates of {holders}. A different CA would "
+                "lock out clients and peers",
+                f"Restore the directory. If the key is lost, copy {host_copy} from a host into the directory and "
+                "replace the CA (docs/certificate-authority.md)",
+                subject=variable,
+            )
+        ]
+    if certificate or pathlib.Path(directory, "ca.crt").is_file() or not reports:
+        return []
     if unchecked:
         return [
-            f"[TLS_CA_HOSTS_UNCHECKED] {variable}: {directory} contains no CA, and this run did not check {unchecked} "
-            "for existing certificates. Restore the directory, or create a new CA by running the playbook once on all "
-            "hosts, without --limit or serial"
-        ], []
-    return [], [
-        f"[TLS_CA_NEW] {variable}: provisioning creates a new CA in {directory}. Back up this directory: later "
-        "runs need "
-        "it, and git ignores ca.key. A temporary checkout (CI, AWX) loses the CA; see docs/certificate-authority.md"
+            Finding(
+                "TLS_CA_HOSTS_UNCHECKED",
+                f"{directory} contains no CA, and this run did not check {unchecked} for existing certificates",
+                "Restore the directory, or create a new CA by running the playbook once on all hosts, without "
+                "--limit or serial",
+                subject=variable,
+            )
+        ]
+    return [
+        Finding(
+            "TLS_CA_NEW",
+            f"provisioning creates a new CA in {directory}",
+            "Back up this directory: later runs need it, and git ignores ca.key. A temporary checkout (CI, AWX) "
+            "loses the CA; see docs/certificate-authority.md",
+            subject=variable,
+            severity=Severity.WARNING,
+        )
     ]
 
 
-def format_subject_alternative_name(address):
+def format_subject_alternative_name(address: str) -> str:
     """Return an IP address or host name as a subject alternative name: "IP:..." or "DNS:..."."""
     try:
         return f"IP:{ipaddress.ip_address(address)}"
@@ -91,12 +131,12 @@ def format_subject_alternative_name(address):
         return f"DNS:{address}"
 
 
-def read_text_file(path):
+def read_text_file(path: pathlib.Path) -> str:
     """Return the content of a file on the controller, with exactly one trailing newline."""
     return pathlib.Path(path).read_text(encoding="utf-8").rstrip("\n") + "\n"
 
 
-def read_signing_ca(directory, certificate=""):
+def read_signing_ca(directory: str, certificate: str = "") -> str:
     """Return the PEM certificate of the signing CA, or "" if the controller does not have it."""
     if certificate:
         return certificate.rstrip("\n") + "\n"
@@ -104,12 +144,14 @@ def read_signing_ca(directory, certificate=""):
     return read_text_file(path) if path.is_file() else ""
 
 
-def read_trusted_cas(directory):
+def read_trusted_cas(directory: str) -> str:
     """Return the PEM certificates in the CA directory's trusted/ subdirectory as one string, in file name order."""
     return "".join(map(read_text_file, _list_trusted_ca_files(directory)))
 
 
-def find_ca_errors(directory, variable, passphrase="", certificate="", key=""):
+def find_ca_errors(
+    directory: str, variable: str, passphrase: str = "", certificate: str = "", key: str = ""
+) -> Iterator[Finding]:
     """Yield the errors in a CA's certificate and key, whether they come from `directory` or from variables.
 
     Missing files are not errors. `variable` (redis_ca_dir or citus_ca_dir) is named in the messages.
@@ -117,100 +159,134 @@ def find_ca_errors(directory, variable, passphrase="", certificate="", key=""):
     own, key_file = pathlib.Path(directory, "ca.crt"), pathlib.Path(directory, "ca.key")
     if pathlib.Path(directory).is_file():
         yield (
-            f"[TLS_CA_DIR_IS_FILE] {variable}: {directory} is a file. Set the variable to the directory that contains "
-            "this file"
+            Finding(
+                "TLS_CA_DIR_IS_FILE",
+                f"{directory} is a file",
+                "Set the variable to the directory that contains this file",
+                subject=variable,
+            )
         )
     for path in find_certificates_with_wrong_extension(
         [*pathlib.Path(directory).glob("ca.*"), *pathlib.Path(directory).glob("trusted/*")]
     ):
-        yield f"[TLS_FILE_MISNAMED] {variable}: {path} is ignored because of its name. Rename it to {path.stem}.crt"
+        yield Finding(
+            "TLS_FILE_MISNAMED",
+            f"{path} is ignored because of its name",
+            f"Rename it to {path.stem}.crt",
+            subject=variable,
+        )
     existing = [path for path in [own, *_list_trusted_ca_files(directory)] if path.exists()]
     corrupt = [path for path in existing if not is_valid_pem_file(path)]
     for path in corrupt:
-        yield f"[TLS_CA_UNREADABLE] {variable}: {path} is corrupt or is not a PEM certificate. Restore the file"
+        yield Finding(
+            "TLS_CA_UNREADABLE", f"{path} is corrupt or is not a PEM certificate", "Restore the file", subject=variable
+        )
     for path in existing:
         if path not in corrupt and has_private_key(path):
             yield (
-                f"[TLS_CERT_CONTAINS_KEY] {variable}: {path} contains a private key, which would be copied to every "
-                "host. Remove the key from the file"
+                Finding(
+                    "TLS_CERT_CONTAINS_KEY",
+                    f"{path} contains a private key, which would be copied to every host",
+                    "Remove the key from the file",
+                    subject=variable,
+                )
             )
     if certificate or key:
         files = {path: read_text_file(path) for path in existing if path not in corrupt}
         if error := _check_ca_variables(variable.removesuffix("_dir"), certificate, key, passphrase, own, files):
             yield error
     elif own not in corrupt and own.exists():
-        text = _check_ca_can_sign(
+        error = _check_ca_can_sign(
             read_text_file(own), "".join(read_text_file(path) for path in existing if path not in corrupt)
         )
-        if text:
-            yield insert_after_error_code(f"{variable}: {own}", text)
-        text = key_file.exists() and _check_key_file(
-            own, key_file, str(passphrase), variable.replace("_dir", "_passphrase")
-        )
-        if text:
-            yield insert_after_error_code(f"{variable}: {key_file}", text)
+        if error:
+            yield _prefix(f"{variable}: {own}", error)
+        name = variable.replace("_dir", "_passphrase")
+        if key_file.exists() and (error := _check_key_file(own, key_file, str(passphrase), name)):
+            yield _prefix(f"{variable}: {key_file}", error)
 
 
-def _check_ca_variables(prefix, certificate, key, passphrase, own, files):
-    """Return the first error in the CA certificate and key variables, such as redis_ca_certificate, or "".
+def _check_ca_variables(
+    prefix: str, certificate: str, key: str, passphrase: str, own: pathlib.Path, files: Mapping[pathlib.Path, str]
+) -> Finding | None:
+    """Return the first error in the CA certificate and key variables, such as redis_ca_certificate.
 
     `own` is the path of ca.crt in the CA directory. `files` is {path: PEM content} for the certificates in that
     directory and its trusted/ subdirectory.
     """
     name = f"{prefix}_certificate"
     if not certificate:
-        return f"[TLS_CA_CERTIFICATE_MISSING] {name}: is empty, but {prefix}_key is set. Set both, or remove the key"
+        return Finding(
+            "TLS_CA_CERTIFICATE_MISSING",
+            f"is empty, but {prefix}_key is set",
+            "Set both, or remove the key",
+            subject=name,
+        )
     if "PRIVATE KEY-----" in certificate:
-        return f"[TLS_CERT_CONTAINS_KEY] {name}: contains a private key. Move the key to {prefix}_key"
-    first = _is_pem(certificate) and _load_certificate(certificate)
+        return Finding("TLS_CERT_CONTAINS_KEY", "contains a private key", f"Move the key to {prefix}_key", subject=name)
+    first = _load_certificate(certificate) if _is_pem(certificate) else None
     if not first:
-        return (
-            f"[TLS_CA_UNREADABLE] {name}: is not a PEM certificate. Set it to the content of the PEM file, including "
-            "the line breaks"
+        return Finding(
+            "TLS_CA_UNREADABLE",
+            "is not a PEM certificate",
+            "Set it to the content of the PEM file, including the line breaks",
+            subject=name,
         )
     if own in files and _load_certificate(files[own]) != first:
-        return (
-            f"[TLS_CA_CONFLICT] {name}: differs from the CA in {own}. If hosts still use that CA, move that file to "
-            f"{own.parent}/trusted/. Otherwise remove that file or unset this variable"
+        return Finding(
+            "TLS_CA_CONFLICT",
+            f"differs from the CA in {own}. If hosts still use that CA, move that file to {own.parent}/trusted/. "
+            "Otherwise remove that file or unset this variable",
+            subject=name,
         )
     # Hosts receive the variable instead of ca.crt, so ca.crt cannot complete the chain.
     trusted = [certificate, *(text for path, text in files.items() if path != own)]
     if error := _check_ca_can_sign(certificate, "\n".join(trusted)):
-        return insert_after_error_code(f"{name}:", error)
-    return _check_ca_key_variable(prefix, first, key, passphrase) if key else ""
+        return error.about(name)
+    return _check_ca_key_variable(prefix, first, key, passphrase) if key else None
 
 
-def _check_ca_key_variable(prefix, certificate, key, passphrase):
+def _check_ca_key_variable(prefix: str, certificate: x509.Certificate, key: str, passphrase: str) -> Finding | None:
     """Return an error if the private key in <role>_ca_key is unreadable or does not match the CA certificate.
 
-    Return "" otherwise. The key is checked in memory and never written to a file.
+    The key is checked in memory and never written to a file.
     """
     from cryptography.exceptions import UnsupportedAlgorithm
     from cryptography.hazmat.primitives.serialization import load_pem_private_key
 
     name, is_encrypted = f"{prefix}_key", "ENCRYPTED" in key
     if is_encrypted and not passphrase:
-        return f"[TLS_CA_PASSPHRASE_MISSING] {name}: is protected by a passphrase. Set {prefix}_passphrase"
+        return Finding(
+            "TLS_CA_PASSPHRASE_MISSING", "is protected by a passphrase", f"Set {prefix}_passphrase", subject=name
+        )
     try:
         loaded = load_pem_private_key(key.encode(), str(passphrase).encode() if is_encrypted else None)
     except (ValueError, TypeError, UnsupportedAlgorithm):
         if is_encrypted:
-            return f"[TLS_CA_WRONG_PASSPHRASE] {name}: cannot be decrypted. Correct {prefix}_passphrase"
-        return (
-            f"[TLS_CA_KEY_UNREADABLE] {name}: is not a PEM private key. Set it to the content of the PEM file, "
-            "including the line breaks"
+            return Finding(
+                "TLS_CA_WRONG_PASSPHRASE", "cannot be decrypted", f"Correct {prefix}_passphrase", subject=name
+            )
+        return Finding(
+            "TLS_CA_KEY_UNREADABLE",
+            "is not a PEM private key",
+            "Set it to the content of the PEM file, including the line breaks",
+            subject=name,
         )
     if passphrase and not is_encrypted:
-        return (
-            f"[TLS_CA_WRONG_PASSPHRASE] {name}: the key is not encrypted, but a passphrase is set. Remove "
-            f"{prefix}_passphrase"
+        return Finding(
+            "TLS_CA_WRONG_PASSPHRASE",
+            "the key is not encrypted, but a passphrase is set",
+            f"Remove {prefix}_passphrase",
+            subject=name,
         )
     if loaded.public_key() != certificate.public_key():
-        return f"[TLS_CA_KEY_MISMATCH] {name}: is not the key of the first certificate in {prefix}_certificate"
-    return ""
+        return Finding(
+            "TLS_CA_KEY_MISMATCH", f"is not the key of the first certificate in {prefix}_certificate", subject=name
+        )
+    return None
 
 
-def _load_certificate(text):
+def _load_certificate(text: str) -> x509.Certificate | None:
     """Return the first certificate in PEM content, or None."""
     from cryptography import x509
 
@@ -220,39 +296,36 @@ def _load_certificate(text):
         return None
 
 
-def find_ca_warnings(directory, variable, is_default=False, certificate=""):
-    """Yield a warning if the CA expires soon, lacks keyUsage, or is stored in the former default directory, pki/."""
-    if is_default:
-        yield from _warn_of_deprecated_ca_dir(pathlib.Path(directory), variable)
+def find_ca_warnings(directory: str, variable: str, certificate: str = "") -> Iterator[Finding]:
+    """Yield a warning if the CA expires soon or lacks keyUsage."""
     path = pathlib.Path(directory, "ca.crt")
     subject = f"{variable.replace('_dir', '_certificate')}: the CA" if certificate else f"{variable}: {path}"
     text = certificate or (read_text_file(path) if is_valid_pem_file(path) else "")
     authority = _decode_signing_ca(text) if text and _is_pem(text) else None
-    expiry = authority and _parse_timestamp(authority["notAfter"])
+    expiry = authority and authority.not_after
     if expiry and 0 < expiry - time.time() < CA_EXPIRY_WARNING_DAYS * 24 * 3600:
         yield (
-            f"[TLS_CA_EXPIRING] {subject} expires on {_format_date(expiry)}. All certificates that it has signed "
-            "become invalid on that date. Replace the CA before then"
+            Finding(
+                "TLS_CA_EXPIRING",
+                f"{subject} expires on {_format_date(expiry)}. All certificates that it has signed become invalid on "
+                "that date",
+                "Replace the CA before then",
+                severity=Severity.WARNING,
+            )
         )
     if authority and not _has_key_usage_extension(text):
         reason = "has no keyUsage extension, so clients on Python 3.13 reject the certificates that it signs"
-        yield f"[TLS_CA_NO_KEY_USAGE] {subject} {reason}. Replace it with a CA that has keyUsage: keyCertSign, cRLSign"
+        yield Finding(
+            "TLS_CA_NO_KEY_USAGE",
+            f"{subject} {reason}",
+            "Replace it with a CA that has keyUsage: keyCertSign, cRLSign",
+            severity=Severity.WARNING,
+        )
 
 
-def _warn_of_deprecated_ca_dir(directory, variable):
-    depth = 2 if variable == "citus_ca_dir" else 3
-    if directory.parts[-depth:][:1] != (PREVIOUS_PARENT,):
-        return
-    target = directory.parents[depth - 1].joinpath(DEFAULT_PARENT, *directory.parts[1 - depth :])
-    old, new = shlex.quote(str(directory)), shlex.quote(str(target))
-    yield (
-        f"[TLS_CA_DIR_DEPRECATED] {variable}: the CA is at the previous default location, where Ansible may parse it "
-        f"as inventory and git may track its key. Move it: mkdir -p {new} && rmdir {new} && mv {old} {new} && "
-        f"echo '*.key' >> {new}/.gitignore"
-    )
-
-
-def check_ca_change_includes_all_hosts(variable, reasons, left_out):
+def check_ca_change_includes_all_hosts(
+    variable: str, reasons: Collection[Finding | None], left_out: Sequence[str]
+) -> Iterator[Finding]:
     """Yield an error if this run switches servers to a new CA while --limit excludes some of their peers.
 
     The excluded peers, listed in `left_out`, may not trust the new CA. `reasons` lists why the hosts in this run need
@@ -260,12 +333,17 @@ def check_ca_change_includes_all_hosts(variable, reasons, left_out):
     """
     if OTHER_CA in reasons and left_out:
         yield (
-            f"[TLS_CA_CHANGE_PARTIAL] {variable}: this run switches to a new CA, but --limit excludes "
-            f"{', '.join(left_out)}, which may not trust the new CA. Include these hosts"
+            Finding(
+                "TLS_CA_CHANGE_PARTIAL",
+                f"this run switches to a new CA, but --limit excludes {', '.join(left_out)}, which may not trust the "
+                "new CA",
+                "Include these hosts",
+                subject=variable,
+            )
         )
 
 
-def _has_key_usage_extension(text):
+def _has_key_usage_extension(text: str) -> bool:
     """Whether a CA has the keyUsage extension, which RFC 5280 and OpenSSL's VERIFY_X509_STRICT require."""
     from cryptography import x509
 
@@ -276,7 +354,7 @@ def _has_key_usage_extension(text):
     return True
 
 
-def find_certificates_with_wrong_extension(paths):
+def find_certificates_with_wrong_extension(paths: Iterable[pathlib.Path]) -> list[pathlib.Path]:
     """Return the certificate files that Cistern would ignore because their names do not end in .crt.
 
     A file is not reported if a copy with the extension .crt exists.
@@ -289,12 +367,12 @@ def find_certificates_with_wrong_extension(paths):
     ]
 
 
-def has_private_key(path):
+def has_private_key(path: pathlib.Path) -> bool:
     """Whether a certificate file also contains a private key, as combined PEM files do."""
     return "PRIVATE KEY-----" in read_text_file(path)
 
 
-def is_valid_pem_file(path):
+def is_valid_pem_file(path: pathlib.Path) -> bool:
     """Whether a file contains certificates and OpenSSL can load all of them."""
     try:
         return _is_pem(read_text_file(path))
@@ -302,7 +380,7 @@ def is_valid_pem_file(path):
         return False
 
 
-def _is_pem(text):
+def _is_pem(text: str) -> bool:
     import ssl
 
     try:
@@ -313,66 +391,75 @@ def _is_pem(text):
     return True
 
 
-def _list_trusted_ca_files(directory):
+def _list_trusted_ca_files(directory: str) -> list[pathlib.Path]:
     return sorted(pathlib.Path(directory).glob("trusted/*.crt"))
 
 
-def _decode_ca_certificates(text):
-    """Return the decoded CA certificates in valid PEM content, as SSLContext.get_ca_certs() does."""
+def _decode_ca_certificates(text: str) -> list[_DecodedCA]:
+    """Return the CA certificates in valid PEM content."""
     import ssl
+
+    def format_name(parts: Unchecked) -> str:
+        return ", ".join(f"{key}={value}" for part in parts for key, value in part)
 
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.load_verify_locations(cadata=text)
-    return context.get_ca_certs()
+    return [
+        _DecodedCA(
+            format_name(each["subject"]),
+            format_name(each["issuer"]),
+            ssl.cert_time_to_seconds(str(each["notBefore"])),
+            ssl.cert_time_to_seconds(str(each["notAfter"])),
+        )
+        for each in context.get_ca_certs()
+    ]
 
 
-def _decode_signing_ca(text):
+def _decode_signing_ca(text: str) -> _DecodedCA | None:
     """Decode the first certificate in PEM content, which is the signing CA. Return None if it is not a CA."""
     first, end, _others = text.partition("-----END CERTIFICATE-----")
     return next(iter(_decode_ca_certificates(first + end)), None)
 
 
-def _parse_timestamp(text):
-    import ssl
-
-    return ssl.cert_time_to_seconds(text)
-
-
-def _check_ca_can_sign(own, trusted):
-    """Return why clients would reject certificates signed by this CA, or "".
+def _check_ca_can_sign(own: str, trusted: str) -> Finding | None:
+    """Return why clients would reject certificates signed by this CA.
 
     `own` is the CA certificate and `trusted` contains its chain, both as PEM.
     """
     authority = _decode_signing_ca(own)
     if not authority:
-        return "[TLS_CA_CANNOT_SIGN] is not a CA certificate. Use one that has CA:TRUE and keyCertSign"
-    not_before, not_after = (_parse_timestamp(authority[name]) for name in ("notBefore", "notAfter"))
+        return Finding("TLS_CA_CANNOT_SIGN", "is not a CA certificate", "Use one that has CA:TRUE and keyCertSign")
+    not_before, not_after = authority.not_before, authority.not_after
     if not_after < time.time():
-        return (
-            f"[TLS_CA_EXPIRED] expired on {_format_date(not_after)}. Move the expired certificate to trusted/, and "
-            "provide a new CA"
+        return Finding(
+            "TLS_CA_EXPIRED",
+            f"expired on {_format_date(not_after)}",
+            "Move the expired certificate to trusted/, and provide a new CA",
         )
     if not_before > time.time():
-        return f"[TLS_CA_NOT_YET_VALID] is not valid before {_format_date(not_before)}. Use a CA that is valid now"
+        return Finding(
+            "TLS_CA_NOT_YET_VALID", f"is not valid before {_format_date(not_before)}", "Use a CA that is valid now"
+        )
     # Clients follow the chain up to a self-signed root.
-    by_subject = {each["subject"]: each for each in _decode_ca_certificates(trusted)}
-    while authority["issuer"] != authority["subject"]:
-        name = ", ".join(value for part in authority["issuer"] for _key, value in part)
-        authority = by_subject.pop(authority["issuer"], None)
+    by_subject = {each.subject: each for each in _decode_ca_certificates(trusted)}
+    while authority.issuer != authority.subject:
+        name = authority.issuer
+        authority = by_subject.pop(name, None)
         if not authority:
-            return (
-                f"[TLS_CA_CHAIN_INCOMPLETE] was issued by {name}, whose certificate is missing. "
-                "Append that certificate to the chain"
+            return Finding(
+                "TLS_CA_CHAIN_INCOMPLETE",
+                f"was issued by {name}, whose certificate is missing",
+                "Append that certificate to the chain",
             )
-    return ""
+    return None
 
 
-def _format_date(seconds):
+def _format_date(seconds: float) -> str:
     return time.strftime("%Y-%m-%d", time.gmtime(seconds))
 
 
-def _check_key_file(certificate, key, passphrase, variable):
-    """Return the error in a CA's private key file, or "". A missing passphrase is reported later, when signing."""
+def _check_key_file(certificate: pathlib.Path, key: pathlib.Path, passphrase: str, variable: str) -> Finding | None:
+    """Return the error in a CA's private key file. A missing passphrase is reported later, when signing."""
     import ssl
 
     try:
@@ -380,16 +467,17 @@ def _check_key_file(certificate, key, passphrase, variable):
         ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(certificate, key, password=lambda: passphrase)
     except ssl.SSLError as error:
         if error.reason == "KEY_VALUES_MISMATCH":
-            return "[TLS_CA_KEY_MISMATCH] does not match ca.crt. Provide a matching certificate and key"
+            return Finding("TLS_CA_KEY_MISMATCH", "does not match ca.crt", "Provide a matching certificate and key")
         if key.read_bytes().startswith(VAULT_HEADER):
             # The signing task decrypts the key and compares it with the certificate.
-            return ""
+            return None
         if b"ENCRYPTED" not in key.read_bytes():
-            return (
-                "[TLS_CA_KEY_UNREADABLE] is corrupt or is not a PEM private key. Restore the file, "
-                f"either unencrypted or encrypted with {variable}"
+            return Finding(
+                "TLS_CA_KEY_UNREADABLE",
+                "is corrupt or is not a PEM private key",
+                f"Restore the file, either unencrypted or encrypted with {variable}",
             )
-        return f"[TLS_CA_WRONG_PASSPHRASE] cannot be decrypted. Correct {variable}" if passphrase else ""
+        return Finding("TLS_CA_WRONG_PASSPHRASE", "cannot be decrypted", f"Correct {variable}") if passphrase else None
     except OSError:
-        return ""
-    return ""
+        return None
+    return None

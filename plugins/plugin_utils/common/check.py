@@ -1,13 +1,20 @@
 """The base of the actions that validate an inventory. They contact no host and report all errors together."""
 
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+
 from ansible.module_utils.common.validation import check_type_list
 
-from ...module_utils.host.codes import extract_error_code
+from ...module_utils.host import records
+from ...module_utils.host.findings import Finding, format_all
 from ...module_utils.host.formatting import format_count
 from ...module_utils.host.quoting import escape_unprintable
 from .. import ansible_compat
-from . import health, hostvars, run_variables
+from ..ansible_compat import TaskData, Variables
+from . import hostvars, run_variables
 from .action import Action
+from .results import Register
 
 # Every role starts with a check, and Ansible imports its action before it forks the workers of later tasks.
 ansible_compat.preload_jinja_plugins()
@@ -57,6 +64,8 @@ DATA_SAFETY_CODES = {
     "REDIS_STOPPED_REPLICA_NEWER",
     "SENTINEL_MONITOR_NAME_CONFLICT",
 }
+# Refusals of module_utils/host/fs.py.
+UNSAFE_PATH_CODES = {"FILE_LINK_FOREIGN", "FILE_LINK_UNTRUSTED", "FILE_NOT_REGULAR"}
 
 
 class InventoryCheck(Action):
@@ -70,97 +79,101 @@ class InventoryCheck(Action):
     _requires_connection = False
     ROLE = ""
 
-    def execute(self, args, task_vars):
+    def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
         # Other roles only read the result. Their plays have other hosts, and may run in batches.
         caller = task_vars.get("role_name", self.ROLE)
         self.is_own_play = hostvars.ROLE_GROUPS.get(caller, caller) == hostvars.ROLE_GROUPS.get(self.ROLE, self.ROLE)
         self.vars = hostvars.resolve_host_variables(self._templar, task_vars, self.ROLE if self.is_own_play else caller)
         self.inventory = self.vars.inventory
         self.operation, self.target = task_vars.get("__cistern_operation", ""), self.vars.get("cistern_target") or ""
-        if self.inventory.source.strategy.rpartition(".")[2] in ("free", "host_pinned"):
-            return build_failure_result(
-                [
-                    f"[PLAY_STRATEGY_UNSUPPORTED] strategy: {self.inventory.source.strategy} lets hosts run ahead of "
-                    "each other, and the role must coordinate them. Use the default strategy, linear"
-                ]
-            )
-        errors, warnings, found = self.validate()
+        strategy = self.inventory.source.strategy
+        if strategy.rpartition(".")[2] in ("free", "host_pinned"):
+            problem = f"{strategy} lets hosts run ahead of each other, and the role must coordinate them"
+            remedy = "Use the default strategy, linear"
+            return build_failure_result([Finding("PLAY_STRATEGY_UNSUPPORTED", problem, remedy, "strategy")])
+        findings = list(self.validate())
         hosts = dict.fromkeys([*task_vars["ansible_play_hosts_all"], *self.inventory.list_read_hosts()])
         errors = [
             *run_variables.find_stored_variables(self.inventory.source, hosts),
-            *self.inventory.find_global_variable_errors(includes_monitoring=self.ROLE != "monitoring"),
-            *errors,
+            *self.inventory.find_global_variable_errors(),
+            *(each for each in findings if each.is_critical),
         ]
-        return (
-            build_failure_result(errors)
-            if errors
-            else {"changed": False, "warnings": warnings, **(found() if found else {})}
-        )
+        if errors:
+            return build_failure_result(errors)
+        return {"changed": False, "warnings": format_all(findings), **records.dump(self.build_result() or {})}
 
-    def validate(self):
-        """Validate the inventory, and return (errors, warnings, a function that builds the rest of the task result)."""
+    def validate(self) -> Iterable[Finding]:
+        """Return the errors, which are the critical findings, and the warnings."""
         raise NotImplementedError
 
-    def require_removal_confirmation(self, name, data_variable):
+    def build_result(self) -> object:
+        """Return a record with the other fields of the task's result. Called only if the inventory is valid."""
+        return None
+
+    def require_removal_confirmation(self, name: str, data_variable: str) -> Iterator[Finding]:
         """Yield an error unless cistern_confirm names the deployment or database that this run removes entirely.
 
         `data_variable` is the name of the variable that makes the removal delete the data too.
         """
         if name not in [str(each).strip() for each in check_type_list(self.vars.get("cistern_confirm") or [])]:
-            yield (
-                f"[REMOVAL_UNCONFIRMED] cistern_target: this run would remove every server of {name}. The data is "
-                f"kept unless {data_variable} is true. To proceed, rerun with -e cistern_confirm={name}"
+            yield Finding(
+                "REMOVAL_UNCONFIRMED",
+                f"this run would remove every server of {name}. The data is kept unless {data_variable} is true",
+                f"To proceed, rerun with -e cistern_confirm={name}",
+                "cistern_target",
             )
 
-    def will_apply_tagged_tasks(self, tags):
+    def will_apply_tagged_tasks(self, tags: Iterable[str]) -> bool:
         """Whether tasks with these `tags` will make changes in this run.
 
         The result is false in check mode, and if --tags or --skip-tags excludes the tasks. The current task's tags are
         added to `tags`, because the other tasks inherit the same tags.
         """
-        return health.will_apply_tagged_tasks(self.vars, {*tags, *self._task.tags} - {"always"})
+        return will_apply_tagged_tasks(self.vars, {*tags, *self._task.tags} - {"always"})
 
-    def find_hosts_that_skipped_role(self, members, register):
+    def find_hosts_that_skipped_role(self, members: Iterable[str], register: Register) -> Iterator[Finding]:
         """Yield an error if some hosts of the play skipped the role, and the inventory has no group for that role.
 
         Without such a group, Cistern treats every host of the play as a database server, so all of them must run the
         role.
         """
         batch = set(self.vars["ansible_play_batch"]) if self.inventory.has_implicit_group else ()
-        if skipped := [
-            name for name in members if name in batch and not self.inventory.get_registered_result(name, register)
-        ]:
-            yield (
-                f"[ROLE_SKIPPED_ON_MEMBERS] {', '.join(skipped)}: these hosts skipped the role, but by default Cistern "
-                "treats every host of the play as a database server. Put the servers in an inventory group, and name "
-                "that group in cistern_groups"
+        results = self.inventory.results
+        if skipped := [name for name in members if name in batch and not results.get_status(register, name)]:
+            yield Finding(
+                "ROLE_SKIPPED_ON_MEMBERS",
+                "these hosts skipped the role, but by default Cistern treats every host of the play as a database "
+                "server",
+                "Put the servers in an inventory group, and name that group in cistern_groups",
+                ", ".join(skipped),
             )
 
-    def find_observed_host_state(self, name, register):
-        """Return a host's state as inspected earlier in this run, or None if it was unreachable or not inspected.
-
-        The state comes from the registered variable `register`, or else from the inspection at the start of site.yml.
-        """
-        results = (self.inventory.get_registered_result(name, each) for each in (register, "__observed"))
-        return next((result for result in results if result and not result.get("unreachable")), None)
-
-    def list_excluded_hosts(self):
-        """Return the set of hosts that --limit excludes from this play.
-
-        A host does not count as excluded if site.yml inspected it earlier in this run.
-        """
+    def list_excluded_hosts(self) -> set[str]:
+        """Return the hosts that --limit excludes from this play, unless site.yml has inspected them in this run."""
         others = {*self.vars["groups"]["all"]} - {*self.vars["ansible_play_hosts_all"]}
         limited = others if self.vars.get("ansible_limit") else ()
-        return {name for name in limited if not self.inventory.get_registered_result(name, "__observed")}
+        return {name for name in limited if not self.inventory.results.get_status(Register.OBSERVED, name)}
 
 
-def build_failure_result(errors):
+def will_apply_tagged_tasks(task_vars: Variables, tags: Iterable[str]) -> bool:
+    """Whether tasks with these `tags` will make changes in this run: --tags selects them, and check mode is off."""
+    selected = {"all", "tagged", *tags} & set(task_vars["ansible_run_tags"])
+    return (
+        bool(selected) and not task_vars["ansible_check_mode"] and not set(tags) & set(task_vars["ansible_skip_tags"])
+    )
+
+
+def build_failure_result(errors: Sequence[Finding]) -> TaskData:
     """Return the failed task result for validation errors. Data-loss errors are listed under their own heading."""
-    risks = [text for text in errors if extract_error_code(text) in DATA_SAFETY_CODES]
-    mistakes = [text for text in errors if text not in risks]
+    risks = format_all(each for each in errors if each.code in DATA_SAFETY_CODES)
+    unsafe = format_all(each for each in errors if each.code in UNSAFE_PATH_CODES)
+    mistakes = [text for text in format_all(errors) if text not in risks + unsafe]
     sections = {
-        f"[INVENTORY_INVALID] The inventory has {format_count(len(mistakes), 'error')}.": mistakes,
-        f"[DATA_AT_RISK] The run was refused due to {format_count(len(risks), 'risk')} to the servers' data.": risks,
+        Finding("INVENTORY_INVALID", f"The inventory has {format_count(len(mistakes), 'error')}."): mistakes,
+        Finding(
+            "DATA_AT_RISK", f"The run was refused due to {format_count(len(risks), 'risk')} to the servers' data."
+        ): risks,
+        Finding("HOST_PATHS_UNSAFE", f"The run was refused due to {format_count(len(unsafe), 'unsafe path')}."): unsafe,
     }
     lines = []
     for heading, texts in sections.items():

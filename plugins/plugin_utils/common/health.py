@@ -49,14 +49,6 @@ UNITS = (
 )
 
 
-def will_apply_tagged_tasks(task_vars, tags):
-    """Whether tasks with these `tags` will make changes in this run: --tags selects them, and check mode is off."""
-    selected = {"all", "tagged", *tags} & set(task_vars["ansible_run_tags"])
-    return (
-        bool(selected) and not task_vars["ansible_check_mode"] and not set(tags) & set(task_vars["ansible_skip_tags"])
-    )
-
-
 def build_health_check_result(hosts, strict):
     """Return the task result of the final health check. `hosts` is {host: its registered results}.
 

@@ -3,22 +3,29 @@
 Validation and the roles' models both read variables through this module, so the validated values are the applied ones.
 """
 
+from __future__ import annotations
+
+import contextlib
+import dataclasses
 import functools
-from collections.abc import Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from pathlib import Path
+from typing import TypeVar
 
 from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
+from ansible.template import Templar
 
-from ...module_utils.host.claims.conflicts import normalize_ip
-from ...module_utils.host.codes import add_context_to_message
-from ...module_utils.host.endpoint import normalize_host_name
+from ...module_utils.host import records
+from ...module_utils.host.endpoint import normalize_host_name, normalize_ip
+from ...module_utils.host.findings import Finding
 from ...module_utils.host.formatting import format_spelling_hint
 from .. import ansible_compat
+from ..ansible_compat import Unchecked, Variables
 from . import role_files
 from .results import Results
-from .validation import separate_values_from_type_errors
-from .variable_names import REPLACED_VARIABLES, describe_unknown_variable
+from .validation import Declared, convert_value, separate_values_from_type_errors, validate_value
+from .variable_names import describe_unknown_variable
 from .yaml_literals import find_unintended_yaml_conversions
 
 # The keys of cistern_groups. Each is also the default name of its inventory group.
@@ -32,9 +39,15 @@ OPT_INS = ("cistern_firewall", "cistern_monitoring")
 # The variables that apply to all roles.
 SHARED_VARIABLES = (*OPT_INS, "cistern_confirm", "cistern_groups", "cistern_ignore_variables", "cistern_target")
 _RESERVED_PREFIXES = ("cistern_", "__cistern_", "__observed", "__site_")
+# Stand in for a required variable that is missing or invalid.
+_EMPTY_VALUES = {"str": "", "path": "", "int": 0, "float": 0, "bool": False, "list": [], "dict": {}}
+
+T = TypeVar("T")
+# The address and SSH port, which identify the machine that an inventory host is on.
+Machine = tuple[str, "int | str"]
 
 
-def _mark_templates_as_trusted(value):
+def _mark_templates_as_trusted(value: object) -> object:
     if isinstance(value, list):
         return [_mark_templates_as_trusted(item) for item in value]
     return ansible_compat.trust_as_template(value) if isinstance(value, str) and "{{" in value else value
@@ -44,7 +57,7 @@ def _mark_templates_as_trusted(value):
 DEFAULTS = {name: _mark_templates_as_trusted(value) for name, value in role_files.load_all_defaults().items()}
 
 
-def resolve_host_variables(templar, task_vars, role=""):
+def resolve_host_variables(templar: Templar, task_vars: Variables, role: str = "") -> HostVariables:
     """Return the current host's evaluated variables (HostVariables), for reading the configuration of `role`."""
     source = ansible_compat.TaskVariableSource(templar, task_vars)
     if role == "firewall":
@@ -52,7 +65,7 @@ def resolve_host_variables(templar, task_vars, role=""):
     return Inventory(source, role)[task_vars["inventory_hostname"]]
 
 
-def _find_calling_role(task_vars):
+def _find_calling_role(task_vars: Variables) -> str | None:
     """Return the name of the Redis, cache, Citus or application role that is running, or None.
 
     Inside an included role, such as firewall, the result is the role that included it.
@@ -62,7 +75,7 @@ def _find_calling_role(task_vars):
     return next((name for name in ours if name in ROLE_GROUPS), None)
 
 
-class Inventory(Mapping):
+class Inventory(Mapping[str, "HostVariables"]):
     """The variables of all hosts, like `hostvars`, but including play variables, role variables and role defaults.
 
     Maps each host name to its HostVariables.
@@ -71,13 +84,14 @@ class Inventory(Mapping):
     take precedence over those of the play.
     """
 
-    def __init__(self, source, role):
-        self.source, self._role, self._hosts = source, role, {}
+    def __init__(self, source: ansible_compat.TaskVariableSource, role: str) -> None:
+        self.source, self._role = source, role
+        self._hosts: dict[str, HostVariables] = {}
         self.results = Results(source)
         # Set by `groups` if the role manages the hosts of the play instead of an inventory group.
         self.has_implicit_group = False
 
-    def __getitem__(self, name):
+    def __getitem__(self, name: str) -> HostVariables:
         if name not in self._hosts:
             if name not in self:
                 raise KeyError(name)
@@ -86,22 +100,22 @@ class Inventory(Mapping):
             self._hosts[name] = HostVariables(self, name, raw)
         return self._hosts[name]
 
-    def __contains__(self, name):
+    def __contains__(self, name: object) -> bool:
         return name in self.source.current["hostvars"]
 
-    def __iter__(self):
+    def __iter__(self) -> Iterator[str]:
         return iter(self.source.current["hostvars"])
 
-    def __len__(self):
+    def __len__(self) -> int:
         return len(self.source.current["hostvars"])
 
     @functools.cached_property
-    def targets(self):
+    def targets(self) -> dict[str, None]:
         """The hosts that the play's pattern matches, regardless of --limit and serial, as dictionary keys."""
         return dict.fromkeys(self.source.list_play_pattern_hosts())
 
     @functools.cached_property
-    def groups(self):
+    def groups(self) -> dict[str, list[str]]:
         """The hosts of each inventory group that Cistern uses, as {group: hosts}.
 
         The keys are "all" and Cistern's standard group names, such as "redis". The variable cistern_groups can map a
@@ -133,49 +147,39 @@ class Inventory(Mapping):
         return groups
 
     @functools.cached_property
-    def leaving(self):
+    def leaving(self) -> dict[str, list[str]]:
         """The hosts that are being uninstalled, as {group: hosts}, while other roles are applied without them."""
         return self[self.source.current["inventory_hostname"]].get("__cistern_leaving") or {}
 
     @functools.cached_property
-    def servers(self):
+    def servers(self) -> dict[str, None]:
         """The Redis, Sentinel, Citus and monitoring hosts, as dictionary keys."""
         keys = ("redis", "redis_sentinel", "citus", "monitoring")
         return dict.fromkeys(name for key in keys for name in self.groups[key])
 
     @functools.cached_property
-    def firewall_hosts(self):
+    def firewall_hosts(self) -> dict[str, None]:
         """The Redis, Sentinel, Citus, monitoring and etcd hosts, including those being uninstalled, as keys."""
         leaving = (name for hosts in self.leaving.values() for name in hosts)
         return dict.fromkeys([*self.servers, *self.groups["citus_etcd"], *leaving])
 
-    def list_read_hosts(self):
+    def list_read_hosts(self) -> list[str]:
         """Return the hosts whose variables have been read so far."""
         return list(self._hosts)
 
-    def get_registered_result(self, name, register):
-        """Return the result that a task registered for a host, or {}. This is much faster than using `hostvars`."""
-        return self.source.get_registered_variables(name).get(register) or {}
-
-    def get_ssh_address_and_port(self, name):
-        """Return (address, SSH port), which identifies the machine that an inventory host is on."""
+    def get_ssh_address_and_port(self, name: str) -> Machine:
         address, port = self[name].get("ansible_host", name), self[name].get("ansible_port", 22)
         return (str(normalize_ip(address) or normalize_host_name(address)), int(port) if str(port).isdigit() else port)
 
-    def read(self, name, role, prefixes, layers):
+    def read(self, name: str, role: str, prefixes: tuple[str, ...], layers: Collection[str] = ()) -> Declared:
         """Read the variables of host `name` that start with `prefixes`, and evaluate them for validation.
 
-        The result has three keys:
-
-        * values: {variable: value}. It contains the variables that `role` defines, unless their type is wrong. It also
-          contains misspelled and obsolete names, with the value None.
-        * origins: {variable: "file:line"}. `layers` names dictionary variables, such as redis_config, whose keys also
-          get an entry: {(variable, key): "file:line"}.
-        * broken: {variable: error} for template errors, wrong types and unintended YAML conversions.
+        `layers` names dictionary variables, such as redis_config, whose keys also get an origin.
         """
         host, options = self[name], role_files.load_role_argument_spec(role)
-        values: dict = {}
-        origins, broken = {}, {}
+        values: dict[str, Unchecked] = {}
+        origins: dict[str | tuple[str, str], str] = {}
+        broken = {}
         for variable, raw in host.select_user_defined_variables(prefixes).items():
             origins[variable] = ansible_compat.format_source_location(raw)
             if variable not in options:
@@ -188,45 +192,27 @@ class Inventory(Mapping):
                 broken[variable] = describe_template_error(error)
                 continue
             if problems := list(find_unintended_yaml_conversions(values[variable])):
-                broken[variable] = "; ".join(problems)
+                broken[variable] = Finding.from_error(problems[0].code, ValueError(*problems))
             if variable in layers and isinstance(raw, dict):
                 origins.update(
                     {(variable, key): ansible_compat.format_source_location(value, key) for key, value in raw.items()}
                 )
         if "redis_deployment".startswith(prefixes) and name in self._instances:
             values.setdefault("redis_deployment", DEFAULTS.get("redis_deployment"))
-        values, wrong_types = separate_values_from_type_errors(values, options)
-        return {"values": values, "origins": origins, "broken": {**wrong_types, **broken}}
+        valid, wrong_types = separate_values_from_type_errors(values, options)
+        return Declared(valid, origins, {**wrong_types, **broken})
 
-    def find_global_variable_errors(self, includes_monitoring=True):
-        """Return the errors in the cistern_* variables of the hosts whose variables have been read so far.
-
-        If `includes_monitoring` is true, also report obsolete monitoring_* variable names.
-        """
+    def find_global_variable_errors(self) -> list[Finding]:
+        """Return the errors in the cistern_* variables of the hosts whose variables have been read so far."""
         errors, is_operation = [], "__cistern_operation" in self.source.current
-        renamed = [name for name in REPLACED_VARIABLES if includes_monitoring and name.startswith("monitoring_")]
         for host in self._hosts.values():
-            for variable, raw in host.select_user_defined_variables(("cistern_", *renamed)).items():
-                problem = None
-                if variable not in SHARED_VARIABLES:
-                    problem = host.describe_unknown_variable(variable, SHARED_VARIABLES)
-                elif variable in OPT_INS and host[variable] is not None and host.get_optional_boolean(variable) is None:
-                    problem = f"[VAR_WRONG_TYPE] must be true or false, not {host[variable]!r}"
-                elif variable == "cistern_ignore_variables" and not isinstance(host[variable] or [], (list, str)):
-                    problem = "[VAR_WRONG_TYPE] must be a list of variable names"
-                elif variable == "cistern_target" and isinstance(host[variable], (list, Mapping)):
-                    problem = "[VAR_WRONG_TYPE] must be a string; separate several hosts with commas"
-                elif variable == "cistern_target" and host[variable] and not is_operation:
-                    problem = (
-                        "[VAR_TARGET_UNSUPPORTED] applies only to operations, such as redis_restart.yml. "
-                        "Remove it, and use --limit to restrict this run to some hosts"
-                    )
-                if problem:
+            for variable, raw in host.select_user_defined_variables(("cistern_",)).items():
+                if problem := _validate_shared_variable(host, variable, is_operation):
                     origin = ansible_compat.format_source_location(raw)
-                    errors.append(add_context_to_message(f"{variable} ({origin})" if origin else variable, problem))
+                    errors.append(problem.about(f"{variable} ({origin})" if origin else variable))
         return list(dict.fromkeys(errors))
 
-    def _collect_variables(self, name):
+    def _collect_variables(self, name: str) -> Variables:
         of_task = self.source.get_task_variables(name)
         if name in self.targets:
             return of_task
@@ -237,27 +223,28 @@ class Inventory(Mapping):
         return {**of_task, **of_inventory}
 
     @functools.cached_property
-    def _deployments(self):
+    def _deployments(self) -> set[str]:
         """The names of the Redis deployments that the play's hosts belong to, according to the inventory."""
         names = [self.source.get_inventory_variables(name).get("redis_deployment") for name in self.targets]
         return {str(name) for name in names if name}
 
     @functools.cached_property
-    def _instances(self):
+    def _instances(self) -> set[str]:
         return set(self.groups["redis"])
 
 
-class HostVariables(Mapping):
+class HostVariables(Mapping[str, Unchecked]):
     """The evaluated variables of one host, including the defaults of all roles.
 
     "groups" is Inventory.groups and "hostvars" is the Inventory. Reading a variable that cannot be evaluated raises
     AnsibleError. Values are shared between readers, so do not modify them.
     """
 
-    def __init__(self, inventory, name, raw):
-        self.inventory, self.name, self._raw, self._values = inventory, name, raw, {}
+    def __init__(self, inventory: Inventory, name: str, raw: Variables) -> None:
+        self.inventory, self.name, self._raw = inventory, name, raw
+        self._values: dict[str, Unchecked] = {}
 
-    def __getitem__(self, variable):
+    def __getitem__(self, variable: str) -> Unchecked:
         if variable == "groups":
             return self.inventory.groups
         if variable == "hostvars":
@@ -271,16 +258,16 @@ class HostVariables(Mapping):
             self._values[variable] = raw if is_final or is_plain else self.evaluate(raw)
         return self._values[variable]
 
-    def __contains__(self, variable):
+    def __contains__(self, variable: object) -> bool:
         return variable in self._raw or variable in DEFAULTS
 
-    def __iter__(self):
+    def __iter__(self) -> Iterator[str]:
         return iter({**DEFAULTS, **self._raw})
 
-    def __len__(self):
+    def __len__(self) -> int:
         return len({**DEFAULTS, **self._raw})
 
-    def select_user_defined_variables(self, prefixes):
+    def select_user_defined_variables(self, prefixes: tuple[str, ...]) -> Variables:
         """Return {variable: unevaluated value} for variables that start with `prefixes`, excluding role defaults."""
         return {
             variable: raw
@@ -289,7 +276,30 @@ class HostVariables(Mapping):
             and (not _is_role_default(variable, raw) or variable in self._inventory_variables)
         }
 
-    def needs_facts(self):
+    def load(self, record_type: type[T], role: str) -> T:
+        """Return a record of a role's variables. Each field is named after a variable, without the prefix `<role>_`.
+
+        This also works on an invalid inventory, so that validation can report all errors together; see get_valid().
+        """
+        options, data = role_files.load_role_argument_spec(role), {}
+        for field in dataclasses.fields(record_type):  # type: ignore[arg-type]
+            variable = f"{role}_{field.name}" if f"{role}_{field.name}" in options else field.name
+            data[field.name] = self.get_valid(variable, options[variable])
+        return records.load(record_type, data)
+
+    def get_valid(self, variable: str, option: Variables) -> Unchecked:
+        """Return a variable as the type in its argument specification, `option`.
+
+        If it is null, has another type or cannot be evaluated, the result is the role's default. Without a usable
+        default, the result is None, or an empty value if the variable is required.
+        """
+        for read in (lambda: self.get(variable), lambda: self.evaluate(DEFAULTS.get(variable))):
+            with contextlib.suppress(AnsibleError):
+                if not validate_value(value := convert_value(read(), option), {"type": option["type"]}):
+                    return value
+        return _EMPTY_VALUES[option["type"]] if option.get("required") or DEFAULTS.get(variable) is not None else None
+
+    def needs_facts(self) -> bool:
         """Whether evaluating one of the host's role variables requires Ansible facts that have not been gathered."""
         for variable in DEFAULTS.keys() & self._raw.keys():
             try:
@@ -299,15 +309,15 @@ class HostVariables(Mapping):
                     return True
         return False
 
-    def get_optional_boolean(self, variable):
+    def get_optional_boolean(self, variable: str) -> bool | None:
         """Return a variable, such as cistern_firewall, as a boolean, or None if it is unset or not a boolean."""
         try:
             return boolean(self.get(variable))
         except TypeError:
             return None
 
-    def describe_unknown_variable(self, variable, known):
-        """Return the error for a misspelled or obsolete variable name, or None. `known` lists the valid names.
+    def describe_unknown_variable(self, variable: str, known: Collection[str]) -> Finding | None:
+        """Return the error for a misspelled variable name, or None. `known` lists the valid names.
 
         Names listed in cistern_ignore_variables are never errors.
         """
@@ -318,16 +328,34 @@ class HostVariables(Mapping):
         return None if isinstance(ignored, list) and variable in ignored else problem
 
     @functools.cached_property
-    def _inventory_variables(self):
+    def _inventory_variables(self) -> Variables:
         return self.inventory.source.get_inventory_variables(self.name)
 
     @functools.cached_property
-    def evaluate(self):
+    def evaluate(self) -> Callable[[object], Unchecked]:
         """A function that evaluates the Jinja templates in a raw value, using this host's variables."""
         return self.inventory.source.create_template_evaluator({**DEFAULTS, **self._raw})
 
 
-def _reject_facts_that_replace_variables(host, raw, registered):
+def _validate_shared_variable(host: HostVariables, variable: str, is_operation: bool) -> Finding | None:
+    if variable not in SHARED_VARIABLES:
+        return host.describe_unknown_variable(variable, SHARED_VARIABLES)
+    if variable in OPT_INS and host[variable] is not None and host.get_optional_boolean(variable) is None:
+        return Finding("VAR_WRONG_TYPE", f"must be true or false, not {host[variable]!r}")
+    if variable == "cistern_ignore_variables" and not isinstance(host[variable] or [], (list, str)):
+        return Finding("VAR_WRONG_TYPE", "must be a list of variable names")
+    if variable == "cistern_target" and isinstance(host[variable], (list, Mapping)):
+        return Finding("VAR_WRONG_TYPE", "must be a string; separate several hosts with commas")
+    if variable == "cistern_target" and host[variable] and not is_operation:
+        return Finding(
+            "VAR_TARGET_UNSUPPORTED",
+            "applies only to operations, such as redis_restart.yml",
+            "Remove it, and use --limit to restrict this run to some hosts",
+        )
+    return None
+
+
+def _reject_facts_that_replace_variables(host: str, raw: Variables, registered: Variables) -> None:
     """Raise AnsibleError if a fact has the name of a variable that the roles use.
 
     Any module result can contain facts, and by default they override the inventory. A compromised host could thus
@@ -342,7 +370,7 @@ def _reject_facts_that_replace_variables(host, raw, registered):
         )
 
 
-def _is_used_by_roles(name):
+def _is_used_by_roles(name: str) -> bool:
     if name in ("inventory_hostname", "inventory_dir", "group_names") or name.startswith(_RESERVED_PREFIXES):
         return True
     roles = [role for role in role_files.list_roles() if name.lstrip("_").startswith(role)]
@@ -350,7 +378,7 @@ def _is_used_by_roles(name):
     return is_private or name in DEFAULTS or any(name in role_files.load_role_argument_spec(role) for role in roles)
 
 
-def _is_role_default(variable, raw):
+def _is_role_default(variable: str, raw: object) -> bool:
     """Whether the untemplated value `raw` equals the role's default for `variable`.
 
     A boolean never equals a number here, although 0 == False in Python.
@@ -359,7 +387,7 @@ def _is_role_default(variable, raw):
     return variable in DEFAULTS and raw == default and isinstance(raw, bool) == isinstance(default, bool)
 
 
-def _check_group_names(names, groups):
+def _check_group_names(names: object, groups: Collection[str]) -> None:
     if not isinstance(names, Mapping):
         raise AnsibleError("[VAR_WRONG_TYPE] cistern_groups: must be a mapping, such as {redis: cache_servers}")
     for key, name in names.items():
@@ -372,10 +400,10 @@ def _check_group_names(names, groups):
             )
 
 
-def describe_template_error(error):
+def describe_template_error(error: AnsibleError) -> Finding:
     """Return the message for an AnsibleError that evaluating a variable raised."""
     text = str(error).splitlines()[0]
     # A password may contain "{{" or "{%" by chance, and Jinja's message would quote a part of it.
     if "Syntax error" in text and " named " not in text:
         text = "invalid template syntax; put !unsafe before a string that is not a template"
-    return f"[VAR_TEMPLATE_ERROR] cannot be evaluated: {text.rstrip('.')}"
+    return Finding("VAR_TEMPLATE_ERROR", f"cannot be evaluated: {text.rstrip('.')}")

@@ -1,60 +1,83 @@
 """The controller's side of the deployment lock: lock order, the identity of a run, and contention."""
 
+from __future__ import annotations
+
 import contextlib
 import getpass
 import hashlib
+import math
 import os
 import socket
 import time
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass
 from pathlib import Path
+from typing import NamedTuple
 
+from ...module_utils.host import wait
+from ...module_utils.host.lock import Holder, Lease
 from ...module_utils.host.quoting import escape_unprintable
 
 POLL_SECONDS = 3
 
 
-def list_hosts_that_can_store_lock(members, product, targets):
-    """Return the hosts that can store the locks against concurrent playbook runs, as [{name: lock name, host}].
+@dataclass(frozen=True)
+class LockHost:
+    """A host that can store the lock `name`."""
 
-    Each deployment has one lock, named <product>-<deployment>. `members` is {deployment: {instances, sentinels}}, and
-    only the hosts in `instances` store locks. `targets` contains the names of the deployments to lock, or of their
-    hosts. The result is sorted, so that all runs take the locks in the same order.
+    name: str
+    host: str
+
+
+class Attempt(NamedTuple):
+    # The lease that is in force, or None if the host could not be asked.
+    lease: Lease | None
+    # Another run that was active during the attempt.
+    overlapped: Holder | None = None
+
+
+def list_lock_hosts(product: str, deployments: Mapping[str, Iterable[str]]) -> list[LockHost]:
+    """Return the hosts that can store the locks against concurrent playbook runs.
+
+    `deployments` is {name: its database servers}. Each has one lock, named <product>-<name>. The result is sorted, so
+    that all runs take the locks in the same order.
     """
-    return [
-        {"name": f"{product}-{deployment}", "host": host}
-        for deployment, hosts in sorted(members.items())
-        if {deployment, *hosts["instances"], *hosts.get("sentinels", ())} & {*map(str, targets)}
-        for host in sorted(hosts["instances"])
-    ]
+    return [LockHost(f"{product}-{name}", host) for name in sorted(deployments) for host in sorted(deployments[name])]
 
 
-def build_lock_holder_record(pid, playbook):
+def build_lock_holder_record(pid: int, playbook: str) -> Holder:
     """Return the record that identifies the ansible-playbook process `pid` as a lock holder."""
-    process = {"namespace": _read_pid_namespace(), "pid": pid, "started": _read_process_start_time(pid)}
+    namespace, started = _read_pid_namespace(), _read_process_start_time(pid)
     try:
         user = getpass.getuser()
     except (KeyError, OSError):  # containers may run with a UID that has no name
         user = str(os.getuid())
-    return {
-        **process,
-        "id": hashlib.sha256(repr(process).encode()).hexdigest()[:16],
-        "user": os.environ.get("SUDO_USER") or user,
-        "controller": socket.gethostname(),
-        "playbook": playbook,
-        "since": time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime()),
-    }
+    return Holder(
+        id=hashlib.sha256(repr((namespace, pid, started)).encode()).hexdigest()[:16],
+        namespace=namespace,
+        pid=pid,
+        started=started,
+        user=os.environ.get("SUDO_USER") or user,
+        controller=socket.gethostname(),
+        playbook=playbook,
+        since=time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime()),
+    )
 
 
-def describe_lock_holder(holder):
-    return escape_unprintable("{user}@{controller} ({playbook}, PID {pid}) since {since}".format(**holder))
+def describe_lock_holder(holder: Holder) -> str:
+    return escape_unprintable(
+        f"{holder.user}@{holder.controller} ({holder.playbook}, PID {holder.pid}) since {holder.since}"
+    )
 
 
-def is_lock_holder_running(holder):
+def is_lock_holder_running(holder: Holder) -> bool:
     """Whether the ansible-playbook process that holds a lock is still running. It must be on this controller."""
-    return _read_process_start_time(holder["pid"]) == holder["started"]
+    return _read_process_start_time(holder.pid) == holder.started
 
 
-def acquire_deployment_lock(request, holder, on_wait):
+def acquire_deployment_lock(
+    request: Callable[[str], Lease | None], holder: Holder, on_wait: Callable[[Lease], object]
+) -> Attempt:
     """Try to acquire the lock that prevents concurrent playbook runs on a deployment.
 
     If the run that holds the lock has ended, this run takes the lock over. If that run is on another controller, this
@@ -63,33 +86,31 @@ def acquire_deployment_lock(request, holder, on_wait):
     * request: a function that makes one attempt. It takes the ID of the lock holder to replace, or "".
     * holder: this run's record, from build_lock_holder_record().
     * on_wait: a function that is called with the other run's lease when the wait starts.
-
-    Return the result of the last attempt. Its "lease" shows which run holds the lock now. Its "overlapped" key is
-    present only if another run was active, and identifies that run.
     """
     first, replace = None, ""
-    while True:
-        result = request(replace)
-        lease = result.get("lease")
+    for _ in wait.poll(math.inf, POLL_SECONDS):
+        lease = request(replace)
+        while lease and _is_abandoned(lease.holder, holder):
+            replace = lease.holder.id
+            lease = request(replace)
         if not lease:
-            return result
-        other = lease["holder"]
-        if other["id"] == holder["id"]:
-            was_released = first and lease["renewed"] < first["renewed"] + first["duration"]
-            return {**result, "overlapped": first["holder"]} if first and was_released else result
-        is_local = other["namespace"] == holder["namespace"]
-        if is_local and not is_lock_holder_running(other):
-            replace = other["id"]
-        elif is_local or (first and lease != first):
-            return {**result, "overlapped": other}
-        else:
-            if not first:
-                on_wait(lease)
-            first = lease
-            time.sleep(POLL_SECONDS)
+            break
+        if lease.holder.id == holder.id:
+            was_released = first and lease.renewed < first.renewed + first.duration
+            return Attempt(lease, first.holder if first and was_released else None)
+        if lease.holder.namespace == holder.namespace or (first and lease != first):
+            return Attempt(lease, lease.holder)
+        if not first:
+            on_wait(lease)
+        first = lease
+    return Attempt(None)
 
 
-def _read_pid_namespace():
+def _is_abandoned(other: Holder, own: Holder) -> bool:
+    return other.id != own.id and other.namespace == own.namespace and not is_lock_holder_running(other)
+
+
+def _read_pid_namespace() -> str:
     """Return an identifier of this process's PID namespace.
 
     The PID of a lock holder can be checked only from the same namespace.
@@ -100,7 +121,7 @@ def _read_pid_namespace():
     return " ".join(parts)
 
 
-def _read_process_start_time(pid):
+def _read_process_start_time(pid: int) -> str | None:
     """Return the start time of process `pid`, which distinguishes it from a later process with the same PID.
 
     Return None if the process has exited, and '' if it is running but the system has no /proc.

@@ -1,7 +1,12 @@
 """Normalize and validate paths of a managed host, without accessing it."""
 
+from __future__ import annotations
+
 import posixpath
 import re
+from collections.abc import Iterator, Mapping
+
+from ...module_utils.host.findings import Finding
 
 # The systemd sandbox hides these directories from the backup services.
 HIDDEN_DIRECTORIES = ("/home", "/root", "/run/user", "/tmp", "/var/tmp")
@@ -34,32 +39,40 @@ def is_system_directory(path: str, services: tuple[str, ...] = ()) -> bool:
     return path in SYSTEM_DIRECTORIES or (is_in_tree and not set(path.split("/")) & set(services))
 
 
-def normalize_path(path, real=()):
+def normalize_path(path: str, real: Mapping[str, str] | None = None) -> str:
     """Normalize an absolute path, and resolve its symlinks if the host has reported them.
 
     `real` is the host's report, {path: the same path with symlinks resolved}. A relative path is not normalized.
     """
     plain = posixpath.normpath("/" + path.lstrip("/")) if path.startswith("/") else path
-    return dict(real).get(plain, plain)
+    return (real or {}).get(plain, plain)
 
 
-def is_within_directory(path, directory):
+def is_within_directory(path: str, directory: str) -> bool:
     """Whether `path` equals `directory` or is inside it. Both must be results of normalize_path()."""
     return f"{path}/".startswith(f"{directory}/")
 
 
-def validate_backup_path(path, data_dir):
+def validate_backup_path(path: str, data_dir: str) -> Iterator[Finding]:
     """Yield the reasons why `path` is unsuitable as the backup directory for the data directory `data_dir`."""
     hidden = next((each for each in HIDDEN_DIRECTORIES if is_within_directory(normalize_path(path), each)), None)
     if hidden:
         yield (
-            f"[BACKUP_PATH_OUTSIDE_SANDBOX] the backup services cannot access {hidden}. Use another directory, "
-            "such as /srv/backup"
+            Finding(
+                "BACKUP_PATH_OUTSIDE_SANDBOX",
+                f"the backup services cannot access {hidden}",
+                "Use another directory, such as /srv/backup",
+            )
         )
     elif is_within_directory(normalize_path(path), normalize_path(data_dir)):
-        yield f"[BACKUP_PATH_IN_DATA_DIR] {path} is inside the data directory {data_dir}. Use a directory outside it"
+        yield Finding(
+            "BACKUP_PATH_IN_DATA_DIR", f"{path} is inside the data directory {data_dir}", "Use a directory outside it"
+        )
     if re.search(r"[\s'\"%\\]", path):
         yield (
-            "[BACKUP_PATH_INVALID_CHARACTER] contains a space, a quote, a backslash or a %, "
-            "which are special in systemd units. Use a path without them"
+            Finding(
+                "BACKUP_PATH_INVALID_CHARACTER",
+                "contains a space, a quote, a backslash or a %, which are special in systemd units",
+                "Use a path without them",
+            )
         )

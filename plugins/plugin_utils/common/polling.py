@@ -5,9 +5,12 @@ module returns `progress`: {message, follow, notes}. `follow` contains the optio
 work. The optional `notes` are added to those of the final result.
 """
 
+from __future__ import annotations
+
 import time
 
 from ...module_utils.host.quoting import escape_unprintable
+from ..ansible_compat import TaskData, Variables
 from .action import ReportingAction
 
 
@@ -16,13 +19,14 @@ class PollingAction(ReportingAction):
 
     DEFAULT_TIMEOUT_SECONDS = 3600
 
-    def execute(self, args, task_vars):
+    def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
         return self.poll_until_done(args, task_vars)
 
-    def poll_until_done(self, args, task_vars):
+    def poll_until_done(self, args: TaskData, task_vars: Variables) -> TaskData:
         """Call the module repeatedly until its background job finishes or `timeout` seconds pass. Merge the results."""
         began, last_message = time.monotonic(), None
-        limit, total = int(args.get("timeout", self.DEFAULT_TIMEOUT_SECONDS)), {"steps": [], "changed": False}
+        limit = int(args.get("timeout", self.DEFAULT_TIMEOUT_SECONDS))
+        total: TaskData = {"steps": [], "changed": False}
         notes: list[str] = []
         while True:
             args["timeout"] = max(0, int(limit - (time.monotonic() - began)))
@@ -38,7 +42,7 @@ class PollingAction(ReportingAction):
                 self._display.display(f"  {task_vars['inventory_hostname']}: {escape_unprintable(last_message)}")
 
 
-def merge_module_results(total, result):
+def merge_module_results(total: Variables, result: Variables) -> TaskData:
     """Return the latest result, with the steps, diff and changed status of the earlier calls merged in."""
     steps = [*total["steps"], *[step for step in result.get("steps", []) if step not in total["steps"]]]
     diff = total.get("diff") or result.get("diff")

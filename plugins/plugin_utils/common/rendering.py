@@ -1,6 +1,15 @@
 """Render a role's files on the controller, so that one module call carries all of them to the host."""
 
-from ..ansible_compat import trust_as_template
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+
+from ansible.plugins.action import ActionBase
+from ansible.template import Templar
+
+from ...module_utils.host.files import File
+from ..ansible_compat import TaskData, Variables, trust_as_template
 from .hostvars import DEFAULTS
 from .role_files import ROLES
 
@@ -8,16 +17,26 @@ SHARED = ROLES.parent / "templates"
 OVERRIDES = {"trim_blocks": True, "newline_sequence": "\n"}
 
 
-def render_file_templates(action, task_vars, files, role=None):
-    """Render each file's template on the controller, and return copies of `files` with `content` filled in.
+@dataclass(frozen=True)
+class FileTemplate(File):
+    """A file whose content the controller fills in, from a `template` with its `vars` or from the file `source`.
 
-    `files` are results of model.base.build_file_spec(). A file's content comes from its `template`, rendered with its
-    `vars`, or from the controller file `source`. Both are looked up in `role`, by default the task's role. A file
-    marked `secret` gets `secret_content` instead of `content`, which keeps it out of diffs.
+    Both are looked up in a role. A `secret` file gets `secret_content` instead of `content`.
     """
-    templars: dict = {}
 
-    def render_template(path, own):
+    template: str = ""
+    vars: Mapping[str, object] = field(default_factory=dict)
+    source: str = ""
+    secret: bool = False
+
+
+def render_file_templates(
+    action: ActionBase, task_vars: Variables, files: Iterable[Variables], role: str | None = None
+) -> list[TaskData]:
+    """Convert the FileTemplates in a task's arguments into Files. `role` defaults to the task's role."""
+    templars: dict[str, Templar] = {}
+
+    def render_template(path: str, own: Variables) -> str:
         source = _find_role_file(action, "templates", path, role)
         directory = source.removesuffix(path)
         if directory not in templars:  # a new environment has to look up every filter again
@@ -35,11 +54,11 @@ def render_file_templates(action, task_vars, files, role=None):
             file["content"] = render_template(template, own)
         elif source:
             file["content"] = action._loader.get_text_file_contents(_find_role_file(action, "files", source, role))
-        if file.pop("secret", False) and "content" in file:
+        if file.pop("secret", False) and file.get("content") is not None:
             file["secret_content"] = file.pop("content")
     return results
 
 
-def _find_role_file(action, kind, path, role):
+def _find_role_file(action: ActionBase, kind: str, path: str, role: str | None) -> str:
     own = ROLES / role / kind / path if role else None
     return str(own) if own and own.is_file() else action._find_needle(kind, path)

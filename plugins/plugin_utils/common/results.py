@@ -75,6 +75,17 @@ class Register(str, enum.Enum):
     DOCTOR_PROBE = "__doctor_probe_result"
 
 
+# The results of the action observe.
+OBSERVATIONS = (Register.OBSERVED, Register.REDIS_OBSERVED, Register.SENTINEL_OBSERVED, Register.CITUS_OBSERVED)
+
+
+def list_reported_notes(task_vars: ansible_compat.Variables) -> set[str]:
+    """Return the notes of the earlier inspections of the task's host, which have been shown already."""
+    results = (task_vars.get(register.value, {}) for register in OBSERVATIONS)
+    parts = [part for result in results for part in result.values() if isinstance(part, dict)]
+    return {note for part in parts for note in part.get("notes", [])}
+
+
 @dataclass(frozen=True)
 class Status:
     """The fields that Ansible gives every task result."""

@@ -4,6 +4,7 @@ from collections.abc import Iterable
 
 from ansible.module_utils.parsing.convert_bool import BOOLEANS_FALSE
 
+from ...module_utils.host.findings import Finding
 from .. import ansible_compat
 
 # These variables accept a risk, or select the data that an operation deletes or replaces.
@@ -15,7 +16,7 @@ RUN_VARIABLES = (
 _SWITCHES = ("redis_remove_data", "citus_remove_data", "cache_flush")
 
 
-def find_stored_variables(source: ansible_compat.TaskVariableSource, hosts: Iterable[str]) -> list[str]:
+def find_stored_variables(source: ansible_compat.TaskVariableSource, hosts: Iterable[str]) -> list[Finding]:
     """Return an error for each definition of one of RUN_VARIABLES in the inventory variables of `hosts`.
 
     A definition counts even if another one overrides it. Empty and false values are accepted, but templates are not.
@@ -26,8 +27,11 @@ def find_stored_variables(source: ansible_compat.TaskVariableSource, hosts: Iter
             if name in RUN_VARIABLES and value and not (name in _SWITCHES and str(value).lower() in BOOLEANS_FALSE):
                 location = ansible_compat.format_source_location(name, value)
                 errors.append(
-                    f"[VAR_IN_INVENTORY] {name} ({', '.join(filter(None, [location, owner]))}): is stored in the "
-                    "inventory, so every later run could destroy data without asking. Remove it there, and pass it "
-                    "with -e to the run that needs it"
+                    Finding(
+                        "VAR_IN_INVENTORY",
+                        f"{name} ({', '.join(filter(None, [location, owner]))}): is stored in the inventory, so every "
+                        "later run could destroy data without asking",
+                        "Remove it there, and pass it with -e to the run that needs it",
+                    )
                 )
     return list(dict.fromkeys(errors))

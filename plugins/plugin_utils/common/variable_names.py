@@ -1,69 +1,11 @@
 """Distinguish mistakes in variable names from the variables of other roles, which share prefixes such as redis_."""
 
+from __future__ import annotations
+
 import functools
 
-_TARGET_VARIABLES = (
-    *("cache_invalidate", "cache_report", "cache_warm", "monitoring_remove"),
-    *("citus_backup_now", "citus_remove", "citus_restore", "citus_rotate", "citus_upgrade"),
-    *("redis_backup_now", "redis_drill", "redis_failover", "redis_rebalance", "redis_remove", "redis_restart"),
-    *("redis_restore", "redis_restore_test", "redis_rotate"),
-)
-REPLACED_VARIABLES = {
-    **dict.fromkeys(_TARGET_VARIABLES, "cistern_target"),
-    "cache_metrics_every": "cache_metrics_interval",
-    "cache_report_seconds": "cache_report_sample_seconds",
-    "cache_warm_memory": "cache_warm_maxmemory_ratio",
-    "cache_warm_query_seconds": "cache_warm_query_timeout",
-    "cache_warm_seconds": "cache_warm_timeout",
-    "citus_backup_point": "citus_backup_restore_point",
-    "citus_client_connections": "citus_max_client_connections",
-    "citus_clients": "citus_client_networks",
-    "citus_move_seconds": "citus_shard_move_timeout",
-    "citus_rebalance": "citus_auto_rebalance",
-    "citus_role": "citus_user",
-    "citus_rotate_seconds": "citus_rotate_grace_seconds",
-    "doctor_seconds": "doctor_timeout",
-    "firewall_addresses": "firewall_source_addresses",
-    "firewall_strangers": "firewall_on_blocked_clients",
-    "monitoring_node_port": "monitoring_node_exporter_port",
-    "monitoring_postgresql_port": "monitoring_postgresql_exporter_port",
-    "monitoring_redis_port": "monitoring_redis_exporter_port",
-    "monitoring_sentinels": "monitoring_scrape_sentinels",
-    "redis_drill_source": "redis_restore_test_source",
-    "redis_failover_force": "-e cistern_confirm=<lost primary>",
-    "redis_kernel": "redis_tune_kernel",
-    "redis_memory_headroom": "redis_memory_headroom_percent",
-    "redis_memory_policy": "redis_insufficient_memory_action",
-    "redis_replace": "redis_cluster_replaces",
-    "redis_restore_from": "redis_restore_to",
-    "redis_rotate_seconds": "redis_rotate_grace_seconds",
-}
-# Keys inside a variable, and choices. An entry applies only where its replacement is valid.
-REPLACED_KEYS = {
-    "backup_shrunk_share": "backup_shrunk_ratio",
-    "cache_share_over_ttl": "cache_over_ttl_ratio",
-    "cache_share_unknown": "cache_unknown_ratio",
-    "cache_share_without_ttl": "cache_without_ttl_ratio",
-    "cache_walk_age_seconds": "cache_scan_age_seconds",
-    "certificate_seconds": "certificate_expiry_seconds",
-    "clients_share": "clients_ratio",
-    "clock_seconds": "clock_skew_seconds",
-    "connections_share": "connections_ratio",
-    "cpu_share": "cpu_ratio",
-    "disk_critical_share": "disk_critical_ratio",
-    "disk_free_share": "disk_free_ratio",
-    "disk_full_share": "disk_full_ratio",
-    "disk_low_share": "disk_low_ratio",
-    "former_password": "previous_password",
-    "keys_without_ttl_share": "keys_without_ttl_ratio",
-    "machine_memory_share": "machine_memory_ratio",
-    "memory_available_share": "memory_available_ratio",
-    "memory_share": "memory_ratio",
-    "replica_behind_mb": "replica_lag_mb",
-    "replica_silent_seconds": "replica_last_contact_seconds",
-    "slot_bytes": "replication_slot_bytes",
-}
-REPLACED_CHOICES = {"both": "mtls"}
+from ...module_utils.host.findings import Finding
+
 # Close to one of our names, but widely used for something else.
 UNRELATED_VARIABLES = ("redis_user", "redis_node")
 
@@ -110,21 +52,21 @@ FOREIGN_VARIABLES = {
 
 
 @functools.cache
-def describe_unknown_variable(name, known):
+def describe_unknown_variable(name: str, known: tuple[str, ...]) -> Finding | None:
     """Return the error for a variable name that is not in `known`, or None if the variable belongs to another role."""
-    if name in REPLACED_VARIABLES:
-        return f"[VAR_REPLACED] no longer exists; use {REPLACED_VARIABLES[name]}"
     remedy = "If another role uses it, add it to cistern_ignore_variables"
     if name in FOREIGN_VARIABLES:
-        return f"[VAR_OF_OTHER_ROLE] this variable has no effect in Cistern; use {FOREIGN_VARIABLES[name]}. {remedy}"
+        return Finding(
+            "VAR_OF_OTHER_ROLE", f"this variable has no effect in Cistern; use {FOREIGN_VARIABLES[name]}", remedy
+        )
     meant = [each for each in known if name not in UNRELATED_VARIABLES and _is_typo(name, each)]
     if meant:
         nearest = min(meant, key=lambda each: _count_edits(name, each))
-        return f"[VAR_UNKNOWN] there is no such variable; did you mean {nearest}? {remedy}"
+        return Finding("VAR_UNKNOWN", f"there is no such variable; did you mean {nearest}? {remedy}")
     return None
 
 
-def _is_typo(name, known):
+def _is_typo(name: str, known: str) -> bool:
     """Whether `name` is probably a misspelling of the valid variable name `known`.
 
     A misspelling is one edit away from the valid name. Two edits are allowed if the misspelled words have at least
@@ -136,7 +78,7 @@ def _is_typo(name, known):
     return _count_edits(name.lower(), known) <= (2 if len(differing) >= 8 else 1)
 
 
-def _count_edits(first, second):
+def _count_edits(first: str, second: str) -> int:
     """Return the number of insertions, deletions, substitutions and transpositions between two strings."""
     rows = [list(range(len(second) + 1))]
     for i, left in enumerate(first, 1):

@@ -3,7 +3,7 @@
 import ipaddress
 import typing
 
-from ...module_utils.host.claims.conflicts import normalize_ip
+from ...module_utils.host.endpoint import normalize_ip
 from ..common import validation
 from ..common.validation import format_variable_with_location
 

@@ -1,25 +1,28 @@
 """Detect an installed firewall or exporters whose opt-in variable is unset, so that they are not removed silently."""
 
+from __future__ import annotations
+
+from collections.abc import Sequence
+
 from ...module_utils.host import facts
+from ...module_utils.host.facts import Facts
+from ...module_utils.host.findings import Finding
+from ..common.hostvars import Inventory
+from ..common.results import Register
 
 # Opt-in variable: the file that shows that the feature is installed.
 FEATURES = {"cistern_firewall": facts.FIREWALL, "cistern_monitoring": facts.EXPORTERS}
 
 
-def find_installed_service_paths(inventory, host, registers):
-    """Return the paths of the Cistern service files (firewall, exporters) found on a host, or None if unknown.
-
-    `registers` names the registered variables that may contain the host's inspection result.
-    """
-    for register in registers:
-        result = inventory.get_registered_result(host, register)
-        found = result.get("facts") or (result.get("node") or {}).get("facts") or {}
-        if "programs" in found:
-            return found["programs"]
-    return None
+def find_installed_service_paths(inventory: Inventory, host: str, registers: Sequence[Register]) -> list[str] | None:
+    """Return the paths of Cistern's service files on a host, or None if none of `registers` has inspected it."""
+    found = inventory.results.get_first(registers, Facts, host, "facts")
+    return found.programs if found else None
 
 
-def find_services_installed_without_opt_in(inventory, hosts, registers):
+def find_services_installed_without_opt_in(
+    inventory: Inventory, hosts: Sequence[str], registers: Sequence[Register]
+) -> list[Finding]:
     """Return errors for hosts on which Cistern's firewall or exporters are installed but not enabled or disabled.
 
     If the firewall is installed, cistern_firewall must be set to true or false. If the exporters are installed, the
@@ -40,14 +43,22 @@ def find_services_installed_without_opt_in(inventory, hosts, registers):
     errors = []
     if firewall:
         errors.append(
-            "[FIREWALL_OPT_IN_MISSING] cistern_firewall: is not set, but Cistern's firewall is installed. Set it to "
-            "true to keep the rules, or to false to remove them and open the ports. cistern_firewall replaces the "
-            f"variable firewall_enabled [{', '.join(firewall)}]"
+            Finding(
+                "FIREWALL_OPT_IN_MISSING",
+                "is not set, but Cistern's firewall is installed",
+                "Set it to true to keep the rules, or to false to remove them and open the ports. cistern_firewall "
+                f"replaces the variable firewall_enabled [{', '.join(firewall)}]",
+                subject="cistern_firewall",
+            )
         )
     if exporters:
         errors.append(
-            "[MONITORING_OPT_IN_MISSING] cistern_monitoring: is not set, but Cistern's exporters are installed. In "
-            "group_vars/all, set it to true to keep them, or to false to stop managing them and delete their Redis "
-            f"and PostgreSQL users [{', '.join(exporters)}]"
+            Finding(
+                "MONITORING_OPT_IN_MISSING",
+                "is not set, but Cistern's exporters are installed. In group_vars/all, set it to true to keep them, "
+                "or to false to stop managing them and delete their Redis and PostgreSQL users "
+                f"[{', '.join(exporters)}]",
+                subject="cistern_monitoring",
+            )
         )
     return errors

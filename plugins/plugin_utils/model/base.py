@@ -3,15 +3,21 @@
 A model is pure Python over a hostvars.HostVariables. Tasks read it through the lookup cistern.core.spec.
 """
 
+from __future__ import annotations
+
 import functools
 import hashlib
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
 from pathlib import Path
 
-from ansible.errors import AnsibleError
 from ansible.module_utils.common.validation import check_type_list
 from ansible.module_utils.parsing.convert_bool import boolean
+
+from ..ansible_compat import Unchecked
+from ..common.hostvars import HostVariables
+from ..common.rendering import FileTemplate
 
 PROGRAMS = Path(__file__).resolve().parents[2] / "module_utils"
 _RELATIVE_IMPORT = re.compile(r"^ *from (\.+)([\w.]*) import (\([^)]*\)|.*)", re.MULTILINE)
@@ -23,58 +29,52 @@ class Model:
     Subclasses derive values as properties. `model["redis_port"]` reads a variable of the host.
     """
 
-    def __init__(self, variables):
-        self.variables, self.host = variables, variables["inventory_hostname"]
-        self.inventory = variables["hostvars"]
+    def __init__(self, variables: HostVariables) -> None:
+        self.variables, self.host = variables, variables.name
+        self.inventory = variables.inventory
         self.results = self.inventory.results
 
-    def __getitem__(self, name):
+    def __getitem__(self, name: str) -> Unchecked:
         return self.variables[name]
 
     @property
-    def groups(self):
+    def groups(self) -> dict[str, list[str]]:
         return self.inventory.groups
 
     @property
-    def confirmations(self):
+    def confirmations(self) -> list[str]:
         """The names in cistern_confirm: the hosts or deployments for which the operator accepts a risk of data loss."""
         return check_type_list(self.variables.get("cistern_confirm") or [])
 
-    def is_enabled(self, name):
+    def is_enabled(self, name: str) -> bool:
         """Return the variable `name` as a boolean, converting strings from -e or an INI inventory. Unset is false."""
         return boolean(self.variables.get(name) or False, strict=False)
 
-    def get_registered_result(self, register, host=None):
-        """Return a registered result of this or another host, or {}."""
-        return self.inventory.get_registered_result(host or self.host, register)
 
-    def collect_registered_results(self, register):
-        """Return {host: result} of one registered variable, for the hosts of the play that have registered it."""
-        results = {host: self.get_registered_result(register, host) for host in self["ansible_play_hosts_all"]}
-        return {host: result for host, result in results.items() if result}
-
-    def require_registered_result(self, register):
-        """Return the registered result of an earlier task. Raises AnsibleError if that task did not run."""
-        result = self.get_registered_result(register)
-        if not result or result.get("skipped"):
-            raise AnsibleError(
-                f"[ROLE_TASKS_SKIPPED] The role's first tasks, which validate and inspect {self.host}, did not run. "
-                "Do not use `--start-at-task` or `--skip-tags always`; select tasks with --tags instead. To apply the "
-                "role to some hosts of a play, use include_role with `when`."
-            )
-        return result
-
-
-def build_file_spec(path, mode="0644", owner="root", group=None, **options):
-    """Return a dictionary that describes a file to manage on a host: path, owner, group, mode and `options`.
-
-    The content comes from the option `template` (with `vars`), `source` or `content`. Without any of these, the
-    dictionary describes a directory. The group defaults to the owner.
-    """
-    return {"path": path, "owner": owner, "group": group or owner, "mode": mode, **options}
+def build_file_spec(
+    path: str,
+    mode: str = "0644",
+    owner: str = "root",
+    group: str = "",
+    *,
+    template: str = "",
+    vars: Mapping[str, object] | None = None,
+    source: str = "",
+    content: str | None = None,
+    secret: bool = False,
+    absent: bool = False,
+    needs_restart: bool = False,
+    needs_daemon_reload: bool = False,
+    unless_container: bool = False,
+) -> FileTemplate:
+    """Describe a file, or a directory if it has no template, source or content. The group defaults to the owner."""
+    return FileTemplate(
+        *(path, owner, group or owner, mode, content, None, absent, needs_restart, needs_daemon_reload),
+        *(unless_container, template, vars or {}, source, secret),
+    )
 
 
-def get_python_package_install_directory(package):
+def get_python_package_install_directory(package: str) -> str:
     """Return the directory on the host for the Python code of a background job, such as the backup job.
 
     Each job has its own copy of the code, so that updating one job cannot break another.
@@ -82,13 +82,13 @@ def get_python_package_install_directory(package):
     return f"/usr/local/lib/cistern/programs/{package}/cistern"
 
 
-def list_installed_python_module_globs(directory):
+def list_installed_python_module_globs(directory: str) -> list[str]:
     """Return the glob patterns that match a background job's Python files, used to delete obsolete files."""
     return [f"{directory}/*/*.py", f"{directory}/*/*/*.py"]
 
 
 @functools.cache
-def build_python_package_file_specs(directory, package):
+def build_python_package_file_specs(directory: str, package: str) -> list[FileTemplate]:
     """Return the file specifications that copy a module_utils package and its imports to a directory on the host.
 
     Do not put that directory on sys.path: its `redis` package would hide redis-py.
@@ -114,18 +114,18 @@ def _add_imported_files(files: Iterable[Path]) -> list[Path]:
     return sorted(found)
 
 
-def build_release_file_specs(directory, sources):
-    """Describe how to copy `sources` (controller files and directories) to `directory`/<content hash> on a host.
+@dataclass(frozen=True)
+class Release:
+    path: str
+    files: list[FileTemplate]
 
-    Return {path: that subdirectory, files: one file specification for each file}.
-    """
+
+def build_release_file_specs(directory: str, sources: Iterable[str | Path]) -> Release:
+    """Describe how to copy `sources` (controller files and directories) to `directory`/<content hash> on a host."""
     files = {}
     for source in map(Path, sources):
         below = sorted(path for path in source.rglob("*") if path.is_file() and path.parent.name != "__pycache__")
         files.update({path.relative_to(source.parent): path for path in below or [source]})
     text = "".join(f"{name}\0{path.read_text(encoding='utf-8')}\0" for name, path in files.items())
     release = f"{directory}/{hashlib.sha256(text.encode()).hexdigest()[:12]}"
-    return {
-        "path": release,
-        "files": [build_file_spec(f"{release}/{name}", source=str(at)) for name, at in files.items()],
-    }
+    return Release(release, [build_file_spec(f"{release}/{name}", source=str(at)) for name, at in files.items()])

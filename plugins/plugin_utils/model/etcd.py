@@ -4,7 +4,7 @@ from functools import cached_property
 
 from ...module_utils.etcd import options
 from ...module_utils.host.certificate import OTHER_CA
-from ...module_utils.host.claims.conflicts import normalize_ip
+from ...module_utils.host.endpoint import normalize_ip
 from ..common import certificates
 from .base import Model, build_file_spec
 from .citus_cluster import CHECK, OBSERVED

@@ -60,7 +60,9 @@ def describe_deployment(name, hosts) -> Adopted:
     """
     instances = {host: each["instance"] for host, each in hosts.items() if each["instance"]}
     if not instances:
-        raise Refused(Finding("ADOPT_MEMBER_MISSING", "no host runs a Redis server. Add the servers to the inventory"))
+        raise Refused(
+            Finding("ADOPT_MEMBER_MISSING", "no host runs a Redis server", "Add the servers to the inventory")
+        )
     sentinels, notes = _select_monitors(hosts, instances)
     addresses = _find_addresses(hosts, instances, sentinels)
     endpoints = {host: normalize_endpoint(addresses[host], _get_port(each)) for host, each in instances.items()}
@@ -145,8 +147,8 @@ def _select_monitors(hosts, instances):
                 raise Refused(
                     Finding(
                         "SENTINEL_MONITOR_NAME_CONFLICT",
-                        f"{host} monitors the servers as {found[host]['name']} and as "
-                        f"{name}. Remove one monitor with SENTINEL REMOVE",
+                        f"{host} monitors the servers as {found[host]['name']} and as {name}",
+                        "Remove one monitor with SENTINEL REMOVE",
                     )
                 )
             else:
@@ -181,9 +183,9 @@ def _require_known_endpoints(host, kind, listed, known):
         raise Refused(
             Finding(
                 "ADOPT_MEMBER_MISSING",
-                f"{host} lists the {kind} {', '.join(unknown)}, which matches no host. Add the host "
-                "to the inventory or set its redis_address. If it no longer exists, remove it with SENTINEL RESET or "
-                "CLUSTER FORGET",
+                f"{host} lists the {kind} {', '.join(unknown)}, which matches no host",
+                "Add the host to the inventory or set its redis_address. If it no longer exists, remove it with "
+                "SENTINEL RESET or CLUSTER FORGET",
             )
         )
 
@@ -196,7 +198,7 @@ def _describe_replication(instances, endpoints, sentinels):
             raise Refused(
                 Finding(
                     "ADOPT_MEMBER_MISSING",
-                    f"Sentinels monitor {host}, but no host runs them as redis-sentinel.service. "
+                    f"Sentinels monitor {host}, but no host runs them as redis-sentinel.service",
                     "Add their hosts to the inventory",
                 )
             )
@@ -209,8 +211,9 @@ def _describe_replication(instances, endpoints, sentinels):
         raise Refused(
             Finding(
                 "ADOPT_TOPOLOGY_UNSUPPORTED",
-                f"the servers must be one primary and its connected, direct replicas, but the "
-                f"primaries are [{', '.join(primaries)}]. Repair the replication, or select one deployment with --limit",
+                "the servers must be one primary and its connected, direct replicas, but the primaries are "
+                f"[{', '.join(primaries)}]",
+                "Repair the replication, or select one deployment with --limit",
             )
         )
     return {"redis_mode": "sentinel" if sentinels else "replication", "redis_initial_primary": primaries[0]}
@@ -224,7 +227,8 @@ def _describe_cluster(instances, endpoints):
             raise Refused(
                 Finding(
                     "ADOPT_TOPOLOGY_UNSUPPORTED",
-                    f"{host} is not in one cluster with all other hosts. Select one deployment with --limit",
+                    f"{host} is not in one cluster with all other hosts",
+                    "Select one deployment with --limit",
                 )
             )
     primaries = [node for node in next(iter(instances.values()))["cluster"]["nodes"].values() if not node["of"]]
@@ -234,9 +238,9 @@ def _describe_cluster(instances, endpoints):
         raise Refused(
             Finding(
                 "ADOPT_TOPOLOGY_UNSUPPORTED",
-                f"no redis_cluster_replicas describes {len(instances)} nodes with "
-                f"{len(primaries)} primaries, of which {serving} have slots, so the first run would move slots. Give every "
-                "primary slots and the same number of replicas",
+                f"no redis_cluster_replicas describes {len(instances)} nodes with {len(primaries)} primaries, of "
+                f"which {serving} have slots, so the first run would move slots",
+                "Give every primary slots and the same number of replicas",
             )
         )
     return {"redis_mode": "cluster", "redis_cluster_replicas": replicas}
@@ -255,16 +259,17 @@ def _describe_monitor(hosts, sentinels, addresses, primary, notes):
             raise Refused(
                 Finding(
                     "ADOPT_TOPOLOGY_UNSUPPORTED",
-                    f"{host} monitors {conf.get_primary(monitor)} as "
-                    f"{monitor['name']}, but all Sentinels must monitor {primary} as {first['name']}. Correct the monitor",
+                    f"{host} monitors {conf.get_primary(monitor)} as {monitor['name']}, but all Sentinels must "
+                    f"monitor {primary} as {first['name']}",
+                    "Correct the monitor",
                 )
             )
         if own[host]["own"].get("sentinel-user"):
             raise Refused(
                 Finding(
                     "ADOPT_TOPOLOGY_UNSUPPORTED",
-                    f"{host} sets sentinel-user, but adoption requires Sentinels that log in "
-                    "to each other as default. Remove sentinel-user and sentinel-pass",
+                    f"{host} sets sentinel-user, but adoption requires Sentinels that log in to each other as default",
+                    "Remove sentinel-user and sentinel-pass",
                 )
             )
         notes += [
@@ -399,8 +404,10 @@ def _check_paths_and_addresses(host, variables, inspected, notes):
                 raise Refused(
                     Finding(
                         "ADOPT_VALUE_UNSAFE",
-                        f"{host}: {name} would be {word!r}, which contains .. or a special character. "
-                        "If you did not set it, find out who did. Change it on the server, and rerun",
+                        f"{name} would be {word!r}, which contains .. or a special character. If you did not set it, "
+                        "find out who did",
+                        "Change it on the server, and rerun",
+                        subject=host,
                     )
                 )
     foreign = {path for part in ("instance", "sentinel") for path in (inspected[part] or {}).get("foreign_paths", [])}
@@ -416,9 +423,10 @@ def _check_paths_and_addresses(host, variables, inspected, notes):
             raise Refused(
                 Finding(
                     "ADOPT_PATH_NOT_OWNED",
-                    f"{host}: {name} would be {path}, which does not belong to the user redis, and "
-                    "the first run would give that user access. If you did not set it, find out who did, and correct it "
-                    "on the server. Otherwise make redis its owner, and rerun",
+                    f"{name} would be {path}, which does not belong to the user redis, and the first run would give "
+                    "that user access. If you did not set it, find out who did, and correct it on the server. "
+                    "Otherwise make redis its owner, and rerun",
+                    subject=host,
                 )
             )
         elif not USUAL_PATH.fullmatch(path):

@@ -66,7 +66,9 @@ def format_files(adopted: Adopted, encrypt):
     for name in adopted.hosts:
         if re.search(r"[\[\]]|^[^:]*:\d+$", name):
             raise Refused(
-                Finding("ADOPT_VALUE_UNSAFE", f"Ansible would read the host name {name} as a pattern. Rename the host")
+                Finding(
+                    "ADOPT_VALUE_UNSAFE", f"Ansible would read the host name {name} as a pattern", "Rename the host"
+                )
             )
     group = adopted.name.replace("-", "_")
     group = f"adopted_{group}" if RESERVED_GROUPS.fullmatch(group) else group
@@ -180,6 +182,8 @@ def create_directory(directory, files):
         raise Refused(
             Finding(
                 "ADOPT_WRITE_FAILED",
-                f"redis_adopt_dir: cannot create {directory} ({error.strerror}). Choose another one",
+                f"cannot create {directory} ({error.strerror})",
+                "Choose another one",
+                subject="redis_adopt_dir",
             )
         ) from error

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import collections
 
-from ...module_utils.host.claims.conflicts import normalize_ip
+from ...module_utils.host.endpoint import normalize_ip
 from ...module_utils.host.codes import add_context_to_message
 from ...module_utils.host.endpoint import normalize_host_name
 from ...module_utils.redis import modes

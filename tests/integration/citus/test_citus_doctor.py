@@ -6,7 +6,7 @@ from unittest import mock
 import yaml
 from ansible_collections.cistern.core.plugins.module_utils.citus import health
 from ansible_collections.cistern.core.plugins.module_utils.doctor import citus as probe
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
+from messages import extract_error_code
 from ansible_collections.cistern.core.plugins.plugin_utils.common.severity import PROBLEMS
 from doctor_evidence import ROOT, evaluate_changes
 from local_citus import DATABASE

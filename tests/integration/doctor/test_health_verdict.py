@@ -4,7 +4,7 @@ import contextlib
 
 import pytest
 import redis
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
+from messages import extract_error_code
 from ansible_collections.cistern.core.plugins.plugin_utils.common import health
 from ansible_collections.cistern.core.plugins.plugin_utils.common.severity import PROBLEMS
 from local_deployment import Deployment

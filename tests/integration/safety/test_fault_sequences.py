@@ -19,7 +19,7 @@ from unittest import mock
 import pytest
 import redis
 from ansible_collections.cistern.core.plugins.module_utils.host import safety
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
+from messages import extract_error_code
 from hypothesis import HealthCheck, Phase, event, given, note, settings, stateful
 from hypothesis import strategies as st
 from local_deployment import Deployment

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 import redis
 from ansible_collections.cistern.core.plugins.module_utils.host.certificate import REISSUED
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import strip_error_code
+from messages import strip_error_code
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import RedisInstance
 from certificates import HOUR, Authority
 from local_deployment import Deployment

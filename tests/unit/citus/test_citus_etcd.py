@@ -4,7 +4,7 @@ import pytest
 from ansible_collections.cistern.core.plugins.module_utils.etcd import plan
 from ansible_collections.cistern.core.plugins.module_utils.etcd.options import UNIT_FILE
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
+from messages import extract_error_code
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import etcd
 from ansible_collections.cistern.core.plugins.plugin_utils.common import health
 

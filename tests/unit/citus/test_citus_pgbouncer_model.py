@@ -2,7 +2,7 @@
 
 import local_role
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
+from messages import extract_error_code
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import pgbouncer, schema
 from ansible_collections.cistern.core.plugins.plugin_utils.citus.node import PREFIXES, Node
 from ansible_collections.cistern.core.plugins.plugin_utils.host import claims

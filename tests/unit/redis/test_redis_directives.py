@@ -1,7 +1,7 @@
 """Validation of redis.conf directives, and rendering them as lines."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import add_context_to_message
+from messages import add_context_to_message
 from ansible_collections.cistern.core.plugins.module_utils.redis.conf import split_arguments
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import acl
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis

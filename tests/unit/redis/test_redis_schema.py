@@ -1,7 +1,7 @@
 """Checks the directive schema against facts taken independently from the Redis and Valkey sources."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host.codes import extract_error_code
+from messages import extract_error_code
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from messages import Message

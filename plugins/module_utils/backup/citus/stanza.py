@@ -32,9 +32,9 @@ def _ensure_stanza(job, upgrade):
             raise BackupFailed(
                 Finding(
                     "BACKUP_STANZA_MISMATCH",
-                    f"the pgBackRest stanza {stanza} contains backups of a different database "
-                    "cluster. Restore them with playbooks/citus_restore.yml, or keep them and start new backups with: "
-                    f"sudo -u postgres pgbackrest --config={config} --stanza={stanza} stanza-upgrade",
+                    f"the pgBackRest stanza {stanza} contains backups of a different database cluster",
+                    "Restore them with playbooks/citus_restore.yml, or keep them and start new backups with: sudo -u "
+                    f"postgres pgbackrest --config={config} --stanza={stanza} stanza-upgrade",
                 )
             ) from error
         job.pgbackrest.call("stanza-upgrade")

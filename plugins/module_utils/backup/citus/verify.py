@@ -58,9 +58,9 @@ def _run_test_restore(job, directory, backup, target):
         raise BackupFailed(
             Finding(
                 "BACKUP_NO_SPACE",
-                f"{parent} has {free >> 20} MiB free, but the test restore needs "
-                f"{backup['bytes'] >> 20} MiB. Free disk space, or disable scheduled test restores (`verify: ''` in "
-                "citus_backup) and test the backups on another host",
+                f"{parent} has {free >> 20} MiB free, but the test restore needs {backup['bytes'] >> 20} MiB",
+                "Free disk space, or disable scheduled test restores (`verify: ''` in citus_backup) and test the "
+                "backups on another host",
             )
         )
     fs.rmtree(directory, ignore_errors=True)

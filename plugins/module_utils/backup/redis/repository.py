@@ -24,9 +24,9 @@ def main(job):
             raise BackupFailed(
                 Finding(
                     "BACKUP_REPOSITORY_LOST",
-                    f"repository {job.shown} and its backups have disappeared. Recover the "
-                    f"repository. To start with an empty repository instead, delete {job.path('facts.json')} on each host "
-                    "of the deployment and run playbooks/redis_backup.yml",
+                    f"repository {job.shown} and its backups have disappeared. Recover the repository",
+                    f"To start with an empty repository instead, delete {job.path('facts.json')} on each host of the "
+                    "deployment and run playbooks/redis_backup.yml",
                 )
             )
         job.update_state(repository=job.shown)

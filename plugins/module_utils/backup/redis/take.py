@@ -92,8 +92,9 @@ def _elect_backup_source(job):
         raise BackupFailed(
             Finding(
                 "BACKUP_NO_REPLICA_AVAILABLE",
-                f"no replica can take the backup ({strip_error_code(election.why)}). A "
-                "primary that Sentinel monitors is never backed up directly. Wait until a replica is in sync",
+                f"no replica can take the backup ({strip_error_code(election.why)}). A primary that Sentinel monitors "
+                "is never backed up directly",
+                "Wait until a replica is in sync",
             )
         )
     return election

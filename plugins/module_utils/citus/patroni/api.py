@@ -85,8 +85,9 @@ def run_patronictl(want, *words, answers=()) -> str:
         raise ApiError(
             Finding(
                 "CITUS_ETCD_UNAVAILABLE",
-                f"patronictl {words[0]} failed: {''.join(problem)}. Check that etcd is running, "
-                "that this node can reach it, and that each side trusts the CA of the other",
+                f"patronictl {words[0]} failed: {''.join(problem)}",
+                "Check that etcd is running, that this node can reach it, and that each side trusts the CA of the "
+                "other",
             )
         )
     return done.stdout

@@ -36,8 +36,8 @@ def wait_for(want, condition, description, seconds=STATE_SECONDS):
             raise StateTimeout(
                 Finding(
                     "CITUS_PATRONI_TIMEOUT",
-                    f"Timed out after {seconds} s waiting until {description}{problem}. "
-                    f"The log of {want['patroni']['unit']} ends with:\n{systemd.read_journal_tail(want['patroni']['unit'])}",
+                    f"Timed out after {seconds} s waiting until {description}{problem}. The log of "
+                    f"{want['patroni']['unit']} ends with:\n{systemd.read_journal_tail(want['patroni']['unit'])}",
                 )
             )
         time.sleep(0.5)

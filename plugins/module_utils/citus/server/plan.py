@@ -66,8 +66,8 @@ def _refuse_unsupported_changes(want: Want, have: Have):
         raise Refused(
             Finding(
                 "CITUS_DATA_OUTSIDE_SANDBOX",
-                f"{want['host']} has tablespaces or WAL in {outside}, which PostgreSQL "
-                "could not write in its systemd sandbox. If you put them there, add these paths to citus_writable_paths",
+                f"{want['host']} has tablespaces or WAL in {outside}, which PostgreSQL could not write in its systemd "
+                "sandbox. If you put them there, add these paths to citus_writable_paths",
             )
         )
     configured = have["configured_data"]
@@ -75,10 +75,10 @@ def _refuse_unsupported_changes(want: Want, have: Have):
         raise Refused(
             Finding(
                 "CITUS_DATA_DIR_CHANGED",
-                f"citus_data_dir is {want['data_dir']}, but {want['host']} uses "
-                f"{configured['path']}, and Cistern does not move data. Set citus_data_dir back to the previous value, or "
-                f"stop the server, move the directory and run: pg_conftool {want['version']} {want['cluster']} set "
-                f"data_directory {want['data_dir']}",
+                f"citus_data_dir is {want['data_dir']}, but {want['host']} uses {configured['path']}, and Cistern "
+                "does not move data",
+                "Set citus_data_dir back to the previous value, or stop the server, move the directory and run: "
+                f"pg_conftool {want['version']} {want['cluster']} set data_directory {want['data_dir']}",
             )
         )
 

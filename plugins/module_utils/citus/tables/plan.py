@@ -68,8 +68,9 @@ def _build_colocation_groups(tables: dict[str, Table], have: Have) -> dict[str, 
             raise Refused(
                 Finding(
                     "CITUS_SHARD_COUNT_CONFLICT",
-                    f"citus_tables: {found} are colocated and need the same shard_count, but "
-                    f"are declared with the shard counts {counts}",
+                    f"{found} are colocated and need the same shard_count, but are declared with the shard counts "
+                    f"{counts}",
+                    subject="citus_tables",
                 )
             )
         default = head in distributed and (distributed[head]["colocate_with"] or DEFAULT) == DEFAULT

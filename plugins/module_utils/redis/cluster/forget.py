@@ -64,10 +64,10 @@ def refuse_if_lost_primary_awaits_failover(want: Want, now: Topology) -> None:
             raise Refused(
                 Finding(
                     "CLUSTER_FAILOVER_PENDING",
-                    f"{host} is no longer available, but still owns {slots} of {want['name']}. "
-                    f"Its replica {hosts.get(successor, _format_endpoint(successor))} takes over after "
-                    "cluster-node-timeout; rerun the playbook once it has. If the replica does not take over, promote it "
-                    "with playbooks/redis_failover.yml",
+                    f"{host} is no longer available, but still owns {slots} of {want['name']}. Its replica "
+                    f"{hosts.get(successor, _format_endpoint(successor))} takes over after cluster-node-timeout; "
+                    "rerun the playbook once it has. If the replica does not take over, promote it with "
+                    "playbooks/redis_failover.yml",
                 )
             )
 

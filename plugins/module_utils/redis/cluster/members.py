@@ -79,8 +79,9 @@ def validate_unique_node_ids(views: dict[str, NodeView], hosts):
             raise Refused(
                 Finding(
                     "CLUSTER_DUPLICATE_NODE_ID",
-                    f"{' and '.join(duplicates)} have the same node ID {name[:8]}, so one has "
-                    f"a copy of the other's nodes.conf. Stop {duplicates[-1]}, delete its nodes.conf, and rerun",
+                    f"{' and '.join(duplicates)} have the same node ID {name[:8]}, so one has a copy of the other's "
+                    "nodes.conf",
+                    f"Stop {duplicates[-1]}, delete its nodes.conf, and rerun",
                 )
             )
 
@@ -107,9 +108,9 @@ def validate_joining_nodes(cluster: str, views: dict[str, NodeView], member_endp
                 Finding(
                     "CLUSTER_SLOT_OWNERSHIP_CONFLICT",
                     f"{hosts[endpoint]} is not a member of {cluster}, but claims "
-                    f"{redis_slots.format_ranges(redis_slots.convert_to_ranges(contested))} with a higher config epoch "
-                    "than their current owners. If it joined, these owners would delete their keys in these slots. Reset "
-                    "the node (FLUSHALL, then CLUSTER RESET HARD), or remove it from the inventory group",
+                    f"{redis_slots.format_ranges(redis_slots.convert_to_ranges(contested))} with a higher config "
+                    "epoch than their current owners. If it joined, these owners would delete their keys in these "
+                    "slots. Reset the node (FLUSHALL, then CLUSTER RESET HARD), or remove it from the inventory group",
                 )
             )
         was_member = any(views[each]["id"] in view["knows"] for each in member_endpoints)
@@ -128,9 +129,9 @@ def validate_joining_nodes(cluster: str, views: dict[str, NodeView], member_endp
             raise Refused(
                 Finding(
                     "CLUSTER_FOREIGN_NODE",
-                    f"{hosts[endpoint]} belongs to another cluster, which includes "
-                    f"{', '.join(sorted(foreign)[:3])}. Joining would merge the two clusters. Run CLUSTER RESET HARD on "
-                    f"{hosts[endpoint]}, or remove it from the inventory group",
+                    f"{hosts[endpoint]} belongs to another cluster, which includes {', '.join(sorted(foreign)[:3])}. "
+                    "Joining would merge the two clusters",
+                    f"Run CLUSTER RESET HARD on {hosts[endpoint]}, or remove it from the inventory group",
                 )
             )
 

@@ -179,8 +179,8 @@ def _run_acl_save(client, path):
         raise RuntimeError(
             Finding(
                 "ACL_FILE_UNWRITABLE",
-                f"the server cannot write {path} ({error}). The file's directory must be writable "
-                f"for {redis_server.USER} and listed in ReadWritePaths of the unit; /etc/{redis_server.USER} meets both "
+                f"the server cannot write {path} ({error}). The file's directory must be writable for "
+                f"{redis_server.USER} and listed in ReadWritePaths of the unit; /etc/{redis_server.USER} meets both "
                 "conditions",
             )
         ) from error

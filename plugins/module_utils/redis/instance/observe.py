@@ -121,8 +121,8 @@ def _refuse_non_cluster_server(want: Want, have: Have):
     raise Refused(
         Finding(
             "CLUSTER_MODE_DISABLED",
-            "The running server cannot join the cluster because cluster-enabled is off. Stop the "
-            f"server with `systemctl stop {want['unit']}` and rerun.",
+            "The running server cannot join the cluster because cluster-enabled is off",
+            f"Stop the server with `systemctl stop {want['unit']}` and rerun.",
         )
     )
 

@@ -44,8 +44,8 @@ def fail_on_renamed_commands(unit, renamed, link):
         raise Unmanageable(
             Finding(
                 "REDIS_COMMAND_UNAVAILABLE",
-                f"rename-command has disabled commands that Cistern needs: {lines}. Remove "
-                f"these lines, make sure that the data is saved, run `systemctl restart {unit}` and rerun. To deny "
-                "commands to applications, use redis_users.",
+                f"rename-command has disabled commands that Cistern needs: {lines}",
+                f"Remove these lines, make sure that the data is saved, run `systemctl restart {unit}` and rerun. To "
+                "deny commands to applications, use redis_users.",
             )
         )

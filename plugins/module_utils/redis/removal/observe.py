@@ -150,9 +150,10 @@ def _refuse_during_tls_migration(deployment: Deployment, conf):
         raise Refused(
             Finding(
                 "TLS_MIGRATION_IN_PROGRESS",
-                f"redis_tls: {deployment['name']} is migrating from the TLS mode {present} to "
-                f"{deployment['tls']}. Nothing was removed. Run playbooks/redis.yml until the migration is complete, then "
-                "rerun the removal.",
+                f"{deployment['name']} is migrating from the TLS mode {present} to {deployment['tls']}. Nothing was "
+                "removed",
+                "Run playbooks/redis.yml until the migration is complete, then rerun the removal.",
+                subject="redis_tls",
             )
         )
 
@@ -203,8 +204,9 @@ def _get_file_names(text: str) -> dict[str, str]:
             raise Refused(
                 Finding(
                     "REDIS_PATH_OUTSIDE_DATA_DIR",
-                    f"The instance's configuration file sets {directive} to {name!r}, which "
-                    "is not a name in the data directory. Nothing was removed. Correct or delete that line, and rerun.",
+                    f"The instance's configuration file sets {directive} to {name!r}, which is not a name in the data "
+                    "directory. Nothing was removed",
+                    "Correct or delete that line, and rerun.",
                 )
             )
     return names

@@ -110,9 +110,8 @@ def validate_backup_fits_server(have: Have, found) -> None:
         raise Refused(
             Finding(
                 "RESTORE_EXCEEDS_MAXMEMORY",
-                f"the backup needs {found['memory'] >> 20} MiB of memory, but maxmemory is "
-                f"{limit >> 20} MiB, so keys would be evicted or writes rejected; raise maxmemory first, or restore fewer "
-                "keys",
+                f"the backup needs {found['memory'] >> 20} MiB of memory, but maxmemory is {limit >> 20} MiB, so keys "
+                "would be evicted or writes rejected; raise maxmemory first, or restore fewer keys",
             )
         )
     databases = int(have["settings"].get("databases", 16))
@@ -120,9 +119,8 @@ def validate_backup_fits_server(have: Have, found) -> None:
         raise Refused(
             Finding(
                 "RESTORE_TOO_FEW_DATABASES",
-                f"the backup has keys in database {found['databases'] - 1}, but the server "
-                f"has only {databases} databases and would exit while loading the backup; raise the setting `databases` "
-                "first",
+                f"the backup has keys in database {found['databases'] - 1}, but the server has only {databases} "
+                "databases and would exit while loading the backup; raise the setting `databases` first",
             )
         )
 

@@ -3,7 +3,7 @@
 import collections
 import typing
 
-from ....module_utils.host.claims.conflicts import normalize_ip
+from ....module_utils.host.endpoint import normalize_ip
 from ....module_utils.host.codes import strip_error_code
 from ....module_utils.host.endpoint import Endpoint
 from ....module_utils.host.errors import Refused

@@ -123,9 +123,9 @@ def validate_backup_fits_maxmemory(want: Want, have: Have, memory: list[int]) ->
             raise Refused(
                 Finding(
                     "RESTORE_EXCEEDS_MAXMEMORY",
-                    f"the keys for {host} need about {int(needed) >> 20} MiB of memory, but "
-                    f"maxmemory is {limit >> 20} MiB, so some keys would be evicted or rejected; raise maxmemory first, "
-                    "or restore fewer keys",
+                    f"the keys for {host} need about {int(needed) >> 20} MiB of memory, but maxmemory is "
+                    f"{limit >> 20} MiB, so some keys would be evicted or rejected; raise maxmemory first, or restore "
+                    "fewer keys",
                 )
             )
 
