@@ -46,8 +46,8 @@ def find_services_installed_without_opt_in(
             Finding(
                 "FIREWALL_OPT_IN_MISSING",
                 "is not set, but Cistern's firewall is installed",
-                "Set it to true to keep the rules, or to false to remove them and open the ports. cistern_firewall "
-                f"replaces the variable firewall_enabled [{', '.join(firewall)}]",
+                "Set it to true to keep the rules, or to false to remove them and open the ports "
+                f"[{', '.join(firewall)}]",
                 subject="cistern_firewall",
             )
         )
