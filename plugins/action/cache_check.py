@@ -14,7 +14,7 @@ from ..plugin_utils.common.check import InventoryCheck
 from ..plugin_utils.common.validation import parse_integer_or_default
 from ..plugin_utils.model import cache  # noqa: F401 - compiled before forking
 from ..plugin_utils.redis import instance as redis_instance
-from ..plugin_utils.redis import schema as redis_schema
+from ..plugin_utils.redis import schema
 
 
 class ActionModule(InventoryCheck):
@@ -99,7 +99,7 @@ class ActionModule(InventoryCheck):
         read = self.inventory.read(host.name, "redis", ("redis_",), ())
         machine = self.inventory.get_ssh_address_and_port(host.name)
         instance = redis_instance.Instance(name=host.name, machine=machine, baseline={}, **read)
-        options = redis_schema.load_role_argument_spec()
+        options = schema.load_role_argument_spec()
         port, announced = (
             instance.get_port_for_local_services(options),
             parse_integer_or_default(instance.values.get("redis_announce_port"), 0),

@@ -11,13 +11,12 @@ from ..plugin_utils.host import claims as host_claims
 from ..plugin_utils.model import firewall  # noqa: F401 - compiled before forking
 from ..plugin_utils.monitoring import host as monitoring_host
 from ..plugin_utils.redis import deployments as redis_deployments
-from ..plugin_utils.redis import instance as redis_instance
-from ..plugin_utils.redis import schema as redis_schema
+from ..plugin_utils.redis import instance, schema
 
 # Protect both the plain and the TLS port: a server may use either while TLS is being enabled or disabled.
 TLS_COUNTERPARTS = {
-    "redis_port": ("redis_tls_port", redis_instance.Instance.get_tls_port),
-    "redis_sentinel_port": ("redis_sentinel_tls_port", redis_instance.Instance.get_sentinel_tls_port),
+    "redis_port": ("redis_tls_port", instance.Instance.get_tls_port),
+    "redis_sentinel_port": ("redis_sentinel_tls_port", instance.Instance.get_sentinel_tls_port),
 }
 
 
@@ -32,17 +31,15 @@ class ActionModule(InventoryCheck):
         self._etcd_members = self._read_etcd_members()
         sentinel_hosts = self.vars["groups"].get("redis_sentinel", [])
         instances = {
-            name: redis_instance.read_instance_from_inventory(self.inventory, name)
+            name: instance.read_instance_from_inventory(self.inventory, name)
             for name in dict.fromkeys([*self._groups["redis"], *sentinel_hosts])
         }
         redis_hosts = (
             [instances[name] for name in self._groups["redis"]],
             [instances[name] for name in sentinel_hosts],
         )
-        deployments = redis_deployments.build_deployments(*redis_hosts, redis_schema.load_role_argument_spec())
-        claims = host_claims.list_required_redis_resources(
-            *redis_hosts, deployments, redis_schema.load_role_argument_spec()
-        )
+        deployments = redis_deployments.build_deployments(*redis_hosts, schema.load_role_argument_spec())
+        claims = host_claims.list_required_redis_resources(*redis_hosts, deployments, schema.load_role_argument_spec())
         names = dict.fromkeys([*instances, *(name for group in self._groups.values() for name in group)])
         # A host that is being uninstalled is in no group. It has no ports, so the role removes its rules.
         names |= self.inventory.firewall_hosts
@@ -104,11 +101,7 @@ class ActionModule(InventoryCheck):
                 TLS_COUNTERPARTS[each["variable"]] for each in ports if each["variable"] in TLS_COUNTERPARTS
             ]:
                 ports.append(
-                    {
-                        "variable": variable,
-                        "port": port(instance, redis_schema.load_role_argument_spec()),
-                        "spare": True,
-                    }
+                    {"variable": variable, "port": port(instance, schema.load_role_argument_spec()), "spare": True}
                 )
         if member := self._etcd_members.get(name):
             addresses.append(member["address"])

@@ -17,9 +17,8 @@ from ..plugin_utils.host import claims
 from ..plugin_utils.model.monitoring import THRESHOLDS
 from ..plugin_utils.monitoring import host as monitoring_host
 from ..plugin_utils.monitoring import inventory
-from ..plugin_utils.redis import certificates, directives, tls
+from ..plugin_utils.redis import certificates, directives, instance, tls
 from ..plugin_utils.redis import deployments as redis_deployments
-from ..plugin_utils.redis import instance as redis_instance
 from ..plugin_utils.redis import schema as redis_schema
 
 
@@ -95,7 +94,7 @@ class ActionModule(InventoryCheck):
         reported = self.inventory.get_registered_result(
             name, "__redis_observed"
         ) or self.inventory.get_registered_result(name, "__observed")
-        return redis_instance.read_instance_from_inventory(self.inventory, name, observed=reported)
+        return instance.read_instance_from_inventory(self.inventory, name, observed=reported)
 
     def _format_sentinel_uri(self, instance, level):
         bind = instance.values.get("redis_sentinel_bind")

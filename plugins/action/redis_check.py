@@ -11,7 +11,9 @@ from ..plugin_utils.redis import (
     candidates,
     certificates,
     clusters,
+    deployments,
     flavor_checks,
+    instance,
     inventory,
     rollout,
     schema,
@@ -20,8 +22,6 @@ from ..plugin_utils.redis import (
     upgrade,
     users,
 )
-from ..plugin_utils.redis import deployments as redis_deployments
-from ..plugin_utils.redis import instance as redis_instance
 from ..plugin_utils.redis.host_selection import (
     select_health_check_hosts,
     select_hosts_to_change,
@@ -55,46 +55,44 @@ class ActionModule(InventoryCheck):
         is_targeted = self.operation in TARGETED_OPERATIONS and not self._task.args.get("machines")
         # Several cluster hosts can be removed in one run, so that slots move only once.
         targets = [each.strip() for each in str(target).split(",") if each.strip()] if is_removal else []
-        staying, left = redis_deployments.split_remaining_and_removed_servers(
-            instances, sentinel_hosts, targets, options
-        )
+        staying, left = deployments.split_remaining_and_removed_servers(instances, sentinel_hosts, targets, options)
         errors, warnings = inventory.validate_inventory(
             schema=schema.load_directives(), options=options, offline=bool(self._task.args.get("offline")), **staying
         )
         is_upgrade = self.operation == "redis_upgrade"
         if is_targeted or is_upgrade or (self.operation == "redis_audit" and target):
-            all_deployments = redis_deployments.build_deployments(instances, sentinel_hosts, options)
+            all_deployments = deployments.build_deployments(instances, sentinel_hosts, options)
             allowed_modes = modes.SHARDED if self.operation == "redis_rebalance" else None
             for each in targets or [target]:
-                errors += redis_deployments.validate_target_deployment(each, all_deployments, is_removal, allowed_modes)
+                errors += deployments.validate_target_deployment(each, all_deployments, is_removal, allowed_modes)
         errors += upgrade.validate_upgrade_request(instances, target) if is_upgrade else []
         if self.operation == "redis_rotate_scope":
             applications = {
                 name: uses.get("app_env_deployment") for name, uses in self._read_application_redis_settings().items()
             }
-            errors += redis_deployments.check_password_rotation_includes_all_hosts(
+            errors += deployments.check_password_rotation_includes_all_hosts(
                 target, all_deployments, applications, play_hosts
             )
         errors += users.find_removed_application_users(
-            redis_deployments.group_by_deployment(instances), self._read_application_redis_settings
+            deployments.group_by_deployment(instances), self._read_application_redis_settings
         )
         if self._task.args.get("applications"):
             warnings += users.find_applications_with_admin_access(
-                redis_deployments.group_by_deployment(instances), self._read_application_redis_settings()
+                deployments.group_by_deployment(instances), self._read_application_redis_settings()
             )
         if self.is_own_play:
             batch = self.vars["ansible_play_batch"]
-            errors += redis_deployments.find_deployments_split_across_serial_batches(
+            errors += deployments.find_deployments_split_across_serial_batches(
                 staying["deployments"], batch, self.vars["ansible_play_hosts"]
             )
         if is_removal:
             errors += clusters.check_node_removal_includes_remaining_node(staying["deployments"], play_hosts)
             for name in sorted(left["deployments"]):
                 errors += self.require_removal_confirmation(name, "redis_remove_data")
-            errors += redis_deployments.validate_uninstall(all_deployments, left["deployments"], play_hosts)
+            errors += deployments.validate_uninstall(all_deployments, left["deployments"], play_hosts)
         remaining = (staying["instances"], staying["sentinel_hosts"], staying["deployments"])
         servers = [*staying["instances"], *inventory.list_sentinel_only_hosts(*remaining)]
-        reached = (*remaining[:2], redis_deployments.select_replicated_deployments(staying["deployments"]))
+        reached = (*remaining[:2], deployments.select_replicated_deployments(staying["deployments"]))
         claims = {} if is_targeted else host_claims.list_required_redis_resources(*reached, options)
         scope = {each.name for each in [*instances, *sentinel_hosts]}
         upgrades: dict = {}
@@ -127,7 +125,7 @@ class ActionModule(InventoryCheck):
             )
             errors += candidates.find_split_brain_errors(staying["deployments"], self._collect_observed_host_states())
             steps = tls.describe_unfinished_tls_migrations(
-                redis_deployments.group_by_deployment(staying["instances"]), staying["deployments"]
+                deployments.group_by_deployment(staying["instances"]), staying["deployments"]
             )
             partial_ca_change = certificates.check_ca_change_includes_all_hosts(
                 staying["deployments"], self._collect_observed_host_states(), self.list_excluded_hosts()
@@ -152,8 +150,8 @@ class ActionModule(InventoryCheck):
                     {each.name: each for each in [*instances, *sentinel_hosts]}.values(), play_hosts
                 ),
                 "deployments": staying["deployments"],
-                "sentinels": redis_deployments.list_sentinels(staying["deployments"]),
-                "members": redis_deployments.list_hosts_by_deployment(instances, staying["deployments"]),
+                "sentinels": deployments.list_sentinels(staying["deployments"]),
+                "members": deployments.list_hosts_by_deployment(instances, staying["deployments"]),
                 "leaving": left,
                 "claims": claims,
                 "instances": [each.name for each in staying["instances"]],
@@ -212,4 +210,4 @@ class ActionModule(InventoryCheck):
     def _read_instance(self, name):
         reported = self.inventory.get_registered_result(name, self._get_observation_variable_name())
         facts = reported.get("facts") if self._task.args.get("machines") else None
-        return redis_instance.read_instance_from_inventory(self.inventory, name, facts, reported)
+        return instance.read_instance_from_inventory(self.inventory, name, facts, reported)

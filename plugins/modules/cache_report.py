@@ -8,7 +8,7 @@ from ..module_utils.cache.inspect import server_facts
 from ..module_utils.cache.inspect.survey import scan_databases
 from ..module_utils.host.module import AnsibleModule, run_main
 from ..module_utils.redis import connection
-from ..module_utils.redis.election import (
+from ..module_utils.redis.job_instance import (
     elect_instance_to_scan,
     make_replica_sync_check,
     query_shard_members,

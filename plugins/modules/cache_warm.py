@@ -12,7 +12,7 @@ from ..module_utils.host import fs
 from ..module_utils.host.codes import add_context_to_message, add_default_error_code
 from ..module_utils.host.converge import report_changed_on_failure
 from ..module_utils.host.module import AnsibleModule, run_main
-from ..module_utils.redis import connection as redis_connection
+from ..module_utils.redis import connection
 
 DOCUMENTATION = r"""
 module: cache_warm
@@ -273,7 +273,7 @@ def main():
         if module.check_mode:
             exit_with_check_mode_preview(module, job)
         module.exit_json(**{"changed": False, "primary": True, **start_or_poll_warming_job(module, job, directory)})
-    except (redis_connection.ErrorReply, redis_connection.LibraryMissing, worker.JobLost, OSError) as error:
+    except (connection.ErrorReply, connection.LibraryMissing, worker.JobLost, OSError) as error:
         module.fail_json(msg=add_default_error_code("[CACHE_WARM_FAILED]", f"{error}."), steps=[])
 
 

@@ -5,9 +5,8 @@ import os
 
 from ..module_utils.host.codes import add_default_error_code
 from ..module_utils.host.module import AnsibleModule, run_main
-from ..module_utils.redis import client as redis_server
-from ..module_utils.redis import client_list, commands
-from ..module_utils.redis.connection import LibraryMissing, parse_pairs
+from ..module_utils.redis import connection, modes, runtime
+from ..module_utils.redis.connection import LibraryMissing, RedisError, WrongPassword, parse_pairs
 
 DOCUMENTATION = r"""
 module: redis_audit
@@ -60,7 +59,7 @@ def list_acl_users(client):
 
     Return [{name, enabled, nopass, rules, connected}].
     """
-    connections = client_list.list_addresses_by_user(client)
+    connections = runtime.list_addresses_by_user(client)
     found = []
     for entry in client.execute_command("ACL", "LIST"):
         _user, name, *words = entry.split()
@@ -91,7 +90,9 @@ def count_calls_by_command(client):
     found = {name[len("cmdstat_") :].lower(): each["calls"] for name, each in client.info("commandstats").items()}
     # A command that was always denied has a count of 0.
     return {
-        name: count for name, count in found.items() if count and _strip_subcommand(name) not in commands.ADMINISTRATION
+        name: count
+        for name, count in found.items()
+        if count and _strip_subcommand(name) not in modes.ADMINISTRATION_COMMANDS
     }
 
 
@@ -121,20 +122,20 @@ def main():
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     params = module.params
     try:
-        client = redis_server.connect_to_server(params["addresses"][:1], [params["port"]], [params["password"]])
+        client = connection.connect_to_server(params["addresses"][:1], [params["port"]], [params["password"]])
         counts, allowed_commands = count_calls_by_command(client), list_allowed_commands(client, params["rules"])
         latency = {event[0]: event[3] for event in client.execute_command("LATENCY", "LATEST")}
         module.exit_json(
             changed=False,
             users=list_acl_users(client),
             denied=list_denied_requests(client),
-            calls=select_disallowed_command_counts(counts, list_allowed_commands(client, commands.CLIENTS)),
+            calls=select_disallowed_command_counts(counts, list_allowed_commands(client, modes.CLIENT_RULES)),
             would_deny=select_disallowed_command_counts(counts, allowed_commands) if allowed_commands else {},
             latency=latency,
         )
     except LibraryMissing as error:
         module.fail_json(msg=str(error))
-    except (redis_server.RedisError, redis_server.WrongPassword, OSError) as error:
+    except (RedisError, WrongPassword, OSError) as error:
         module.fail_json(msg=add_default_error_code("[REDIS_AUDIT_FAILED]", error))
 
 

@@ -10,7 +10,6 @@ from ..module_utils.host.codes import add_context_to_message, add_default_error_
 from ..module_utils.host.errors import Failed, Refused
 from ..module_utils.host.findings import Finding
 from ..module_utils.host.module import AnsibleModule, run_main
-from ..module_utils.redis.client import is_redis_installed
 from ..module_utils.redis.cluster import big_keys, functions, gate, hazards, rebalance
 from ..module_utils.redis.cluster import slots as redis_slots
 from ..module_utils.redis.cluster.apply import Run
@@ -25,6 +24,7 @@ from ..module_utils.redis.cluster.observe import (
 )
 from ..module_utils.redis.cluster.plan import plan_cluster_changes
 from ..module_utils.redis.connection import UNINSPECTED, LibraryMissing
+from ..module_utils.redis.flavors import is_redis_installed
 
 DOCUMENTATION = r"""
 module: redis_cluster

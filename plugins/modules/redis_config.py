@@ -9,9 +9,8 @@ from ..module_utils.host.codes import add_default_error_code
 from ..module_utils.host.converge import fail_unless_converged, report_changed_on_failure
 from ..module_utils.host.errors import ConfigRejected, Refused
 from ..module_utils.host.module import AnsibleModule, run_main
-from ..module_utils.redis import client
-from ..module_utils.redis.availability import find_availability_problems
-from ..module_utils.redis.connection import LibraryMissing
+from ..module_utils.redis.availability.observe import find_availability_problems
+from ..module_utils.redis.connection import LibraryMissing, Link, WrongPassword
 from ..module_utils.redis.instance import connection_checks, persistence, rollback
 from ..module_utils.redis.instance import health as redis_health
 from ..module_utils.redis.instance.apply import STEP_FAILURES, apply_steps, wait_for_replica_link
@@ -144,7 +143,7 @@ SPEC = {
     "force_restart": {"type": "bool", "default": False},
     "hosts_in_play": {"type": "list", "elements": "str", "default": []},
 }
-FAILURES = (*UNUSABLE, Refused, ConfigRejected, client.WrongPassword, *STEP_FAILURES)
+FAILURES = (*UNUSABLE, Refused, ConfigRejected, WrongPassword, *STEP_FAILURES)
 
 
 def copy_data_files_before_change(module, have, link):
@@ -165,7 +164,7 @@ def apply_instance_changes_for_phase(module, want: Want):
 
     Changes that need a restart are applied only if the module option `phase` is "restart".
     """
-    link = client.Link()
+    link = Link()
     have, steps = read_state_and_plan_changes(want, link)
     if want["restart"]:
         # In check mode, the change phase has already reported the file without writing it.
@@ -218,7 +217,7 @@ def wait_for_replication(module, want: Want):
 
     If the module runs with `phase: verify`, also test that this server can connect to its peers.
     """
-    link = client.Link()
+    link = Link()
     have = read_instance_state(want, link)
     if link.client and not module.check_mode:
         wait_for_replica_link(link.client)
@@ -232,7 +231,7 @@ def wait_for_replication(module, want: Want):
 
 def revert_pending_config_changes(module, want: Want):
     """Undo the configuration file changes that await a restart, because another instance failed to start."""
-    link = client.Link()
+    link = Link()
     # Do not query the other members, because the primary may be down. As for a forced restart, compare the server with
     # the redis.conf on disk instead of the inventory.
     want = typing.cast("Want", {**want, "deployment": {}, "force_restart": True})
@@ -267,7 +266,7 @@ def main():
             msg=f"[REDIS_CONFIG_REJECTED] The installed Redis rejects the new {want['conf']['path']}, so the file was "
             f"not replaced: {error}"
         )
-    except client.WrongPassword as error:
+    except WrongPassword as error:
         module.fail_json(
             msg=f"[REDIS_PASSWORD_REJECTED] {want['unit']} rejects both the inventory's password and the one in "
             f"redis.conf ({error}). Set redis_password to the server's current password and rerun, then change "

@@ -20,10 +20,10 @@ from ..module_utils.redis.cluster import failover, gate
 from ..module_utils.redis.cluster.describe import describe_step as describe_shard
 from ..module_utils.redis.cluster.observe import Nodes
 from ..module_utils.redis.connection import LibraryMissing
-from ..module_utils.redis.contract import Deployment
 from ..module_utils.redis.switchover.apply import Failed, apply_steps
 from ..module_utils.redis.switchover.observe import ERRORS, Servers
 from ..module_utils.redis.switchover.plan import describe_step, plan_switchover
+from ..module_utils.redis.topology import Deployment
 
 DOCUMENTATION = r"""
 module: redis_failover

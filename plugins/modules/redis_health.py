@@ -6,7 +6,7 @@ import time
 
 from ..module_utils.host.module import AnsibleModule, run_main
 from ..module_utils.host.recovery import wait_until_no_problems
-from ..module_utils.redis.availability import find_availability_problems, is_synchronizing
+from ..module_utils.redis.availability.observe import find_availability_problems, is_synchronizing
 from ..module_utils.redis.connection import LibraryMissing
 
 DOCUMENTATION = r"""

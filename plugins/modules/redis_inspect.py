@@ -10,7 +10,7 @@ from ..module_utils.host.codes import add_default_error_code
 from ..module_utils.host.errors import ConfigRejected, Refused
 from ..module_utils.host.findings import Finding
 from ..module_utils.host.module import AnsibleModule, run_main
-from ..module_utils.redis import adoption
+from ..module_utils.redis.adoption.observe import inspect_instance, inspect_sentinel
 from ..module_utils.redis.connection import LibraryMissing, RedisError
 
 DOCUMENTATION = r"""
@@ -59,10 +59,8 @@ def inspect_host(params):
     name, directory = params["instance"], params["directory"]
     unit = f"redis-server@{name}.service" if name else "redis-server.service"
     conf = f"{directory}/redis-{name}.conf" if name else f"{directory}/redis.conf"
-    instance = adoption.inspect_instance(unit, conf, params["password"])
-    sentinel = adoption.inspect_sentinel(
-        "redis-sentinel.service", f"{directory}/sentinel.conf", params["sentinel_password"]
-    )
+    instance = inspect_instance(unit, conf, params["password"])
+    sentinel = inspect_sentinel("redis-sentinel.service", f"{directory}/sentinel.conf", params["sentinel_password"])
     if not instance and (name or not sentinel):
         raise Refused(
             Finding(

@@ -9,10 +9,8 @@ from ..module_utils.host.codes import add_default_error_code
 from ..module_utils.host.converge import apply_and_verify_steps
 from ..module_utils.host.findings import Finding
 from ..module_utils.host.module import AnsibleModule, run_main
-from ..module_utils.redis import acl_file, client_list, conf
-from ..module_utils.redis import client as redis_server
-from ..module_utils.redis import users as redis_users
-from ..module_utils.redis.connection import LibraryMissing, parse_pairs
+from ..module_utils.redis import acl, configuration, connection, flavors, runtime
+from ..module_utils.redis.connection import LibraryMissing, RedisError, WrongPassword, parse_pairs
 
 DOCUMENTATION = r"""
 module: redis_password
@@ -69,7 +67,7 @@ SPEC = {
     "password": {"type": "str", "required": True, "no_log": True},
     "link_password": {"type": "str", "no_log": True},
     "default_user": {"type": "bool", "default": True},
-    "users": {"type": "list", "elements": "dict", "default": [], "options": redis_users.OPTIONS},
+    "users": {"type": "list", "elements": "dict", "default": [], "options": acl.OPTIONS},
     "phase": {"type": "str", "choices": ["accept", "use", "wait"], "default": "accept"},
     "elapsed_seconds": {"type": "float", "default": 0},
     "grace_seconds": {"type": "int", "default": 300},
@@ -89,14 +87,17 @@ STEP_HAZARDS = {
 }
 # The CLIENT LIST flag of a client in MONITOR mode, which is not an application.
 MONITOR = "O"
-FAILURES = (redis_server.RedisError, redis_server.WrongPassword, OSError, RuntimeError)
+FAILURES = (RedisError, WrongPassword, OSError, RuntimeError)
 
 
 def connect_with_old_or_new_password(params, text):
     """Connect to Redis with the old or the new password, whichever works. `text` is the content of redis.conf."""
-    ports = [int(conf.get_directive_value(text, name, 0)) for name in ("port", "tls-port")]
-    passwords = [conf.get_directive_value(text, "requirepass", ""), conf.get_directive_value(text, "masterauth", "")]
-    return redis_server.connect_to_server(
+    ports = [int(configuration.get_directive_value(text, name, 0)) for name in ("port", "tls-port")]
+    passwords = [
+        configuration.get_directive_value(text, "requirepass", ""),
+        configuration.get_directive_value(text, "masterauth", ""),
+    ]
+    return connection.connect_to_server(
         params["addresses"][:1], [port for port in [*ports, params["port"]] if port], [params["password"], *passwords]
     )
 
@@ -106,14 +107,14 @@ def list_inventory_users(params):
 
     Service users with generated passwords, such as the exporter's, are omitted.
     """
-    default = {"name": redis_users.DEFAULT, "rules": "", "digests": [acl_file.hash_password(params["password"])]}
-    users = redis_users.remove_unsupported_acl_rules(params["users"], redis_server.read_installed_version())
+    default = {"name": acl.DEFAULT, "rules": "", "digests": [acl.hash_password(params["password"])]}
+    users = acl.remove_unsupported_acl_rules(params["users"], flavors.read_installed_version())
     return [*([default] if params["default_user"] else []), *(user for user in users if not user["path"])]
 
 
 def read_password_hashes(client):
     """Return {user name: set of password hashes} from the server."""
-    users = redis_users.read_users(client)
+    users = acl.read_users(client)
     return {name: {word[1:] for word in text.split() if word[:1] == "#"} for name, text in users.items()}
 
 
@@ -136,7 +137,7 @@ def plan_password_rotation_steps(client, params):
     for user in list_inventory_users(params):
         name, new = user["name"], [f"#{each}" for each in user["digests"] if each not in current.get(user["name"], ())]
         if name not in current:
-            command = ["ACL", "SETUSER", name, *redis_users.build_rules(user)]
+            command = ["ACL", "SETUSER", name, *acl.build_rules(user)]
             steps.append({"do": "create user", "name": name, "command": command})
         elif new:
             steps.append({"do": "add password", "name": name, "command": ["ACL", "SETUSER", name, *new]})
@@ -159,13 +160,13 @@ def list_clients_older_than(client, names, min_age_seconds):
     """Return the clients that are logged in as an ACL user in `names` and connected for over `min_age_seconds`."""
     return [
         f"{each['addr']} {each['name']}".strip()
-        for each in client_list.list_clients(client)
+        for each in runtime.list_clients(client)
         if each["user"] in names and MONITOR not in each["flags"] and int(each["age"]) > min_age_seconds
     ]
 
 
 def run_password_rotation_phase(module, client):
-    is_on = "on" in redis_users.read_users(client)[redis_users.DEFAULT].split()
+    is_on = "on" in acl.read_users(client)[acl.DEFAULT].split()
     if is_on != module.params["default_user"]:
         raise RuntimeError(
             Finding(
@@ -203,9 +204,7 @@ def run_password_rotation_phase(module, client):
 
 def wait_for_old_connections_to_close(module, client):
     began, old_clients, known = time.monotonic(), [], module.params["elapsed_seconds"]
-    names = [
-        name for name in list_users_with_old_passwords(client, module.params) if not name.startswith(redis_users.PREFIX)
-    ]
+    names = [name for name in list_users_with_old_passwords(client, module.params) if not name.startswith(acl.PREFIX)]
     while not module.check_mode:
         elapsed = time.monotonic() - began
         old_clients = list_clients_older_than(client, names, known + elapsed)
@@ -219,7 +218,7 @@ def main():
     os.umask(0o022)  # A stricter umask could make new files unreadable for services.
     module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
     found = files.read_file_states([module.params["conf"]])[module.params["conf"]]
-    if not found or conf.HEADER_MARKER not in found["text"]:
+    if not found or configuration.HEADER_MARKER not in found["text"]:
         # An instance that is not configured yet will only get the new passwords.
         module.exit_json(changed=False, steps=[], users_with_old_password=[], phases=[], old_connections=[])
     try:

@@ -9,8 +9,8 @@ from ..module_utils.host.codes import add_default_error_code
 from ..module_utils.host.converge import apply_and_verify_steps, make_step_runner
 from ..module_utils.host.errors import Refused
 from ..module_utils.host.module import AnsibleModule, run_main
-from ..module_utils.redis import client
-from ..module_utils.redis.connection import LibraryMissing
+from ..module_utils.redis import flavors
+from ..module_utils.redis.connection import LibraryMissing, RedisError
 from ..module_utils.redis.removal.apply import apply_removal_step
 from ..module_utils.redis.removal.contract import Want
 from ..module_utils.redis.removal.hazards import STEP_HAZARDS
@@ -113,12 +113,12 @@ def main():
         )
     except LibraryMissing as error:
         module.fail_json(msg=str(error))
-    except (Refused, client.RedisError, OSError, RuntimeError) as error:
+    except (Refused, RedisError, OSError, RuntimeError) as error:
         module.fail_json(msg=add_default_error_code("[REDIS_REMOVAL_FAILED]", error))
     actions = {step["what"]: step["do"] for step in steps}
     kept = [path + ".removed" if path in actions else path for path in have["data"] if actions.get(path) != "delete"]
     kept = [path for path in kept if module.check_mode or fs.exists(path)]
-    recovery = f"To recover the keys, start {client.BINARY} on a copy of these files with their original names."
+    recovery = f"To recover the keys, start {flavors.BINARY} on a copy of these files with their original names."
     notes = [f"[REDIS_DATA_KEPT] The data remains in {', '.join(kept)}. {recovery}"] if kept else []
     module.exit_json(changed=bool(steps), steps=[describe_step(step) for step in steps], notes=notes)
 

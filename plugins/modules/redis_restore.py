@@ -24,9 +24,7 @@ from ..module_utils.redis.restore.apply import ERRORS, Restore
 from ..module_utils.redis.restore.contract import Want
 from ..module_utils.redis.restore.observe import read_state_before_restore
 from ..module_utils.redis.restore.plan import describe_step, is_restore_target, plan_restore
-from ..module_utils.redis.restore.shards import apply as shards_apply
-from ..module_utils.redis.restore.shards import observe as shards_observe
-from ..module_utils.redis.restore.shards import plan as shards_plan
+from ..module_utils.redis.restore.shards import apply, observe, plan
 from ..module_utils.redis.switchover.observe import Servers
 
 DOCUMENTATION = r"""
@@ -248,12 +246,12 @@ def restore_cluster(module, programs, source, started):
     """Restore a backup into a Redis Cluster, if this host is the one that coordinates the restore."""
     params, deployment = module.params, module.params["deployment"]
     nodes = Nodes(deployment["nodes"], [params["password"]])
-    have = shards_observe.read_cluster_state_before_restore(nodes, deployment["me"], programs.state)
-    why = shards_plan.explain_why_host_skips_restore(deployment["me"], have, nodes.hosts)
+    have = observe.read_cluster_state_before_restore(nodes, deployment["me"], programs.state)
+    why = plan.explain_why_host_skips_restore(deployment["me"], have, nodes.hosts)
     if why:
         module.exit_json(changed=False, steps=[], performed=False, reason=why, rollback_backup="")
     resumed_id = (have["journal"] or {}).get("snapshot") if params["backup"] == "latest" else None
-    want: shards_plan.Want = {
+    want: plan.Want = {
         "name": deployment["name"],
         "me": deployment["me"],
         "hosts": nodes.hosts,
@@ -264,11 +262,11 @@ def restore_cluster(module, programs, source, started):
         "modules": modules.format_lines(params["modules"]),
         "confirm": params["confirm"],
     }
-    steps = shards_plan.plan_cluster_restore(want, have)
-    messages = [shards_plan.describe_step(step, want) for step in steps]
+    steps = plan.plan_cluster_restore(want, have)
+    messages = [plan.describe_step(step, want) for step in steps]
 
     def create_restore_executor(report):
-        return shards_apply.Restore(nodes, programs, want, have, report)
+        return apply.Restore(nodes, programs, want, have, report)
 
     apply_restore_steps_and_exit(
         module,
@@ -277,7 +275,7 @@ def restore_cluster(module, programs, source, started):
         want["snapshot"],
         started,
         create_restore_executor,
-        make_key_count_drop_check(shards_plan.plan_cluster_restore, want, have),
+        make_key_count_drop_check(plan.plan_cluster_restore, want, have),
     )
 
 

@@ -8,11 +8,9 @@ from ..module_utils.host import certificate
 from ..module_utils.host.codes import add_default_error_code
 from ..module_utils.host.converge import fail_unless_converged, make_step_runner, report_changed_on_failure
 from ..module_utils.host.module import AnsibleModule, run_main
-from ..module_utils.redis import client
-from ..module_utils.redis.connection import LibraryMissing
+from ..module_utils.redis.connection import LibraryMissing, Link, RedisError, WrongPassword
 from ..module_utils.redis.instance import connection_checks
-from ..module_utils.redis.sentinel import logins
-from ..module_utils.redis.sentinel import observe as redis_sentinel_state
+from ..module_utils.redis.sentinel import logins, observe
 from ..module_utils.redis.sentinel.apply import apply_sentinel_step
 from ..module_utils.redis.sentinel.contract import Have, Step, Want
 from ..module_utils.redis.sentinel.describe import (
@@ -139,7 +137,7 @@ SPEC = {
     "failed_hosts": {"type": "list", "elements": "str", "default": []},
     "hosts_in_play": {"type": "list", "elements": "str", "default": []},
 }
-STEP_FAILURES = (client.RedisError, OSError, RuntimeError)
+STEP_FAILURES = (RedisError, OSError, RuntimeError)
 
 
 def select_steps_for_phase(steps: list[Step], want: Want, have: Have) -> list[Step]:
@@ -158,7 +156,7 @@ def apply_sentinel_changes_for_phase(module, want: Want):
     The module option `phase` selects the phase. The module fails if the changes did not take effect.
     """
     phase = want["phase"]
-    link = client.Link()
+    link = Link()
     have, steps = read_state_and_plan_changes(want, link)
     actions = select_steps_for_phase(steps, want, have)
     deferred = {logins.explain_deferral(step, want, have) for step in steps if step["phase"] == phase} - {""}
@@ -192,7 +190,7 @@ def verify_health(module, want: Want):
         # Deferred changes would fail the verification.
         module.exit_json(changed=False, health=detect_sentinel_drift(want).get("health", {}))
     health, problems = connection_checks.verify_sentinel_connections_and_health(
-        want, lambda: redis_sentinel_state.read_sentinel_state(want, client.Link())
+        want, lambda: observe.read_sentinel_state(want, Link())
     )
     health = rekey_by_deployment_name(want, health)
     if problems:
@@ -213,7 +211,7 @@ def main():
         apply_sentinel_changes_for_phase(module, want)
     except LibraryMissing as error:
         module.fail_json(msg=str(error))
-    except client.WrongPassword as error:
+    except WrongPassword as error:
         module.fail_json(
             msg=(
                 f"[SENTINEL_PASSWORD_REJECTED] {want['unit']} rejects both the inventory's password and the ones in "

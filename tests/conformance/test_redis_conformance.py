@@ -16,13 +16,12 @@ import subprocess
 
 import pytest
 import server_probe
-from messages import extract_error_code
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives, schema
 from config_generator import SPECIAL_STRINGS, Generator
+from messages import extract_error_code
 
 HERE = pathlib.Path(__file__).parent
-SCHEMA = redis_schema.load_directives()
+SCHEMA = schema.load_directives()
 COUNT = int(os.environ.get("CISTERN_CONFORMANCE_COUNT", "2400"))
 SEED = int(os.environ.get("CISTERN_CONFORMANCE_SEED", "1"))
 HOSTS = (os.environ.get("CISTERN_CONFORMANCE_HOSTS") or "cistern-conformance-redis7,cistern-conformance-redis8").split(
@@ -63,7 +62,7 @@ FOR_TESTS = {"key-load-delay", "rdb-key-save-delay", "use-exit-on-panic", "watch
 
 def format_signature(problem, version):
     """Return "CODE type min=N": the code of a problem, and the type and lower bound of its directive."""
-    spec = redis.get_schema_entry(problem.key, SCHEMA, version) if problem.key in SCHEMA else {}
+    spec = directives.get_schema_entry(problem.key, SCHEMA, version) if problem.key in SCHEMA else {}
     return f"{extract_error_code(problem.message)} {spec.get('type')} min={spec.get('min')}"
 
 
@@ -94,14 +93,14 @@ def server(request):
 
 def find_supported_directives(version: str) -> dict:
     """Return {directive: schema entry} for the directives that this version supports."""
-    spec = {name: redis.get_schema_entry(name, SCHEMA, version) for name in SCHEMA}
+    spec = {name: directives.get_schema_entry(name, SCHEMA, version) for name in SCHEMA}
     foreign = re.compile(r"\[REDIS_DIRECTIVE_(TOO_NEW|REMOVED|VALKEY_ONLY)\]")
     return {
         name: line
         for name, line in spec.items()
         if not any(
             foreign.match(one.message)
-            for one in redis.find_invalid_settings({name: "x"}, SCHEMA, version, together=False)
+            for one in directives.find_invalid_settings({name: "x"}, SCHEMA, version, together=False)
         )
     }
 
@@ -134,7 +133,7 @@ def create_certificate(directory: pathlib.Path) -> dict:
 def render_config(config: dict) -> str:
     """Render a configuration as redis.conf. Values that cannot be quoted are written as a naive template would."""
     try:
-        return "\n".join(redis.format_config_lines(config, SCHEMA)) + "\n"
+        return "\n".join(directives.format_config_lines(config, SCHEMA)) + "\n"
     except ValueError:
         return "".join(f"{name} {value}\n" for name, value in config.items() if value is not None)
 
@@ -143,7 +142,7 @@ def test_config_validation_agrees_with_redis_server_on_random_configs(server, tm
     """Every accepted configuration starts, and STRICTER explains every rejected one that starts."""
     host, version = server["host"], server["version"]
     configs = Generator(SCHEMA, find_supported_directives(version), SEED).candidates(COUNT)
-    found = [redis.find_invalid_settings(config, SCHEMA, version) for config in configs]
+    found = [directives.find_invalid_settings(config, SCHEMA, version) for config in configs]
     # Give each candidate its own port, because they run concurrently.
     texts = [render_config({"port": 20000 + number % 12000, **config}) for number, config in enumerate(configs)]
     print(f"\n{host}: {version}, {len(configs)} configurations, seed {SEED}", flush=True)
@@ -202,7 +201,7 @@ def test_redis_server_reads_special_characters_in_the_generated_config_unchanged
     names = ["requirepass", "masterauth", "masteruser", "syslog-ident", "tls-ciphers", "dbfilename"]
     for text in SPECIAL_STRINGS:
         config = {"port": 0, **dict.fromkeys(names[:-1], text), "dbfilename": re.sub(r"[/\\]", "_", text)[:50]}
-        assert redis.find_invalid_settings({**config, "unixsocket": "/x"}, SCHEMA, server["version"]) == []
+        assert directives.find_invalid_settings({**config, "unixsocket": "/x"}, SCHEMA, server["version"]) == []
         request = {"do": "read", "files": {}, "text": render_config(config), "password": text, "names": names}
         assert run_probe(server["host"], request) == {name: config[name] for name in names}
 
@@ -238,6 +237,6 @@ def test_directive_schema_agrees_with_redis_on_which_directives_config_set_can_c
     wrong = {
         name: server["set"].get(name)
         for name in names
-        if redis.is_changeable_at_runtime(name, SCHEMA, server["version"]) == (name in refused)
+        if directives.is_changeable_at_runtime(name, SCHEMA, server["version"]) == (name in refused)
     }
     assert not wrong

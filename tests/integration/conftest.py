@@ -11,7 +11,7 @@ The harness is in tests/support:
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host import sandbox
-from ansible_collections.cistern.core.plugins.module_utils.redis import client
+from ansible_collections.cistern.core.plugins.module_utils.redis import flavors
 from local_host import USER, LocalNetwork
 
 
@@ -26,7 +26,7 @@ def pytest_collection_modifyitems(config, items):
 def without_systemd(monkeypatch):
     """Start temporary servers as child processes of the current user. The scenario redis_vendor tests their sandbox."""
     monkeypatch.setattr(sandbox, "USES_SYSTEMD", False)
-    monkeypatch.setattr(client, "USER", USER)
+    monkeypatch.setattr(flavors, "USER", USER)
 
 
 @pytest.fixture

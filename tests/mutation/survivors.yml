@@ -53,11 +53,11 @@
   line: found = difflib.get_close_matches(str(name), list(names), 1, alike)
   mutation: 1 -> 2
   reason: Only the first match is used.
-- file: plugins/module_utils/redis/conf.py
+- file: plugins/module_utils/redis/configuration.py
   line: words = line.split(None, 1)
   mutation: 1 -> 2
   reason: Only the first word is used.
-- file: plugins/module_utils/redis/conf.py
+- file: plugins/module_utils/redis/configuration.py
   line: yield line.split(None, 1)[0].lower(), None, line
   mutation: 1 -> 2
   reason: Only the first word is used.

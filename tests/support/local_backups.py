@@ -125,7 +125,7 @@ class BackupJobs:
             # A job waits for the other processes in its cgroup, which here include pytest.
             "backup.job.CHILD_EXIT_TIMEOUT_SECONDS": 0,
             "redis.modules.ROOT": str(self.host.root),
-            "redis.trust.DIRECTORY": self.host.overrides["module_utils.redis.trust.DIRECTORY"],
+            "redis.tls.DIRECTORY": self.host.overrides["module_utils.redis.tls.DIRECTORY"],
         }
         self._environment["OVERRIDES"] = json.dumps(defaults | (overrides or {}))
 

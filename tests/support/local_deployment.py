@@ -17,8 +17,7 @@ import local_role
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.drift import detect_instance_drift
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import INSTANCE, build_desired_state
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import drift as sentinel_drift
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import options as sentinel_options
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import drift, options
 from ansible_collections.cistern.core.plugins.plugin_utils.common import health
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis import SPECS
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import RedisHost
@@ -123,9 +122,9 @@ class ManagedSentinel(_Managed, Sentinel):
         return RedisHost(self.role_variables()).get_sentinel_passwords(self.deployment.describe())
 
     def observe(self):
-        parameters = ArgumentSpecValidator(sentinel_options.SENTINEL).validate(self.arguments()).validated_parameters
+        parameters = ArgumentSpecValidator(options.SENTINEL).validate(self.arguments()).validated_parameters
         with self.host.activated():
-            return sentinel_drift.detect_sentinel_drift(sentinel_options.build_desired_state(parameters, "observe"))
+            return drift.detect_sentinel_drift(options.build_desired_state(parameters, "observe"))
 
 
 class Deployment:

@@ -14,11 +14,9 @@ from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as 
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.common.hostvars import OPT_INS
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis_directives
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives, inventory, variables
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance as redis_instance
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import inventory as redis_inventory
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import variables as redis_variables
 from generator.sources import read_documentation
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -101,7 +99,7 @@ def test_redis_defaults_pass_validation():
         baseline={},
         values={**literal_defaults(REDIS), "redis_deployment": "cache", "redis_password": "sixteen letters."},
     )
-    assert redis_inventory.validate_inventory(
+    assert inventory.validate_inventory(
         [instance], redis_schema.load_role_argument_spec(), redis_schema.load_directives()
     ) == ([], [])
 
@@ -120,9 +118,9 @@ def test_citus_defaults_pass_validation():
 
 def test_default_and_role_controlled_redis_directives_are_in_the_schema():
     derived, schema = role_files.load_vars("redis"), redis_schema.load_directives()
-    assert set(derived["__redis_baseline"]) | set(redis_variables.MANAGED_DIRECTIVES) <= set(schema)
-    for version in redis_directives.SUPPORTED_VERSIONS:
-        assert redis_directives.find_invalid_settings(derived["__redis_baseline"], schema, version) == []
+    assert set(derived["__redis_baseline"]) | set(variables.MANAGED_DIRECTIVES) <= set(schema)
+    for version in directives.SUPPORTED_VERSIONS:
+        assert directives.find_invalid_settings(derived["__redis_baseline"], schema, version) == []
 
 
 def test_generated_reference_is_up_to_date():

@@ -20,7 +20,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance impor
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.describe import describe_phase
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import describe_step
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import plan_instance_changes
-from ansible_collections.cistern.core.plugins.module_utils.redis.removal import plan as redis_removal
+from ansible_collections.cistern.core.plugins.module_utils.redis.removal import plan
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore import plan as redis_restore
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover import plan as switchover
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv
@@ -163,7 +163,7 @@ def redis_removal_steps():
         "unit": {"active": "active", "enabled": "enabled"},
         "files": ["redis.conf", "cistern.conf"],
     }
-    return printed(steps=map(redis_removal.describe_step, redis_removal.plan_server_removal(want, have)))
+    return printed(steps=map(plan.describe_step, plan.plan_server_removal(want, have)))
 
 
 def citus_restore_steps():

@@ -1,7 +1,6 @@
 """Inspect a Redis Cluster node: its view of the cluster, and its keys in slots that it does not own."""
 
-from ..redis.cluster import nodes
-from ..redis.cluster import slots as redis_slots
+from ..redis.cluster import nodes, slots
 from ..redis.connection import pack_command
 from . import redis_queries
 
@@ -33,10 +32,8 @@ def collect_cluster_node_state(connection: redis_queries.Connection):
     }
     if not knows[own]["of"]:
         # Migrating and importing slots have their own finding.
-        known = {*redis_slots.expand_ranges(knows[own]["slots"]), *(mark["slot"] for mark in marks)}
-        view["stray"] = redis_slots.convert_to_ranges(
-            _find_slots_with_keys(connection, set(range(redis_slots.COUNT)) - known)
-        )
+        known = {*slots.expand_ranges(knows[own]["slots"]), *(mark["slot"] for mark in marks)}
+        view["stray"] = slots.convert_to_ranges(_find_slots_with_keys(connection, set(range(slots.COUNT)) - known))
     return view
 
 

@@ -6,7 +6,7 @@ import time
 
 from ..host import logs, secrets
 from ..host.errors import ConfigRejected
-from ..redis import acl_file, client, conf, include, temporary_server
+from ..redis import acl, configuration, flavors, temporary_server
 from . import cluster, machine, redis_queries, service, startup
 
 SAMPLE_SECONDS = 1
@@ -64,16 +64,16 @@ def collect_instance_state(want, sockets):
     file = service.read_config_file(want["conf"])
     text = file.pop("text")
     meaning = _parse_config_with_temporary_server(text, file, want["module_lines"])
-    file["password"] = conf.get_directive_value(text, "requirepass", "") == want["password"]
+    file["password"] = configuration.get_directive_value(text, "requirepass", "") == want["password"]
     found = {
         "unit": unit,
         "file": file,
         "sockets": [each for each in sockets if each["port"] == want["port"] or each["pid"] == unit["pid"] > 0],
         "endpoints": {},
-        "installed": client.read_installed_version(),
+        "installed": flavors.read_installed_version(),
         "updates": service.query_redis_updates(),
         "certificates": {path: service.read_certificate_expiry(path) for path in want["certificates"]},
-        "may_write": machine.is_writable_by(want["directory"], client.USER),
+        "may_write": machine.is_writable_by(want["directory"], flavors.USER),
         "swapped": machine.read_swap_usage(unit["pid"]),
         "login": "",
         "answers": False,
@@ -82,12 +82,12 @@ def collect_instance_state(want, sockets):
     if unit["active"] != "active":
         found["blocked"] = startup.find_why_start_was_blocked(want["unit"])
         found["corruption"] = startup.find_corrupt_data_file_in_log(want, meaning, unit.get("journal", []))
-    passwords = list(dict.fromkeys([want["password"], conf.get_directive_value(text, "requirepass", "")]))
+    passwords = list(dict.fromkeys([want["password"], configuration.get_directive_value(text, "requirepass", "")]))
     read = functools.partial(_query_running_server_state, meaning=meaning)
     for address in want["addresses"]:
         endpoint = f"{address} {want['port']}"
         found["endpoints"][endpoint] = redis_queries.probe_endpoint(found, address, want["port"], passwords, read)
-    configured_port = conf.get_directive_value(text, "port", str(want["port"]))
+    configured_port = configuration.get_directive_value(text, "port", str(want["port"]))
     if not found["answers"] and found["login"] != "refused" and unit["active"] == "active":
         # The server may be listening on a different address or port than the inventory declares.
         for address, port in dict.fromkeys([("127.0.0.1", want["port"]), ("127.0.0.1", configured_port)]):
@@ -101,11 +101,11 @@ def _parse_config_with_temporary_server(text, file, module_lines):
     If parsing fails, return {} and store the error message in the argument `file`, under the key "problem".
     """
     file["problem"] = ""
-    if not text or not client.is_redis_installed():
+    if not text or not flavors.is_redis_installed():
         return {}
     try:
         return temporary_server.parse_settings(text, declared=module_lines)
-    except (ConfigRejected, include.Unreadable, acl_file.Unusable, OSError, RuntimeError) as error:
+    except (ConfigRejected, configuration.IncludeUnreadable, acl.Unusable, OSError, RuntimeError) as error:
         file["problem"] = " ".join(logs.extract_last_lines(str(error)))
     return {}
 

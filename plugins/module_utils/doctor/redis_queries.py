@@ -3,8 +3,8 @@
 import socket
 import time
 
-from ..redis import connection as redis_connection
-from ..redis.connection import ErrorReply
+from ..redis import connection
+from ..redis.connection import ErrorReply, list_usernames_to_try
 
 # A reply normally takes milliseconds. A server that hangs is reported, not waited for.
 TIMEOUT_SECONDS = 3
@@ -33,7 +33,7 @@ class _DeadlineSocket:
         return getattr(self._socket, name)
 
 
-class Connection(redis_connection.Connection):
+class Connection(connection.Connection):
     """A Redis connection with one time limit for all its commands. `shown` is the mTLS client (certificate, key)."""
 
     def __init__(self, address, port, seconds=TIMEOUT_SECONDS, shown=()):
@@ -53,7 +53,7 @@ class Connection(redis_connection.Connection):
 
     def call(self, *words):
         """Run a command and return its reply: a string, an integer, a list or None. Raises ErrorReply or OSError."""
-        return redis_connection.decode_reply(super().call(*words))
+        return connection.decode_reply(super().call(*words))
 
     def call_or_none(self, *words):
         """Run a command and return its reply, or None for an error reply, as from a renamed or unknown command."""
@@ -65,7 +65,7 @@ class Connection(redis_connection.Connection):
 
 def parse_pairs(reply):
     """Return a reply of alternating names and values as a dictionary, which is empty for None."""
-    return redis_connection.parse_pairs(reply or [])
+    return connection.parse_pairs(reply or [])
 
 
 def parse_info(text):
@@ -111,7 +111,7 @@ def probe_endpoint(state, address, port, passwords, read):
     Pass the same dict as `state` for all addresses of one server. After the first successful login, `read(connection)`
     queries the server, and its result is added to that dict.
     """
-    connects, users = False, redis_connection.list_usernames_to_try(port)
+    connects, users = False, list_usernames_to_try(port)
     try:
         with Connection(address, port) as connection:
             connects = True

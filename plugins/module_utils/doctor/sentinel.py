@@ -1,9 +1,7 @@
 """Inspect a Sentinel: its unit, its sentinel.conf and its view of each monitored primary. Read-only."""
 
-from ..redis import conf as redis_conf
-from ..redis import flavors
-from ..redis.sentinel import conf as sentinel_conf
-from ..redis.sentinel import observe as redis_sentinel_state
+from ..redis import configuration, flavors
+from ..redis.sentinel import conf, observe
 from ..redis.topology import normalize_endpoint
 from . import redis_queries, service
 
@@ -14,22 +12,22 @@ def collect_sentinel_state(want, sockets):
     file = service.read_config_file(want["conf"])
     text = file.pop("text")
     file["problem"] = ""
-    if any(args is None for _name, args, _line in redis_conf.parse_directives(text)):
+    if any(args is None for _name, args, _line in configuration.parse_directives(text)):
         file["problem"] = "unbalanced quotes"
     found = {
         "unit": unit,
         "file": file,
         "sockets": [each for each in sockets if each["port"] == want["port"] or each["pid"] == unit["pid"] > 0],
         "endpoints": {},
-        "installed": redis_sentinel_state.read_installed_version(),
+        "installed": observe.read_installed_version(),
         "updates": service.query_redis_updates(),
         "login": "",
         "answers": False,
         "why": "",
         "monitors": {},
     }
-    fallback = sentinel_conf.parse_config(text)["own"].get("sentinel-pass")
-    passwords = [want["password"], fallback or redis_conf.get_directive_value(text, "requirepass", "")]
+    fallback = conf.parse_config(text)["own"].get("sentinel-pass")
+    passwords = [want["password"], fallback or configuration.get_directive_value(text, "requirepass", "")]
     passwords = list(dict.fromkeys(passwords))
     for address in want["addresses"]:
         found["endpoints"][f"{address} {want['port']}"] = redis_queries.probe_endpoint(

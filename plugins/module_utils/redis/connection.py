@@ -7,8 +7,11 @@
 All three use RESP2 and send nothing but AUTH and SELECT when they connect. They support redis-py 3.5 and later.
 """
 
+from __future__ import annotations
+
 import contextlib
 import functools
+import itertools
 import re
 import select
 import socket
@@ -19,7 +22,7 @@ import typing
 
 from ..host import fs, packages
 from ..host.endpoint import convert_to_connect_address
-from . import flavors, trust
+from . import flavors, tls
 
 # A command may have to wait for a fork or a slow disk.
 COMMAND_TIMEOUT_SECONDS = 120
@@ -118,8 +121,8 @@ def _open_tcp_socket(host, port, connect_seconds, seconds, certificate=(), allow
     redis-py's SSLConnection is unsuitable: it trusts the system's CAs in addition to the deployment's.
     """
     sock = socket.create_connection((host, port), timeout=connect_seconds)
-    if ca_file := trust.find_ca_file(host, port):
-        sock = trust.wrap_socket(sock, host, ca_file, certificate, allow_expired)
+    if ca_file := tls.find_ca_file(host, port):
+        sock = tls.wrap_socket(sock, host, ca_file, certificate, allow_expired)
     sock.settimeout(seconds)
     sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     return sock
@@ -504,3 +507,111 @@ def _parse_info_value(text):
 
 def _parse_number(text):
     return int(text) if re.fullmatch(r"-?\d+", text) else text
+
+
+# -- Operations on a Redis server: find it, read its settings, change them at runtime, and save its data.
+
+
+# Error prefixes that show a successful login to a server that is temporarily unable to serve requests.
+LOGGED_IN_ERRORS = ("MISCONF", "MASTERDOWN", "BUSY", "LOADING", "Redis is loading", "Valkey is loading")
+
+
+class Link:
+    """A shared reference to the local Redis connection, which is replaced after a restart and None while it is down."""
+
+    def __init__(self):
+        self.client: typing.Any = None
+
+
+class WrongPassword(Exception):
+    """A server responds but rejects all candidate passwords."""
+
+
+def connect_remote(host, port, passwords, seconds, sentinel=False):
+    """Return a client of a remote server or Sentinel, with a timeout of `seconds` for each command.
+
+    Raises WrongPassword if it rejects all passwords, and ConnectionError if it does not respond.
+    """
+    options = {"connect_seconds": seconds, "seconds": seconds}
+    client = _connect_to_first_available([(host, int(port))], _list_logins(passwords, sentinel), **options)
+    if client is None:
+        raise ConnectionError(f"no response from {host} port {port}")
+    return client
+
+
+def connect_to_server(addresses, ports, passwords, seconds=10, sentinel=False):
+    """Return a client for the first combination of address, port and password that works.
+
+    During a change, the configuration file, the inventory and the server may disagree, so all candidates are tried.
+    Attempts continue for `seconds`, because not every unit waits until its server is ready.
+
+    Raises WrongPassword if a server rejects all passwords, and ConnectionError if none responds.
+    """
+    endpoints = list(dict.fromkeys(itertools.product(map(convert_to_connect_address, addresses), map(int, ports))))
+    deadline = time.monotonic() + seconds
+    while True:
+        client = _connect_to_first_available(endpoints, _list_logins(passwords, sentinel))
+        if client:
+            return client
+        if time.monotonic() > deadline:
+            raise ConnectionError("no response from " + " or ".join(f"{host} port {port}" for host, port in endpoints))
+        time.sleep(0.1)
+
+
+def require_sentinel_admin(client):
+    """Return a Sentinel's client, or raise WrongPassword if its login can only discover servers."""
+    try:
+        client.execute_command("ACL", "WHOAMI")
+    except RedisError as error:
+        # Sentinel 6.0 lacks the command, and allows all others.
+        if str(error).startswith("NOPERM"):
+            raise WrongPassword(f"the Sentinel rejects the password of {ADMIN_USER}") from error
+    return client
+
+
+def _list_logins(passwords, sentinel):
+    """Return the (user, password) pairs to try. On a Sentinel, `default` ("") is last: it may have few permissions."""
+    pairs = itertools.product([ADMIN_USER, ""] if sentinel else [None], dict.fromkeys(passwords))
+    return [(user, password) for user, password in pairs if password or not user]
+
+
+def _connect_to_first_available(endpoints, logins, **options):
+    login_error = None
+    for host, port in endpoints:
+        for user, password in logins:
+            client = Client(host, port, user, password or None, **options)
+            try:
+                client.execute_command("PING")
+                return client
+            except RedisError as error:
+                if is_error_after_successful_login(error):
+                    return client
+                login_error = error
+            except OSError:
+                break
+    if login_error:
+        raise WrongPassword(str(login_error))
+    return None
+
+
+def is_error_after_successful_login(error):
+    """Whether a Redis error reply means that the password was accepted but the command could not run."""
+    return str(error).startswith(LOGGED_IN_ERRORS)
+
+
+def find_addresses_without_authentication(addresses, port_numbers):
+    """Return the addresses at which a server accepts commands without a password on one of `port_numbers`."""
+    open_addresses = []
+    for address, port in itertools.product(dict.fromkeys(map(convert_to_connect_address, addresses)), port_numbers):
+        client = Client(address, port, connect_seconds=2, seconds=2)
+        try:
+            client.execute_command("PING")
+            open_addresses.append(address)
+        except RedisError as error:
+            if is_error_after_successful_login(error):
+                open_addresses.append(address)
+        except OSError:
+            continue
+        finally:
+            client.close()
+    return open_addresses

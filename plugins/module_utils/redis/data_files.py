@@ -15,8 +15,8 @@ import time
 import typing
 
 from ..host import files, fs, sandbox
-from . import client as redis_server
-from . import flavors, launcher, modules
+from . import flavors, modules, temporary_server
+from .connection import Client
 
 DEFAULTS = {
     "dir": "/var/lib/redis",
@@ -113,7 +113,7 @@ def _get_data_user(settings) -> str:
     """Return the service user that may read the data files. Another flavor's files belong to that flavor's user."""
     directory = get_path(settings)
     owner = fs.get_user_name(fs.stat(directory).st_uid) if fs.exists(directory) else ""
-    return owner if owner in flavors.FLAVORS else redis_server.USER
+    return owner if owner in flavors.FLAVORS else flavors.USER
 
 
 def is_persistent(settings) -> bool:
@@ -221,10 +221,10 @@ def _load_in_temporary_server(settings, paths) -> dict | None:
 
     The server has only the packaged modules, because `settings` may come from a file that the service user can write.
     """
-    errors = (OSError, launcher.Exited, sandbox.Unavailable, fs.UnsafePath)
+    errors = (OSError, temporary_server.Exited, sandbox.Unavailable, fs.UnsafePath)
     user, is_aof = _get_data_user(settings), settings.get("appendonly") == "yes"
     lines = [
-        *launcher.DATA_DIRECTIVES,
+        *temporary_server.DATA_DIRECTIVES,
         ("databases", "1024"),
         *(("loadmodule", path) for path in modules.list_packaged()),
     ]
@@ -234,9 +234,9 @@ def _load_in_temporary_server(settings, paths) -> dict | None:
     with contextlib.suppress(*errors), sandbox.regain_root(), sandbox.create_scratch_directory() as directory:
         for path in paths:
             sandbox.copy_input(path, os.path.join(directory, subdirectory, os.path.basename(path)), user)
-        launch = launcher.Launch(redis_server.BINARY, redis_server.USER, lines)
-        with launcher.run_server(directory, launch) as server:
-            client = redis_server.Client(socket=server.socket)
+        launch = temporary_server.Launch(flavors.BINARY, flavors.USER, lines)
+        with temporary_server.run_server(directory, launch) as server:
+            client = Client(socket=server.socket)
             return server.wait_for(lambda: not (info := client.info())["loading"] and info, LOAD_TIMEOUT_SECONDS)
     return None
 
@@ -258,26 +258,26 @@ def make_safety_copy(settings, label="confirmed") -> str:
 def create_safety_copy_directory(settings, label):
     """Create and yield a directory for a safety copy. Remove it if the block fails."""
     prefix = f"{COPY_PREFIX}{label}-{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}-"
-    with fs.as_user(redis_server.USER):
+    with fs.as_user(flavors.USER):
         directory = fs.make_unique_directory(os.path.join(get_path(settings), prefix))
     try:
         yield directory
     except BaseException:
-        with fs.as_user(redis_server.USER):
+        with fs.as_user(flavors.USER):
             fs.rmtree(directory, ignore_errors=True)
         raise
 
 
 def format_safety_copy_message(settings, directory, is_aof=False) -> str:
     names = ("appendonly", "appendfilename", "appenddirname") if is_aof else ("dbfilename",)
-    command = [redis_server.BINARY, "--port", "0", "--unixsocket", f"{directory}/s", "--dir", directory]
+    command = [flavors.BINARY, "--port", "0", "--unixsocket", f"{directory}/s", "--dir", directory]
     command += [word for name in names if settings.get(name) for word in (f"--{name}", settings[name])]
     loaded = modules.parse_loaded(settings.get("loadmodule", "")).values()
     for words in [words for words in loaded if words[0]] or [[path] for path in modules.list_packaged()]:
         command += ["--loadmodule", *words]
     return (
         f"[REDIS_DATA_KEPT] A copy of the previous data is in {directory}. To recover keys, run "
-        f"`{shlex.join(command)}` as {redis_server.USER} and MIGRATE them from that server. Delete the directory when "
+        f"`{shlex.join(command)}` as {flavors.USER} and MIGRATE them from that server. Delete the directory when "
         "it is no longer needed."
     )
 
@@ -287,7 +287,7 @@ def _copy_data_files(settings, paths, directory):
 
     RDB files are hard-linked, because Redis never modifies them in place.
     """
-    with fs.as_user(redis_server.USER):
+    with fs.as_user(flavors.USER):
         for path in paths:
             target = os.path.join(directory, os.path.relpath(path, get_path(settings)))
             fs.makedirs(os.path.dirname(target), 0o700)

@@ -4,7 +4,13 @@ The Valkey packages have the layout of the Redis packages, with "valkey" in plac
 own files and units have the same names for both.
 """
 
+from __future__ import annotations
+
+import functools
 import os
+import pwd
+import re
+import subprocess
 import typing
 
 from ..host import fs
@@ -98,3 +104,40 @@ def get_server_version(info):
 
 # For code that runs on hosts. A machine has one flavor, which the validation enforces.
 LOCAL = find_installed_flavor() or REDIS
+
+
+# -- Operations on a Redis server: find it, read its settings, change them at runtime, and save its data.
+BINARY, SENTINEL = map(LOCAL.format_program_path, ("server", "sentinel"))
+USER = LOCAL.name
+
+
+def is_redis_installed():
+    """Whether Redis is fully installed: both the redis-server binary and its OS user exist.
+
+    After an interrupted package installation, the binary can exist without the user.
+    """
+    return fs.exists(BINARY) and _has_os_user(USER)
+
+
+def read_installed_version():
+    """Return the version of the installed server, or "" if there is none."""
+    return read_version(BINARY) if is_redis_installed() else ""
+
+
+@functools.cache
+def read_version(binary):
+    """Return the version of a redis-server or redis-sentinel binary.
+
+    The result is cached, because the binary is not upgraded while the Ansible module runs.
+    """
+    output = subprocess.run([binary, "--version"], capture_output=True, text=True, check=True).stdout
+    match = re.search(r"v=(\S+)", output)
+    return match[1] if match else ""
+
+
+def _has_os_user(user):
+    try:
+        pwd.getpwnam(user)
+    except KeyError:
+        return False
+    return True

@@ -1,5 +1,7 @@
 """The Redis deployment modes, such as Sentinel and cluster, and the properties that distinguish them."""
 
+from __future__ import annotations
+
 import typing
 
 # How a client finds the server that it writes to.
@@ -43,3 +45,39 @@ def get_mode_by_name(name):
 
 def get_deployment_mode(deployment):
     return get_mode_by_name(deployment["mode"])
+
+
+# -- Commands that a deployment requires. They must not be renamed or denied.
+#
+# The lists follow the server's src/replication.c, src/sentinel.c and src/cluster.c. A denied command only causes a
+# failure at the next reconnect.
+
+
+MANAGEMENT_COMMANDS = ("acl", "auth", "bgsave", "command", "config", "info", "module", "ping")
+REPLICATION_LINK_COMMANDS = ("client", "psync", "replconf", "role", "sync", "wait")
+REPLICATION_COMMANDS = (*REPLICATION_LINK_COMMANDS, "failover", "replicaof")
+# Slot migration sends keys from one node to another.
+CLUSTER_COMMANDS = (*REPLICATION_LINK_COMMANDS, "asking", "cluster", "migrate", "restore-asking")
+SENTINEL_COMMANDS = ("exec", "hello", "multi", "publish", "script", "slaveof", "subscribe")
+
+# Commands that applications do not use.
+ADMINISTRATION_COMMANDS = (
+    *("acl", "auth", "bgsave", "failover", "latency", "migrate", "module", "psync", "replconf", "replicaof"),
+    *("restore-asking", "slaveof", "slowlog", "sync"),
+)
+# ACL rules that are safe for every client: they neither access keys nor change the server. Cluster clients also need
+# the commands that discover the slot map.
+CLIENT_RULES = "+@connection +@transaction -@dangerous"
+CLUSTER_CLIENT_RULES = "+readonly +asking +command +cluster|slots +cluster|shards +cluster|nodes"
+
+
+def list_required_commands(mode):
+    """Return the Redis commands that a deployment mode needs, as {command: the component that needs it}."""
+    found = dict.fromkeys(MANAGEMENT_COMMANDS, "Cistern")
+    if get_mode_by_name(mode).replicated:
+        found.update(dict.fromkeys(REPLICATION_COMMANDS, "replication"))
+    if get_mode_by_name(mode).has_sentinels:
+        found.update(dict.fromkeys(SENTINEL_COMMANDS, "Sentinel"))
+    if get_mode_by_name(mode).has_slots:
+        found.update(dict.fromkeys(CLUSTER_COMMANDS, "the cluster"))
+    return found

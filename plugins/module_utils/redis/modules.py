@@ -14,7 +14,7 @@ import subprocess
 import typing
 
 from ..host import fs
-from . import conf, flavors
+from . import configuration, flavors
 
 ROOT = ""
 
@@ -40,7 +40,7 @@ def list_packaged() -> list[str]:
 
 def list_file_names(text: str) -> set[str]:
     """Return the file names, without directories, in the loadmodule lines of a redis.conf."""
-    lines = conf.parse_directives(text)
+    lines = configuration.parse_directives(text)
     return {os.path.basename(words[0]) for name, words, _line in lines if name == "loadmodule" and words}
 
 

@@ -1,15 +1,161 @@
-"""Validate and normalize a redis.conf with a temporary server that listens only on a private Unix socket."""
+"""Start a temporary Redis server or Sentinel. Nothing else starts one.
 
+The server runs in a sandbox, and is controlled through a Unix socket in its scratch directory. The start guard and the
+backup jobs use this file, so its imports are relative.
+"""
+
+from __future__ import annotations
+
+import contextlib
 import functools
 import os
 import re
+import time
+import typing
 
 from ..host import fs, sandbox
 from ..host.errors import ConfigRejected
-from . import acl_file as redis_acl_file
-from . import client as redis_server
-from . import conf, flavors, include, launcher
-from . import users as redis_users
+from ..host.findings import Finding
+from . import acl, configuration, flavors, modules, runtime
+from .acl import make_default_user_unrestricted, raise_acl_errors, read_acl_file
+from .connection import Client, RedisError
+
+# [name, argument, ...]
+Directive = typing.Sequence[str]
+# For a server that loads data files. It runs every command in an AOF, regardless of ACLs and enable-module-command
+# (loadSingleAppendOnlyFile in src/aof.c).
+DATA_DIRECTIVES = (("rename-command", "MODULE", ""), ("rename-command", "DEBUG", ""), ("save", ""))
+# Directives that would redirect the server's files or detach it. Callers cannot set them.
+RESERVED = (
+    *("dir", "logfile", "pidfile", "syslog-enabled", "unixsocket", "unixsocketperm"),
+    *("daemonize", "supervised"),
+)
+_SOCKET, _SENTINEL_CONF = "socket", "sentinel.conf"
+_BASELINE = (("port", "0"), ("unixsocket", _SOCKET), ("unixsocketperm", "700"), ("logfile", ""))
+
+
+class ModuleUndeclared(ConfigRejected):
+    """A configuration loads a module that is neither in the inventory nor in the server's package."""
+
+
+class Exited(Exception):
+    """The server has exited. The text is its output, which may quote secrets."""
+
+
+class Launch(typing.NamedTuple):
+    """How to run a temporary server."""
+
+    program: str
+    # None in a job; see sandbox.Process.
+    user: str | None
+    directives: typing.Sequence[Directive] = ()
+    # A redis.conf from the inventory. `directives` may repeat its loadmodule lines, and load packaged modules.
+    declared: str = ""
+    limits: sandbox.Limits = sandbox.DEFAULT_LIMITS
+    # the limit of the data segment, or 0
+    memory_bytes: int = 0
+    # A Sentinel gets no directives, because they could name scripts.
+    is_sentinel: bool = False
+
+
+class Server:
+    """A running temporary server. Clients connect to the path `socket`."""
+
+    def __init__(self, process: sandbox.Process):
+        self._process = process
+        self.socket = self.wait_for(lambda: process.find_socket(_SOCKET), sandbox.DEFAULT_LIMITS.seconds)
+
+    def wait_for(self, query: typing.Callable[[], typing.Any], seconds: float) -> typing.Any:
+        """Return the first true result of query(), which is repeated after an OSError.
+
+        Raises Exited, TimeoutError and sandbox.Unavailable.
+        """
+        began = time.monotonic()
+        while (elapsed := time.monotonic() - began) < seconds:
+            with contextlib.suppress(OSError):
+                if result := query():
+                    return result
+            if self._process.has_exited():
+                done = self._process.wait()
+                raise Exited(done.stdout + done.stderr)
+            time.sleep(min(0.1, 0.002 + elapsed / 50))
+        raise TimeoutError(
+            Finding("REDIS_TEMPORARY_SERVER_TIMEOUT", f"the temporary server was not ready within {seconds} s")
+        )
+
+
+@contextlib.contextmanager
+def run_server(directory: str, launch: Launch) -> typing.Iterator[Server]:
+    """Yield a server that runs in `directory` and has opened its socket. It may still be loading data.
+
+    Raises ConfigRejected, ModuleUndeclared, and the errors of Server.wait_for().
+    """
+    directives = [] if launch.is_sentinel else [each for each in launch.directives if each[0].lower() not in RESERVED]
+    config = "".join(map(_format_line, [*_BASELINE, *directives]))
+    libraries = [os.path.dirname(fs.realpath(path)) for path in _check_modules(directives, launch.declared)]
+    command = [launch.program, "-"]
+    if launch.is_sentinel:  # Sentinel accepts only a file.
+        fs.write_text(os.path.join(directory, _SENTINEL_CONF), config, 0o600)
+        command = [launch.program, _SENTINEL_CONF, "--sentinel"]
+    if launch.memory_bytes:
+        command = ["prlimit", f"--data={launch.memory_bytes}", *command]
+    # An earlier server of the same job may have left its socket.
+    fs.unlink(os.path.join(directory, _SOCKET), missing_ok=True)
+    # The server is always killed, which systemd would otherwise log as a failure.
+    limits = launch.limits._replace(libraries=tuple(libraries), overrides=("SuccessExitStatus=SIGKILL",))
+    with sandbox.Process(command, directory, launch.user, config, limits) as process:
+        yield Server(process)
+
+
+def parse_lines(text: str) -> list[Directive]:
+    """Return the directives of a redis.conf. Raises ConfigRejected for invalid quoting."""
+    found: list[Directive] = []
+    for name, words, line in configuration.parse_directives(text):
+        if words is None:
+            raise ConfigRejected(f"unbalanced quotes in: {configuration.mask_secrets(line).strip()}")
+        found.append((name, *words))
+    return found
+
+
+def _check_modules(directives: list[Directive], declared: str) -> list[str]:
+    """Return the paths of the modules that the directives load. Raises ModuleUndeclared.
+
+    The arguments must match too, because they can make a module load other libraries.
+    """
+    allowed = [words for name, words, _line in configuration.parse_directives(declared) if name == "loadmodule"]
+    wanted = [words for name, *words in directives if name.lower() == "loadmodule" and words]
+    for words in wanted:
+        if words not in allowed and words not in [[path] for path in modules.list_packaged()]:
+            raise ModuleUndeclared(
+                Finding(
+                    "REDIS_MODULE_UNDECLARED",
+                    f"the file loads the module {words[0]!r}, but the inventory does not declare that module with "
+                    "these arguments",
+                    "Add its loadmodule line to redis_config, or run cistern.core.redis to remove the line",
+                )
+            )
+    return [words[0] for words in wanted]
+
+
+def _format_line(directive: Directive) -> str:
+    """Return a line that the server cannot read as another directive. Raises ConfigRejected.
+
+    The server compares names only up to a NUL byte, and joins the lines around one (loadServerConfig in src/config.c).
+    """
+    name, *words = directive
+    if not re.fullmatch(r"[\w.-]+", name, re.ASCII):
+        raise ConfigRejected("the name of a directive contains invalid characters")
+    if name.lower() == "include" and words != [os.devnull]:
+        raise ConfigRejected("an include directive needs exactly one path")
+    quoted = (re.sub(rb'[^ -~]|["\\]', _escape_byte, word.encode("utf-8", "surrogateescape")) for word in words)
+    return name + "".join(f' "{word.decode()}"' for word in quoted) + "\n"
+
+
+def _escape_byte(found: re.Match[bytes]) -> bytes:
+    return b"\\x%02x" % found[0][0]
+
+
+# -- Validate and normalize a redis.conf with a temporary server that listens only on a private Unix socket.
 
 # {directive: default} for directives that the temporary server must not apply. Their values come from the file's text.
 _NOT_APPLIED = {
@@ -30,7 +176,7 @@ _NOT_APPLIED = {
     "maxclients": "10000",
 }
 # Directives that are not passed to the temporary server.
-_LEFT_OUT = {*conf.SERVER_OWNED, "daemonize", "supervised", *_NOT_APPLIED}
+_LEFT_OUT = {*configuration.SERVER_OWNED, "daemonize", "supervised", *_NOT_APPLIED}
 _ACL_COPY = "cistern-copy.acl"
 _CONNECT_SECONDS = 60
 
@@ -62,18 +208,14 @@ def query_version_and_settings(text, users=(), names=(), declared=""):
     """
     found: dict = {}
     text = _expand_includes(text)
-    for name, *args in launcher.parse_lines(text):
+    for name, *args in parse_lines(text):
         found.setdefault(name, []).append(args)
     acl_file = found.get("aclfile", [[""]])[-1][0]
-    acl = (
-        redis_acl_file.make_default_user_unrestricted(redis_acl_file.read_acl_file(acl_file, redis_server.USER))
-        if acl_file
-        else ""
-    )
+    acl = make_default_user_unrestricted(read_acl_file(acl_file, flavors.USER)) if acl_file else ""
     rules = tuple((name, tuple(words)) for name, words in dict(users).items())
     asked = frozenset({*found, *names} - _LEFT_OUT)
     version, known = _query_settings_cached(
-        conf.remove_directives(text, _LEFT_OUT), rules, (acl_file, acl), asked, declared
+        configuration.remove_directives(text, _LEFT_OUT), rules, (acl_file, acl), asked, declared
     )
     settings = dict(known)
     for name, default in _NOT_APPLIED.items():
@@ -95,7 +237,7 @@ def find_rejected_directives(text: str) -> dict[str, str]:
         except DirectivesRejected as error:
             if not rejected.keys() >= {*error.names}:
                 rejected.update(dict.fromkeys(error.names, error.reason))
-                text = conf.remove_directives(text, error.names)
+                text = configuration.remove_directives(text, error.names)
                 continue
         except ConfigRejected:
             pass
@@ -108,7 +250,7 @@ def find_immutable_directives(text: str, values: dict[str, str]) -> list[str]:
     The temporary server loads the modules of the inventory's redis.conf `text`, which may define directives. Raises
     ConfigRejected.
     """
-    modules = conf.select_directives(_expand_includes(text), ("loadmodule",))
+    modules = configuration.select_directives(_expand_includes(text), ("loadmodule",))
     names = [name for name in values if name not in _LEFT_OUT]
     return _query(
         modules, lambda client: [name for name in names if _is_immutable(client, name, values[name])], declared=text
@@ -119,7 +261,7 @@ def _is_immutable(client, name: str, value: str) -> bool:
     """Try CONFIG SET. This can depend on the value: Redis 8.8 enables memory statistics of slots only at startup."""
     try:
         client.execute_command("CONFIG", "SET", name, value)
-    except redis_server.RedisError as error:
+    except RedisError as error:
         return bool(re.search("(immutable|protected) config|at runtime", str(error)))
     return False
 
@@ -131,9 +273,12 @@ def _expand_includes(text):
     (setConfigSaveOption in src/config.c). To keep that behavior, `include /dev/null` is added after the last included
     file.
     """
-    lines = [f"{line}\n" for line in conf.split_lines(text)]
-    end = max((number for number, line in enumerate(lines, 1) if conf.get_directive_value(line, "include")), default=0)
-    head = include.expand_includes("".join(lines[:end]), redis_server.USER)
+    lines = [f"{line}\n" for line in configuration.split_lines(text)]
+    end = max(
+        (number for number, line in enumerate(lines, 1) if configuration.get_directive_value(line, "include")),
+        default=0,
+    )
+    head = configuration.expand_includes("".join(lines[:end]), flavors.USER)
     return head + (f"include {os.devnull}\n" if end else "") + "".join(lines[end:])
 
 
@@ -148,42 +293,40 @@ def _query_settings_cached(text, rules, acl, names, declared):
 
 def normalize_sentinel_rules(users):
     """Return each user's ACL rules as the installed Sentinel normalizes them. `users` is {name: rules}."""
-    return _query("", lambda client: redis_users.normalize_acl_rules_on_server(client, users), is_sentinel=True)
+    return _query("", lambda client: acl.normalize_acl_rules_on_server(client, users), is_sentinel=True)
 
 
 def _query(text, query, acl=("", ""), declared="", is_sentinel=False):
     """Return query(client) for a temporary server with the redis.conf `text`. `acl` is an ACL file's (path, text)."""
-    (acl_path, acl_text), directives = acl, launcher.parse_lines(text)
+    (acl_path, acl_text), directives = acl, parse_lines(text)
     # With an ACL file, requirepass is ignored.
-    password = "" if acl_text else conf.get_directive_value(text, "requirepass")
+    password = "" if acl_text else configuration.get_directive_value(text, "requirepass")
     # A host may have only the Sentinel package.
-    program = redis_server.SENTINEL if is_sentinel else redis_server.BINARY
+    program = flavors.SENTINEL if is_sentinel else flavors.BINARY
     with sandbox.create_scratch_directory() as directory:
         if acl_text:
             fs.write_text(os.path.join(directory, _ACL_COPY), acl_text, 0o600, "surrogateescape")
             directives.append(("aclfile", _ACL_COPY))
-        launch = launcher.Launch(program, redis_server.USER, directives, declared, is_sentinel=is_sentinel)
+        launch = Launch(program, flavors.USER, directives, declared, is_sentinel=is_sentinel)
         try:
-            with launcher.run_server(directory, launch) as server:
-                client = redis_server.Client(socket=server.socket, password=password)
+            with run_server(directory, launch) as server:
+                client = Client(socket=server.socket, password=password)
                 return server.wait_for(lambda: [query(client)], _CONNECT_SECONDS)[0]
-        except launcher.Exited as error:
-            redis_acl_file.raise_acl_errors(str(error), _ACL_COPY, acl_path)
+        except Exited as error:
+            raise_acl_errors(str(error), _ACL_COPY, acl_path)
             raise _parse_error(str(error), text) from None
 
 
 def _read_settings(client, users, names=()):
-    meanings = {
-        redis_users.KEY + name: text for name, text in redis_users.normalize_acl_rules_on_server(client, users).items()
-    }
-    return _read_version(client), {**redis_server.read_running_settings(client, names), **meanings}
+    meanings = {acl.KEY + name: text for name, text in acl.normalize_acl_rules_on_server(client, users).items()}
+    return _read_version(client), {**runtime.read_running_settings(client, names), **meanings}
 
 
 def _read_version(client):
     try:
         return flavors.get_server_version(client.info("server"))
-    except redis_server.RedisError:  # An existing configuration may have renamed INFO.
-        return redis_server.read_version(redis_server.BINARY)
+    except RedisError:  # An existing configuration may have renamed INFO.
+        return flavors.read_version(flavors.BINARY)
 
 
 def _normalize_value(name, text):
@@ -205,7 +348,7 @@ def _parse_error(output: str, text: str) -> ConfigRejected:
         return DirectivesRejected([found[1].lower()], found[2])
     if "Module Configuration detected" in output:
         listed = re.findall(r"(?:>>> '|Unused Module Configuration: )([^\s']+)", output)
-        names = listed or sorted(name for name in conf.list_directive_names(text) if "." in name)
+        names = listed or sorted(name for name in configuration.list_directive_names(text) if "." in name)
         return DirectivesRejected(
             [name.lower() for name in names], "Neither the server nor a module has this directive"
         )

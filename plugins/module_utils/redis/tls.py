@@ -1,13 +1,120 @@
-"""Detect how far a Redis server has migrated to TLS, and map between its plaintext and TLS ports."""
+"""Find out from local files which endpoints require TLS, and which CAs and client certificate to use for them.
+
+The Redis role writes a directory for each deployment. The file `endpoints` has a line "address port" for each TLS port
+of its servers and Sentinels, and `ca.crt` has its CAs. Callers therefore need no TLS options, and cannot use plaintext
+by mistake. A loopback endpoint has its machine's address in a third column, because other machines may run a different
+server on the same endpoint.
+"""
 
 from __future__ import annotations
 
-import typing
+import functools
+import os
+import socket
 
+from ..host import fs
 from ..host.endpoint import Endpoint
-from . import trust
-from .cluster.contract import NodeView
-from .contract import Deployment, NodeState, SentinelState, View
+
+DIRECTORY = "/etc/ssl/cistern-redis"
+# The base name of the machine's client certificate, and the systemd credential that passes its root-owned key to units.
+CLIENT, KEY_CREDENTIAL = "client", "redis.key"
+# OpenSSL's X509_V_FLAG_NO_CHECK_TIME, which Python does not define.
+VERIFY_NO_CHECK_TIME = 0x200000
+ENDPOINTS, CA_FILE = "endpoints", "ca.crt"
+
+
+def find_ca_file(host, port):
+    """Return the path of the CA file for an endpoint, or "" if the endpoint does not use TLS."""
+    try:
+        directories = sorted(fs.listdir(DIRECTORY))
+    except OSError:
+        return ""
+    key = Endpoint(str(host), int(port)).format_for_comparison().split()
+    matches = [
+        (name, machine)
+        for name in directories
+        for address, listed_port, *machine in _read_tls_endpoints_file(os.path.join(DIRECTORY, name, ENDPOINTS))
+        if [address, listed_port] == key
+    ]
+    if len({name for name, _machine in matches}) > 1:
+        matches = [(name, machine) for name, machine in matches if all(map(_is_local_address, machine))] or matches
+    return os.path.join(DIRECTORY, matches[0][0], CA_FILE) if matches else ""
+
+
+def _read_tls_endpoints_file(path):
+    """Read the file that lists the endpoints which use TLS, and return [address, port] for each.
+
+    A loopback address does not identify a machine, so such an entry is [loopback address, port, machine's address].
+    """
+    try:
+        with fs.open(path, encoding="utf-8") as file:
+            return [line.split() for line in file if line.strip() and not line.startswith("#")]
+    except OSError:
+        return []
+
+
+def _is_local_address(address):
+    """Whether an address belongs to this machine."""
+    try:
+        family, kind, protocol, _name, socket_address = socket.getaddrinfo(address, 0, type=socket.SOCK_STREAM)[0]
+        with socket.socket(family, kind, protocol) as sock:
+            sock.bind(socket_address)
+    except OSError:
+        return False
+    return True
+
+
+def find_client_certificate(path):
+    """Return the (certificate, key) paths of this machine's mTLS client certificate, or None if there is none.
+
+    First look in the directory of the CA file `path`, then in the directories of the other deployments. The second case
+    occurs on Sentinel-only machines, where all deployments share one client certificate.
+    """
+    own_directory, credentials = os.path.dirname(path), os.environ.get("CREDENTIALS_DIRECTORY")
+    credential_keys = [os.path.join(credentials, KEY_CREDENTIAL)] if credentials else []
+    for certificate in [os.path.join(own_directory, f"{CLIENT}.crt"), *fs.glob(f"{DIRECTORY}/*/{CLIENT}.crt")]:
+        for key in [*credential_keys, certificate[:-3] + "key"]:
+            if fs.exists(certificate) and os.access(key, os.R_OK):
+                return certificate, key
+    return None
+
+
+def _needs_hostname_verification(host):
+    """Whether the server's certificate must match `host`. That is not required for a loopback address."""
+    return not str(host).startswith("127.") and str(host) not in ("::1", "localhost")
+
+
+def wrap_socket(sock, host, path, client_certificate=(), allow_expired=False):
+    """Wrap a connected socket in TLS. Raises OSError if the server's certificate is not trusted.
+
+    Only the CAs in the file `path` are trusted, not the system's. `client_certificate` is (certificate, key), and
+    defaults to the machine's. `allow_expired` lets a run connect in order to renew an expired certificate.
+    """
+    client_certificate = client_certificate or find_client_certificate(path) or ()
+    file_versions = tuple((state.st_ino, state.st_mtime_ns) for state in map(fs.stat, (path, *client_certificate)))
+    context = _create_ssl_context(
+        path, _needs_hostname_verification(host), client_certificate, allow_expired, file_versions
+    )
+    return context.wrap_socket(sock, server_hostname=str(host))
+
+
+@functools.lru_cache(maxsize=8)
+def _create_ssl_context(path, check_hostname, client_certificate, allow_expired, _file_versions):
+    # The import takes 20 ms, which a machine without TLS avoids.
+    import ssl
+
+    context = ssl.create_default_context(cafile=path)
+    context.check_hostname = check_hostname
+    # Python 3.13 and later reject CAs without a key usage extension, which Redis accepts.
+    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+    if allow_expired:
+        context.verify_flags |= VERIFY_NO_CHECK_TIME
+    if client_certificate:
+        context.load_cert_chain(*client_certificate)
+    return context
+
+
+# -- Detect how far a Redis server has migrated to TLS, and map between its plaintext and TLS ports.
 
 # A migration advances one level at a time. plugin_utils/redis/tls.py describes the levels.
 LINKED = "linked"
@@ -25,60 +132,8 @@ def detect_tls_migration_level(settings):
     """
     if not settings:
         return ""
-    if settings.get("tls-port", "0") == "0" or not settings.get("tls-cert-file", "").startswith(trust.DIRECTORY):
+    if settings.get("tls-port", "0") == "0" or not settings.get("tls-cert-file", "").startswith(DIRECTORY):
         return LEVELS[0]
     if settings.get("port") == "0":
         return LEVELS[3]
     return LINKED if "yes" in (settings.get("tls-replication"), settings.get("tls-cluster")) else LEVELS[1]
-
-
-def map_tls_and_plaintext_endpoints_to_inventory(nodes) -> dict[str, str]:
-    """Return {second endpoint: endpoint in the inventory} for each instance that has a plaintext and a TLS port.
-
-    For example, if the inventory uses TLS port 6380 and plaintext port 6379 is also open, the entry is {"10.0.0.1
-    6379": "10.0.0.1 6380"}.
-    """
-    return {
-        node["other"]: Endpoint(node["address"], node["port"]).format_for_comparison()
-        for node in nodes
-        if "other" in node
-    }
-
-
-def use_inventory_endpoints_in_cluster_state(view: NodeView, nodes) -> NodeView:
-    """Return a node's CLUSTER NODES view with each peer's port (TLS or plaintext) replaced by its inventory port."""
-    declared = map_tls_and_plaintext_endpoints_to_inventory(nodes)
-    if not declared or "knows" not in view:
-        return view
-    known = {
-        name: {**peer, "endpoint": declared.get(peer["endpoint"], peer["endpoint"])}
-        for name, peer in view["knows"].items()
-    }
-    return typing.cast("NodeView", {**view, "knows": known})
-
-
-def use_inventory_endpoints_in_deployment_state(view: View, deployment: Deployment) -> View:
-    """Return a deployment's state with each instance's port (TLS or plaintext) replaced by its inventory port."""
-    declared = map_tls_and_plaintext_endpoints_to_inventory(deployment["nodes"])
-    if not declared:
-        return view
-
-    def get_inventory_endpoint(endpoint):
-        return declared.get(endpoint, endpoint)
-
-    states: dict[str, NodeState] = {}
-    sentinels: dict[str, SentinelState] = {}
-    for endpoint, state in view["nodes"].items():
-        links = (
-            {"of": get_inventory_endpoint(state["of"]), "replicas": [*map(get_inventory_endpoint, state["replicas"])]}
-            if state["answers"]
-            else {}
-        )
-        states[endpoint] = typing.cast("NodeState", {**state, **links})
-    for endpoint, sentinel in view["sentinels"].items():
-        links = {
-            "primary": get_inventory_endpoint(sentinel["primary"]),
-            "replicas": [*map(get_inventory_endpoint, sentinel["replicas"])],
-        }
-        sentinels[endpoint] = typing.cast("SentinelState", {**sentinel, **links})
-    return {"nodes": states, "sentinels": sentinels}

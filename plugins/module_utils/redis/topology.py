@@ -3,16 +3,16 @@
 An endpoint is the "address port" at which other members reach an instance. See contract.py for Deployment and View.
 """
 
+from __future__ import annotations
+
 import time
 import typing
 from concurrent.futures import ThreadPoolExecutor
 
 from ..host.endpoint import Endpoint
 from ..host.findings import Finding
-from . import client as redis_server
-from . import data_sets, flavors, tls
-from .connection import parse_pairs
-from .contract import Deployment, Node, NodeState, SentinelState, View
+from . import connection, data_sets, flavors
+from .connection import RedisError, WrongPassword, parse_pairs
 
 # Seconds. Replies take milliseconds, and an unreachable host must not delay the run.
 TIMEOUT = 2
@@ -79,15 +79,15 @@ def query_deployment_state(deployment: Deployment, passwords, sentinel_passwords
     if deployment["me"]:
         stopped: NodeState = {"answers": False, "why": "it is not running"}
         found[deployment["me"]] = own or stopped
-    return tls.use_inventory_endpoints_in_deployment_state({"nodes": found, "sentinels": found_sentinels}, deployment)
+    return use_inventory_endpoints_in_deployment_state({"nodes": found, "sentinels": found_sentinels}, deployment)
 
 
 def query_instance_state(node: Node, passwords) -> NodeState:
     """Return the state of an instance, or {answers: False, why} if it is unreachable."""
     try:
-        client = redis_server.connect_remote(node["address"], node["port"], passwords, TIMEOUT)
+        client = connection.connect_remote(node["address"], node["port"], passwords, TIMEOUT)
         return parse_node_state(client.info())
-    except (redis_server.RedisError, redis_server.WrongPassword, OSError) as error:
+    except (RedisError, WrongPassword, OSError) as error:
         return {"answers": False, "why": str(error)}
 
 
@@ -119,10 +119,10 @@ def query_sentinel_state(sentinel: Node, name, passwords) -> SentinelState:
     `primary` is None if it has no such monitor.
     """
     try:
-        client = redis_server.connect_remote(sentinel["address"], sentinel["port"], passwords, TIMEOUT, sentinel=True)
+        client = connection.connect_remote(sentinel["address"], sentinel["port"], passwords, TIMEOUT, sentinel=True)
         try:
             state = parse_pairs(client.execute_command("SENTINEL", "MASTER", name))
-        except redis_server.RedisError:
+        except RedisError:
             return {"answers": True, "primary": None, "flags": [], "replicas": []}
         replicas = [parse_pairs(each) for each in client.execute_command("SENTINEL", "REPLICAS", name)]
         return {
@@ -131,7 +131,7 @@ def query_sentinel_state(sentinel: Node, name, passwords) -> SentinelState:
             "flags": state["flags"].split(","),
             "replicas": [normalize_endpoint(each["ip"], each["port"]) for each in replicas],
         }
-    except (redis_server.RedisError, redis_server.WrongPassword, OSError) as error:
+    except (RedisError, WrongPassword, OSError) as error:
         return {"answers": False, "why": str(error), "primary": None, "flags": [], "replicas": []}
 
 
@@ -281,3 +281,151 @@ def wait_until_replicas_in_sync(observe_view, deployment: Deployment, primary, s
                 Finding("REDIS_SYNC_TIMEOUT", f"replication is not in sync after {seconds} s: {'; '.join(problems)}")
             )
         time.sleep(0.2)
+
+
+# -- Detect how far a Redis server has migrated to TLS, and map between its plaintext and TLS ports.
+
+
+def map_tls_and_plaintext_endpoints_to_inventory(nodes) -> dict[str, str]:
+    """Return {second endpoint: endpoint in the inventory} for each instance that has a plaintext and a TLS port.
+
+    For example, if the inventory uses TLS port 6380 and plaintext port 6379 is also open, the entry is {"10.0.0.1
+    6379": "10.0.0.1 6380"}.
+    """
+    return {
+        node["other"]: Endpoint(node["address"], node["port"]).format_for_comparison()
+        for node in nodes
+        if "other" in node
+    }
+
+
+def use_inventory_endpoints_in_deployment_state(view: View, deployment: Deployment) -> View:
+    """Return a deployment's state with each instance's port (TLS or plaintext) replaced by its inventory port."""
+    declared = map_tls_and_plaintext_endpoints_to_inventory(deployment["nodes"])
+    if not declared:
+        return view
+
+    def get_inventory_endpoint(endpoint):
+        return declared.get(endpoint, endpoint)
+
+    states: dict[str, NodeState] = {}
+    sentinels: dict[str, SentinelState] = {}
+    for endpoint, state in view["nodes"].items():
+        links = (
+            {"of": get_inventory_endpoint(state["of"]), "replicas": [*map(get_inventory_endpoint, state["replicas"])]}
+            if state["answers"]
+            else {}
+        )
+        states[endpoint] = typing.cast("NodeState", {**state, **links})
+    for endpoint, sentinel in view["sentinels"].items():
+        links = {
+            "primary": get_inventory_endpoint(sentinel["primary"]),
+            "replicas": [*map(get_inventory_endpoint, sentinel["replicas"])],
+        }
+        sentinels[endpoint] = typing.cast("SentinelState", {**sentinel, **links})
+    return {"nodes": states, "sentinels": sentinels}
+
+
+# -- Types for a deployment and for the state that its instances and Sentinels report.
+
+
+class _Node(typing.TypedDict):
+    host: str
+    address: str
+    port: int
+
+
+class Node(_Node, total=False):
+    # Its second endpoint (plaintext or TLS), which other members may still use during a TLS migration.
+    other: str
+
+
+class Deployment(typing.TypedDict, total=False):
+    """The members and mode of a replicated or clustered Redis deployment; empty for a standalone instance.
+
+    `me` and `initial` are endpoints in the form "address port".
+    """
+
+    name: str
+    mode: str
+    # The name under which Sentinels monitor it.
+    monitor: str
+    # one of LEVELS in redis/tls.py
+    tls: str
+    me: str | None
+    initial: str | None
+    nodes: list[Node]
+    sentinels: list[Node]
+    # replicas per primary, in a cluster
+    replicas: int
+
+
+class User(typing.TypedDict):
+    name: str
+    rules: str
+    # A local service has a password file in `path`. Other users have password hashes in `digests`.
+    path: str
+    digests: list[str]
+
+
+class _Answers(typing.TypedDict):
+    answers: bool
+
+
+class NodeState(_Answers, total=False):
+    """The role, replication state and key count that a Redis instance reports in INFO.
+
+    Offsets are bytes of the replication stream. An unreachable instance has only `answers` and `why`.
+    """
+
+    why: str
+    role: str
+    of: str | None
+    link: bool
+    syncs: bool
+    loading: bool
+    offset: int
+    keys: int
+    # the current and the previous replication ID; the latter is valid up to the offset `shared`
+    history: list[str | None]
+    shared: int
+    # see DataSet in data_sets.py
+    expired: int
+    age: int | None
+    uptime: int
+    restores_id: bool
+    # whether it is a primary only while a start guard downloads its data
+    is_recovery_source: bool
+    priority: int
+    replicas: list[str]
+    version: str
+    run_id: str
+    # only observed for a switchover
+    settings: dict[str, int]
+
+
+class SentinelReplica(typing.TypedDict):
+    priority: int
+    age: int
+    flags: list[str]
+
+
+class _MonitorState(_Answers):
+    primary: str | None
+    flags: list[str]
+    replicas: list[str]
+
+
+class SentinelState(_MonitorState, total=False):
+    why: str
+    # only observed for a switchover; `quorum` is the error of SENTINEL CKQUORUM, or "" on success
+    quorum: str
+    tilt: bool
+    knows: dict[str, SentinelReplica]
+
+
+class View(typing.TypedDict):
+    """The states of a deployment's instances and Sentinels, by endpoint."""
+
+    nodes: dict[str, NodeState]
+    sentinels: dict[str, SentinelState]

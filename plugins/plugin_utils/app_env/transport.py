@@ -1,6 +1,7 @@
 """Choose between plain text and TLS for an application's Redis connections, preferring TLS when it is usable."""
 
-from ...module_utils.redis import modes, trust
+from ...module_utils.redis import modes
+from ...module_utils.redis.tls import CA_FILE, DIRECTORY
 from ..redis import certificates, tls
 
 # Clients that connect to a fixed address. Sentinel and cluster clients are redirected to the plain-text port for as
@@ -28,7 +29,7 @@ def _use_tls_port(node):
 
 def format_ca_path(deployment):
     """Return the path of the CA bundle that the application trusts."""
-    return f"{trust.DIRECTORY}/{deployment['name']}/{trust.CA_FILE}"
+    return f"{DIRECTORY}/{deployment['name']}/{CA_FILE}"
 
 
 def add_tls_env_values(values, deployment):

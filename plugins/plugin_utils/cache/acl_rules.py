@@ -1,7 +1,7 @@
 """Build ACL SETUSER rules for access to the key families of a cache."""
 
 from ...module_utils.cache.key_patterns import Pattern
-from ...module_utils.redis import commands
+from ...module_utils.redis import modes
 from . import policy
 
 # The ACL category of each type. A family of type `any` gets all of these instead of @read, because @read includes SCAN,
@@ -42,7 +42,7 @@ def build_application_rules(declared, divided):
         KEYS,
         *types,
         HEALTH,
-        *([commands.CLIENTS_OF_CLUSTER] if divided else []),
+        *([modes.CLUSTER_CLIENT_RULES] if divided else []),
     ]
     return " ".join(rules) if families else ""
 

@@ -5,7 +5,8 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ...module_utils.citus.patroni.observe import format_unit_name
 from ...module_utils.host.endpoint import convert_to_connect_address
-from ...module_utils.redis import flavors, trust, users
+from ...module_utils.redis import acl, flavors
+from ...module_utils.redis.tls import CA_FILE, DIRECTORY
 from ..app_env import dotenv, env_file
 from ..app_env.inputs import InvalidVariables
 from ..citus.groups import merge_patroni_config
@@ -48,7 +49,7 @@ def _uses_tls(host, part, topology):
 
 def describe_expected_redis_instance(variables, uses_tls):
     name = instance.format_service_name(variables["redis_instance"])
-    directory = f"{trust.DIRECTORY}/{variables['redis_deployment']}"
+    directory = f"{DIRECTORY}/{variables['redis_deployment']}"
     has_tls = variables["redis_tls"] not in (False, tls.OFF)
     return {
         "unit": _get_flavor(variables).format_unit_name(variables["redis_instance"]),
@@ -57,7 +58,7 @@ def describe_expected_redis_instance(variables, uses_tls):
         "directory": variables["redis_data_dir"],
         "addresses": list_connect_addresses(variables["redis_bind"]),
         "port": int(variables["redis_tls_port" if uses_tls else "redis_port"]),
-        "certificates": [f"{directory}/{name}.crt", f"{directory}/{trust.CA_FILE}"] if has_tls else [],
+        "certificates": [f"{directory}/{name}.crt", f"{directory}/{CA_FILE}"] if has_tls else [],
         "password": variables["redis_password"],
         "module_lines": _format_module_lines(variables),
     }
@@ -84,12 +85,12 @@ def describe_expected_sentinel(variables, uses_tls):
 
 def build_redis_cli_options(deployment, part, default_user):
     """Return the TLS and user options of redis-cli for a deployment's instances or Sentinels."""
-    authorities = f"{trust.DIRECTORY}/{deployment['name']}/{trust.CA_FILE}"
+    authorities = f"{DIRECTORY}/{deployment['name']}/{CA_FILE}"
     tls_options = ["--tls", "--cacert", authorities] if tls.has_tls_between_servers(deployment["tls"]) else []
     if tls_options and deployment["clients"] != "no":
         client = certificates.get_client_certificate_paths(deployment["name"])
         tls_options += ["--cert", client["certificate"], "--key", client["key"]]
-    return tls_options + (["--user", users.ADMIN] if part == "redis" and not default_user else [])
+    return tls_options + (["--user", acl.ADMIN] if part == "redis" and not default_user else [])
 
 
 def list_connect_addresses(bind):

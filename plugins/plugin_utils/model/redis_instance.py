@@ -7,7 +7,8 @@ import re
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ...module_utils.redis import flavors, modes, trust
+from ...module_utils.redis import flavors, modes
+from ...module_utils.redis.tls import DIRECTORY, ENDPOINTS
 from ..cache import acl_rules
 from ..common import repositories
 from ..common.certificates import read_ca_settings
@@ -467,7 +468,7 @@ class RedisInstance(RedisHost):
     def tls_files(self):
         if self.has_tls:
             return certificates.list_ca_bundle_and_tls_endpoint_files(self.deployment, self.authority)
-        return [build_file_spec(f"{trust.DIRECTORY}/{self.deployment_name}/{trust.ENDPOINTS}", absent=True)]
+        return [build_file_spec(f"{DIRECTORY}/{self.deployment_name}/{ENDPOINTS}", absent=True)]
 
     def plan_instance_certificates(self):
         if not self.has_tls:

@@ -5,7 +5,7 @@ Packages, APT sources, system users, the jobs' Python code, logs and backups are
 
 import glob
 
-from ...module_utils.redis import trust
+from ...module_utils.redis import tls
 from . import cache, monitoring
 from .base import build_file_spec
 from .redis_instance import RedisInstance, describe_local_service_acl_user
@@ -71,7 +71,7 @@ class Uninstall(RedisInstance):
             paths += [path for _variable, path in HOOKS.values()]
         if not self.has_remaining_redis:
             paths += [file["path"] for file in self.upgrade_exclusion_files]
-        patterns = [f"{trust.DIRECTORY}/{glob.escape(name)}/*" for name in leaving["deployments"]]
+        patterns = [f"{tls.DIRECTORY}/{glob.escape(name)}/*" for name in leaving["deployments"]]
         if self.is_enabled("redis_remove_data"):
             # These files describe the data as the server left it.
             names = [self.inventory[host]["redis_instance"] for host in members if host in leaving["instances"]]

@@ -3,7 +3,8 @@
 import re
 
 from ...module_utils.host.endpoint import convert_to_connect_address
-from ...module_utils.redis import flavors, modes, trust, users
+from ...module_utils.redis import acl, flavors, modes
+from ...module_utils.redis.tls import CA_FILE, DIRECTORY
 from ..citus.groups import select_primaries
 from ..redis import certificates, tls
 
@@ -102,11 +103,11 @@ def _format_redis_cli(inventory, deployment, host):
     if mode.has_slots:
         words += ["-c"]
     if tls.has_tls_between_servers(deployment["tls"]):
-        words += ["--tls", "--cacert", f"{trust.DIRECTORY}/{deployment['name']}/{trust.CA_FILE}"]
+        words += ["--tls", "--cacert", f"{DIRECTORY}/{deployment['name']}/{CA_FILE}"]
         client = certificates.get_client_certificate_paths(deployment["name"])
         words += [] if deployment["clients"] == "no" else ["--cert", client["certificate"], "--key", client["key"]]
     if str(variables["redis_default_user"]).lower() in ("false", "no"):
-        words += ["--user", users.ADMIN]
+        words += ["--user", acl.ADMIN]
     return f"{' '.join(words)} --askpass (on {host})"
 
 

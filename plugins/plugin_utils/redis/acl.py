@@ -3,7 +3,7 @@
 import re
 
 from ...module_utils.host.codes import insert_after_error_code
-from ...module_utils.redis.conf import SPACES, split_arguments
+from ...module_utils.redis.configuration import SPACES, split_arguments
 
 # Commands by the release series that introduced them. MODULE_COMMANDS come from built-in modules.
 COMMANDS = {

@@ -10,10 +10,10 @@ import typing
 
 from ...module_utils.host.errors import Refused
 from ...module_utils.host.findings import Finding
-from ...module_utils.redis import modes, users
-from ...module_utils.redis.acl_file import hash_password
-from ...module_utils.redis.client import parse_major_minor_version
+from ...module_utils.redis import acl, modes
+from ...module_utils.redis.acl import hash_password
 from ...module_utils.redis.cluster.placement import compute_primary_count
+from ...module_utils.redis.runtime import parse_major_minor_version
 from ...module_utils.redis.sentinel import conf
 from ...module_utils.redis.topology import normalize_endpoint
 from ..common.validation import MIN_PASSWORD_LENGTH
@@ -476,7 +476,7 @@ def _describe_users(hosts, instances, notes):
     administrators = {each["password"] for each in instances.values()}
     by_hash = {f"#{hash_password(text)}": text for text in {*passwords} - administrators}
     declared = []
-    for name in sorted({name for each in instances.values() for name in each["users"]} - {users.DEFAULT}):
+    for name in sorted({name for each in instances.values() for name in each["users"]} - {acl.DEFAULT}):
         first, *others = (each["users"].get(name, {}).get("rules", []) for each in instances.values())
         known = [by_hash.get(word, "") for word in first if word[0] == "#"]
         is_shared = all(sorted(other) == sorted(first) for other in others)
@@ -489,7 +489,7 @@ def _describe_users(hosts, instances, notes):
                 "hosts will lack it. To adopt a user, pass its password in redis_users; see docs/redis-adopt.md"
             )
     for host, each in instances.items():
-        rules = each["users"][users.DEFAULT]["rules"]
+        rules = each["users"][acl.DEFAULT]["rules"]
         permissions = {word for word in rules if word[0] != "#"}
         if len(rules) - len(permissions) > 1 or not {"~*", "+@all"} <= permissions <= UNRESTRICTED_RULES:
             notes.append(
@@ -501,7 +501,7 @@ def _describe_users(hosts, instances, notes):
 
 def _find_unsaved_state(host, instance, declared):
     """Yield an error for each part of the server's state that the restart in the first run would lose."""
-    kept = {users.DEFAULT, *(user["name"] for user in declared)}
+    kept = {acl.DEFAULT, *(user["name"] for user in declared)}
     if unsaved := [name for name, user in instance["users"].items() if not user["is_saved"] and name not in kept]:
         yield (
             f"[ADOPT_STATE_UNSAVED] {host}: a restart would lose the current rules of the ACL users "

@@ -4,8 +4,7 @@ import re
 
 from ...module_utils.host.formatting import format_count
 from ...module_utils.host.quoting import quote_yaml
-from ...module_utils.redis import commands, modes
-from ...module_utils.redis import users as redis_users
+from ...module_utils.redis import acl, modes
 
 # The maximum number of entries per list in the text report. The JSON document has all of them.
 MAX_LISTED = 8
@@ -96,7 +95,7 @@ def _merge_acl_denials(results):
 
 def _find_commands_also_sent_internally(calls, mode):
     """Return {command: sender} for the commands in `calls` that Redis, Sentinel or Cistern itself may have sent."""
-    others = {**commands.list_required_commands(mode), **dict.fromkeys(("client", "cluster", "time"), "Cistern")}
+    others = {**modes.list_required_commands(mode), **dict.fromkeys(("client", "cluster", "time"), "Cistern")}
     # The only SCRIPT subcommand that Sentinel sends is KILL.
     parents = {name: name if name in ("script|load", "script|exists") else name.partition("|")[0] for name in calls}
     return {name: others[parents[name]] for name in calls if parents[name] in others}
@@ -192,10 +191,10 @@ def _suggest_acl_rules_to_replace_default_user(each, mode):
 
     Return {"default": rules} with placeholders for the keys, or {} if no client connects as default.
     """
-    user = next((user for user in each["users"] if user["name"] == redis_users.DEFAULT and user["connected"]), None)
+    user = next((user for user in each["users"] if user["name"] == acl.DEFAULT and user["connected"]), None)
     if not user or not each["calls"]:
         return {}
-    clients = [commands.CLIENTS, *([commands.CLIENTS_OF_CLUSTER] if modes.get_mode_by_name(mode).has_slots else [])]
+    clients = [modes.CLIENT_RULES, *([modes.CLUSTER_CLIENT_RULES] if modes.get_mode_by_name(mode).has_slots else [])]
     own = [
         f"+{_replace_special_characters(name)}" for name in sorted(each["calls"]) if name not in each["shared_commands"]
     ]
@@ -207,9 +206,9 @@ def _suggest_acl_rules_to_replace_default_user(each, mode):
 def _suggest_rules_for_denials(each):
     """Return {user: rules that would allow the denied requests} for the users in redis_users."""
     found: dict = {}
-    names = {user["name"] for user in each["users"] if not user["name"].startswith(redis_users.PREFIX)}
+    names = {user["name"] for user in each["users"] if not user["name"].startswith(acl.PREFIX)}
     for one in each["denied"]:
-        if one["reason"] in RULE_PREFIXES and one["user"] in names - {redis_users.DEFAULT}:
+        if one["reason"] in RULE_PREFIXES and one["user"] in names - {acl.DEFAULT}:
             convert = _replace_special_characters if one["reason"] == "command" else _convert_name_to_acl_pattern
             found.setdefault(one["user"], set()).add(RULE_PREFIXES[one["reason"]] + convert(one["object"]))
     return {user: " ".join(sorted(rules)) for user, rules in sorted(found.items())}
@@ -234,7 +233,7 @@ def _format_suggested_acl_rules(each):
     They are only suggestions, because a denial may have been intended.
     """
     rules, text = dict(each["suggested_rules"]), []
-    by_default = rules.pop(redis_users.DEFAULT, "")
+    by_default = rules.pop(acl.DEFAULT, "")
     if rules:
         text += ["", "  To allow the denied requests, add these rules in redis_users:"]
         text += [f"    {quote_yaml(user)}: {more}" for user, more in rules.items()]

@@ -1,6 +1,6 @@
 """The TLS files of a Redis server: its certificate, the client certificate of local services, and trusted CAs."""
 
-from ...module_utils.redis import modes, trust
+from ...module_utils.redis import modes, tls
 from ..common import certificates, external_certificates
 from ..common.validation import format_variable_with_location, validate_certificate_names
 
@@ -18,11 +18,11 @@ def describe_server_certificate(authority, deployment, server, names, rotate=Fal
     * signed: the PEM certificate that this run has just signed, or "".
     * clients: the value of tls-auth-clients.
     """
-    directory = f"{trust.DIRECTORY}/{deployment}"
+    directory = f"{tls.DIRECTORY}/{deployment}"
     external = external_certificates.read_certificate(authority["dir"], authority.get("host", ""))
     signing_ca = certificates.read_signing_ca(authority["dir"], authority.get("certificate"))
     return {
-        "ca": f"{directory}/{trust.CA_FILE}",
+        "ca": f"{directory}/{tls.CA_FILE}",
         "certificate": f"{directory}/{server}.crt",
         "key": f"{directory}/{server}.key",
         "ca_content": signing_ca + certificates.read_trusted_cas(authority["dir"]),
@@ -94,10 +94,10 @@ def check_ca_change_includes_all_hosts(declared, observed, left_out):
             )
 
 
-def get_client_certificate_paths(deployment, name=trust.CLIENT):
+def get_client_certificate_paths(deployment, name=tls.CLIENT):
     """Return the paths {certificate, key} of the client certificate that local services use for a deployment."""
     return {
-        kind: f"{trust.DIRECTORY}/{deployment}/{name}.{end}" for kind, end in (("certificate", "crt"), ("key", "key"))
+        kind: f"{tls.DIRECTORY}/{deployment}/{name}.{end}" for kind, end in (("certificate", "crt"), ("key", "key"))
     }
 
 
@@ -111,7 +111,7 @@ def find_client_certificate(host, declared):
     for part in ("nodes", "sentinels"):
         here = [each for each in with_tls if host in [one["host"] for one in each[part]]]
         if any(each["clients"] != "no" for each in here):
-            return f"{trust.DIRECTORY}/{here[0]['name']}/{trust.CLIENT}"
+            return f"{tls.DIRECTORY}/{here[0]['name']}/{tls.CLIENT}"
     return ""
 
 
@@ -120,10 +120,10 @@ def list_ca_bundle_and_tls_endpoint_files(deployment, authority, at_start=False)
 
     `at_start` is true if the service reads the CAs only at startup, so that a change requires a restart.
     """
-    directory = f"{trust.DIRECTORY}/{deployment['name']}"
+    directory = f"{tls.DIRECTORY}/{deployment['name']}"
     signing_ca = certificates.read_signing_ca(authority["dir"], authority.get("certificate"))
     endpoints = HEADER.format(deployment["name"]) + "".join(f"{each}\n" for each in deployment["tls_endpoints"])
-    contents = {trust.CA_FILE: signing_ca + certificates.read_trusted_cas(authority["dir"]), trust.ENDPOINTS: endpoints}
+    contents = {tls.CA_FILE: signing_ca + certificates.read_trusted_cas(authority["dir"]), tls.ENDPOINTS: endpoints}
     own = {"owner": "root", "group": "root", "mode": "0644"}
     found = [{"path": f"{directory}/{name}", "content": content, **own} for name, content in contents.items()]
     return [{**found[0], "unit": True}, *found[1:]] if at_start else found
@@ -144,7 +144,7 @@ def check_controller_has_cas(declared, authorities, observed):
         for host, part, authority in servers:
             reason = (observed[host].get(part) or {}).get("certificate", "") if host in observed else None
             reports.setdefault(authority, []).append((host, reason))
-            host_copies[authority] = f"{trust.DIRECTORY}/{deployment['name']}/{trust.CA_FILE}"
+            host_copies[authority] = f"{tls.DIRECTORY}/{deployment['name']}/{tls.CA_FILE}"
     errors, warnings = [], []
     for (directory, certificate), host_copy in host_copies.items():
         reasons = reports[directory, certificate]

@@ -6,10 +6,13 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ...module_utils.host.codes import add_context_to_message, insert_after_error_code
 from ...module_utils.host.errors import Refused
-from ...module_utils.redis import modes, tls
+from ...module_utils.redis import modes
 from ...module_utils.redis.cluster import functions, hazards, slots
 from ...module_utils.redis.cluster.cluster_state import find_nodes_not_in_inventory
-from ...module_utils.redis.cluster.observe import predict_state_after_configuring_nodes
+from ...module_utils.redis.cluster.observe import (
+    predict_state_after_configuring_nodes,
+    use_inventory_endpoints_in_cluster_state,
+)
 from ...module_utils.redis.cluster.plan import NodesUnreachable, plan_cluster_changes
 from ..common.validation import parse_integer_or_default
 
@@ -78,7 +81,7 @@ def compare_clusters_with_inventory(deployments, observed):
         if not modes.get_deployment_mode(deployment).has_slots:
             continue
         views = {
-            node["endpoint"]: tls.use_inventory_endpoints_in_cluster_state(
+            node["endpoint"]: use_inventory_endpoints_in_cluster_state(
                 _get_cluster_state_reported_by_node(node, observed[node["host"]]), deployment["nodes"]
             )
             for node in deployment["nodes"]

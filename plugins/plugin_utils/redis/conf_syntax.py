@@ -3,7 +3,7 @@
 import re
 
 from ...module_utils.host.findings import Finding
-from ...module_utils.redis.conf import SPACES, split_arguments
+from ...module_utils.redis.configuration import SPACES, split_arguments
 from ..common.validation import describe_type
 
 UNITS = {"": 1, "b": 1, "k": 1000, "kb": 1024, "m": 1000**2, "mb": 1024**2, "g": 1000**3, "gb": 1024**3}

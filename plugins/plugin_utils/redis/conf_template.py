@@ -5,17 +5,17 @@ from pathlib import Path
 from ansible.errors import AnsibleError
 
 from ...module_utils.host import secrets
-from ...module_utils.redis import conf, data_files, include
+from ...module_utils.redis import configuration, data_files
 from ..ansible_compat import trust_as_template
 from ..common.role_files import ROLES
 from . import directives, schema, tls, variables
 
 # Modules recognize a managed file by MARK.
-HEADER = f"# {conf.HEADER_MARKER} from redis_conf_template. The next run reverts manual changes.\n"
+HEADER = f"# {configuration.HEADER_MARKER} from redis_conf_template. The next run reverts manual changes.\n"
 # Cistern sets these directives, or derives ports, paths and logins from their values in the inventory.
 RESERVED = {
     *variables.MANAGED_DIRECTIVES,
-    *include.FORBIDDEN_DIRECTIVES,
+    *configuration.FORBIDDEN_IN_INCLUDES,
     *data_files.DEFAULTS,
     *tls.MANAGED_DIRECTIVES,
     *("tls-protocols", "tls-ciphers", "tls-ciphersuites", "include", "masteruser", "unixsocket"),
@@ -29,7 +29,7 @@ def build_validated_conf(action, name: str, template_vars: dict, baseline) -> tu
         text = render_template(action, name, template_vars)
     except AnsibleError as error:
         return "", [f"[REDIS_TEMPLATE_FAILED] redis_conf_template: Cannot render {name}: {error}"]
-    text = ("" if conf.HEADER_MARKER in text else HEADER) + text.removesuffix("\n") + "\n"
+    text = ("" if configuration.HEADER_MARKER in text else HEADER) + text.removesuffix("\n") + "\n"
     return text, find_rendered_conf_errors(text, template_vars["settings"], baseline)
 
 
@@ -82,7 +82,7 @@ def find_rendered_conf_errors(text: str, settings: dict, baseline) -> list[str]:
 def _group_lines_by_directive(text):
     """Return {directive: the arguments of each of its lines}. A line with unbalanced quotes has no arguments."""
     found: dict = {}
-    for name, arguments, _line in conf.parse_directives(text):
+    for name, arguments, _line in configuration.parse_directives(text):
         found.setdefault(directives.get_canonical_name(name, schema.load_directives()), []).append(arguments or [])
     return found
 
@@ -101,7 +101,7 @@ def _format_directive(name, parsed):
 def _find_directive_order_errors(text, protected):
     names = [
         directives.get_canonical_name(name, schema.load_directives())
-        for name, _arguments, _line in conf.parse_directives(text)
+        for name, _arguments, _line in configuration.parse_directives(text)
     ]
     includes = [index for index, name in enumerate(names) if name == "include"]
     if not includes:

@@ -4,7 +4,7 @@ import re
 
 from ...module_utils.host.codes import add_context_to_message
 from ...module_utils.redis import flavors, modes
-from ...module_utils.redis.client import parse_major_minor_version
+from ...module_utils.redis.runtime import parse_major_minor_version
 from ..common.validation import format_variable_with_location
 from .deployments import group_by_deployment
 from .variables import get_pinned_version, get_redis_version

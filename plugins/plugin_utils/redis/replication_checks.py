@@ -3,7 +3,7 @@
 Existing replication links keep working, so a run would otherwise succeed with these settings.
 """
 
-from ...module_utils.redis import commands, modes
+from ...module_utils.redis import modes
 from ..common.validation import format_variable_with_location, parse_integer_or_default
 from . import conf_syntax
 from .instance import LAYERS
@@ -14,7 +14,7 @@ YES = ("yes", "true")
 
 def check_renamed_commands(value, mode):
     """Return an error if rename-command renames a command that the Redis mode `mode` requires, or ""."""
-    senders = commands.list_required_commands(mode)
+    senders = modes.list_required_commands(mode)
     for line in conf_syntax.convert_value_to_conf_lines(value, {"type": "rename", "many": True}):
         name = line[0].lower() if line else ""
         if name in senders:

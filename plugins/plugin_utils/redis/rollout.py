@@ -107,7 +107,7 @@ class _Rollout:
             )
         for host, state in self.sentinels.items():
             ports = {endpoint.split()[1] for endpoint in _list_endpoints(self.peers[host])}
-            # The run would remove the current port from the list of TLS endpoints (module_utils/redis/trust.py).
+            # The run would remove the current port from the list of TLS endpoints (module_utils/redis/tls.py).
             if state["running"] and state["tls"] and state["tls_port"] not in ports:
                 yield (
                     f"[SENTINEL_TLS_PORT_CHANGED] redis_sentinel_tls_port cannot change from {state['tls_port']} "

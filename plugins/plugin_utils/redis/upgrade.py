@@ -9,7 +9,7 @@ src/rdb.h). A full synchronization sends such a file, so a replica must not be o
 
 from ...module_utils.host.codes import add_context_to_message
 from ...module_utils.redis import modes
-from ...module_utils.redis.client import parse_major_minor_version
+from ...module_utils.redis.runtime import parse_major_minor_version
 from . import directives, packages, schema
 from .deployments import group_by_deployment
 from .variables import MANAGED_DIRECTIVES, get_pinned_version, qualify_version

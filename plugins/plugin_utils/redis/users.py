@@ -6,9 +6,8 @@ import re
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ...module_utils.host.codes import extract_error_code, insert_after_error_code
-from ...module_utils.redis import modes
-from ...module_utils.redis import users as redis_users
-from ...module_utils.redis.client import parse_major_minor_version
+from ...module_utils.redis import acl, modes
+from ...module_utils.redis.runtime import parse_major_minor_version
 from ..common import validation
 from ..common.validation import format_variable_with_location
 from . import directives, privileges
@@ -25,7 +24,7 @@ _DEPENDS_ON = ("acl-pubsub-default", "loadmodule", "include")
 
 # The users that replace `default` for replicas, cluster nodes and Sentinels, with the minimal permissions that work on
 # every version (src/replication.c, src/sentinel.c).
-REPLICA, SENTINEL = redis_users.REPLICA, redis_users.SENTINEL
+REPLICA, SENTINEL = acl.REPLICA, acl.SENTINEL
 INTERNAL_USER_RULES = {
     REPLICA: "+psync +replconf +ping",
     SENTINEL: (
@@ -58,7 +57,7 @@ def build_internal_users(password, mode):
     """Return the admin, replication and Sentinel ACL users that a Redis mode needs if the default user is disabled."""
     kind = modes.get_mode_by_name(mode)
     needed = [*([REPLICA] if kind.linked else []), *([SENTINEL] if kind.has_sentinels else [])]
-    found = [(redis_users.ADMIN, "~* &* +@all", password)]
+    found = [(acl.ADMIN, "~* &* +@all", password)]
     found += [
         (name, INTERNAL_USER_RULES[name], derive_replication_or_sentinel_password(password, name)) for name in needed
     ]
@@ -81,7 +80,7 @@ def has_access_to_cache_keys(user):
 def list_users_to_remove(declared, policy):
     """Return the names of the ACL users to delete, or a wildcard for all undeclared users if `policy` is "exact"."""
     gone = [user["name"] for user in declared or [] if user.get("state") == "absent"]
-    return [redis_users.ALL] if policy == "exact" else gone
+    return [acl.ALL] if policy == "exact" else gone
 
 
 def build_user_args(declared, of_cache=""):
@@ -182,7 +181,7 @@ def find_removed_application_users(members_of, applications):
         for host, uses in applications().items() if gone else ():
             name = uses.get("app_env_redis_user")
             is_here = uses.get("app_env_deployment") in (None, "", deployment)
-            if is_here and name and name not in stay and {name, redis_users.ALL} & {*gone}:
+            if is_here and name and name not in stay and {name, acl.ALL} & {*gone}:
                 yield (
                     f"[ACL_USER_NEEDED_BY_APP] {format_variable_with_location(members[0], VARIABLE)}: the user "
                     f"{name!r} would be removed, but the application on {host} connects as this user. Change "
@@ -229,14 +228,14 @@ def _validate_name(name, names):
         return "[ACL_USER_NAME_INVALID] is not a valid user name. Use letters, digits and . : @ + - _"
     if names.count(name) > 1:
         return "[ACL_USER_DUPLICATE] is listed twice"
-    if name == redis_users.DEFAULT:
+    if name == acl.DEFAULT:
         return (
             "[ACL_USER_NAME_RESERVED] is reserved for Cistern, replicas and Sentinels. Remove the entry; "
             "redis_password sets the password of this user"
         )
-    if name.startswith(redis_users.PREFIX):
+    if name.startswith(acl.PREFIX):
         return (
-            f"[ACL_USER_PREFIX_RESERVED] starts with {redis_users.PREFIX}, which is reserved for Cistern's users. "
+            f"[ACL_USER_PREFIX_RESERVED] starts with {acl.PREFIX}, which is reserved for Cistern's users. "
             "Use another name"
         )
     return ""
@@ -316,7 +315,7 @@ def _find_removed_replication_or_sentinel_users(instance, users, where):
         ("masteruser", instance.get_merged_directives().get("masteruser")),
         ("auth-user", sentinel.get("auth-user") if isinstance(sentinel, dict) else None),
     ):
-        if user and user != redis_users.DEFAULT and user not in [each["name"] for each in users]:
+        if user and user != acl.DEFAULT and user not in [each["name"] for each in users]:
             yield (
                 f"[ACL_USER_NEEDED_BY_SERVER] {where}: does not list the user {user!r}, but the setting `{name}` "
                 "needs that user. `redis_users_policy: exact` removes unlisted users, so add the user to the list"

@@ -8,7 +8,7 @@ import re
 
 from ...module_utils.host.codes import add_context_to_message
 from ...module_utils.redis import flavors
-from ...module_utils.redis.client import parse_major_minor_version
+from ...module_utils.redis.runtime import parse_major_minor_version
 from ..common import repositories, validation
 from ..common.paths import HIDDEN_DIRECTORIES, is_system_directory, normalize_path
 from ..common.validation import Unverified, format_variable_with_location, parse_integer_or_default

@@ -286,7 +286,7 @@ def test_refuses_data_directory_that_the_service_user_does_not_own(network):
 def test_reads_only_files_that_the_service_user_can_read(network, monkeypatch, directive, line):
     """The server accepts the password in the file, so a login shows that the file was read."""
     server = start_server(network)
-    monkeypatch.setitem(server.host.overrides, "module_utils.redis.client.USER", "nobody")
+    monkeypatch.setitem(server.host.overrides, "module_utils.redis.flavors.USER", "nobody")
     with tempfile.TemporaryDirectory() as directory:
         config, secret = Path(directory, "redis.conf"), Path(directory, "secret")
         secret.write_text(line.format(PASSWORD))

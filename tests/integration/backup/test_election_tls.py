@@ -1,7 +1,7 @@
 """Backups and cache scans select exactly one instance of a deployment that uses TLS."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.redis.election import (
+from ansible_collections.cistern.core.plugins.module_utils.redis.job_instance import (
     elect_instance_to_scan,
     make_replica_sync_check,
 )

@@ -6,7 +6,7 @@ import types
 import background
 import pytest
 import redis
-from ansible_collections.cistern.core.plugins.module_utils.redis.client import Client
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import Client
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.apply import Restore
 from contents import dump_keys, write_mixed_keys
 from local_backups import kill_current_process, run_until_killed

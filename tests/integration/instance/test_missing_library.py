@@ -60,7 +60,7 @@ def test_check_mode_plans_a_new_sentinel_without_redis_py(network):
     for instance in deployment.instances:
         instance.configure()
     sentinel = deployment.sentinels[0]
-    sentinel.host.overrides["module_utils.redis.client.SENTINEL"] = "/missing"
+    sentinel.host.overrides["module_utils.redis.flavors.SENTINEL"] = "/missing"
     steps = sentinel.configure(check=True)["steps"]
     with without_redis_py():
         result = sentinel.configure(check=True)
@@ -70,7 +70,7 @@ def test_check_mode_plans_a_new_sentinel_without_redis_py(network):
 def test_check_mode_without_redis_py_reports_that_cluster_nodes_were_not_inspected(network):
     deployment = Deployment(network, 3, redis_mode="cluster")
     deployment.instances[1].configure()
-    deployment.instances[0].host.overrides["module_utils.redis.client.BINARY"] = "/missing"
+    deployment.instances[0].host.overrides["module_utils.redis.flavors.BINARY"] = "/missing"
     with without_redis_py():
         assert deployment.configure_cluster(check=True)["notes"] == [Message("REDIS_NOT_INSPECTED")]
         with raises(ModuleFailed, CODE):

@@ -7,8 +7,8 @@ import time
 import certificates
 import conda
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.redis import connection as redis_connection
-from ansible_collections.cistern.core.plugins.module_utils.redis import trust, users
+from ansible_collections.cistern.core.plugins.module_utils.redis import acl, connection, tls
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import Connection, decode_reply
 
 pytestmark = pytest.mark.newest_server
 HOST = "127.0.0.1"
@@ -43,8 +43,8 @@ def whoami(authority, default, tmp_path, monkeypatch):
     with socket.create_server((HOST, 0)) as free:
         port = free.getsockname()[1]
     (tmp_path / "ca.crt").write_text(authority.pem())
-    monkeypatch.setattr(trust, "find_ca_file", lambda *_endpoint: str(tmp_path / "ca.crt"))
-    chat = users.format_acl_user_line({"name": "chat", "path": "", "digests": [], "rules": "+acl|whoami"})
+    monkeypatch.setattr(tls, "find_ca_file", lambda *_endpoint: str(tmp_path / "ca.crt"))
+    chat = acl.format_acl_user_line({"name": "chat", "path": "", "digests": [], "rules": "+acl|whoami"})
     pair = authority.certificate_for(tmp_path / "server", "redis1", address=HOST)
     text = CONF.format(
         port=port, pair=pair, ca=tmp_path / "ca.crt", default=f"{default} #{'0' * 64} ~* &* +@all", chat=chat
@@ -55,9 +55,9 @@ def whoami(authority, default, tmp_path, monkeypatch):
 
     def query(name, by=authority):
         files = by.certificate_for(tmp_path / f"client-{time.monotonic_ns()}", name)
-        monkeypatch.setattr(redis_connection.Connection, "client_certificate", (files["sslcert"], files["sslkey"]))
-        with redis_connection.Connection(HOST, port) as connection:
-            return redis_connection.decode_reply(connection.call("ACL", "WHOAMI"))
+        monkeypatch.setattr(Connection, "client_certificate", (files["sslcert"], files["sslkey"]))
+        with Connection(HOST, port) as connection:
+            return decode_reply(connection.call("ACL", "WHOAMI"))
 
     for _attempt in range(100):
         try:
@@ -73,7 +73,7 @@ def whoami(authority, default, tmp_path, monkeypatch):
 def test_client_certificate_authenticates_the_acl_user_named_in_its_common_name(whoami, default):
     assert whoami("chat") == "chat"
     for name in ("programs of redis1", "redis1", *(["default"] if default == "off" else [])):
-        with pytest.raises(redis_connection.ErrorReply, match="NOAUTH"):
+        with pytest.raises(connection.ErrorReply, match="NOAUTH"):
             whoami(name)
     with pytest.raises(OSError):
         whoami("chat", by=certificates.Authority.unknown())

@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup import metrics as calendars
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import NotReachable
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import metrics, rdb, samples, take
-from ansible_collections.cistern.core.plugins.module_utils.redis.election import Election
+from ansible_collections.cistern.core.plugins.module_utils.redis.job_instance import Election
 from messages import Message
 from promtool import check_metrics
 

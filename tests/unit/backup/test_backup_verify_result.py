@@ -9,7 +9,7 @@ from unittest import mock
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed, Damaged, NotReachable
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import verify
-from ansible_collections.cistern.core.plugins.module_utils.redis.election import Election
+from ansible_collections.cistern.core.plugins.module_utils.redis.job_instance import Election
 from messages import Message, raises
 
 

@@ -11,7 +11,7 @@ from ansible_collections.cistern.core.plugins.module_utils.cache.inspect import 
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.key_stats import Tally
 from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Families
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm.slots import Slots
-from ansible_collections.cistern.core.plugins.module_utils.redis import election
+from ansible_collections.cistern.core.plugins.module_utils.redis import job_instance
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import nodes
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.modules import cache_invalidate
@@ -79,11 +79,10 @@ def test_parses_shard_members_and_slot_ownership():
 def test_cache_report_considers_only_members_of_the_same_shard_when_choosing_a_node_to_scan():
     where = [("a1", 1, 6379), ("a2", 2, 6379), ("b1", 2, 6380), ("b2", 3, 6380)]
     deployment = [{"host": host, "address": f"192.0.2.{n}", "port": port} for host, n, port in where]
-    assert [node["host"] for node in election.select_shard_nodes(deployment, nodes.parse_own_shard(CLUSTER_NODES))] == [
-        "a1",
-        "b1",
-    ]
-    assert election.select_shard_nodes(deployment, None) == deployment
+    assert [
+        node["host"] for node in job_instance.select_shard_nodes(deployment, nodes.parse_own_shard(CLUSTER_NODES))
+    ] == ["a1", "b1"]
+    assert job_instance.select_shard_nodes(deployment, None) == deployment
 
 
 # -- Invalidation

@@ -22,7 +22,7 @@ from ansible_collections.cistern.core.plugins.module_utils.cache.inspect import 
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect import server_facts as facts
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.key_stats import Tally
 from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Families
-from ansible_collections.cistern.core.plugins.module_utils.redis import connection, election
+from ansible_collections.cistern.core.plugins.module_utils.redis import connection, job_instance
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployments as cache_members
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import formatting as cache_said
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report as cache_pages
@@ -358,7 +358,7 @@ def online(number, **other):
     ],
 )
 def test_cache_report_scans_the_first_synchronized_replica(replication_info, me, in_sync, is_elected, reason):
-    found = election.elect_instance_to_scan(replication_info, me, NODES, lambda node: node["host"] in in_sync)
+    found = job_instance.elect_instance_to_scan(replication_info, me, NODES, lambda node: node["host"] in in_sync)
     assert found.mine == is_elected and found.why == reason
 
 
@@ -378,7 +378,7 @@ def test_cache_report_scans_the_first_synchronized_replica(replication_info, me,
     ],
 )
 def test_server_for_the_cache_scan_is_chosen_without_logging_in_to_peers(replication_info, me, up, is_elected, reason):
-    found = election.elect_instance_to_scan(replication_info, me, NODES, is_up=lambda node: node["host"] in up)
+    found = job_instance.elect_instance_to_scan(replication_info, me, NODES, is_up=lambda node: node["host"] in up)
     assert found.mine == is_elected and found.why == reason
 
 
@@ -394,21 +394,21 @@ def test_replica_counts_as_synced_only_if_login_works_and_its_link_is_up(monkeyp
         return types.SimpleNamespace(info=lambda _section: replication_info)
 
     monkeypatch.setattr(connection, "connect_to_first_address", connect)
-    monkeypatch.setattr(election, "is_reachable", lambda _node: True)
-    assert election.make_replica_sync_check("secret")(NODES[1]) == is_in_sync
-    monkeypatch.setattr(election, "is_reachable", lambda _node: False)
-    assert not election.make_replica_sync_check("secret")(NODES[1])
+    monkeypatch.setattr(job_instance, "is_reachable", lambda _node: True)
+    assert job_instance.make_replica_sync_check("secret")(NODES[1]) == is_in_sync
+    monkeypatch.setattr(job_instance, "is_reachable", lambda _node: False)
+    assert not job_instance.make_replica_sync_check("secret")(NODES[1])
 
 
 def test_choosing_the_instance_to_scan_normalizes_ipv6_addresses():
     nodes = [{"host": f"redis{n}", "address": f"2001:DB8::{n}", "port": "6379"} for n in (1, 2)]
     replica = {**REPLICA, "master_host": "2001:db8::1"}
-    assert election.elect_instance_to_scan(replica, "redis2", nodes, is_up=lambda _node: True).mine
-    assert not election.elect_instance_to_scan({**PRIMARY, **online(2, ip="2001:db8:0::2")}, "redis1", nodes).mine
+    assert job_instance.elect_instance_to_scan(replica, "redis2", nodes, is_up=lambda _node: True).mine
+    assert not job_instance.elect_instance_to_scan({**PRIMARY, **online(2, ip="2001:db8:0::2")}, "redis1", nodes).mine
 
 
 def test_cache_report_scans_the_primary_if_it_is_the_only_server():
-    assert election.elect_instance_to_scan({"role": "master"}, "redis1", NODES[:1]) == election.Election(
+    assert job_instance.elect_instance_to_scan({"role": "master"}, "redis1", NODES[:1]) == job_instance.Election(
         True, "primary", Text("redis1")
     )
 

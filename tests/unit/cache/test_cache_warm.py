@@ -16,8 +16,8 @@ from ansible_collections.cistern.core.plugins.module_utils.cache.warm import job
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import program as warm_program
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import warmer as warm
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import worker as warm_worker
-from ansible_collections.cistern.core.plugins.module_utils.redis import connection as redis_connection
-from ansible_collections.cistern.core.plugins.module_utils.redis.connection import pack_command
+from ansible_collections.cistern.core.plugins.module_utils.redis import connection
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import Connection, pack_command, socket
 from ansible_collections.cistern.core.plugins.modules import cache_warm as cache_warm_module
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import acl_rules, deployments
 from messages import Message, raises
@@ -307,8 +307,8 @@ def warm_family(tmp_path, replies, rows=2500, info=None, source=None, server=Non
     source = source or sources.File(write_rows(tmp_path / "rows.jsonl", rows))
     server, checkpoints = server or Server(replies, info), checkpoint.Checkpoint(tmp_path / "checkpoint.json")
     report = warm.create_progress_report("user_profile")
-    with mock.patch.object(redis_connection.socket, "create_connection", server.accept):
-        connection = redis_connection.Connection("here", 6379)
+    with mock.patch.object(socket, "create_connection", server.accept):
+        connection = Connection("here", 6379)
         filling = warm.FamilyWarmer(connection, report, family(), {"memory": 0.9, "rate": 0}, checkpoints, **more)
         report = filling.load_source_into_redis(source)
         if not server.sockets[-1].closed:
@@ -330,7 +330,7 @@ def run(tmp_path, server, families, sources_of=None, **more):
     }
     found = iter(families.values())
     with (
-        mock.patch.object(redis_connection.socket, "create_connection", server.accept),
+        mock.patch.object(connection.socket, "create_connection", server.accept),
         mock.patch.object(sources, "open_row_source", lambda *_: next(found)),
     ):
         return warm_job.warm_all_key_families({**job, **more.pop("job", {})}, os.fspath(tmp_path), **more)
@@ -525,7 +525,7 @@ def slow(server, number=0, then=lambda: None):
 
 @pytest.mark.parametrize("number", [0, 999, 2500])
 def test_warming_reconnects_after_an_idle_connection_is_closed(tmp_path, monkeypatch, number):
-    monkeypatch.setattr(redis_connection, "IDLE_SECONDS", 0)
+    monkeypatch.setattr(connection, "IDLE_SECONDS", 0)
     server = Server(lambda _number: b"+OK")
     result = run(tmp_path, server, {"one": slow(server, number), "two": slow(server)})
     assert [(each["state"], each["written"]) for each in result["reports"]] == [("done", 3500)] * 2
@@ -533,13 +533,13 @@ def test_warming_reconnects_after_an_idle_connection_is_closed(tmp_path, monkeyp
 
 
 def test_warming_in_check_mode_reconnects_after_an_idle_connection_is_closed(monkeypatch):
-    monkeypatch.setattr(redis_connection, "IDLE_SECONDS", 0)
+    monkeypatch.setattr(connection, "IDLE_SECONDS", 0)
     server = Server(None)
     source = slow(server)
     source.count_rows = lambda: (3500, False)
     job = {"host": "here", "port": 6379, "password": "", "database": {}, "families": {"one": family()}}
     with (
-        mock.patch.object(redis_connection.socket, "create_connection", server.accept),
+        mock.patch.object(connection.socket, "create_connection", server.accept),
         mock.patch.object(sources, "open_row_source", lambda *_: source),
     ):
         [estimate] = warm_job.preview_warming(job, {})
@@ -547,7 +547,7 @@ def test_warming_in_check_mode_reconnects_after_an_idle_connection_is_closed(mon
 
 
 def test_cache_warming_stops_if_redis_restarts_between_two_batches_of_writes(tmp_path, monkeypatch):
-    monkeypatch.setattr(redis_connection, "IDLE_SECONDS", 0)
+    monkeypatch.setattr(connection, "IDLE_SECONDS", 0)
     server = Server(lambda _number: b"+OK")
     source = slow(server, 2500, lambda: setattr(server, "run_id", "two"))
     [report] = run(tmp_path, server, {"one": source})["reports"]
@@ -655,10 +655,7 @@ def module(tmp_path, monkeypatch):
         fake.exit_json, fake.fail_json = make_exit(False), make_exit(True)
         monkeypatch.setattr(cache_warm_module, "AnsibleModule", lambda **_: fake)
         accept = server.accept if server else mock.Mock(side_effect=ConnectionRefusedError("refused"))
-        with (
-            mock.patch.object(redis_connection.socket, "create_connection", accept),
-            pytest.raises(ModuleExit) as ended,
-        ):
+        with mock.patch.object(connection.socket, "create_connection", accept), pytest.raises(ModuleExit) as ended:
             cache_warm_module.main()
         return ended.value.args[0]
 

@@ -13,8 +13,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.certificate impo
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory as citus_inventory
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import node, schema
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, role_files
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import inventory as redis_inventory
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance, inventory
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from cryptography import x509
 from issued_certificates import create_authority, issue_certificate, run_openssl
@@ -60,7 +59,7 @@ def validate(role, directory, **hosts):
             [node.read_node_from_inventory(known, name) for name in hosts], schema.load_role_argument_spec(), {}
         )[0]
     instances = [instance.read_instance_from_inventory(known, name) for name in hosts]
-    return redis_inventory.validate_inventory(
+    return inventory.validate_inventory(
         instances, redis_schema.load_role_argument_spec(), redis_schema.load_directives()
     )[0]
 
@@ -143,7 +142,7 @@ def test_deployments_that_share_a_sentinel_need_the_same_ca_certificate(pem, tmp
         "redis", "a", hosts, {"redis": ["a", "b"], "redis_sentinel": ["watch"]}, **play
     )
     *servers, sentinel = (instance.read_instance_from_inventory(known.inventory, host) for host in hosts)
-    errors, _warnings = redis_inventory.validate_inventory(
+    errors, _warnings = inventory.validate_inventory(
         servers, redis_schema.load_role_argument_spec(), redis_schema.load_directives(), [sentinel]
     )
     assert [code for code in extract_codes(errors) if "TLS" in code] == ["TLS_SENTINEL_CA_MISMATCH"] * is_rejected

@@ -3,7 +3,7 @@
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus import health as citus_health
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import connection_checks as redis_prove
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import connection_checks
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import health as redis_health
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Decision
 from ansible_collections.cistern.core.plugins.plugin_utils.citus.pending_changes import (
@@ -120,7 +120,9 @@ def test_healthy_sentinel_has_no_problems():
 
 def test_connection_check_logs_in_to_peers_as_the_replication_user():
     want = {"deployment": DEPLOYMENT, "users": [], "addresses": ["*"], "port": 6379, "password": "new"}
-    checks = redis_prove.list_instance_connections_to_test(want, {"running": {"masteruser": "replicator"}}, ["a", "b"])
+    checks = connection_checks.list_instance_connections_to_test(
+        want, {"running": {"masteruser": "replicator"}}, ["a", "b"]
+    )
     # The instance itself and hosts outside this run are skipped.
     assert [(check["address"], check["user"], check["password"]) for check in checks] == [
         ("10.0.0.1", "replicator", "new")
@@ -130,7 +132,7 @@ def test_connection_check_logs_in_to_peers_as_the_replication_user():
 def test_failed_connection_check_names_the_role_endpoint_and_error():
     check = {"as": "a replica", "address": "127.0.0.1", "port": 1, "user": "", "password": "x", "words": [["PING"]]}
     with raises(Refused, "REDIS_CONNECTION_CHECK_FAILED", check["as"], ["127.0.0.1", 1, "refused"]):
-        redis_prove.verify_connections([check], timeout=0)
+        connection_checks.verify_connections([check], timeout=0)
 
 
 def test_health_check_reports_citus_nodes_that_are_inactive_or_unreachable_or_have_unsynced_metadata():

@@ -6,8 +6,7 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
 from ansible_collections.cistern.core.plugins.plugin_utils.common.yaml_literals import find_unintended_yaml_conversions
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis_directives
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives, schema
 from messages import Message
 
 
@@ -58,9 +57,7 @@ def test_rejects_date_value_without_a_source_location():
 
 def test_file_mode_without_a_source_location_must_be_a_string(tmp_path):
     def message(value):
-        found = redis_directives.find_invalid_settings(
-            {"unixsocketperm": value}, redis_schema.load_directives(), "7.0.15"
-        )
+        found = directives.find_invalid_settings({"unixsocketperm": value}, schema.load_directives(), "7.0.15")
         return [problem.message for problem in found]
 
     assert message(504) == [Message("VAR_YAML_AMBIGUOUS_NUMBER", 504)]

@@ -15,8 +15,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.host import checks as
 from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
 from ansible_collections.cistern.core.plugins.plugin_utils.monitoring import host as monitoring_host
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments as redis_deployments
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance as redis_instance
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance, schema
 from case_files import Cases
 from messages import parse_expected_messages
 
@@ -69,10 +68,10 @@ def claims_of_redis(case):
     """Return (required resources, instances, Sentinel hosts, deployments)."""
     usual = {"baseline": {}, "mode_baseline": {}}
     hosts_by_group = {
-        group: [make_host(redis_instance.Instance, name, host, **usual) for name, host in case.get(group, {}).items()]
+        group: [make_host(instance.Instance, name, host, **usual) for name, host in case.get(group, {}).items()]
         for group in ("redis", "sentinels")
     }
-    instances, options = hosts_by_group["redis"], redis_schema.load_role_argument_spec()
+    instances, options = hosts_by_group["redis"], schema.load_role_argument_spec()
     by_name = {each.name: each for each in instances}
     sentinel_hosts = [by_name.get(each.name, each) for each in hosts_by_group["sentinels"]]
     deployments = redis_deployments.select_replicated_deployments(

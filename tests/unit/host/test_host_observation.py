@@ -7,10 +7,10 @@ import sys
 import threading
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host import network, network
-from ansible_collections.cistern.core.plugins.module_utils.host.claims import units, conflicts, processes, postgresql, processes, units
+from ansible_collections.cistern.core.plugins.module_utils.host import network
+from ansible_collections.cistern.core.plugins.module_utils.host.claims import conflicts, postgresql, processes, units
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import observe as claims
-from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
+from ansible_collections.cistern.core.plugins.module_utils.redis import topology
 
 LISTENER = (
     "import socket, sys; s = socket.create_server(('127.0.0.1', 0)); print(s.getsockname()[1], flush=True); input()"
@@ -120,9 +120,7 @@ def test_parses_addresses_from_proc_net_tcp(text, address):
 def test_finds_bind_addresses_that_are_not_assigned_to_the_machine():
     wanted = ["127.0.0.1", "203.0.113.11", "a.example.net", "0.0.0.0"]
     assert network.find_unbindable_addresses(wanted) == ["203.0.113.11"]
-    assert (
-        "127.0.0.1" not in network.list_local_addresses() and "203.0.113.11" not in network.list_local_addresses()
-    )
+    assert "127.0.0.1" not in network.list_local_addresses() and "203.0.113.11" not in network.list_local_addresses()
 
 
 def test_resolves_names_concurrently_with_a_timeout(monkeypatch, tmp_path):
@@ -152,7 +150,7 @@ def test_resolves_names_concurrently_with_a_timeout(monkeypatch, tmp_path):
 
 
 def test_endpoint_comparison_ignores_case_and_a_trailing_dot_in_the_host_name():
-    assert redis_topology.normalize_endpoint("Redis-1.Example.NET.", 6379) == redis_topology.normalize_endpoint(
+    assert topology.normalize_endpoint("Redis-1.Example.NET.", 6379) == topology.normalize_endpoint(
         "redis-1.example.net", "6379"
     )
 

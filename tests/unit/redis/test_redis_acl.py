@@ -1,11 +1,10 @@
 """Validation of ACL rules and rename-command for each Redis release series."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives, schema
 from messages import Message
 
-SCHEMA = redis_schema.load_directives()
+SCHEMA = schema.load_directives()
 HASH = "ab" * 32
 PASSWORD_NOT_PRESENT = Message("ACL_PASSWORD_NOT_PRESENT")
 INVALID_HASH = Message("ACL_PASSWORD_HASH_INVALID")
@@ -13,7 +12,7 @@ INVALID_HASH = Message("ACL_PASSWORD_HASH_INVALID")
 
 def errors_for(name, value, version, **more):
     config = {name: value, **more}
-    return [one.message for one in redis.find_invalid_settings(config, SCHEMA, version) if one.key == name]
+    return [one.message for one in directives.find_invalid_settings(config, SCHEMA, version) if one.key == name]
 
 
 @pytest.mark.parametrize(

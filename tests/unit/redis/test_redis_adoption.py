@@ -3,7 +3,7 @@
 import pytest
 from adopted_inventory import read_host_variables
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf as sentinel_conf
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import adoption, adoption_files, directives, schema
 from deep_merge import deep_merge
 from messages import Message, raises
@@ -31,7 +31,7 @@ def describe_host(number, has_sentinel=True):
         "cluster": None,
         "sentinels": 3 * has_sentinel,
     }
-    monitor = {**sentinel_conf.DEFAULTS, "name": "main", "runid": "server1", "ip": "192.0.2.1", "port": "6379"}
+    monitor = {**conf.DEFAULTS, "name": "main", "runid": "server1", "ip": "192.0.2.1", "port": "6379"}
     monitor |= {"quorum": "2", "peers": [f"192.0.2.{other} 26379" for other in (1, 2, 3) if other != number]}
     sentinel = {"settings": {}, "own": {}, "monitors": {"main": monitor}, "password": PASSWORD}
     return {

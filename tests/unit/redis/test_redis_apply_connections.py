@@ -1,8 +1,8 @@
 """Steps that use the connection to the local server, which a restart replaces."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import apply as instance
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import Link
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import apply
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import apply as sentinel
 
 
@@ -16,7 +16,7 @@ class Server:
 
 @pytest.fixture
 def link():
-    made = redis_server.Link()
+    made = Link()
     made.client = Server()
     return made
 
@@ -30,10 +30,10 @@ def test_replicas_switch_to_the_tls_port_one_at_a_time(link, monkeypatch):
         assert node["address"] == "10.0.0.3" and link.client.commands == []
         return {"answers": True, "replicas": seen.pop(0)}
 
-    monkeypatch.setattr(instance.redis_topology, "query_instance_state", observe_node)
+    monkeypatch.setattr(apply.redis_topology, "query_instance_state", observe_node)
     want = {"deployment": {"me": "10.0.0.2 7379", "nodes": nodes}}
     step = {"do": "replicate", "of": "10.0.0.3 7379", "have": "10.0.0.3 6379"}
-    instance.apply_instance_step(step, want, {"passwords": []}, link)
+    apply.apply_instance_step(step, want, {"passwords": []}, link)
     assert seen == [] and link.client.commands == [("REPLICAOF", "10.0.0.3", "7379")]
 
 

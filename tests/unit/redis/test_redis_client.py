@@ -6,9 +6,14 @@ import threading
 import time
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import connection as redis_connection
-from ansible_collections.cistern.core.plugins.module_utils.redis import topology as redis_topology
+from ansible_collections.cistern.core.plugins.module_utils.redis import connection, topology
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import (
+    Client,
+    Connection,
+    ErrorReply,
+    RedisError,
+    pack_command,
+)
 
 INFO = (
     "# Server\r\nredis_version:7.0.15\r\nprocess_id:7\r\nrun_id:abc\r\n\r\n# Replication\r\nrole:master\r\n"
@@ -52,8 +57,8 @@ def test_replication_role_key_count_and_replica_list_are_parsed_from_the_info_re
     port, replies, _seen, thread = server
     replies.append(bulk(INFO))
     thread.start()
-    info = redis_server.Client("127.0.0.1", port).info()
-    state = redis_topology.parse_node_state(info)
+    info = Client("127.0.0.1", port).info()
+    state = topology.parse_node_state(info)
     assert (info["process_id"], info["db0"]["keys"]) == (7, 3)
     assert (state["role"], state["keys"], state["replicas"]) == ("primary", 3, ["10.0.0.2 6379"])
 
@@ -62,10 +67,10 @@ def test_client_authenticates_and_raises_on_error_replies(server):
     port, replies, seen, thread = server
     replies += [b"+OK\r\n", b"*2\r\n$4\r\nport\r\n$4\r\n6379\r\n", b"-NOPERM no\r\n"]
     thread.start()
-    client = redis_server.Client("127.0.0.1", port, username="app", password="secret")
+    client = Client("127.0.0.1", port, username="app", password="secret")
     assert client.execute_command("CONFIG", "GET", "port") == ["port", "6379"]
     assert b"AUTH" in seen[0] and b"secret" in seen[0]
-    with pytest.raises(redis_server.RedisError, match="NOPERM no"):
+    with pytest.raises(RedisError, match="NOPERM no"):
         client.execute_command("GET", "a")
 
 
@@ -74,21 +79,21 @@ def test_rejected_login_raises_redis_error(server):
     # One reply for `default` and one for cistern-admin.
     replies += [b"-WRONGPASS invalid username-password pair or user is disabled.\r\n"] * 2
     thread.start()
-    with pytest.raises(redis_server.RedisError, match="^WRONGPASS"):
-        redis_server.Client("127.0.0.1", port, password="former").execute_command("PING")
+    with pytest.raises(RedisError, match="^WRONGPASS"):
+        Client("127.0.0.1", port, password="former").execute_command("PING")
 
 
 def test_misconf_loading_and_busy_errors_count_as_a_successful_login():
     for text in ("MISCONF cannot save", "LOADING Redis is loading the dataset in memory", "BUSY a script runs"):
-        assert redis_server.is_error_after_successful_login(RuntimeError(text))
-    assert not redis_server.is_error_after_successful_login(RuntimeError("NOAUTH Authentication required."))
+        assert connection.is_error_after_successful_login(RuntimeError(text))
+    assert not connection.is_error_after_successful_login(RuntimeError("NOAUTH Authentication required."))
 
 
 def start_client(server, *replies):
     port, given, _seen, thread = server
     given += replies
     thread.start()
-    return redis_server.Client("127.0.0.1", port)
+    return Client("127.0.0.1", port)
 
 
 # Sentinel closes all connections to a server whose role it changes (CLIENT KILL TYPE normal in sentinel.c).
@@ -148,10 +153,10 @@ def test_client_runs_a_transaction_completely_or_not_at_all(server, answers, ref
     port, replies, seen, thread = server
     replies += [*answers, b"+PONG\r\n"]
     thread.start()
-    client = redis_server.Client("127.0.0.1", port)
+    client = Client("127.0.0.1", port)
     commands = ["CLIENT", "PAUSE", "1"], ["SET", "a", "b"]
     if refused:
-        with pytest.raises(redis_server.RedisError, match=f"^{refused}$"):
+        with pytest.raises(RedisError, match=f"^{refused}$"):
             client.execute_transaction(*commands)
     else:
         client.execute_transaction(*commands)
@@ -168,10 +173,10 @@ def test_connect_timeout_is_shorter_than_the_command_timeout(monkeypatch):
         raise ConnectionRefusedError
 
     monkeypatch.setattr(socket, "create_connection", connect)
-    for client in (redis_server.Client("::1", 1), redis_server.Client("::1", 1, seconds=2, connect_seconds=2)):
+    for client in (Client("::1", 1), Client("::1", 1, seconds=2, connect_seconds=2)):
         with pytest.raises(OSError):
             client.execute_command("PING")
-    assert timeouts == [redis_connection.CONNECT_TIMEOUT_SECONDS, 2] and redis_connection.COMMAND_TIMEOUT_SECONDS >= 60
+    assert timeouts == [connection.CONNECT_TIMEOUT_SECONDS, 2] and connection.COMMAND_TIMEOUT_SECONDS >= 60
 
 
 @pytest.mark.parametrize(
@@ -188,18 +193,18 @@ def test_error_reply_keeps_its_redis_error_prefix_and_leaves_the_connection_open
     port, replies, seen, thread = server
     replies += [f"-{text}\r\n".encode(), b"+PONG\r\n"]
     thread.start()
-    with redis_connection.Connection("127.0.0.1", port) as connection:
-        with pytest.raises(redis_connection.ErrorReply) as caught:
+    with Connection("127.0.0.1", port) as connection:
+        with pytest.raises(ErrorReply) as caught:
             connection.call("GET", "a")
         assert str(caught.value) == text and connection.call("PING") == b"PONG"
-    assert seen == [redis_connection.pack_command("GET", "a"), redis_connection.pack_command("PING")]
+    assert seen == [pack_command("GET", "a"), pack_command("PING")]
 
 
 def test_connection_never_reconnects_implicitly(server):
     port, replies, seen, thread = server
     replies += [None, b"+PONG\r\n"]
     thread.start()
-    connection = redis_connection.Connection("127.0.0.1", port)
+    connection = Connection("127.0.0.1", port)
     for _attempt in range(2):
         with pytest.raises(OSError):
             connection.call("PING")
@@ -211,8 +216,8 @@ def test_redis_client_of_background_jobs_logs_in_and_does_not_retry_a_failed_com
     port, replies, seen, thread = server
     replies += [b"+OK\r\n", b"+OK\r\n", b"+PONG\r\n", None]
     thread.start()
-    client = redis_connection.connect_to_first_address(["127.0.0.1"], port, "secret", "job", db=2)
-    with pytest.raises(redis_connection.redis.ConnectionError):
+    client = connection.connect_to_first_address(["127.0.0.1"], port, "secret", "job", db=2)
+    with pytest.raises(connection.redis.ConnectionError):
         client.execute_command("INCR", "a")
     assert [request.split()[2] for request in seen] == [b"AUTH", b"SELECT", b"PING", b"INCR"]
 
@@ -220,22 +225,18 @@ def test_redis_client_of_background_jobs_logs_in_and_does_not_retry_a_failed_com
 def test_pipeline_returns_strings_and_raises_the_first_error(server):
     client = start_client(server, b"+OK\r\n:7\r\n$-1\r\n", b"-ERR first\r\n-ERR second\r\n", b"+PONG\r\n")
     assert client.execute_pipeline([("A",), ("B",), ("C",)]) == ["OK", "7", ""]
-    with pytest.raises(redis_server.RedisError, match="^first$"):
+    with pytest.raises(RedisError, match="^first$"):
         client.execute_pipeline([("A",), ("B",)])
     assert client.execute_command("PING") == "PONG"
 
 
 @pytest.mark.parametrize(
     ("reply", "error"),
-    [
-        (b"\n\n$5\r\nREDIS", None),
-        (b"$9\r\nREDIS", ConnectionError),
-        (b"\n-NOMASTERLINK\r\n", redis_connection.ErrorReply),
-    ],
+    [(b"\n\n$5\r\nREDIS", None), (b"$9\r\nREDIS", ConnectionError), (b"\n-NOMASTERLINK\r\n", connection.ErrorReply)],
 )
 def test_client_streams_an_rdb_snapshot_or_raises_an_error(server, reply, error):
     port, replies, _seen, thread = server
     replies.append(reply + THEN_CLOSES)
     thread.start()
     with pytest.raises(error) if error else contextlib.nullcontext():
-        assert b"".join(redis_connection.Connection("127.0.0.1", port).stream_snapshot()) == b"REDIS"
+        assert b"".join(connection.Connection("127.0.0.1", port).stream_snapshot()) == b"REDIS"

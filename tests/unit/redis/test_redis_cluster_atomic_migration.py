@@ -4,9 +4,8 @@ import types
 
 import messages
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import atomic, tasks
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import atomic, slots, tasks
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import RedisError
 
 SOURCE, TARGET = "192.0.2.1 6379", "192.0.2.2 6379"
 IDS = {SOURCE: "a" * 40, TARGET: "b" * 40}
@@ -48,13 +47,13 @@ class Server:
         if subcommand == "CANCEL":
             self.task["state"] = "canceled"
         elif self.marks:
-            raise redis_server.RedisError("all slot states must be STABLE to start a slot migration task.")
+            raise RedisError("all slot states must be STABLE to start a slot migration task.")
         else:
             self.task = status(slots=" ".join(map("-".join, zip(bounds[::2], bounds[1::2]))))
         return "OK"
 
     def imported(self):
-        return redis_slots.expand_ranges(self.task["slots"].split()) if self.task["state"] == "completed" else []
+        return slots.expand_ranges(self.task["slots"].split()) if self.task["state"] == "completed" else []
 
     def _poll_task(self):
         """Return the task, and advance it by one state."""
@@ -140,7 +139,7 @@ def test_migrating_one_slot_leaves_the_unfinished_migration_of_another_slot_unto
 def test_failed_slot_migration_is_canceled_and_left_for_the_next_run_to_resume():
     target = Server(fails=True)
     target.marks = {3: ("importing", IDS[SOURCE])}
-    with messages.raises(redis_server.RedisError, "CLUSTER_MIGRATION_FAILED", "1-3", ["r2", "r1"]):
+    with messages.raises(RedisError, "CLUSTER_MIGRATION_FAILED", "1-3", ["r2", "r1"]):
         mover(Server(), target).move([1, 2, 3])
     assert target.task["state"] == "canceled"
     assert target.marks == {3: ("importing", IDS[SOURCE])}

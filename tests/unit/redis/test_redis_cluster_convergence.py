@@ -9,8 +9,7 @@ import random
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData, Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import hazards, placement
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import hazards, placement, slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.plan import (
     NodesUnreachable,
     plan_cluster_changes,
@@ -24,7 +23,7 @@ ROUNDS, RUNS = 8, 12
 
 @pytest.fixture(autouse=True)
 def few_slots(monkeypatch):
-    monkeypatch.setattr(redis_slots, "COUNT", SLOTS)
+    monkeypatch.setattr(slots, "COUNT", SLOTS)
 
 
 def member(number, machine, zones):

@@ -7,7 +7,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.redis import conf
+from ansible_collections.cistern.core.plugins.module_utils.redis import configuration
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import baseline
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import conf_template, directives, schema
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
@@ -51,15 +51,15 @@ def render_default(settings):
 def test_default_template_writes_each_line_once_in_a_valid_order(settings):
     settings = {**MANAGED, **settings}
     text = render_default(settings)
-    lines = [line for _name, _arguments, line in conf.parse_directives(text)]
+    lines = [line for _name, _arguments, line in configuration.parse_directives(text)]
     assert sorted(lines) == sorted(directives.format_config_lines(settings, schema.load_directives()))
-    assert conf.HEADER_MARKER in text and conf_template.find_rendered_conf_errors(text, settings, {}) == []
+    assert configuration.HEADER_MARKER in text and conf_template.find_rendered_conf_errors(text, settings, {}) == []
 
 
 @pytest.mark.parametrize("name", [*MANAGED, "save", "include", "replica-priority"])
 def test_rejects_custom_template_that_omits_a_directive(name):
     errors = conf_template.find_rendered_conf_errors(
-        conf.remove_directives(render_default(SETTINGS), [name]), SETTINGS, BASELINE
+        configuration.remove_directives(render_default(SETTINGS), [name]), SETTINGS, BASELINE
     )
     assert errors == [Message("REDIS_TEMPLATE_MISMATCH", name, "absent")]
 
@@ -89,7 +89,7 @@ def test_extra_lines_in_a_custom_template_are_validated_without_showing_secrets(
 @pytest.mark.parametrize("name", ["requirepass", "save"])
 def test_rejects_a_custom_template_that_orders_a_directive_wrongly_relative_to_the_include_line(name):
     text = render_default(SETTINGS)
-    parts = [conf.select_directives(text, [name]), conf.remove_directives(text, [name])]
+    parts = [configuration.select_directives(text, [name]), configuration.remove_directives(text, [name])]
     text = "".join(reversed(parts) if name == "save" else parts)
     assert conf_template.find_rendered_conf_errors(text, SETTINGS, BASELINE) == [Message("REDIS_TEMPLATE_ORDER", name)]
 
@@ -105,7 +105,7 @@ def test_included_file_can_override_every_default_directive(mode, tmp_path):
     text = baseline.comment_out_defaults_set_by_includes(
         render_default({**settings, **MANAGED, "include": f"{tmp_path}/outer"}), lines, aliases
     )
-    assert conf.select_directives(text, settings) == ""
+    assert configuration.select_directives(text, settings) == ""
     observed = host._replace(baseline_overrides=baseline.find_overridden_defaults(text, lines, aliases))
     assert observed.get_merged_directives() == {**dict.fromkeys(settings, "7"), "save": ["7"]}
 

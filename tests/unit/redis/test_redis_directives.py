@@ -1,15 +1,12 @@
 """Validation of redis.conf directives, and rendering them as lines."""
 
 import pytest
-from messages import add_context_to_message
-from ansible_collections.cistern.core.plugins.module_utils.redis.conf import split_arguments
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import acl
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
+from ansible_collections.cistern.core.plugins.module_utils.redis.configuration import split_arguments
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import acl, directives, schema
 from case_files import Cases
-from messages import Message, parse_expected_messages, raises
+from messages import Message, add_context_to_message, parse_expected_messages, raises
 
-SCHEMA = redis_schema.load_directives()
+SCHEMA = schema.load_directives()
 CASES = Cases("redis/directives", "versions", "config", "errors")
 CASE_VERSIONS = [(name, version) for name, case in CASES.read_all().items() for version in case["versions"]]
 
@@ -24,7 +21,7 @@ def test_more_than_10_yaml_test_cases_for_redis_directives_are_loaded():
 def test_directive_validation_reports_the_expected_errors(name, version):
     """The errors of a case are [CODE, directive, value, ...], sorted by directive."""
     case = CASES.read(name)
-    found = sorted(redis.find_invalid_settings(case["config"], SCHEMA, version), key=lambda one: str(one.key))
+    found = sorted(directives.find_invalid_settings(case["config"], SCHEMA, version), key=lambda one: str(one.key))
     assert [add_context_to_message(one.key, one.message) for one in found] == parse_expected_messages(case["errors"])
 
 
@@ -159,7 +156,7 @@ REFUSED = [
 
 
 def errors_for(config, version="7.2", **more):
-    return [one.message for one in redis.find_invalid_settings(config, SCHEMA, version, **more)]
+    return [one.message for one in directives.find_invalid_settings(config, SCHEMA, version, **more)]
 
 
 @pytest.mark.parametrize("row", ACCEPTED, ids=lambda row: f"{row[0]} {row[1]!s:.30}")
@@ -217,7 +214,7 @@ BUS_PORT_TOO_HIGH = Message("CLUSTER_BUS_PORT_INVALID", 55535, "cluster-port")
     ],
 )
 def test_rejects_inconsistent_combinations_of_directives(config, found):
-    assert [(one.key, one.message) for one in redis.find_invalid_settings(config, SCHEMA, "8.0.2")] == found
+    assert [(one.key, one.message) for one in directives.find_invalid_settings(config, SCHEMA, "8.0.2")] == found
 
 
 @pytest.mark.parametrize(
@@ -281,8 +278,8 @@ def test_rejects_malformed_module_directive_name(name):
     ],
 )
 def test_only_the_server_can_reject_what_a_newer_version_may_support(name, value, is_certain):
-    [problem] = redis.find_invalid_settings({name: value}, SCHEMA, "8.4", together=False)
-    assert redis.is_certain(problem, SCHEMA, "8.4") is is_certain
+    [problem] = directives.find_invalid_settings({name: value}, SCHEMA, "8.4", together=False)
+    assert directives.is_certain(problem, SCHEMA, "8.4") is is_certain
 
 
 def test_rejects_numeric_directive_name():
@@ -290,14 +287,14 @@ def test_rejects_numeric_directive_name():
 
 
 def test_directive_error_includes_the_invalid_value():
-    assert [(one.key, one.value) for one in redis.find_invalid_settings({"maxmemory": "x"}, SCHEMA, "7.0")] == [
+    assert [(one.key, one.value) for one in directives.find_invalid_settings({"maxmemory": "x"}, SCHEMA, "7.0")] == [
         ("maxmemory", "x")
     ]
 
 
 def test_rejects_invalid_version_string():
     with raises(ValueError, "REDIS_VERSION_INVALID", "newest"):
-        redis.get_schema_entry("maxmemory", SCHEMA, "newest")
+        directives.get_schema_entry("maxmemory", SCHEMA, "newest")
 
 
 @pytest.mark.parametrize(
@@ -345,15 +342,15 @@ def test_rejects_invalid_version_string():
     ],
 )
 def test_renders_directives_as_conf_lines(config, lines):
-    assert redis.format_config_lines(config, SCHEMA) == lines
+    assert directives.format_config_lines(config, SCHEMA) == lines
 
 
 @pytest.mark.parametrize(
     "argument", ["", " ", "a b", '"', "'", "\\", "\\x41", "a\\", '\\"', "tab\t", "\x01", "#x", "é☃", "a\nb", "\udcff"]
 )
 def test_quoted_argument_is_parsed_back_unchanged(argument):
-    assert split_arguments(redis.quote_argument(argument)) == [argument]
-    assert split_arguments(f"x {redis.quote_argument(argument)} y") == ["x", argument, "y"]
+    assert split_arguments(directives.quote_argument(argument)) == [argument]
+    assert split_arguments(f"x {directives.quote_argument(argument)} y") == ["x", argument, "y"]
 
 
 @pytest.mark.parametrize(
@@ -371,13 +368,13 @@ def test_quoted_argument_is_parsed_back_unchanged(argument):
     ],
 )
 def test_parses_memory_sizes_like_the_server(size, number):
-    assert redis.parse_size(size) == number
+    assert directives.parse_size(size) == number
 
 
 @pytest.mark.parametrize("size", ["", "mb", "1t", "1.5gb", "-1", "1 mb", True, "٣"])
 def test_rejects_invalid_memory_size(size):
     with raises(ValueError, "VAR_INVALID_SIZE", repr(size)):
-        redis.parse_size(size)
+        directives.parse_size(size)
 
 
 @pytest.mark.parametrize(
@@ -400,7 +397,7 @@ def test_rejects_invalid_memory_size(size):
     ],
 )
 def test_identifies_directives_that_config_set_can_change(name, version, live):
-    assert redis.is_changeable_at_runtime(name, SCHEMA, version) is live
+    assert directives.is_changeable_at_runtime(name, SCHEMA, version) is live
 
 
 @pytest.mark.parametrize(
@@ -419,16 +416,16 @@ def test_identifies_directives_that_config_set_can_change(name, version, live):
 )
 def test_returns_directive_default_for_the_version(name, version, value):
     """The default is what CONFIG GET returns if redis.conf does not set the directive."""
-    assert redis.get_default(name, SCHEMA, version) == value
+    assert directives.get_default(name, SCHEMA, version) == value
 
 
 def test_tls_port_without_a_certificate_is_accepted_when_a_config_variable_is_validated_on_its_own():
     """Another layer of the inventory may provide them."""
-    assert redis.find_invalid_settings({"tls-port": 6380}, SCHEMA, "7.0", together=False) == []
+    assert directives.find_invalid_settings({"tls-port": 6380}, SCHEMA, "7.0", together=False) == []
 
 
 def test_directive_errors_contain_no_secrets():
-    found = redis.find_invalid_settings(
+    found = directives.find_invalid_settings(
         {"requirepass": "hunter2\n", "user": "a >hunter2 <x", "rename-command": "keys hunter2 x"}, SCHEMA, "7.0"
     )
     assert len(found) == 3
@@ -473,15 +470,15 @@ def test_directive_schema_refers_only_to_supported_redis_versions():
     """With an unsupported series, every directive would be rejected on a host whose version is unknown."""
     named = {series for line in SCHEMA.values() for series in series_of(line)}
     commands = {f"{major}.{minor}" for table in (acl.COMMANDS, acl.MODULE_COMMANDS) for major, minor in table}
-    assert len(named) > 3 and named | commands <= {*redis_schema.SERIES, "valkey"}
+    assert len(named) > 3 and named | commands <= {*schema.SERIES, "valkey"}
 
 
 def test_directive_schema_file_lists_the_supported_redis_versions():
-    covered = f"Redis {', '.join(redis_schema.SERIES)} and Valkey 8.0"
-    assert covered in redis_schema.DATA.read_text(encoding="utf-8")
+    covered = f"Redis {', '.join(schema.SERIES)} and Valkey 8.0"
+    assert covered in schema.DATA.read_text(encoding="utf-8")
 
 
 def test_directive_alias_never_points_to_another_alias():
-    aliases = redis_schema.get_directive_aliases()
+    aliases = schema.get_directive_aliases()
     assert aliases["slave-priority"] == "replica-priority" and len(aliases) > 10
     assert all("alias" not in SCHEMA[name] for name in aliases.values())

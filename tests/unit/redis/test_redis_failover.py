@@ -11,8 +11,7 @@ from unittest import mock
 import pytest
 from ansible_collections.cistern.core.plugins.action.redis_failover import ActionModule
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover import apply as redis_switchover
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover import pause as redis_switchover_pause
+from ansible_collections.cistern.core.plugins.module_utils.redis.switchover import apply, pause
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.hazards import plan_and_check_data_safety
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import describe_step, plan_switchover
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import map_endpoints_to_hosts
@@ -221,12 +220,12 @@ GONE = {(R1, "CONFIG SET min-replicas-to-write 1"): ConnectionError("gone")}
     ids=["replica lags", "failover refused", "failover aborted", "lost connection"],
 )
 def test_failed_switchover_restores_settings_and_resumes_writes(monkeypatch, change, now, fails, error):
-    monkeypatch.setattr(redis_switchover_pause, "CATCH_UP_TIMEOUT_SECONDS", 0.05 if not now else 1)
+    monkeypatch.setattr(pause, "CATCH_UP_TIMEOUT_SECONDS", 0.05 if not now else 1)
     want, have = usual()
     have = deep_merge(have, change)
     servers = Servers(deep_merge(have, now), fails)
     with pytest.raises(Failed) as failure:
-        redis_switchover.apply_steps(servers, plan_switchover({**want, "target": R2}, have), have, lambda _text: None)
+        apply.apply_steps(servers, plan_switchover({**want, "target": R2}, have), have, lambda _text: None)
     assert extract_messages(failure.value) == [error, Message("SWITCHOVER_PRIMARY_UNCHANGED")]
     assert (R1, "CLIENT PAUSE 3000 WRITE") in servers.done
     assert (R1, "CLIENT UNPAUSE") in servers.done
@@ -240,7 +239,7 @@ def test_failed_switchover_restores_settings_and_resumes_writes(monkeypatch, cha
 
 
 def test_switchover_keeps_writes_paused_if_it_times_out_while_a_failover_is_running(monkeypatch):
-    monkeypatch.setattr(redis_switchover, "FAILOVER_TIMEOUT_SECONDS", 0)
+    monkeypatch.setattr(apply, "FAILOVER_TIMEOUT_SECONDS", 0)
     want, have = usual()
     servers = Servers(have, {})
     servers.query_sentinel_master = lambda _endpoint: {
@@ -248,5 +247,5 @@ def test_switchover_keeps_writes_paused_if_it_times_out_while_a_failover_is_runn
         "failover_timeout": 86400,
     }
     with raises(Failed, "SWITCHOVER_FAILOVER_TIMEOUT", "redis3"):
-        redis_switchover.apply_steps(servers, plan_switchover(want, have), have, lambda _text: None)
+        apply.apply_steps(servers, plan_switchover(want, have), have, lambda _text: None)
     assert (R1, "CLIENT UNPAUSE") not in servers.done

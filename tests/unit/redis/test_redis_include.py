@@ -1,10 +1,7 @@
 """Expansion of `include` in redis.conf, and validation of the user `default` in an ACL file."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
-from ansible_collections.cistern.core.plugins.module_utils.redis import commands as redis_commands
-from ansible_collections.cistern.core.plugins.module_utils.redis import conf as redis_conf
-from ansible_collections.cistern.core.plugins.module_utils.redis import include as redis_include
+from ansible_collections.cistern.core.plugins.module_utils.redis import acl, configuration, modes
 from messages import Message, raises
 
 
@@ -21,14 +18,14 @@ def directory(tmp_path):
 
 
 def test_include_directive_is_replaced_by_the_content_of_the_included_file(directory):
-    text = redis_include.expand_includes(f"maxclients 400\nINCLUDE {directory}/a.conf\nport 6380\n")
+    text = configuration.expand_includes(f"maxclients 400\nINCLUDE {directory}/a.conf\nport 6380\n")
     assert (
-        redis_conf.get_directive_value(text, "maxclients") == "600"
-        and redis_conf.get_directive_value(text, "appendonly") == "yes"
+        configuration.get_directive_value(text, "maxclients") == "600"
+        and configuration.get_directive_value(text, "appendonly") == "yes"
     )
     assert (
-        redis_conf.get_directive_value(
-            redis_include.expand_includes(f"include {directory}/local.conf\nmaxclients 7\n"), "maxclients"
+        configuration.get_directive_value(
+            configuration.expand_includes(f"include {directory}/local.conf\nmaxclients 7\n"), "maxclients"
         )
         == "7"
     )
@@ -40,9 +37,10 @@ def test_include_with_a_glob_expands_to_the_matching_files_in_order_and_may_matc
     for number in (2, 1):
         (directory / "z" / f"{number}.conf").write_text(f"hz {number}0\n", encoding="utf-8")
     assert (
-        redis_conf.get_directive_value(redis_include.expand_includes(f"include {directory}/z/*.conf\n"), "hz") == "20"
+        configuration.get_directive_value(configuration.expand_includes(f"include {directory}/z/*.conf\n"), "hz")
+        == "20"
     )
-    assert redis_include.expand_includes(f"include {directory}/nobody/*.conf\n") == ""
+    assert configuration.expand_includes(f"include {directory}/nobody/*.conf\n") == ""
 
 
 @pytest.mark.parametrize(
@@ -57,8 +55,8 @@ def test_include_with_a_glob_expands_to_the_matching_files_in_order_and_may_matc
     ],
 )
 def test_rejects_invalid_include_directive(directory, name, error):
-    with raises(redis_include.Unreadable, *error):
-        redis_include.expand_includes(f"include {directory}/{name}\n")
+    with raises(configuration.IncludeUnreadable, *error):
+        configuration.expand_includes(f"include {directory}/{name}\n")
 
 
 def test_rejects_include_that_the_server_user_cannot_read(directory):
@@ -66,13 +64,15 @@ def test_rejects_include_that_the_server_user_cannot_read(directory):
         if str(parent) not in ("/", "/tmp"):
             parent.chmod(0o755)
     (directory / "local.conf").chmod(0o600)
-    with raises(redis_include.Unreadable, "REDIS_INCLUDE_PERMISSION_DENIED", "0600", directory.owner(), "nobody"):
-        redis_include.expand_includes(f"include {directory}/local.conf\n", user="nobody")
+    with raises(
+        configuration.IncludeUnreadable, "REDIS_INCLUDE_PERMISSION_DENIED", "0600", directory.owner(), "nobody"
+    ):
+        configuration.expand_includes(f"include {directory}/local.conf\n", user="nobody")
     (directory / "local.conf").chmod(0o644)
-    assert "500" in redis_include.expand_includes(f"include {directory}/local.conf\n", user="nobody")
+    assert "500" in configuration.expand_includes(f"include {directory}/local.conf\n", user="nobody")
 
 
-SHA = redis_acl_file.hash_password("secret")
+SHA = acl.hash_password("secret")
 
 
 @pytest.mark.parametrize(
@@ -97,33 +97,26 @@ SHA = redis_acl_file.hash_password("secret")
     ],
 )
 def test_rejects_underprivileged_or_passwordless_default_user(line, error):
-    with raises(redis_acl_file.Unusable, *error):
-        redis_acl_file.validate_default_user(
-            "/etc/redis/users.acl", redis_acl_file.parse_default_user(line, channels=False), "sentinel"
-        )
+    with raises(acl.Unusable, *error):
+        acl.validate_default_user("/etc/redis/users.acl", acl.parse_default_user(line, channels=False), "sentinel")
 
 
 def test_accepts_default_user_with_password_and_required_permissions():
     for line in (
         f"user default on #{SHA} ~* &* +@all",
         f"user default on nopass #{SHA} &__sentinel__:hello +@all -flushall -@geo",
-        f"user default on #{SHA} &* +@all -@dangerous "
-        + " +".join(["", *redis_commands.list_required_commands("sentinel")]),
+        f"user default on #{SHA} &* +@all -@dangerous " + " +".join(["", *modes.list_required_commands("sentinel")]),
         "  user default on >secret allkeys allchannels allcommands (+get ~x)\r",
     ):
-        state = redis_acl_file.parse_default_user(f"user a on >b\n{line}\n", channels=False)
-        redis_acl_file.validate_default_user("users.acl", state, "sentinel")
+        state = acl.parse_default_user(f"user a on >b\n{line}\n", channels=False)
+        acl.validate_default_user("users.acl", state, "sentinel")
         assert state["digests"] == {SHA}
     # Only Sentinel needs a channel.
-    redis_acl_file.validate_default_user(
-        "users.acl", redis_acl_file.parse_default_user(f"user default on #{SHA} +@all", channels=False)
-    )
+    acl.validate_default_user("users.acl", acl.parse_default_user(f"user default on #{SHA} +@all", channels=False))
 
 
 def test_acl_file_copy_used_for_validation_keeps_all_users_and_adds_a_passwordless_default_user():
-    text = redis_acl_file.make_default_user_unrestricted(
-        "# a comment\nuser default off +@all\nuser app on #aa ~app:* +@read\n"
-    )
+    text = acl.make_default_user_unrestricted("# a comment\nuser default off +@all\nuser app on #aa ~app:* +@read\n")
     assert text.split("\n") == [
         "# a comment",
         "user cistern-default off +@all",
@@ -139,9 +132,9 @@ def test_acl_error_from_redis_names_the_original_acl_file_instead_of_the_tempora
         "7:M 27 Nov 2026 22:08:13.343 # Aborting Redis startup because of ACL errors: /proc/self/fd/5:1: Error in "
         "applying operation '+@foo': Unknown command or category name in ACL. WARNING: ACL errors detected, no change\n"
     )
-    with raises(redis_acl_file.Unusable, "ACL_FILE_REJECTED", ["users.acl:1: Error in applying", "+@foo"]):
-        redis_acl_file.raise_acl_errors(output, "/proc/self/fd/5", "users.acl")
-    assert redis_acl_file.raise_acl_errors("*** FATAL CONFIG FILE ERROR", "/proc/self/fd/5", "users.acl") is None
+    with raises(acl.Unusable, "ACL_FILE_REJECTED", ["users.acl:1: Error in applying", "+@foo"]):
+        acl.raise_acl_errors(output, "/proc/self/fd/5", "users.acl")
+    assert acl.raise_acl_errors("*** FATAL CONFIG FILE ERROR", "/proc/self/fd/5", "users.acl") is None
 
 
 @pytest.mark.parametrize(
@@ -156,20 +149,20 @@ def test_acl_error_from_redis_names_the_original_acl_file_instead_of_the_tempora
     ],
 )
 def test_detects_default_user_line_that_contradicts_requirepass(line, contradicts):
-    assert redis_acl_file.has_conflicting_default_user(f"requirepass secret\n{line}\n", "secret") is contradicts
+    assert acl.has_conflicting_default_user(f"requirepass secret\n{line}\n", "secret") is contradicts
 
 
 def test_users_are_preserved_when_moving_to_or_from_an_acl_file(tmp_path):
     path = tmp_path / "users.acl"
     path.write_text(f"user default on #{SHA} +@all\nuser app on #aa +@read\n", encoding="utf-8")
     conf = "port 6379\nuser app on #aa +@read\n"
-    redis_acl_file.validate_no_users_lost("redis.conf", ["app", "default"], str(path))
-    with raises(redis_acl_file.Unusable, "ACL_FILE_USERS_MISSING", "b, c", "redis.conf"):
-        redis_acl_file.validate_no_users_lost("redis.conf", ["b", "app", "c"], str(path))
-    assert redis_acl_file.adjust_user_lines_for_acl_file_change(conf, "", str(path)) == "port 6379\n"
+    acl.validate_no_users_lost("redis.conf", ["app", "default"], str(path))
+    with raises(acl.Unusable, "ACL_FILE_USERS_MISSING", "b, c", "redis.conf"):
+        acl.validate_no_users_lost("redis.conf", ["b", "app", "c"], str(path))
+    assert acl.adjust_user_lines_for_acl_file_change(conf, "", str(path)) == "port 6379\n"
     # In the other direction, the users of the ACL file move to redis.conf.
-    kept = redis_conf.preserve_lines_written_by_redis(
-        "", redis_acl_file.adjust_user_lines_for_acl_file_change("port 6379\n", str(path), "")
+    kept = configuration.preserve_lines_written_by_redis(
+        "", acl.adjust_user_lines_for_acl_file_change("port 6379\n", str(path), "")
     )
     assert kept == "user app on #aa +@read\n"
 
@@ -178,6 +171,6 @@ def test_warns_about_world_readable_acl_file(tmp_path):
     path = tmp_path / "users.acl"
     path.touch()
     path.chmod(0o644)
-    assert redis_acl_file.check_file_mode(str(path)) == [Message("ACL_FILE_WORLD_READABLE", f"chmod o= {path}")]
+    assert acl.check_file_mode(str(path)) == [Message("ACL_FILE_WORLD_READABLE", f"chmod o= {path}")]
     path.chmod(0o640)
-    assert redis_acl_file.check_file_mode(str(path)) == []
+    assert acl.check_file_mode(str(path)) == []

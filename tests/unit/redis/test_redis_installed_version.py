@@ -3,7 +3,7 @@
 import getpass
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
+from ansible_collections.cistern.core.plugins.module_utils.redis import flavors
 
 
 @pytest.mark.parametrize(("user", "version"), [(getpass.getuser(), "7.0.15"), ("nobody-has-this-name", "")])
@@ -11,6 +11,6 @@ def test_package_that_dpkg_has_only_unpacked_does_not_count_as_installed(user, v
     binary = tmp_path / "redis-server"
     binary.write_text("#!/bin/sh\necho Redis server v=7.0.15 sha=0\n", encoding="utf-8")
     binary.chmod(0o755)
-    monkeypatch.setattr(redis_server, "BINARY", str(binary))
-    monkeypatch.setattr(redis_server, "USER", user)
-    assert redis_server.read_installed_version() == version
+    monkeypatch.setattr(flavors, "BINARY", str(binary))
+    monkeypatch.setattr(flavors, "USER", user)
+    assert flavors.read_installed_version() == version

@@ -12,11 +12,8 @@ from pathlib import Path
 import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import backup as redis_backup
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import backup, instance, inventory, schema
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments as redis_deployments
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance as redis_instance
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import inventory as redis_inventory
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from case_files import Cases
 from messages import Message, parse_expected_messages
 
@@ -34,13 +31,13 @@ def instances(case, hosts="hosts", usual=USUAL):
         host = host or {}
         values = {**usual, **case.get("common", {}), **host.get("says", {})}
         found.append(
-            redis_instance.Instance(
+            instance.Instance(
                 name=name,
                 machine=(host.get("machine", name), 22),
                 values={variable: value for variable, value in values.items() if value != "absent"},
                 origins=dict.fromkeys(host.get("origins", []), "hosts.yml:1"),
                 broken=host.get("broken", {}),
-                **redis_schema.load_default_redis_settings(),
+                **schema.load_default_redis_settings(),
                 facts={**FACTS, **host["facts"]} if "facts" in host else None,
             )
         )
@@ -49,14 +46,14 @@ def instances(case, hosts="hosts", usual=USUAL):
 
 @pytest.mark.parametrize("mode", ["standalone", "sentinel", "cluster"])
 @pytest.mark.parametrize("value", [5, "word", ["word"], {"word": 5}, None, True], ids=repr)
-@pytest.mark.parametrize("name", redis_schema.load_role_argument_spec())
+@pytest.mark.parametrize("name", schema.load_role_argument_spec())
 def test_inventory_check_handles_any_value_type_without_crashing(name, value, mode):
     values, broken = variables.separate_values_from_type_errors(
-        {"redis_mode": mode, name: value}, redis_schema.load_role_argument_spec()
+        {"redis_mode": mode, name: value}, schema.load_role_argument_spec()
     )
     case = {"hosts": {"a": {"says": values, "broken": broken}, "b": {}, "c": {}}, "common": {"redis_mode": mode}}
-    errors, _warnings = redis_inventory.validate_inventory(
-        instances(case), redis_schema.load_role_argument_spec(), redis_schema.load_directives()
+    errors, _warnings = inventory.validate_inventory(
+        instances(case), schema.load_role_argument_spec(), schema.load_directives()
     )
     assert [text for text in errors if f"] {name}: " in text] or not broken
 
@@ -81,8 +78,8 @@ def test_redis_inventory_validation_reports_the_expected_errors_and_warnings(pat
     known = {instance.name: instance for instance in found}
     others = instances(case, "sentinel_hosts", {"redis_password": USUAL["redis_password"]})
     sentinel_hosts = [known.get(sentinel_host.name, sentinel_host) for sentinel_host in others]
-    errors, warnings = redis_inventory.validate_inventory(
-        found, redis_schema.load_role_argument_spec(), redis_schema.load_directives(), sentinel_hosts
+    errors, warnings = inventory.validate_inventory(
+        found, schema.load_role_argument_spec(), schema.load_directives(), sentinel_hosts
     )
     assert errors == parse_expected_messages(case.get("errors"))
     assert warnings == parse_expected_messages(case.get("warnings"))
@@ -109,9 +106,7 @@ def secrets_of(declared):
 @pytest.mark.parametrize("path", BACKUPS, ids=lambda path: path.stem)
 def test_backup_messages_contain_no_secrets(path):
     found = instances(CASES.read(path))
-    errors, warnings = redis_inventory.validate_inventory(
-        found, redis_schema.load_role_argument_spec(), redis_schema.load_directives()
-    )
+    errors, warnings = inventory.validate_inventory(found, schema.load_role_argument_spec(), schema.load_directives())
     secrets = {secret for each in found for secret in secrets_of(each.values.get("redis_backup", {}))}
     assert [(text, secret) for text in [*errors, *warnings] for secret in secrets if secret in text] == []
     assert "geheim" not in "".join([*errors, *warnings])
@@ -144,7 +139,7 @@ def test_every_backup_secret_is_found_for_masking():
     ],
 )
 def test_repository_url_is_shown_without_credentials(repository, shown):
-    assert redis_backup.redact_repository_credentials(repository) == shown
+    assert backup.redact_repository_credentials(repository) == shown
 
 
 def test_only_one_instance_on_a_shared_machine_applies_the_machine_wide_settings():
@@ -155,13 +150,13 @@ def test_only_one_instance_on_a_shared_machine_applies_the_machine_wide_settings
             "c": {"says": {"redis_instance": "three"}},
         }
     }
-    declared = redis_inventory.describe_machine_wide_settings(instances(case), ["a", "b", "c"])
+    declared = inventory.describe_machine_wide_settings(instances(case), ["a", "b", "c"])
     assert {name: entry["is_owner"] for name, entry in declared.items()} == {"a": True, "b": False, "c": True}
     assert {name: entry["is_first"] for name, entry in declared.items()} == {"a": True, "b": False, "c": True}
     assert {name: entry["unnamed"] for name, entry in declared.items()} == {"a": True, "b": True, "c": False}
     assert {name: entry["tcp_backlog"] for name, entry in declared.items()} == {"a": 9000, "b": 9000, "c": 511}
     # With --limit b, b manages the machine, and the other instance on it still counts.
-    declared = redis_inventory.describe_machine_wide_settings(instances(case), ["b"])
+    declared = inventory.describe_machine_wide_settings(instances(case), ["b"])
     assert {name: entry["is_owner"] for name, entry in declared.items()} == {"a": False, "b": True, "c": False}
     assert declared["b"]["unnamed"] is True
 
@@ -169,9 +164,7 @@ def test_only_one_instance_on_a_shared_machine_applies_the_machine_wide_settings
 def deployments(case):
     known = {instance.name: instance for instance in instances(case)}
     sentinel_hosts = [known.get(each.name, each) for each in instances(case, "sentinel_hosts", {})]
-    return redis_deployments.build_deployments(
-        list(known.values()), sentinel_hosts, redis_schema.load_role_argument_spec()
-    )
+    return redis_deployments.build_deployments(list(known.values()), sentinel_hosts, schema.load_role_argument_spec())
 
 
 SENTINEL = {"redis_mode": "sentinel"}
@@ -207,7 +200,7 @@ def split_removed(name, **more):
     alone = {"machine": "10.0.0.4", "says": {"redis_mode": "standalone", "redis_deployment": "other"}}
     found = instances({"common": common, "hosts": {**THREE_HOSTS, "d": alone}})
     return redis_deployments.split_remaining_and_removed_servers(
-        found, [], [name] if name else [], redis_schema.load_role_argument_spec()
+        found, [], [name] if name else [], schema.load_role_argument_spec()
     )
 
 
@@ -245,9 +238,7 @@ def split_replaced(names=(), **replaces):
         hosts[name]["says"] = {"redis_cluster_replaces": gone}
     hosts["h"].setdefault("says", {})["redis_deployment"] = "other"
     found = instances({"common": {"redis_mode": "cluster"}, "hosts": hosts})
-    return redis_deployments.split_remaining_and_removed_servers(
-        found, [], names, redis_schema.load_role_argument_spec()
-    )
+    return redis_deployments.split_remaining_and_removed_servers(found, [], names, schema.load_role_argument_spec())
 
 
 def test_replaced_host_is_removed_from_the_redis_cluster_but_is_not_uninstalled():
@@ -273,7 +264,7 @@ def split_two_deployments(name, sentinel_hosts):
     known = {each.name: each for each in found}
     sentinels = [known.get(each.name, each) for each in instances(case, "sentinel_hosts", {})]
     return redis_deployments.split_remaining_and_removed_servers(
-        found, sentinels, [name] if name else [], redis_schema.load_role_argument_spec()
+        found, sentinels, [name] if name else [], schema.load_role_argument_spec()
     )
 
 

@@ -3,7 +3,7 @@
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.observe import get_immutable_directives
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import packages as redis_packages
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema
 
 NAMES = ["redis-server", "python3-redis"]
 
@@ -67,7 +67,7 @@ def test_package_or_configuration_drift_marks_a_host_as_needing_changes(packages
 
 
 def test_immutable_directives_differ_between_redis_versions():
-    by_series = redis_schema.list_immutable_directives()
+    by_series = schema.list_immutable_directives()
     assert "port" in by_series["6.0"] and "port" not in by_series["6.2"]
     assert "dir" in by_series["7.0"] and "dir" not in by_series["6.2"]
     assert all("databases" in names and "maxmemory" not in names for names in by_series.values())

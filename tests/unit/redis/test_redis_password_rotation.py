@@ -3,7 +3,7 @@
 import types
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.redis.acl_file import hash_password
+from ansible_collections.cistern.core.plugins.module_utils.redis.acl import hash_password
 from ansible_collections.cistern.core.plugins.modules import redis_password
 from messages import Message
 

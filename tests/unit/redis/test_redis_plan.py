@@ -10,7 +10,7 @@ import copy
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host import safety
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis import acl_file as redis_acl_file
+from ansible_collections.cistern.core.plugins.module_utils.redis import acl
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import (
     build_diffs,
     describe_step,
@@ -100,7 +100,7 @@ def test_redis_instance_plan_has_the_expected_steps_or_refusals(path):
     have["current"] = have["running"] or have["on_disk"] or SETTINGS
     untouched = copy.deepcopy((want, have))
     if "refused" in case:
-        with raises((Refused, redis_acl_file.Unusable), *case["refused"]):
+        with raises((Refused, acl.Unusable), *case["refused"]):
             safety.refuse_unconfirmed_risks(plan_instance_changes(want, have), STEP_HAZARDS, want, have)
     else:
         steps = plan_instance_changes(want, have)

@@ -13,9 +13,8 @@ from pathlib import Path
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner
-from ansible_collections.cistern.core.plugins.module_utils.redis.client import RedisError
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore import apply as restore_apply
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore import observe as restore_observe
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import RedisError
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore import apply, observe
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.plan import (
     describe_step,
     is_restore_target,
@@ -247,7 +246,7 @@ class FakeDeployment:
         self.source = Server(self, "source", {0: {"a": "1", "b": "2"}, 3: {"c": "3"}}, ttl=("b",))
         self.states, self.steps, self.requests, self.renews = [], [], [], False
         if have["journal"]:
-            restore_observe.write_journal(self.state, have["journal"])
+            observe.write_journal(self.state, have["journal"])
 
     # The interface of Servers
 
@@ -334,7 +333,7 @@ class FakeDeployment:
     # Helpers for assertions
 
     def journal(self):
-        return restore_observe.read_journal(self.state)
+        return observe.read_journal(self.state)
 
     def has_original_state(self):
         """Return whether the original settings are in effect and no journal or temporary file remains."""
@@ -372,7 +371,7 @@ class Source:
 @pytest.fixture
 def run_restore(tmp_path, monkeypatch):
     """Return a function that applies the plan of a case and returns (fake deployment, error message or None)."""
-    monkeypatch.setattr(restore_apply, "TemporaryServer", Source)
+    monkeypatch.setattr(apply, "TemporaryServer", Source)
     monkeypatch.setattr(time, "sleep", lambda _seconds: None)
 
     def take(fails=None, change=None, before=None):
@@ -385,7 +384,7 @@ def run_restore(tmp_path, monkeypatch):
             world.run_backup_operation,
             world.copy_into_state_directory,
         )
-        restore = restore_apply.Restore(world, programs, want, have, world.steps.append)
+        restore = apply.Restore(world, programs, want, have, world.steps.append)
         world.way_back = lambda: restore.way_back
         try:
             restore.apply_steps(plan_restore(want, have))
@@ -582,7 +581,7 @@ def test_restore_is_not_rolled_back_once_loading_the_backup_has_started(run_rest
     ("states", "restored_nothing"), [([{"master_sync_read_bytes": 5}] * 9, True), ([{"loading": 1}] * 9, False)]
 )
 def test_restore_fails_if_loading_stalls(run_restore, monkeypatch, states, restored_nothing):
-    monkeypatch.setattr(restore_apply, "STALL_TIMEOUT_SECONDS", 0)
+    monkeypatch.setattr(apply, "STALL_TIMEOUT_SECONDS", 0)
     world, found = run_restore(before=lambda world: world.states.extend(states))
     assert found == Message("RESTORE_LOAD_STALLED", "redis1")
     assert (world.has_original_state() and "RESTORE_ROLLED_BACK" in extract_codes(found)) is restored_nothing
@@ -592,7 +591,7 @@ def test_restore_fails_if_loading_stalls(run_restore, monkeypatch, states, resto
 def test_restore_waits_while_loading_makes_progress(run_restore, monkeypatch):
     clock = iter(range(0, 10**6, 100))
     monkeypatch.setattr(time, "monotonic", lambda: next(clock))
-    monkeypatch.setattr(restore_apply, "STALL_TIMEOUT_SECONDS", 250)
+    monkeypatch.setattr(apply, "STALL_TIMEOUT_SECONDS", 250)
     states = [{"master_sync_read_bytes": number} for number in range(20)]
     states += [{"loading": 1, "loading_loaded_bytes": number} for number in range(20)]
     world, error = run_restore(before=lambda world: world.states.extend(states))
@@ -601,13 +600,13 @@ def test_restore_waits_while_loading_makes_progress(run_restore, monkeypatch):
 
 def test_restore_succeeds_if_the_temporary_server_with_the_backup_changes_its_replication_id(run_restore, monkeypatch):
     """The ID changes with the first replica if the backed-up server had none, and always in 6.x (syncCommand)."""
-    monkeypatch.setattr(restore_apply, "STALL_TIMEOUT_SECONDS", 0)
+    monkeypatch.setattr(apply, "STALL_TIMEOUT_SECONDS", 0)
     world, error = run_restore(before=lambda world: setattr(world, "renews", True))
     assert error is None and world.has_original_state()
 
 
 def test_restore_fails_if_redis_replicates_from_a_server_other_than_the_one_with_the_backup(run_restore, monkeypatch):
-    monkeypatch.setattr(restore_apply, "STALL_TIMEOUT_SECONDS", 0)
+    monkeypatch.setattr(apply, "STALL_TIMEOUT_SECONDS", 0)
     other = {"master_link_status": "up", "master_replid": "id of an older source"}
     world, found = run_restore(before=lambda world: world.states.extend([other] * 9))
     assert found == Message("RESTORE_LOAD_STALLED", "redis1") and assert_not_rolled_back(world)
@@ -643,7 +642,7 @@ def drop_a_key(world):
     ids=["promotion fails", "primary unreachable", "AOF rewrite fails", "keys missing"],
 )
 def test_failure_after_loading_reports_an_incomplete_restore(run_restore, monkeypatch, fails, before, outcome):
-    monkeypatch.setattr(restore_apply, "TOTAL_TIMEOUT_SECONDS", 0)
+    monkeypatch.setattr(apply, "TOTAL_TIMEOUT_SECONDS", 0)
     world, found = run_restore(fails, before=before)
     assert found == outcome and INCOMPLETE in extract_messages(found) and assert_not_rolled_back(world)
 
@@ -663,7 +662,7 @@ def test_failed_cleanup_after_a_restore_keeps_the_restored_data(run_restore, whe
 @pytest.mark.parametrize(("previous_status", "new_status"), [("ok", "ok"), ("err", "ok"), ("ok", "err")])
 def test_restore_waits_for_the_aof_rewrite(run_restore, monkeypatch, previous_status, new_status):
     """While the rewrite is only scheduled, aof_last_bgrewrite_status still describes the previous one."""
-    monkeypatch.setattr(restore_apply.redis_server, "save_snapshot", lambda client: client.execute_command("BGSAVE"))
+    monkeypatch.setattr(apply.redis_server, "save_snapshot", lambda client: client.execute_command("BGSAVE"))
 
     def busy(world):
         world.nodes[R1].busy, world.nodes[R1].status = [previous_status] * 3, new_status
@@ -720,7 +719,7 @@ def compare_with_backup(tmp_path):
     world = FakeDeployment(tmp_path, want, have)
 
     def compare(source=None, keyspace=None, **keys):
-        restore = restore_apply.Restore(world, None, want, have, None)
+        restore = apply.Restore(world, None, want, have, None)
         world.source.keys = {0: source or {}}
         world.source.draws = []
         restore._backup_keyspace = {"db0": {"keys": 5, "expires": 2}} if keyspace is None else keyspace
@@ -783,7 +782,7 @@ def test_restore_verifies_sampled_values_against_the_backup(compare_with_backup,
 
 def test_restore_verification_does_not_report_a_key_that_expires_while_it_is_checked(compare_with_backup, monkeypatch):
     gone = iter(["one", "other", ""])
-    monkeypatch.setattr(restore_apply.value, "hash_value", lambda *_: next(gone))
+    monkeypatch.setattr(apply.value, "hash_value", lambda *_: next(gone))
     assert compare_with_backup(source={"a": "1"}) == ""
 
 

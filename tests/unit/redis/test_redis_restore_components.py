@@ -9,10 +9,9 @@ import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host import fs, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import conf, launcher
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore import apply, server
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore import observe as restore_observe
+from ansible_collections.cistern.core.plugins.module_utils.redis import configuration, runtime, temporary_server
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import RedisError, WrongPassword
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore import apply, observe, server
 from messages import Message, raises
 
 R1, R2 = "192.0.2.11 6379", "192.0.2.12 6379"
@@ -23,15 +22,15 @@ JOURNAL = {"snapshot": "3810fb4c", "way_back": "4e00c3e7"}
 
 
 def test_restore_progress_file_is_written_read_and_deleted(tmp_path):
-    assert restore_observe.read_journal(tmp_path) is None
-    restore_observe.write_journal(tmp_path, {"snapshot": "0", "way_back": ""})
-    restore_observe.write_journal(tmp_path, JOURNAL)
-    assert restore_observe.read_journal(tmp_path) == JOURNAL
+    assert observe.read_journal(tmp_path) is None
+    observe.write_journal(tmp_path, {"snapshot": "0", "way_back": ""})
+    observe.write_journal(tmp_path, JOURNAL)
+    assert observe.read_journal(tmp_path) == JOURNAL
     [file] = tmp_path.iterdir()
     assert file.name == "journal.json" and file.stat().st_mode & 0o777 == 0o600
     for _each in range(2):
-        restore_observe.delete_journal(tmp_path)
-        assert restore_observe.read_journal(tmp_path) is None and list(tmp_path.iterdir()) == []
+        observe.delete_journal(tmp_path)
+        assert observe.read_journal(tmp_path) is None and list(tmp_path.iterdir()) == []
 
 
 # -- Observation
@@ -66,14 +65,14 @@ class Servers:
 
 
 def test_state_read_before_a_restore_includes_redis_settings_sentinel_timeouts_and_progress(tmp_path, monkeypatch):
-    monkeypatch.setattr(redis_server, "read_running_settings", lambda client: client.running)
-    restore_observe.write_journal(tmp_path, JOURNAL)
-    errors = (redis_server.RedisError("No such master"), ConnectionError("gone"), redis_server.WrongPassword("no"))
+    monkeypatch.setattr(runtime, "read_running_settings", lambda client: client.running)
+    observe.write_journal(tmp_path, JOURNAL)
+    errors = (RedisError("No such master"), ConnectionError("gone"), WrongPassword("no"))
     answers = dict(zip((S2, S3, S4), errors))
     servers = Servers(
         {S1: ["name", "cache", "down-after-milliseconds", "1000005000"], **answers}, sentinels=[S1, S2, S3, S4]
     )
-    found = restore_observe.read_state_before_restore(servers, R1, str(tmp_path), 0)
+    found = observe.read_state_before_restore(servers, R1, str(tmp_path), 0)
     assert (found["primary"], found["settled"]) == (R1, True) and found["why"]
     assert found["settings"] == servers.running and [endpoint for endpoint, _seconds in servers.connected] == [R1]
     assert found["timeout"] == {S1: 1000005000, S2: None, S3: None, S4: None}
@@ -82,7 +81,7 @@ def test_state_read_before_a_restore_includes_redis_settings_sentinel_timeouts_a
 
 def test_no_settings_are_read_from_an_unreachable_instance(tmp_path):
     servers = Servers({}, own_answers=False)
-    found = restore_observe.read_state_before_restore(servers, R1, str(tmp_path), 0)
+    found = observe.read_state_before_restore(servers, R1, str(tmp_path), 0)
     assert (found["settings"], servers.connected, found["timeout"], found["journal"]) == ({}, [], {}, None)
 
 
@@ -261,8 +260,8 @@ def test_arbitrary_bytes_survive_quoting_in_the_config_of_the_temporary_restore_
     every = [bytes([number]).decode("utf-8", "surrogateescape") for number in range(256)]
     texts = [*every, "".join(every), "schlüssel €", "# no comment", " a  b ", 'a"b', "a'b", "a\\x41\\n", "", '" x']
     for text in texts:
-        line = launcher._format_line(["requirepass", text]).removesuffix("\n")
-        assert conf.split_arguments(line) == ["requirepass", text]
+        line = temporary_server._format_line(["requirepass", text]).removesuffix("\n")
+        assert configuration.split_arguments(line) == ["requirepass", text]
         # The line contains no line breaks and does not depend on the locale.
         assert line.isascii() and line.isprintable()
 

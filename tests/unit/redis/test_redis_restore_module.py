@@ -7,8 +7,8 @@ import types
 import pytest
 import redis
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis import value
-from ansible_collections.cistern.core.plugins.module_utils.redis.client import RedisError, WrongPassword
+from ansible_collections.cistern.core.plugins.module_utils.redis import runtime
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import RedisError, WrongPassword
 from ansible_collections.cistern.core.plugins.modules import redis_restore
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_backup import (
     build_partial_restore_key_filters,
@@ -338,12 +338,12 @@ def digest(kind, reply):
         if command == "TYPE":
             return kind
         name = kind.decode() if isinstance(kind, bytes) else kind
-        assert (command, *more) == value.READ_COMMANDS[name]
+        assert (command, *more) == runtime.READ_COMMANDS[name]
         if isinstance(reply, Exception):
             raise reply
         return reply
 
-    return value.hash_value(call, "a")
+    return runtime.hash_value(call, "a")
 
 
 @pytest.mark.parametrize(
@@ -420,4 +420,4 @@ def test_checksum_of_a_value_can_be_computed_for_a_binary_key_name(key):
         names_read.append(name)
         return "string" if command == "TYPE" else b"1"
 
-    assert value.hash_value(call, key) == digest("string", b"1") and names_read == [key, key]
+    assert runtime.hash_value(call, key) == digest("string", b"1") and names_read == [key, key]

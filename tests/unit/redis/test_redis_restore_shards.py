@@ -10,10 +10,9 @@ import copy
 import messages
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import send as restore_send
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import users
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import RedisError
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import send, users
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.plan import (
     describe_step,
     explain_why_host_skips_restore,
@@ -186,7 +185,7 @@ class Source:
             return "0", list(self.keys)
         assert words[0] == "MIGRATE" and words[3:9] == ("", 0, 60000, "COPY", "REPLACE", "AUTH2"), words
         if self.refuse:
-            raise redis_server.RedisError(self.refuse.pop())
+            raise RedisError(self.refuse.pop())
         self.sent.append((f"{words[1]} {words[2]}", list(words[12:])))
         return "OK"
 
@@ -201,8 +200,8 @@ def sender(monkeypatch):
         return usual()[1]
 
     nodes.query_all_nodes = observe
-    monkeypatch.setattr(restore_send.time, "sleep", lambda _seconds: None)
-    return restore_send.Sender(nodes, "x")
+    monkeypatch.setattr(send.time, "sleep", lambda _seconds: None)
+    return send.Sender(nodes, "x")
 
 
 def test_cluster_restore_sends_each_key_to_the_owner_of_its_slot(sender):
@@ -235,7 +234,7 @@ def test_cluster_restore_refreshes_slot_ownership_after_a_moved_reply(sender):
 
 
 def test_restore_fails_if_a_node_keeps_rejecting_keys(sender, monkeypatch):
-    monkeypatch.setattr(restore_send, "RETRY_SECONDS", -1)
+    monkeypatch.setattr(send, "RETRY_SECONDS", -1)
     with messages.raises(Failed, "RESTORE_KEY_TRANSFER_FAILED", "feed1", "IOERR"):
         sender.copy_keys_to_cluster(
             Source(["key:1"], refuse=["IOERR error or timeout writing to target instance"]), ["0-16383"]

@@ -1,12 +1,10 @@
 """Checks the directive schema against facts taken independently from the Redis and Valkey sources."""
 
 import pytest
-from messages import extract_error_code
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives as redis
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
-from messages import Message
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives, schema
+from messages import Message, extract_error_code
 
-SCHEMA = redis_schema.load_directives()
+SCHEMA = schema.load_directives()
 
 # IMMUTABLE_CONFIG in src/config.c, and directives that CONFIG SET does not support.
 CPU_LISTS = ["aof-rewrite-cpulist", "bgsave-cpulist", "bio-cpulist", "server-cpulist"]
@@ -38,13 +36,15 @@ SINCE_7_0 = [
 )
 def test_schema_lists_the_directives_that_need_a_restart(version, names):
     found = {
-        name for name in SCHEMA if is_known(name, version) and not redis.is_changeable_at_runtime(name, SCHEMA, version)
+        name
+        for name in SCHEMA
+        if is_known(name, version) and not directives.is_changeable_at_runtime(name, SCHEMA, version)
     }
     assert found == {*names}
 
 
 def is_known(name, version):
-    found = redis.find_invalid_settings({name: "x"}, SCHEMA, version, together=False)
+    found = directives.find_invalid_settings({name: "x"}, SCHEMA, version, together=False)
     unsupported = {"REDIS_DIRECTIVE_TOO_NEW", "REDIS_DIRECTIVE_REMOVED", "REDIS_DIRECTIVE_VALKEY_ONLY"}
     return not any(extract_error_code(one.message) in unsupported for one in found)
 
@@ -98,7 +98,7 @@ LENGTHS = {
 
 def is_accepted(name, value):
     version = "valkey 8.0" if SCHEMA[name].get("valkey") == "only" else "8.0.2"
-    return redis.find_invalid_settings({name: value}, SCHEMA, version, together=False) == []
+    return directives.find_invalid_settings({name: value}, SCHEMA, version, together=False) == []
 
 
 @pytest.mark.parametrize("name", BOUNDS)
@@ -149,13 +149,13 @@ def test_every_numeric_limit_in_the_directive_schema_has_a_test():
 )
 def test_schema_lists_the_choices_of_enum_directives(names, words):
     for name in names:
-        [found] = redis.find_invalid_settings({name: "other"}, SCHEMA, "8.0", together=False)
+        [found] = directives.find_invalid_settings({name: "other"}, SCHEMA, "8.0", together=False)
         assert found.message == Message("VAR_INVALID_CHOICE", words, "'other'")
-        assert redis.get_schema_entry(name, SCHEMA, "8.0")["values"] == words.split(", ")
+        assert directives.get_schema_entry(name, SCHEMA, "8.0")["values"] == words.split(", ")
 
 
 def test_setting_loglevel_to_nothing_is_rejected_before_redis_7_2():
-    [found] = redis.find_invalid_settings({"loglevel": "nothing"}, SCHEMA, "6.0")
+    [found] = directives.find_invalid_settings({"loglevel": "nothing"}, SCHEMA, "6.0")
     assert found.message == Message("VAR_INVALID_CHOICE", "debug, verbose, notice, warning", "'nothing'")
 
 
@@ -178,11 +178,11 @@ def test_setting_loglevel_to_nothing_is_rejected_before_redis_7_2():
     ],
 )
 def test_schema_has_the_defaults_of_string_directives(name, text):
-    assert redis.get_default(name, SCHEMA, "8.0") == text
+    assert directives.get_default(name, SCHEMA, "8.0") == text
 
 
 def test_schema_marks_secret_directives():
-    assert {name for name in SCHEMA if redis.is_secret(name, SCHEMA)} == {
+    assert {name for name in SCHEMA if directives.is_secret(name, SCHEMA)} == {
         "masterauth",
         "primaryauth",
         "rename-command",
@@ -218,12 +218,12 @@ def test_schema_lists_the_directives_that_valkey_added():
     ],
 )
 def test_repeatable_directive_renders_one_line_per_item(name, values):
-    assert redis.format_config_lines({name: values}, SCHEMA) == [f"{name} {value}" for value in values]
+    assert directives.format_config_lines({name: values}, SCHEMA) == [f"{name} {value}" for value in values]
 
 
 def test_schema_lists_the_directives_that_can_be_set_only_in_redis_conf():
     in_6, in_7 = (
-        {name for name in SCHEMA if redis.get_schema_entry(name, SCHEMA, series).get("file_only")}
+        {name for name in SCHEMA if directives.get_schema_entry(name, SCHEMA, series).get("file_only")}
         for series in ("6.2", "7.0")
     )
     assert in_7 == {"include", "loadmodule", "rename-command", "user"} and in_6 == {*in_7, "cluster-config-file"}

@@ -8,8 +8,7 @@ import copy
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import apply as redis_sentinel_apply
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf, logins
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import apply, conf, logins
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.describe import (
     build_diffs,
     describe_pending_restart,
@@ -238,7 +237,7 @@ def test_auth_pass_value_is_masked_in_the_sentinel_log_and_other_lines_are_uncha
     log.write_text(before, encoding="utf-8")
     with log.open("a", encoding="utf-8") as server:
         server.write("# +set master cache 10.0.0.1 6379 auth-pass n.w\n# +set master cache 10.0.0.1 6379 quorum n.w\n")
-    redis_sentinel_apply.mask_logged_password(str(log), len(before), "n.w")
+    apply.mask_logged_password(str(log), len(before), "n.w")
     logged = log.read_text(encoding="utf-8")[len(before) :]
     assert (
         logged == before.replace("n.w", "***").replace("* +", "# +") + "# +set master cache 10.0.0.1 6379 quorum n.w\n"

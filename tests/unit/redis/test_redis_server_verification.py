@@ -11,7 +11,7 @@ import certificates
 import pytest
 import redis
 from ansible_collections.cistern.core.plugins.module_utils.doctor import postgres
-from ansible_collections.cistern.core.plugins.module_utils.redis import connection, trust
+from ansible_collections.cistern.core.plugins.module_utils.redis import connection, tls
 
 OURS, PUBLIC = certificates.Authority.unknown(), certificates.Authority.unknown("a CA that the machine trusts")
 PASSWORD = "throw-away"
@@ -53,12 +53,12 @@ def server(tmp_path, monkeypatch):
         pair = authority.certificate_for(found.ca.with_name("shown"), "redis1", address=address, **times)
         found.context.load_cert_chain(pair["sslcert"], pair["sslkey"])
 
-    monkeypatch.setattr(trust, "DIRECTORY", str(tmp_path))
+    monkeypatch.setattr(tls, "DIRECTORY", str(tmp_path))
     with socketserver.TCPServer(("127.0.0.1", 0), Listener) as found:
-        found.port, found.ca = found.server_address[1], tmp_path / "cache" / trust.CA_FILE
+        found.port, found.ca = found.server_address[1], tmp_path / "cache" / tls.CA_FILE
         found.ca.parent.mkdir()
         found.ca.write_text(OURS.pem())
-        found.ca.with_name(trust.ENDPOINTS).write_text(f"127.0.0.1 {found.port}\n")
+        found.ca.with_name(tls.ENDPOINTS).write_text(f"127.0.0.1 {found.port}\n")
         found.context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         found.context.load_verify_locations(found.ca)
         found.context.verify_mode = ssl.CERT_OPTIONAL
@@ -92,7 +92,7 @@ def test_ansible_modules_verify_the_redis_certificate_but_ignore_its_expiry(serv
     server.shows(authority, hours=hours)
     outcome = contextlib.nullcontext() if reached else pytest.raises(ssl.SSLCertVerificationError)
     with socket.create_connection(server.server_address) as plain, outcome:
-        trust.wrap_socket(plain, host, str(server.ca), allow_expired=True).close()
+        tls.wrap_socket(plain, host, str(server.ca), allow_expired=True).close()
 
 
 @pytest.mark.parametrize("authority, hours, gets", [(OURS, 1, True), (OURS, -1, False), (PUBLIC, 1, False)])

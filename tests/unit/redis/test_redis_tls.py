@@ -2,7 +2,7 @@
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis import trust
+from ansible_collections.cistern.core.plugins.module_utils.redis import tls
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import drift, tls_ports
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import drift as sentinel_drift
 from ansible_collections.cistern.core.plugins.module_utils.redis.tls import detect_tls_migration_level
@@ -110,17 +110,17 @@ def test_deployments_that_share_a_sentinel_migrate_to_tls_together():
 def test_migration_to_tls_counts_as_not_started_if_redis_uses_a_certificate_not_managed_by_the_role():
     settings = {"port": "0", "tls-port": "6380", "tls-replication": "yes", "tls-cert-file": "/etc/ssl/own.crt"}
     assert detect_tls_migration_level(settings) == "off"
-    assert detect_tls_migration_level({**settings, "tls-cert-file": f"{trust.DIRECTORY}/cache/redis.crt"}) == "required"
+    assert detect_tls_migration_level({**settings, "tls-cert-file": f"{tls.DIRECTORY}/cache/redis.crt"}) == "required"
 
 
 def test_tls_connection_to_loopback_uses_the_ca_of_the_deployment_on_this_machine(tmp_path, monkeypatch):
     """The endpoints file is the same on all machines, and two deployments can use one port on different machines."""
-    monkeypatch.setattr(trust, "DIRECTORY", str(tmp_path))
+    monkeypatch.setattr(tls, "DIRECTORY", str(tmp_path))
     for name, lines in {"cart": ["127.0.0.1 7379 192.0.2.3"], "queue": ["127.0.0.1 7379 127.0.0.1"]}.items():
         (tmp_path / name).mkdir()
-        (tmp_path / name / trust.ENDPOINTS).write_text("# a comment\n" + "\n".join(lines) + "\n")
-    assert trust.find_ca_file("127.0.0.1", 7379) == f"{tmp_path}/queue/{trust.CA_FILE}"
-    assert trust.find_ca_file("127.0.0.1", 7380) == ""
+        (tmp_path / name / tls.ENDPOINTS).write_text("# a comment\n" + "\n".join(lines) + "\n")
+    assert tls.find_ca_file("127.0.0.1", 7379) == f"{tmp_path}/queue/{tls.CA_FILE}"
+    assert tls.find_ca_file("127.0.0.1", 7380) == ""
 
 
 def test_reports_blocked_tls_port_before_replication_switches_to_it(monkeypatch):
@@ -128,7 +128,7 @@ def test_reports_blocked_tls_port_before_replication_switches_to_it(monkeypatch)
     monkeypatch.setattr(tls_ports, "_is_port_not_firewalled", lambda address, port: (address, str(port)) not in closed)
     nodes = [{"address": f"192.0.2.{number}", "port": 7379, "other": f"192.0.2.{number} 6379"} for number in (1, 2)]
     want = {"port": 7379, "deployment": {"nodes": nodes}}
-    running = {"port": "6379", "tls-port": "7379", "tls-cert-file": f"{trust.DIRECTORY}/cache/redis.crt"}
+    running = {"port": "6379", "tls-port": "7379", "tls-cert-file": f"{tls.DIRECTORY}/cache/redis.crt"}
     assert tls_ports.check_tls_ports(want, {"running": running}) == [
         Message("TLS_PORT_UNREACHABLE", "redis_tls", "192.0.2.2", 7379)
     ]

@@ -4,8 +4,8 @@ import types
 from unittest.mock import ANY
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.redis import client as redis_server
-from ansible_collections.cistern.core.plugins.module_utils.redis import topology
+from ansible_collections.cistern.core.plugins.module_utils.redis import connection, topology
+from ansible_collections.cistern.core.plugins.module_utils.redis.connection import RedisError
 from messages import Message, raises
 
 NODE = {"address": "10.0.0.1", "port": 26379}
@@ -34,15 +34,15 @@ class Sentinel:
 
 def test_parses_the_sentinel_view_of_a_deployment(monkeypatch):
     sentinel = Sentinel({"MASTER": flat(monitor("o_down,master")), "REPLICAS": [flat(monitor("slave"))]})
-    monkeypatch.setattr(redis_server, "connect_remote", lambda *_words, **_more: sentinel)
+    monkeypatch.setattr(connection, "connect_remote", lambda *_words, **_more: sentinel)
     state = topology.query_sentinel_state(NODE, "cache", [])
     assert sorted(state.pop("flags")) == ["master", "o_down"]
     assert state == {"answers": True, "primary": "10.0.0.2 6379", "replicas": ["10.0.0.2 6379"]}
 
 
 def test_sentinel_that_does_not_monitor_the_deployment_still_counts_as_reachable(monkeypatch):
-    sentinel = Sentinel({"MASTER": redis_server.RedisError("No such master")})
-    monkeypatch.setattr(redis_server, "connect_remote", lambda *_words, **_more: sentinel)
+    sentinel = Sentinel({"MASTER": RedisError("No such master")})
+    monkeypatch.setattr(connection, "connect_remote", lambda *_words, **_more: sentinel)
     state = topology.query_sentinel_state(NODE, "cache", [])
     assert state == {"answers": True, "primary": None, "flags": [], "replicas": []}
 
@@ -51,7 +51,7 @@ def test_unreachable_sentinel_reports_the_connection_error(monkeypatch):
     def reach(*_words, **_more):
         raise OSError("No route to host")
 
-    monkeypatch.setattr(redis_server, "connect_remote", reach)
+    monkeypatch.setattr(connection, "connect_remote", reach)
     state = topology.query_sentinel_state(NODE, "cache", [])
     assert not state["answers"] and state["why"] == "No route to host" and state["primary"] is None
 
@@ -74,7 +74,7 @@ def test_topology_discovery_queries_peers_but_not_the_local_instance(monkeypatch
 def test_redis_instance_state_is_parsed_from_the_info_command(monkeypatch):
     info = {"role": "master", "master_repl_offset": 9, "redis_version": "7.0.15", "run_id": "abc"}
     client = types.SimpleNamespace(info=lambda: info)
-    monkeypatch.setattr(redis_server, "connect_remote", lambda *_words: client)
+    monkeypatch.setattr(connection, "connect_remote", lambda *_words: client)
     assert topology.query_instance_state(NODE, []) == topology.parse_node_state(info)
 
 
@@ -82,7 +82,7 @@ def test_unreachable_instance_reports_the_connection_error(monkeypatch):
     def reach(*_words):
         raise OSError("No route to host")
 
-    monkeypatch.setattr(redis_server, "connect_remote", reach)
+    monkeypatch.setattr(connection, "connect_remote", reach)
     assert topology.query_instance_state(NODE, []) == {"answers": False, "why": "No route to host"}
 
 

@@ -1,7 +1,7 @@
 """ACL users: which ones are managed, how they are compared, and their lines in redis.conf."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.redis import users as redis_users
+from ansible_collections.cistern.core.plugins.module_utils.redis import acl
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.users import find_removed_application_users
 from messages import Message
@@ -10,7 +10,7 @@ USERS = [{"name": "cistern-a", "rules": "+ping +info", "path": "/nowhere"}]
 
 
 def test_acl_users_with_the_cistern_prefix_count_as_managed_by_the_role():
-    assert redis_users.list_managed_users(["default", "app", "cistern-b"], USERS) == ["cistern-a", "cistern-b"]
+    assert acl.list_managed_users(["default", "app", "cistern-b"], USERS) == ["cistern-a", "cistern-b"]
 
 
 def test_acl_user_line_contains_the_password_hash(tmp_path):
@@ -18,8 +18,8 @@ def test_acl_user_line_contains_the_password_hash(tmp_path):
     path.write_text("sesame\n")
     digest = "d0c04f4b1951e4aeaaec8223ed2039e542f3aae805a6fa7f6d794e5afff5d272"
     [user] = [{**user, "path": str(path)} for user in USERS]
-    assert redis_users.format_acl_user_line(user) == f"user cistern-a on #{digest} +ping +info"
-    assert redis_users.parse_users("port 1\n" + redis_users.format_acl_user_line(user)) == {
+    assert acl.format_acl_user_line(user) == f"user cistern-a on #{digest} +ping +info"
+    assert acl.parse_users("port 1\n" + acl.format_acl_user_line(user)) == {
         "cistern-a": ["on", "#" + digest, "+ping", "+info"]
     }
 
@@ -45,10 +45,8 @@ class Server:
     ],
 )
 def test_user_comparison_ignores_the_order_of_rules(wanted, steps):
-    running = {redis_users.KEY + name: text for name, text in redis_users.read_users(Server()).items()}
-    assert (
-        redis_users.plan_acl_user_changes({redis_users.KEY + "cistern-a": wanted, "maxmemory": "1"}, running) == steps
-    )
+    running = {acl.KEY + name: text for name, text in acl.read_users(Server()).items()}
+    assert acl.plan_acl_user_changes({acl.KEY + "cistern-a": wanted, "maxmemory": "1"}, running) == steps
 
 
 @pytest.mark.parametrize(

@@ -7,7 +7,7 @@ import time
 
 from ...host import fs
 from ...host.findings import Finding
-from ...redis import flavors, trust
+from ...redis import flavors, tls
 from ..errors import BackupFailed, Damaged
 
 CLI, CHECK = map(flavors.LOCAL.format_program_path, ("cli", "check-rdb"))
@@ -25,11 +25,11 @@ def download_rdb(job, client, path):
     not validated.
     """
     host = client.connection_pool.connection_kwargs["host"]
-    authorities = trust.find_ca_file(host, job.port)
+    authorities = tls.find_ca_file(host, job.port)
     command = [CLI, "-h", host, "-p", str(job.port)]
     if authorities:
         command += ["--tls", "--cacert", authorities]
-        for option, shown in zip(("--cert", "--key"), trust.find_client_certificate(authorities) or ()):
+        for option, shown in zip(("--cert", "--key"), tls.find_client_certificate(authorities) or ()):
             command += [option, shown]
     command += ["--user", job.user, "--no-auth-warning", "--rdb", path]
     environment = {**os.environ, "REDISCLI_AUTH": job.secret("redis.password").rstrip("\n")}

@@ -3,7 +3,7 @@
 import random
 import time
 
-from ...redis import value
+from ...redis import runtime
 
 COUNT = 200
 # In bytes. Reading a larger value would block the server noticeably.
@@ -29,7 +29,7 @@ def sample_keys(connect, keyspace):
 
 def compute_key_digest(client, key):
     """Return (hash of a key's value, the key's expiry time), or ('', 0) if the value is missing or cannot be hashed."""
-    found, ttl_ms = value.hash_value(client.execute_command, key), client.pttl(key)
+    found, ttl_ms = runtime.hash_value(client.execute_command, key), client.pttl(key)
     return (found, round(time.time() + ttl_ms / 1000, 1) if ttl_ms >= 0 else 0) if found else ("", 0)
 
 

@@ -11,7 +11,7 @@ from ...host.findings import Finding
 from ...redis import connection
 from ...redis.cluster import nodes
 from ...redis.connection import redis
-from ...redis.election import (
+from ...redis.job_instance import (
     Election,
     elect_instance_to_scan,
     is_synchronized,

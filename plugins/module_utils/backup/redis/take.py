@@ -9,7 +9,7 @@ from ...host.findings import Finding
 from ...redis import connection, flavors
 from ...redis.cluster import slots
 from ...redis.connection import redis
-from ...redis.election import elect_instance_to_scan, is_reachable
+from ...redis.job_instance import elect_instance_to_scan, is_reachable
 from ..errors import BackupFailed, NotReachable
 from ..metrics import find_last_scheduled_time
 from . import aof, metrics, rdb, retention, samples, sets, shards

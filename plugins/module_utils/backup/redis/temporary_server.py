@@ -5,7 +5,7 @@ import re
 
 from ...host import fs
 from ...host.findings import Finding
-from ...redis import flavors, launcher, modules
+from ...redis import flavors, modules, temporary_server
 from ...redis.connection import build_resp2_option, redis
 from ..errors import BackupFailed, Damaged
 from .take import DUMP
@@ -44,19 +44,19 @@ class TemporaryServer:
             )
 
     def __enter__(self):
-        directives: list = [*launcher.DATA_DIRECTIVES, ("dbfilename", DUMP), ("databases", "16384")]
-        directives += launcher.parse_lines(self._modules)
+        directives: list = [*temporary_server.DATA_DIRECTIVES, ("dbfilename", DUMP), ("databases", "16384")]
+        directives += temporary_server.parse_lines(self._modules)
         if self._appended:
             directory, name = self._appended
             directives += [("appendonly", "yes"), ("appenddirname", directory), ("appendfilename", name)]
             directives += [("auto-aof-rewrite-percentage", "0")]
         data_limit = self._limit * 2 + MODULE_BYTES * len(self._modules.splitlines())
-        launch = launcher.Launch(BINARY, None, directives, self._modules, memory_bytes=data_limit)
+        launch = temporary_server.Launch(BINARY, None, directives, self._modules, memory_bytes=data_limit)
         with contextlib.ExitStack() as stack:
             try:
-                self._server = stack.enter_context(launcher.run_server(self._directory, launch))
+                self._server = stack.enter_context(temporary_server.run_server(self._directory, launch))
                 self._server.wait_for(self._is_loaded, LOAD_SECONDS)
-            except launcher.Exited as error:
+            except temporary_server.Exited as error:
                 raise _explain_exit(str(error)) from None
             except TimeoutError:
                 raise BackupFailed(

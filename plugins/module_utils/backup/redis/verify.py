@@ -8,7 +8,7 @@ from ...host import fs
 from ...host.codes import add_context_to_message, strip_error_code
 from ...host.findings import Finding
 from ...redis.connection import redis
-from ...redis.election import elect_instance_to_scan
+from ...redis.job_instance import elect_instance_to_scan
 from ..errors import BackupFailed, Damaged, NotReachable
 from . import aof, metrics, rdb, samples, sets, shards, take
 from .keyspace import count_keys

@@ -12,7 +12,7 @@ from ...host import fs
 from ...host.codes import add_context_to_message
 from ...redis import connection
 from ...redis.connection import redis
-from ...redis.election import elect_instance_to_scan, query_shard_members, select_shard_nodes
+from ...redis.job_instance import elect_instance_to_scan, query_shard_members, select_shard_nodes
 from . import metrics
 from .survey import scan_databases
 

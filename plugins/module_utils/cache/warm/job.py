@@ -13,7 +13,7 @@ from time import monotonic as clock
 
 from ...host import fs
 from ...host.findings import Finding
-from ...redis import connection as redis_connection
+from ...redis.connection import Connection, ErrorReply
 from . import checkpoint, sources
 from . import warmer as warm
 from .commands import InvalidRow, Packer, count_missing_keys
@@ -53,9 +53,9 @@ def connect_to_instance(job, seconds=30):
     """Connect to the Redis instance. Raises OSError or redis_connection.ErrorReply with a coded message."""
     connection = None
     try:
-        connection = redis_connection.Connection(job["host"], job["port"], job.get("user"), job["password"], seconds)
+        connection = Connection(job["host"], job["port"], job.get("user"), job["password"], seconds)
         connection.call("PING")
-    except (OSError, redis_connection.ErrorReply) as error:
+    except (OSError, ErrorReply) as error:
         if connection:
             connection.close()
         raise type(error)(
@@ -117,7 +117,7 @@ def warm_all_key_families(job, directory, on_report=None, stops=None, probe=Fals
                     rest.update(state=report["state"], why=report["why"])
                 break
         # The eviction count is optional, and a restart resets the server's counter.
-        with contextlib.suppress(OSError, redis_connection.ErrorReply, KeyError, ValueError):
+        with contextlib.suppress(OSError, ErrorReply, KeyError, ValueError):
             result["evicted"] = max(0, int(connection.info("stats")["evicted_keys"]) - before)
     finally:
         connection.close()

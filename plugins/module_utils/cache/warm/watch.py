@@ -7,7 +7,7 @@ Sentinel's script hooks to the operator.
 import os
 import time
 
-from ...redis import connection as redis_connection
+from ...redis.connection import ErrorReply
 from . import checkpoint
 from . import job as warm_job
 
@@ -48,7 +48,7 @@ def watch_for_restart_or_failover(job, directory, fill, stops=lambda: False, sle
                 if trigger is None or fill(trigger):
                     before = now
                     checkpoint.write_json_file(path, now)
-        except (OSError, redis_connection.ErrorReply):
+        except (OSError, ErrorReply):
             # The server is down or loading. Other services report that.
             if connection:
                 connection.close()

@@ -9,7 +9,7 @@ import time
 import typing
 
 from ...host.findings import Finding
-from .. import client as redis_server
+from ..connection import RedisError
 from . import atomic, failover, functions, tasks
 from . import slots as redis_slots
 from .contract import Member, Step
@@ -88,7 +88,7 @@ class Run:
     def assign_slots(self, step):
         try:
             self.nodes.command(step["at"], "CLUSTER", "ADDSLOTSRANGE", *redis_slots.list_range_bounds(step["slots"]))
-        except redis_server.RedisError as error:
+        except RedisError as error:
             if "unknown" not in str(error).lower():
                 raise
             # ADDSLOTSRANGE requires Redis 7.0.
@@ -147,7 +147,7 @@ class Run:
             try:
                 self.nodes.command(step["at"], "CLUSTER", "REPLICATE", self.ids[step["of"]])
                 break
-            except redis_server.RedisError as error:
+            except RedisError as error:
                 # Gossip about the new primary may not have arrived yet.
                 if "Unknown node" not in str(error) and "only replicate a master" not in str(error):
                     raise
@@ -232,7 +232,7 @@ class Run:
                     )
                     return False
                 del slots[: len(chunk)]
-        except redis_server.RedisError:
+        except RedisError:
             self._set_slot_importing_on_new_primary(step, slots[-1])
             raise
         finally:

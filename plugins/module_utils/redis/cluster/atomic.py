@@ -10,7 +10,7 @@ import contextlib
 import time
 
 from ...host.findings import Finding
-from .. import client as redis_server
+from ..connection import RedisError
 from . import slots as redis_slots
 from . import tasks
 from .contract import OpenSlot
@@ -54,8 +54,8 @@ class AtomicMigrator(SlotMigrator):
         began = time.monotonic()
         try:
             self._import_slots(remaining, marks)
-        except redis_server.RedisError:
-            with contextlib.suppress(redis_server.RedisError):
+        except RedisError:
+            with contextlib.suppress(RedisError):
                 self._set_slots_importing(marks)
             raise
         self.chunk = max(1, int(len(remaining) * min(4.0, TARGET_TASK_SECONDS / (time.monotonic() - began))))
@@ -89,7 +89,7 @@ class AtomicMigrator(SlotMigrator):
                 tasks.cancel_slot_import(self.target)
                 source, target = self._hosts
                 why = task.error if task and task.error else f"the task did not start within {START_TIMEOUT_SECONDS} s"
-                raise redis_server.RedisError(
+                raise RedisError(
                     Finding(
                         "CLUSTER_MIGRATION_FAILED",
                         f"{target} could not import "

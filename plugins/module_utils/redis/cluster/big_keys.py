@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 
-from .. import client as redis_server
+from ..connection import RedisError
 from . import slots as redis_slots
 from .contract import Step
 from .observe import Nodes
@@ -32,7 +32,7 @@ def find_large_keys(nodes: Nodes, steps: list[Step]) -> list[str]:
                 sizes = (
                     client.execute_pipeline([("MEMORY", "USAGE", key, "SAMPLES", 5) for key in keys]) if keys else []
                 )
-            except redis_server.RedisError:
+            except RedisError:
                 # A key of a partially migrated slot has moved in the meantime.
                 continue
             # A key that was deleted in the meantime has no size.

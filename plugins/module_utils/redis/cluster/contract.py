@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import typing
 
-from ..contract import Node
+from ..topology import Node
 
 
 class Member(Node):

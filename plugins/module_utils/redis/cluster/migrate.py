@@ -13,8 +13,8 @@ import os
 import time
 
 from ...host import fs
-from .. import client as redis_server
-from .. import value as redis_value
+from .. import runtime
+from ..connection import RedisError
 from .observe import Nodes
 
 # Target duration of a batch in seconds, and the maximum fraction of time for which the servers are blocked.
@@ -76,7 +76,7 @@ class SlotMigrator:
         self.target.execute_pipeline(claims)
         try:
             self.source.execute_pipeline(claims)
-        except redis_server.RedisError as error:
+        except RedisError as error:
             # A source that has lost its last slot may already be a replica: "Please use SETSLOT only with masters".
             if "SETSLOT only with" not in str(error):
                 raise
@@ -90,7 +90,7 @@ class SlotMigrator:
             began = time.monotonic()
             try:
                 self.source.execute_command("MIGRATE", *self._target_arguments, *self._login, "KEYS", *keys)
-            except redis_server.RedisError as error:
+            except RedisError as error:
                 if "BUSYKEY" not in str(error):
                     raise
                 self._overwrite_target_keys(keys)
@@ -112,7 +112,7 @@ class SlotMigrator:
                 break
             try:
                 self.source.execute_command("MIGRATE", *self._target_arguments, *self._login, "KEYS", *keys)
-            except redis_server.RedisError as error:
+            except RedisError as error:
                 if "BUSYKEY" not in str(error):
                     raise
                 for key in keys:
@@ -141,7 +141,7 @@ class SlotMigrator:
         """Whether a key exists on the migration's source node. An ASK redirect means that it does not."""
         try:
             return bool(self.source.execute_command("EXISTS", key))
-        except redis_server.RedisError as error:
+        except RedisError as error:
             if not str(error).startswith("ASK "):
                 raise
             return False
@@ -173,7 +173,7 @@ class SlotMigrator:
         )
 
     def _hash_value(self, client, key):
-        return redis_value.hash_value(lambda *words: self._execute_with_asking_command(client, *words), key)
+        return runtime.hash_value(lambda *words: self._execute_with_asking_command(client, *words), key)
 
     @staticmethod
     def _execute_with_asking_command(client, *words):

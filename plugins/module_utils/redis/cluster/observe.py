@@ -5,17 +5,16 @@ from __future__ import annotations
 import typing
 from concurrent.futures import ThreadPoolExecutor
 
-from .. import client as redis_server
-from .. import tls, topology
-from .. import users as redis_users
-from ..contract import Node
+from .. import acl, connection, topology
+from ..connection import RedisError, WrongPassword
+from ..topology import Node, map_tls_and_plaintext_endpoints_to_inventory
 from . import functions, tasks
 from . import slots as redis_slots
 from .cluster_state import list_own_slots, list_unassigned_slots, select_primaries_with_slots, select_reachable_nodes
 from .contract import Have, NodeEntry, NodeView, Want
 from .nodes import parse_cluster_nodes
 
-ERRORS = (redis_server.RedisError, redis_server.WrongPassword, OSError)
+ERRORS = (RedisError, WrongPassword, OSError)
 # Fields of INFO for memory that does not move with the keys.
 OVERHEAD = (
     *("used_memory_startup", "mem_replication_backlog", "mem_clients_slaves", "mem_clients_normal"),
@@ -73,14 +72,14 @@ class Nodes:
     def connect(self, endpoint, seconds):
         """Return a new connection with a timeout of `seconds`."""
         address, port = endpoint.rsplit(" ", 1)
-        return redis_server.connect_remote(address, port, self.passwords, seconds)
+        return connection.connect_remote(address, port, self.passwords, seconds)
 
     def command(self, endpoint, *words):
         return self.client(endpoint).execute_command(*words)
 
     def query_node_state(self, endpoint) -> NodeView:
         try:
-            return tls.use_inventory_endpoints_in_cluster_state(
+            return use_inventory_endpoints_in_cluster_state(
                 query_cluster_state_from_node(self.client(endpoint)), self.members
             )
         except ERRORS as error:
@@ -98,11 +97,9 @@ class Nodes:
         """Add each node's ACL users and per-slot key counts to `have`, for the safety check before a slot migration."""
         for endpoint, each in select_reachable_nodes(have).items():
             client, slots = self.client(endpoint), list_own_slots(each)
-            users = redis_users.read_users(client)
+            users = acl.read_users(client)
             each["users"] = [
-                name
-                for name, rules in users.items()
-                if "on" in rules.split() and not name.startswith(redis_users.PREFIX)
+                name for name, rules in users.items() if "on" in rules.split() and not name.startswith(acl.PREFIX)
             ]
             counts = client.execute_pipeline([("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in slots])
             each["slot_keys"] = dict(zip(slots, map(int, counts)))
@@ -167,3 +164,15 @@ def build_state_of_empty_node(endpoint: str) -> NodeView:
         "memory": 0,
         "maxmemory": 0,
     }
+
+
+def use_inventory_endpoints_in_cluster_state(view: NodeView, nodes) -> NodeView:
+    """Return a node's CLUSTER NODES view with each peer's port (TLS or plaintext) replaced by its inventory port."""
+    declared = map_tls_and_plaintext_endpoints_to_inventory(nodes)
+    if not declared or "knows" not in view:
+        return view
+    known = {
+        name: {**peer, "endpoint": declared.get(peer["endpoint"], peer["endpoint"])}
+        for name, peer in view["knows"].items()
+    }
+    return typing.cast("NodeView", {**view, "knows": known})

@@ -3,12 +3,12 @@
 from ...host import files
 from ...host.errors import Refused
 from ...host.findings import Finding
-from .. import acl_file, users
+from .. import acl
 from .contract import Have, Settings, Step, Want
 
 CERTIFICATES = ("tls-cert-file", "tls-key-file", "tls-ca-cert-file")
 
-REPLACEMENT_USERS = (users.ADMIN, users.REPLICA, users.SENTINEL)
+REPLACEMENT_USERS = (acl.ADMIN, acl.REPLICA, acl.SENTINEL)
 
 
 class DefaultUserInUse(Refused):
@@ -58,9 +58,9 @@ def plan_default_user_password_change(want: Want, have: Have, running: Settings,
     state = have["acl_default"]
     if state:
         if running["aclfile"] != have["acl_file"]:
-            acl_file.validate_default_user_password(have["acl_file"], state, want["password"])
+            acl.validate_default_user_password(have["acl_file"], state, want["password"])
             return []
-        same = acl_file.hash_password(want["password"]) in state["digests"] and "requirepass" not in drift
+        same = acl.hash_password(want["password"]) in state["digests"] and "requirepass" not in drift
         step: list[Step] = [{"do": "default password"}, {"do": "save users", "path": have["acl_file"]}]
         # A password that was removed only at runtime would be loaded from the file at the next start.
         return [] if same and not have["open"] and not have["forgotten"] else step
@@ -90,7 +90,7 @@ def plan_default_user_enable_or_disable(want: Want, have: Have) -> list[Step]:
 
 def plan_acl_user_changes(have: Have, running: Settings) -> list[Step]:
     """Return the steps that create, update or remove the managed ACL users, and update the ACL file if there is one."""
-    steps = users.plan_acl_user_changes(have["wanted"], running)
+    steps = acl.plan_acl_user_changes(have["wanted"], running)
     if have["acl_file"] and running["aclfile"] != have["acl_file"]:
         return steps + plan_acl_file_update(have)
     return steps + ([{"do": "save users", "path": have["acl_file"]}] if steps and have["acl_file"] else [])

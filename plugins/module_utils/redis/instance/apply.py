@@ -2,16 +2,14 @@
 
 import time
 
-from ...host import certificate, files, fs, kernel, systemd, systemd
+from ...host import certificate, files, fs, kernel, systemd
 from ...host.codes import add_context_to_message, add_default_error_code, strip_error_code
 from ...host.errors import Failed
 from ...host.findings import Finding
-from .. import acl_file, conf, modes, tls, topology, users
-from .. import client as redis_server
-from ..client import Link
-from ..cluster import gate
-from ..cluster import observe as redis_cluster
-from ..start_guard import state as start_guard
+from .. import acl, configuration, connection, flavors, modes, runtime, tls, topology
+from ..cluster import gate, observe
+from ..connection import Link, RedisError, WrongPassword
+from ..start_guard import state
 from . import endpoint_change, persistence, replication_risks, rollback
 from .access import CERTIFICATES
 from .contract import Have, Step, Want
@@ -27,7 +25,7 @@ PORT_SWITCH_WAIT_SECONDS = 5
 FULL_SYNC_TIMEOUT_SECONDS = 3600
 # In addition to the time for the final save and for waiting for replicas.
 SHUTDOWN_TIMEOUT_SECONDS = 60
-STEP_FAILURES = (redis_server.RedisError, Failed, OSError, RuntimeError)
+STEP_FAILURES = (RedisError, Failed, OSError, RuntimeError)
 
 
 def apply_steps(steps: list[Step], want: Want, have: Have, replan, link: Link):
@@ -68,26 +66,26 @@ def apply_instance_step(step: Step, want: Want, have: Have, link: Link):
     elif do == "enable":
         systemd.run_systemctl("enable", step["unit"])
     elif do == "start":
-        with start_guard.provide_start_override_file(want["unit"], replication_risks.select_start_mode(want, have)):
+        with state.provide_start_override_file(want["unit"], replication_risks.select_start_mode(want, have)):
             _start_or_roll_back(want, have)
     elif do == "rewrite aof":
         persistence.rewrite_aof(link.client, have["current"], have["wanted"])
     elif do == "set":
         _set_config(step["want"], want, have, link)
     elif do == "append only":
-        redis_server.set_appendonly_and_wait(link.client or _reconnect_to_server(want), step["to"])
+        runtime.set_appendonly_and_wait(link.client or _reconnect_to_server(want), step["to"])
     elif do == "make password":
-        users.apply_acl_user_step(step, want["users"], None)
+        acl.apply_acl_user_step(step, want["users"], None)
     elif do in ("user", "remove user"):
-        users.apply_acl_user_step(step, want["users"], link.client or _reconnect_to_server(want))
+        acl.apply_acl_user_step(step, want["users"], link.client or _reconnect_to_server(want))
     elif do == "default password":
         if have["acl_file"]:
             # Make sure that the ACL file is writable before changing the password.
             _run_acl_save(link.client, have["acl_file"])
-        rules = ["resetpass", "#" + acl_file.hash_password(want["password"])]
-        link.client.execute_command("ACL", "SETUSER", acl_file.USER, *rules)
+        rules = ["resetpass", "#" + acl.hash_password(want["password"])]
+        link.client.execute_command("ACL", "SETUSER", acl.DEFAULT, *rules)
     elif do == "certificate" and want["certificate"]:
-        certificate.install_certificate_and_key(want["certificate"], redis_server.USER)
+        certificate.install_certificate_and_key(want["certificate"], flavors.USER)
     elif do == "read certificates":
         _set_config({name: (have["running"] or {})[name] for name in CERTIFICATES}, want, have, link)
     elif do == "leave alone":
@@ -95,12 +93,12 @@ def apply_instance_step(step: Step, want: Want, have: Have, link: Link):
     elif do == "write users":
         _write_users_to_acl_file(want, step["path"])
     elif do == "close default":
-        link.client.execute_command("ACL", "SETUSER", users.DEFAULT, *users.DISABLED_RULES.split())
+        link.client.execute_command("ACL", "SETUSER", acl.DEFAULT, *acl.DISABLED_RULES.split())
     elif do == "open default":
-        everything = {"name": users.DEFAULT, "rules": "~* &* +@all", "path": "", "digests": []}
-        [user] = users.remove_unsupported_acl_rules([everything], have["running_version"])
-        words = ["on", "resetpass", "#" + acl_file.hash_password(want["password"]), *user["rules"].split()]
-        link.client.execute_command("ACL", "SETUSER", users.DEFAULT, *words)
+        everything = {"name": acl.DEFAULT, "rules": "~* &* +@all", "path": "", "digests": []}
+        [user] = acl.remove_unsupported_acl_rules([everything], have["running_version"])
+        words = ["on", "resetpass", "#" + acl.hash_password(want["password"]), *user["rules"].split()]
+        link.client.execute_command("ACL", "SETUSER", acl.DEFAULT, *words)
     elif do == "save users":
         _run_acl_save(link.client or _reconnect_to_server(want), step["path"])
     elif do == "replicate":
@@ -123,9 +121,9 @@ def _switch_over_to_replica(want: Want, have: Have):
 
         failover.fail_over_to_best_replica(deployment, have["passwords"])
         return
-    from ..switchover import apply as redis_switchover
+    from ..switchover import apply
 
-    redis_switchover.switch_over_to_replica(deployment, have["passwords"], want["sentinel_passwords"])
+    apply.switch_over_to_replica(deployment, have["passwords"], want["sentinel_passwords"])
 
 
 def _wait_for_replicas_earlier_in_inventory(deployment, primary, passwords):
@@ -147,19 +145,19 @@ def _suspend_sentinel_reconfiguration(want: Want):
         for endpoint in (topology.get_endpoint(each), each.get("other", "")):
             try:
                 address, port = endpoint.rsplit(" ", 1)
-                client = redis_server.connect_remote(
+                client = connection.connect_remote(
                     address, port, [*want["sentinel_passwords"], want["password"]], 2, True
                 )
                 client.execute_command(
                     "SENTINEL", "SET", topology.get_monitor_name(want["deployment"]), *tls.MIGRATION_FAILOVER_TIMEOUT
                 )
-            except (ValueError, OSError, redis_server.WrongPassword, redis_server.RedisError):
+            except (ValueError, OSError, WrongPassword, RedisError):
                 # Another instance may already have done this.
                 continue
 
 
 def _write_users_to_acl_file(want: Want, path):
-    text = acl_file.replace_managed_users(acl_file.read_acl_file(path), want["users"], want["remove_users"])
+    text = acl.replace_managed_users(acl.read_acl_file(path), want["users"], want["remove_users"])
     existing = files.read_file_states([path])[path] or {}
     files.write_managed_file({**existing, "path": fs.realpath(path), "content": text})
 
@@ -167,7 +165,7 @@ def _write_users_to_acl_file(want: Want, path):
 def _set_config(values, want: Want, have: Have, link: Link):
     """Apply settings with CONFIG SET. Setting a certificate path, even an unchanged one, reloads the file."""
     began = time.time()
-    redis_server.set_config_at_runtime(link.client, values, have["running_version"])
+    runtime.set_config_at_runtime(link.client, values, have["running_version"])
     if {*CERTIFICATES} & {*values}:
         systemd.record_reload_time(want["unit"], began)
 
@@ -175,12 +173,12 @@ def _set_config(values, want: Want, have: Have, link: Link):
 def _run_acl_save(client, path):
     try:
         client.execute_command("ACL", "SAVE")
-    except redis_server.RedisError as error:
+    except RedisError as error:
         raise RuntimeError(
             Finding(
                 "ACL_FILE_UNWRITABLE",
                 f"the server cannot write {path} ({error}). The file's directory must be writable for "
-                f"{redis_server.USER} and listed in ReadWritePaths of the unit; /etc/{redis_server.USER} meets both "
+                f"{flavors.USER} and listed in ReadWritePaths of the unit; /etc/{flavors.USER} meets both "
                 "conditions",
             )
         ) from error
@@ -192,33 +190,36 @@ def _build_file_to_write(step: Step, want: Want, have: Have):
     on_disk = have["files"][step["path"]]
     text = want["conf"]["content"] or ""
     if "appendonly" in step:
-        text = conf.remove_directives(text, ["appendonly"]) + f"appendonly {step['appendonly']}\n"
+        text = configuration.remove_directives(text, ["appendonly"]) + f"appendonly {step['appendonly']}\n"
     # With an ACL file, redis.conf must not contain users.
-    text += "".join(users.format_acl_user_line(user) + "\n" for user in want["users"] if not have["acl_file"])
-    text += "" if want["default_user"] else f"user {users.DEFAULT} {users.DISABLED_RULES}\n"
+    text += "".join(acl.format_acl_user_line(user) + "\n" for user in want["users"] if not have["acl_file"])
+    text += "" if want["default_user"] else f"user {acl.DEFAULT} {acl.DISABLED_RULES}\n"
     primary = step.get("replicaof")
     if on_disk is None:
-        return {**want["conf"], "content": conf.preserve_lines_written_by_redis(text, "", primary)}
+        return {**want["conf"], "content": configuration.preserve_lines_written_by_redis(text, "", primary)}
     existing = on_disk["text"] or ""
-    if conf.HEADER_MARKER not in existing and not files.is_unmodified_package_conffile(step["path"], existing):
+    if configuration.HEADER_MARKER not in existing and not files.is_unmodified_package_conffile(step["path"], existing):
         # Keep one backup of a hand-written file.
         original = step["path"] + ".before-cistern"
         if not fs.lexists(original):
             fs.copy(step["path"], original, 0o640)
     previous_acl_file = (have["running"] or have["on_disk"] or {}).get("aclfile", "")
-    before = acl_file.adjust_user_lines_for_acl_file_change(existing, previous_acl_file, have["acl_file"])
-    managed_users = users.list_managed_users(users.parse_users(before), want["users"], want["remove_users"])
-    return {**want["conf"], "content": conf.preserve_lines_written_by_redis(text, before, primary, managed_users)}
+    before = acl.adjust_user_lines_for_acl_file_change(existing, previous_acl_file, have["acl_file"])
+    managed_users = acl.list_managed_users(acl.parse_users(before), want["users"], want["remove_users"])
+    return {
+        **want["conf"],
+        "content": configuration.preserve_lines_written_by_redis(text, before, primary, managed_users),
+    }
 
 
 def _reconnect_to_server(want: Want):
-    client = redis_server.connect_to_server(want["addresses"][:1], [want["port"]], [want["password"]])
-    redis_server.wait_until_loaded(client)
+    client = connection.connect_to_server(want["addresses"][:1], [want["port"]], [want["password"]])
+    runtime.wait_until_loaded(client)
     return client
 
 
 def _run_unit(operation: str, unit: str, log: str, **options) -> None:
-    systemd.start_or_restart_unit(operation, unit, log, redis_server.USER, notifies=True, **options)
+    systemd.start_or_restart_unit(operation, unit, log, flavors.USER, notifies=True, **options)
 
 
 def _start_or_roll_back(want: Want, have: Have):
@@ -253,13 +254,11 @@ def _restart_or_roll_back(step: Step, want: Want, have: Have, link: Link):
     def start_with_previous_config():
         _run_unit("start", unit, old["logfile"])
         addresses = old["bind"].split()[:1] + want["addresses"][:1]
-        redis_server.wait_until_loaded(
-            redis_server.connect_to_server(addresses, redis_server.list_ports(old), have["passwords"])
-        )
+        runtime.wait_until_loaded(connection.connect_to_server(addresses, runtime.list_ports(old), have["passwords"]))
 
     with persistence.discard_temporary_snapshot(old):
         try:
-            with start_guard.provide_start_override_file(unit, start_guard.RESTART):
+            with state.provide_start_override_file(unit, state.RESTART):
                 _restart_unit(unit, have["unit"]["pid"], new["logfile"], stop_seconds)
             link.client = _reconnect_to_server(want)
             return
@@ -289,7 +288,7 @@ def wait_until_replicas_in_sync(want: Want, have: Have, link: Link, seconds=IN_S
     """Wait until the whole deployment is in sync, so that the next instance can be restarted."""
     deployment = want["deployment"]
     if deployment and modes.get_deployment_mode(deployment).has_slots:
-        nodes = redis_cluster.Nodes(deployment["nodes"], have["passwords"])
+        nodes = observe.Nodes(deployment["nodes"], have["passwords"])
         gate.wait_until_healthy(nodes, deployment["replicas"], seconds=seconds)
     elif deployment:
         _seen, decision = topology.wait_for_primary(lambda: query_instances_and_sentinels(want, have, link), deployment)

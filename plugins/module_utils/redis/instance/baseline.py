@@ -4,7 +4,7 @@
 {alias: directive}. Unreadable included files are skipped here and reported when the configuration is validated.
 """
 
-from .. import client, conf, include
+from .. import configuration, flavors, runtime
 
 
 def comment_out_defaults_set_by_includes(text: str, baseline: list[str], aliases) -> str:
@@ -13,11 +13,11 @@ def comment_out_defaults_set_by_includes(text: str, baseline: list[str], aliases
     Putting the include last is not enough, because `save` lines add up instead of replacing each other.
     """
     included = _group_lines_by_directive(
-        (line for path, _number, line in include.iter_lines_with_location("", text) if path), aliases
+        (line for path, _number, line in configuration.iter_lines_with_location("", text) if path), aliases
     )
     if not included:
         return text
-    own = _group_lines_by_directive(conf.split_lines(text), aliases)
+    own = _group_lines_by_directive(configuration.split_lines(text), aliases)
     names = [
         name
         for name, rows in _group_lines_by_directive(baseline, aliases).items()
@@ -35,7 +35,7 @@ def find_overridden_defaults(text: str, baseline: list[str], aliases) -> dict:
     The result is {directive: effective value, or None if unset}.
     """
     effective = _group_lines_by_directive(
-        (line for _path, _number, line in include.iter_lines_with_location("", text)), aliases
+        (line for _path, _number, line in configuration.iter_lines_with_location("", text)), aliases
     )
     values = {name: " ".join(rows[-1]) for name, rows in effective.items()}
     names = [name for name, rows in _group_lines_by_directive(baseline, aliases).items() if effective.get(name) != rows]
@@ -50,14 +50,16 @@ def find_overridden_defaults(text: str, baseline: list[str], aliases) -> dict:
 def _group_lines_by_directive(lines, aliases):
     """Group redis.conf lines by directive, and return {directive: [the arguments of each line]}."""
     found: dict = {}
-    for name, arguments, _line in conf.parse_directives("\n".join(lines)):
+    for name, arguments, _line in configuration.parse_directives("\n".join(lines)):
         found.setdefault(aliases.get(name, name), []).append(arguments or [])
     return found
 
 
 def _comment_out_directives(text, names, reason):
-    lines = {line for name, _arguments, line in conf.parse_directives(text) if name in names}
-    return "".join(f"# {reason}: {line}\n" if line in lines else f"{line}\n" for line in conf.split_lines(text))
+    lines = {line for name, _arguments, line in configuration.parse_directives(text) if name in names}
+    return "".join(
+        f"# {reason}: {line}\n" if line in lines else f"{line}\n" for line in configuration.split_lines(text)
+    )
 
 
 def _list_save_points(rows):
@@ -76,8 +78,8 @@ def _format_final_save_points(rows):
     points = _list_save_points(rows)
     if (
         points
-        and client.is_redis_installed()
-        and client.parse_major_minor_version(client.read_installed_version()) >= [7, 0]
+        and flavors.is_redis_installed()
+        and runtime.parse_major_minor_version(flavors.read_installed_version()) >= [7, 0]
     ):
         points = [" ".join(points)]
     return "# Replace the save points of included files.\n" + "".join(f"save {point}\n" for point in ['""', *points])

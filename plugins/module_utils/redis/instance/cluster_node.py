@@ -8,8 +8,7 @@ import socket
 import typing
 
 from ...host import files
-from .. import conf as redis_conf
-from .. import modes
+from .. import configuration, modes
 from ..cluster.contract import Member, NodeView
 from .contract import Have, Want
 
@@ -30,8 +29,8 @@ def build_cluster_node_report(want: Want, have: Have) -> dict:
 def _build_state_of_stopped_node(want: Want, have: Have) -> NodeView:
     conf = want["conf"]["content"]
     path = os.path.join(
-        redis_conf.get_directive_value(conf, "dir"),
-        redis_conf.get_directive_value(conf, "cluster-config-file", "nodes.conf"),
+        configuration.get_directive_value(conf, "dir"),
+        configuration.get_directive_value(conf, "cluster-config-file", "nodes.conf"),
     )
     found, data = files.read_file_states([path])[path], have["data"]
     lines = (found["text"] or "").splitlines() if found else []
@@ -49,10 +48,10 @@ def check_cluster_config_file(want: Want, have: Have) -> list[str]:
     found = have["files"].get(path)
     previous = (found["text"] or "") if found else ""
     old, new = (
-        redis_conf.get_directive_value(text, "cluster-config-file", "nodes.conf")
+        configuration.get_directive_value(text, "cluster-config-file", "nodes.conf")
         for text in (previous, want["conf"]["content"] or "")
     )
-    if old == new or redis_conf.get_directive_value(previous, "cluster-enabled") != "yes":
+    if old == new or configuration.get_directive_value(previous, "cluster-enabled") != "yes":
         return []
     return [
         f"[CLUSTER_CONFIG_FILE_DIFFERS] This node stores its ID and its slots in {old}, but would restart with {new}. "

@@ -10,26 +10,26 @@ from ...host.codes import add_context_to_message
 from ...host.endpoint import convert_to_connect_address
 from ...host.errors import Refused
 from ...host.findings import Finding
-from .. import client as redis_server
-from .. import topology, users
+from .. import acl, runtime, topology
+from ..connection import Client, RedisError, is_error_after_successful_login
 from . import health as redis_health
 
 # Seconds to retry, in case a server has just started or the network stalls.
 RETRY_SECONDS = 15
 # Seconds to wait for the quorum. Sentinels announce themselves every 2 s, and take several seconds to detect a failure.
 QUORUM_TIMEOUT_SECONDS = 60
-ERRORS = (redis_server.RedisError, OSError)
+ERRORS = (RedisError, OSError)
 
 
 def list_instance_connections_to_test(want, have, hosts):
     """Return the connections to test: from local services to this instance, and from it to its peers in `hosts`."""
     deployment, running = want["deployment"], have["running"]
     # Before Redis 7.0, a port change needs a restart, which may still be pending.
-    ports = redis_server.list_ports(running)
+    ports = runtime.list_ports(running)
     port = want["port"] if want["port"] in ports or not ports else ports[0]
     connections = [
         _build_connection_parameters(
-            f"the service {user['name']}", address, port, user["name"], users.read_password(user["path"])
+            f"the service {user['name']}", address, port, user["name"], acl.read_password(user["path"])
         )
         for user in want["users"]
         if user["path"]
@@ -146,7 +146,7 @@ def _find_failed_connections(connections):
 
 def _try_connection(connection):
     """Return the error of a connection attempt, or "" on success."""
-    client = redis_server.Client(
+    client = Client(
         connection["address"],
         int(connection["port"]),
         username=connection["user"] or None,
@@ -158,7 +158,7 @@ def _try_connection(connection):
         for words in connection["words"]:
             client.execute_command(*words)
     except ERRORS as error:
-        return "" if redis_server.is_error_after_successful_login(error) else str(error) or type(error).__name__
+        return "" if is_error_after_successful_login(error) else str(error) or type(error).__name__
     finally:
         client.close()
     return ""

@@ -8,9 +8,8 @@ from ...host.certificate import Certificate
 from ...host.contract import FoundFile, UnitState, WantedFile
 from ...host.safety import Risk
 from ..cluster.contract import NodeView
-from ..contract import Deployment, NodeState, User, View
 from ..data_files import DataFiles
-from ..topology import Decision
+from ..topology import Decision, Deployment, NodeState, User, View
 
 # Values as CONFIG GET reports them, plus each managed user's normalized rules under the key "user NAME".
 Settings = dict[str, typing.Any]

@@ -2,7 +2,7 @@
 
 from ...host import files, kernel, secrets
 from ...host.codes import strip_error_code
-from .. import conf
+from .. import configuration
 from . import replication_risks
 from .contract import Have, Step, Want
 
@@ -91,13 +91,13 @@ def build_diffs(steps: list[Step], want: Want, have: Have) -> list[dict]:
     """Return the --diff entries for files and runtime settings."""
     wanted = {file["path"]: file for file in [want["conf"], *want["files"]]}
     found = [
-        files.build_file_diff(wanted[path], have["files"][path], conf.mask_secrets)
+        files.build_file_diff(wanted[path], have["files"][path], configuration.mask_secrets)
         for path in dict.fromkeys(step["path"] for step in steps if step["do"] in ("write", "remove"))
     ]
     for step in steps:
         if step["do"] == "set":
             shown = [
-                conf.mask_secrets("".join(f"{name} {text}\n" for name, text in step[side].items()))
+                configuration.mask_secrets("".join(f"{name} {text}\n" for name, text in step[side].items()))
                 for side in ("have", "want")
             ]
             found.append(

@@ -4,8 +4,8 @@ import typing
 
 from ...host import certificate, fs, safety, systemd
 from ...host.errors import ConfigRejected, Failed, LosesData, Refused
-from .. import acl_file, client, conf, include, temporary_server, tls
-from ..client import Link
+from .. import acl, configuration, flavors, temporary_server, tls
+from ..connection import Link, RedisError, WrongPassword
 from . import baseline, cluster_node, connection_checks, endpoint_change, replication_risks
 from . import health as redis_health
 from .access import DefaultUserInUse
@@ -20,8 +20,11 @@ from .setting_risks import find_risks_of_restart
 from .tls_ports import check_tls_ports
 
 # Errors that only the operator can fix.
-UNUSABLE = (*(acl_file.Unusable, include.Unreadable, LosesData, DefaultUserInUse, Unmanageable), systemd.NotNotified)
-FAILURES = (Refused, ConfigRejected, client.WrongPassword, client.RedisError, Failed, OSError, RuntimeError)
+UNUSABLE = (
+    *(acl.Unusable, configuration.IncludeUnreadable, LosesData, DefaultUserInUse, Unmanageable),
+    systemd.NotNotified,
+)
+FAILURES = (Refused, ConfigRejected, WrongPassword, RedisError, Failed, OSError, RuntimeError)
 
 
 def detect_instance_drift(want: Want) -> dict:
@@ -33,13 +36,17 @@ def detect_instance_drift(want: Want) -> dict:
     server rejects directives of the new redis.conf.
     """
     errors = want["template_errors"] + check_path_access(want)
-    if not client.is_redis_installed():
+    if not flavors.is_redis_installed():
         errors += check_data_left_by_other_flavor(want["conf"]["content"] or "", want["unit"])
-    found = {"differs": True, "notes": [], "paths": conf.resolve_paths_redis_writes_to(want["conf"]["content"])}
+    found = {
+        "differs": True,
+        "notes": [],
+        "paths": configuration.resolve_paths_redis_writes_to(want["conf"]["content"]),
+    }
     if overrides := baseline.find_overridden_defaults(want["conf"]["content"] or "", want["baseline"], want["aliases"]):
         found["baseline_overrides"] = overrides
     try:
-        have = read_instance_state(want, client.Link())
+        have = read_instance_state(want, Link())
         found |= replication_risks.summarize_stopped_instance(
             want, have
         ) | replication_risks.summarize_primary_candidate(want, have)
@@ -98,7 +105,7 @@ def _plan_and_check_data_safety(want: Want, have: Have) -> list[Step]:
 def _get_settings_if_written_by_cistern(want: Want, have: Have):
     """Return the settings in redis.conf if Cistern wrote it, otherwise None. The package's defaults are irrelevant."""
     found = have["files"].get(want["conf"]["path"])
-    return have["on_disk"] if found and conf.HEADER_MARKER in (found["text"] or "") else None
+    return have["on_disk"] if found and configuration.HEADER_MARKER in (found["text"] or "") else None
 
 
 def summarize_replication_role(have: Have) -> dict[str, typing.Any]:

@@ -4,9 +4,8 @@ import re
 
 from ...host.codes import add_default_error_code
 from .. import topology
-from ..cluster import contract as redis_cluster
-from ..cluster import gate
-from ..contract import Deployment
+from ..cluster import contract, gate
+from ..topology import Deployment
 from .contract import Have, Step, Want
 
 # The fields of INFO persistence that report the result of the last write to disk.
@@ -50,7 +49,7 @@ def check_instance(want: Want, have: Have) -> dict[str, list[str]]:
 
 def _check_replication_health(deployment: Deployment, have: Have) -> list[str]:
     if deployment and have["node"]:
-        seen_here: redis_cluster.Have = {"nodes": {str(deployment["me"]): have["node"]}}
+        seen_here: contract.Have = {"nodes": {str(deployment["me"]): have["node"]}}
         return gate.find_health_problems(seen_here, topology.map_endpoints_to_hosts(deployment), deployment["replicas"])
     decision, seen = have["decision"], have["seen"]
     if not deployment or not decision or seen is None or have["running"] is None:

@@ -2,17 +2,16 @@
 
 import time
 
-from ...host import certificate, files, files, kernel, systemd
+from ...host import certificate, files, kernel, systemd
 from ...host.errors import ConfigRejected, LosesData, Refused
 from ...host.findings import Finding
-from .. import acl_file, client_list, conf, data_files, flavors, include, modes, temporary_server, tls, topology
-from .. import client as redis_server
-from .. import users as redis_users
-from ..client import Link
-from ..cluster import observe as redis_cluster
+from .. import acl, configuration, connection, data_files, flavors, modes, runtime, temporary_server, tls, topology
+from ..cluster import observe
 from ..cluster.members import format_joining_node_has_keys_error
-from ..contract import View
-from ..start_guard import state as start_guard
+from ..cluster.observe import use_inventory_endpoints_in_cluster_state
+from ..connection import Link
+from ..start_guard import state
+from ..topology import View
 from . import health, persistence, required_commands
 from .contract import Have, Want
 
@@ -58,7 +57,7 @@ def read_instance_state(want: Want, link: Link) -> Have:
         "seen": None,
         "decision": None,
         "node": None,
-        "no_password": redis_users.list_users_needing_password_file(want["users"]),
+        "no_password": acl.list_users_needing_password_file(want["users"]),
         "acl_file": "",
         "acl_default": None,
         "forgotten": False,
@@ -75,21 +74,21 @@ def read_instance_state(want: Want, link: Link) -> Have:
         "open": [],
         "confirmed": [],
     }
-    if not redis_server.is_redis_installed():
+    if not flavors.is_redis_installed():
         _validate_include_and_acl_files(want)
         return have
-    rules = {user["name"]: redis_users.build_rules(user) for user in want["users"]}
+    rules = {user["name"]: acl.build_rules(user) for user in want["users"]}
     text = found[path]["text"] if found[path] else None
     # A hidden directive that only the old file sets must return to its default.
-    old_names = conf.list_directive_names(text or "")
+    old_names = configuration.list_directive_names(text or "")
     content = want["conf"]["content"]
     have["version"], have["wanted"] = temporary_server.query_version_and_settings(content, rules, old_names, content)
-    acl_file.validate_rules(have["wanted"], have["version"])
-    have["passwords"] = [want["password"], conf.get_directive_value(text or "", "requirepass")]
+    acl.validate_rules(have["wanted"], have["version"])
+    have["passwords"] = [want["password"], configuration.get_directive_value(text or "", "requirepass")]
     renamed = required_commands.find_renamed_commands(path, text or "")
     if text is not None:
         have["on_disk"] = None if renamed else _parse_existing_config(text, want["conf"]["content"], have["wanted"])
-        have["replicaof"] = conf.get_replicaof(text) if conf.HEADER_MARKER in text else None
+        have["replicaof"] = configuration.get_replicaof(text) if configuration.HEADER_MARKER in text else None
     _read_default_acl_user(want, have, text or "")
     if have["unit"]["active"] in ("active", "reloading"):
         with required_commands.fail_on_renamed_commands(want["unit"], renamed, link):
@@ -99,15 +98,15 @@ def read_instance_state(want: Want, link: Link) -> Have:
     have["destination_has_data"] = persistence.has_data_at_new_data_path(have)
     data = have["data"] = data_files.inspect_rdb_and_aof_files(have["current"], count_keys=have["running"] is None)
     have["stored"] = bool(data["files"])
-    have["data_origin"] = start_guard.compare_data_files_with_last_shutdown(want["unit"], have["current"])
+    have["data_origin"] = state.compare_data_files_with_last_shutdown(want["unit"], have["current"])
     if want["deployment"] and modes.get_deployment_mode(want["deployment"]).has_slots:
         if link.client:
             info = link.client.info()
             if not info["cluster_enabled"]:
                 _refuse_non_cluster_server(want, have)
-            view = redis_cluster.query_cluster_state_from_node(link.client, info)
+            view = observe.query_cluster_state_from_node(link.client, info)
             have["state"] = topology.parse_node_state(info)
-            have["node"] = tls.use_inventory_endpoints_in_cluster_state(view, want["deployment"]["nodes"])
+            have["node"] = use_inventory_endpoints_in_cluster_state(view, want["deployment"]["nodes"])
     elif want["deployment"]:
         have["seen"], have["decision"] = topology.wait_for_primary(
             lambda: query_instances_and_sentinels(want, have, link), want["deployment"], want["timeout"]
@@ -151,11 +150,11 @@ def describe_stuck_shutdown(unit, pid):
 
 def _validate_include_and_acl_files(want: Want):
     """Validate the included files and the ACL file, as far as possible before Redis is installed."""
-    path = conf.get_directive_value(include.expand_includes(want["conf"]["content"]), "aclfile")
+    path = configuration.get_directive_value(configuration.expand_includes(want["conf"]["content"]), "aclfile")
     if path:
-        state = acl_file.parse_default_user(acl_file.read_acl_file(path))
-        acl_file.validate_default_user(path, state, (want["deployment"] or {}).get("mode", ""))
-        acl_file.validate_default_user_password(path, state, want["password"])
+        state = acl.parse_default_user(acl.read_acl_file(path))
+        acl.validate_default_user(path, state, (want["deployment"] or {}).get("mode", ""))
+        acl.validate_default_user_password(path, state, want["password"])
 
 
 def _read_default_acl_user(want: Want, have: Have, text):
@@ -164,32 +163,35 @@ def _read_default_acl_user(want: Want, have: Have, text):
     Raises acl_file.Unusable.
     """
     path = have["acl_file"] = have["wanted"]["aclfile"]
-    users = redis_users.parse_users(text)
+    users = acl.parse_users(text)
     if not path:
-        have["wrong_default"] = acl_file.has_conflicting_default_user(text, want["password"], want["default_user"])
+        have["wrong_default"] = acl.has_conflicting_default_user(text, want["password"], want["default_user"])
         return
     # Before Redis 6.2, channels cannot be restricted.
     channels = have["wanted"].get("acl-pubsub-default", "allchannels") == "allchannels"
-    acl_text = acl_file.read_acl_file(path)
+    acl_text = acl.read_acl_file(path)
     have["files"] |= files.read_file_states([path])
-    have["acl_default"] = acl_file.parse_default_user(acl_text, channels)
-    wanted = acl_file.replace_managed_users(acl_text, want["users"], want["remove_users"])
-    have["acl_users"] = conf.split_lines(wanted) == conf.split_lines(acl_text)
-    acl_file.validate_default_user(path, have["acl_default"], (want["deployment"] or {}).get("mode", ""))
-    unmanaged = set(users) - set(redis_users.list_managed_users(users, want["users"], want["remove_users"]))
-    acl_file.validate_no_users_lost(want["conf"]["path"], unmanaged, path)
+    have["acl_default"] = acl.parse_default_user(acl_text, channels)
+    wanted = acl.replace_managed_users(acl_text, want["users"], want["remove_users"])
+    have["acl_users"] = configuration.split_lines(wanted) == configuration.split_lines(acl_text)
+    acl.validate_default_user(path, have["acl_default"], (want["deployment"] or {}).get("mode", ""))
+    unmanaged = set(users) - set(acl.list_managed_users(users, want["users"], want["remove_users"]))
+    acl.validate_no_users_lost(want["conf"]["path"], unmanaged, path)
     have["wrong_default"] = bool(users)
-    have["risks"] = acl_file.check_file_mode(path)
+    have["risks"] = acl.check_file_mode(path)
 
 
 def check_path_access(want: Want) -> list[str]:
     """Return an error for each data, log or socket path that the server cannot reach or must not take over."""
-    found = {variable: conf.get_directive_value(want["conf"]["content"], name) for name, variable in VARIABLES.items()}
-    own = [conf.get_directive_value(want["conf"]["content"], name, "") for name in data_files.DEFAULTS]
+    found = {
+        variable: configuration.get_directive_value(want["conf"]["content"], name)
+        for name, variable in VARIABLES.items()
+    }
+    own = [configuration.get_directive_value(want["conf"]["content"], name, "") for name in data_files.DEFAULTS]
     return data_files.check_directory_handover(want["files"], own) + [
         f"[FILE_DIRECTORY_INACCESSIBLE] {variable}: {text}; allow access (chmod o+x), or choose another path"
         for variable, path in found.items()
-        if path and (text := files.explain_inaccessible_parent(path, redis_server.USER))
+        if path and (text := files.explain_inaccessible_parent(path, flavors.USER))
     ]
 
 
@@ -202,25 +204,30 @@ def query_instances_and_sentinels(want: Want, have: Have, link: Link) -> View:
 
 def _parse_existing_config(text, content, wanted):
     if text == content:
-        return {name: value for name, value in wanted.items() if not name.startswith(redis_users.KEY)}
+        return {name: value for name, value in wanted.items() if not name.startswith(acl.KEY)}
     try:
-        return temporary_server.parse_settings(text, redis_users.parse_users(text), declared=content)
-    except (ConfigRejected, include.Unreadable, acl_file.Unusable):
+        return temporary_server.parse_settings(text, acl.parse_users(text), declared=content)
+    except (ConfigRejected, configuration.IncludeUnreadable, acl.Unusable):
         # An invalid file is simply replaced, as is one with a module that the inventory does not declare.
         return None
 
 
 def _read_running_server_state(want: Want, have: Have, text, link: Link):
-    bound = conf.get_directive_value(text, "bind", "").split()
-    client = redis_server.connect_to_server(
+    bound = configuration.get_directive_value(text, "bind", "").split()
+    client = connection.connect_to_server(
         want["addresses"][:1] + bound[:1],
         # Try the configured ports first: another process may listen on the new port and never reply. Port 0 is
         # disabled.
-        [*filter(int, [*(conf.get_directive_value(text, name, 0) for name in ("port", "tls-port")), want["port"]])],
+        [
+            *filter(
+                int,
+                [*(configuration.get_directive_value(text, name, 0) for name in ("port", "tls-port")), want["port"]],
+            )
+        ],
         # A server whose password was removed rejects AUTH, so also try without a password.
         [*have["passwords"], ""],
     )
-    redis_server.wait_until_loaded(client)
+    runtime.wait_until_loaded(client)
     info = client.info()
     if int(info["process_id"]) != have["unit"]["pid"]:
         raise ConnectionError(
@@ -235,10 +242,10 @@ def _read_running_server_state(want: Want, have: Have, text, link: Link):
     }
     link.client = client
     have["descriptors"] = systemd.read_open_files_limit(have["unit"]["pid"])
-    wanted = {name: value for name, value in have["wanted"].items() if not name.startswith(redis_users.KEY)}
-    have["running"] = running = redis_server.read_running_settings(client, wanted)
+    wanted = {name: value for name, value in have["wanted"].items() if not name.startswith(acl.KEY)}
+    have["running"] = running = runtime.read_running_settings(client, wanted)
     changed = {name: value for name, value in wanted.items() if running.get(name, value) != value}
-    if changed and redis_server.parse_major_minor_version(have["version"]) >= [7, 0]:
+    if changed and runtime.parse_major_minor_version(have["version"]) >= [7, 0]:
         have["immutable"] = temporary_server.find_immutable_directives(want["conf"]["content"] or "", changed)
     have["running_version"] = flavors.get_server_version(info)
     have["keys"] = sum(databases.values())
@@ -249,8 +256,8 @@ def _read_running_server_state(want: Want, have: Have, text, link: Link):
         have["online_replicas"] = len(topology.parse_node_state(info)["replicas"])
     read = max(have["unit"]["started"], systemd.read_reload_time(want["unit"]))
     have["unread"] = certificate.have_tls_files_changed_since(want["certificate"], read)
-    have["open"] = redis_server.find_addresses_without_authentication(
-        want["addresses"], redis_server.list_ports(have["running"])
+    have["open"] = connection.find_addresses_without_authentication(
+        want["addresses"], runtime.list_ports(have["running"])
     )
     have["plain"] = _list_plaintext_clients(client, have["running"])
     have["unsaved"] = {name: info[name] for name in health.PERSISTENCE_STATUS_FIELDS if info.get(name, "ok") != "ok"}
@@ -260,10 +267,8 @@ def _list_plaintext_clients(client, running):
     """Return the addresses of clients connected without TLS, excluding Cistern's own services."""
     if tls.detect_tls_migration_level(running) not in ("both", tls.LINKED):
         return []
-    found = client_list.list_addresses_by_user(client, running["port"])
-    return sorted(
-        {each for user, addresses in found.items() if not user.startswith(redis_users.PREFIX) for each in addresses}
-    )
+    found = runtime.list_addresses_by_user(client, running["port"])
+    return sorted({each for user, addresses in found.items() if not user.startswith(acl.PREFIX) for each in addresses})
 
 
 def _read_acl_user_rules(want: Want, have: Have, text, link: Link):
@@ -275,25 +280,21 @@ def _read_acl_user_rules(want: Want, have: Have, text, link: Link):
     Redis versions format the same rules differently. Between a package upgrade and the restart, the rules of the
     server's existing users cannot be compared, and are assumed to be correct.
     """
-    running = redis_users.read_users(link.client) if link.client else {}
+    running = acl.read_users(link.client) if link.client else {}
     if running:
-        words = running[redis_users.DEFAULT].split()
+        words = running[acl.DEFAULT].split()
         have["default_on"] = "on" in words
         digests = {word[1:] for word in words if word[:1] == "#"}
-        has_only_new_password = digests == {acl_file.hash_password(want["password"])}
+        has_only_new_password = digests == {acl.hash_password(want["password"])}
         have["former"] = want["default_user"] and len(digests) > 1 and not have["acl_file"]
         have["forgotten"] = has_only_new_password and len((have["acl_default"] or {"digests": ()})["digests"]) > 1
         is_disabling = have["default_on"] and not want["default_user"]
-        have["by_default"] = (
-            client_list.list_client_addresses_of_user(link.client, redis_users.DEFAULT) if is_disabling else []
-        )
-    names = redis_users.list_managed_users(
-        [*running, *redis_users.parse_users(text)], want["users"], want["remove_users"]
-    )
+        have["by_default"] = runtime.list_client_addresses_of_user(link.client, acl.DEFAULT) if is_disabling else []
+    names = acl.list_managed_users([*running, *acl.parse_users(text)], want["users"], want["remove_users"])
     for name in names:
-        key = redis_users.KEY + name
+        key = acl.KEY + name
         have["wanted"][key] = have["wanted"].get(key, "") + (
-            redis_users.NO_PASSWORD_SUFFIX if name in have["no_password"] else ""
+            acl.NO_PASSWORD_SUFFIX if name in have["no_password"] else ""
         )
         wanted = have["wanted"][key]
         if have["on_disk"] is not None:
@@ -312,6 +313,6 @@ def get_immutable_directives(by_series, version):
     known = [
         series
         for series in by_series
-        if version and redis_server.parse_major_minor_version(series) <= redis_server.parse_major_minor_version(version)
+        if version and runtime.parse_major_minor_version(series) <= runtime.parse_major_minor_version(version)
     ]
-    return by_series[max(known, key=redis_server.parse_major_minor_version)] if known else []
+    return by_series[max(known, key=runtime.parse_major_minor_version)] if known else []

@@ -4,7 +4,7 @@ import itertools
 import typing
 
 from ...host import certificate, files, kernel, safety
-from .. import client, conf, modules, users
+from .. import acl, configuration, flavors, modules, runtime
 from . import baseline
 from .contract import Want
 
@@ -25,7 +25,7 @@ INSTANCE = {
     "baseline": {"type": "list", "elements": "str", "default": []},
     "packaged_modules": {"type": "bool", "default": True},
     "template_errors": {"type": "list", "elements": "str", "default": []},
-    "users": {"type": "list", "elements": "dict", "default": [], "options": users.OPTIONS},
+    "users": {"type": "list", "elements": "dict", "default": [], "options": acl.OPTIONS},
     "remove_users": {"type": "list", "elements": "str", "default": []},
     "deployment": {"type": "dict", "default": {}},
     "certificate": {"type": "dict", "default": {}},
@@ -42,12 +42,14 @@ def build_desired_state(params, phase) -> Want:
         "force_restart": False,
         "default_returns": False,
         **params,
-        "users": users.remove_unsupported_acl_rules(params["users"], client.read_installed_version()),
+        "users": acl.remove_unsupported_acl_rules(params["users"], flavors.read_installed_version()),
         "conf": {
             **params["conf"],
             "content": baseline.comment_out_defaults_set_by_includes(text, params["baseline"], params["aliases"]),
         },
-        "baseline": conf.split_lines(_remove_unsupported_directives("\n".join(params["baseline"]), params["since"])),
+        "baseline": configuration.split_lines(
+            _remove_unsupported_directives("\n".join(params["baseline"]), params["since"])
+        ),
         "files": [
             {**file, "absent": file["absent"] or (file["unless_container"] and kernel.is_container())}
             for file in params["files"]
@@ -74,10 +76,10 @@ def _add_packaged_modules(text: str) -> str:
 
 def _remove_unsupported_directives(text, since):
     """Return the configuration without directives that the installed version does not support."""
-    names = [name for name in since if conf.get_directive_value(text, name) is not None]
-    if not names or not client.is_redis_installed():
+    names = [name for name in since if configuration.get_directive_value(text, name) is not None]
+    if not names or not flavors.is_redis_installed():
         return text
-    installed = client.parse_major_minor_version(client.read_version(client.BINARY))
-    return conf.remove_directives(
-        text, [name for name in names if installed < client.parse_major_minor_version(since[name])]
+    installed = runtime.parse_major_minor_version(flavors.read_version(flavors.BINARY))
+    return configuration.remove_directives(
+        text, [name for name in names if installed < runtime.parse_major_minor_version(since[name])]
     )

@@ -7,9 +7,8 @@ from ...host import fs, logs, systemd
 from ...host.codes import strip_error_code
 from ...host.errors import ConfigRejected
 from ...host.files import read_file_states
-from .. import client as redis_server
-from .. import conf as redis_conf
-from .. import data_files, flavors, include, temporary_server
+from .. import configuration, data_files, flavors, runtime, temporary_server
+from ..connection import RedisError
 from .contract import Have, Settings
 
 # Makes a server without persistence save at shutdown. The unusual value identifies it after an interrupted run.
@@ -67,7 +66,7 @@ def check_data_left_by_other_flavor(text, unit) -> list[str]:
 
 
 def _parse_data_paths(text):
-    return {name: redis_conf.get_directive_value(text, name, value) for name, value in data_files.DEFAULTS.items()}
+    return {name: configuration.get_directive_value(text, name, value) for name, value in data_files.DEFAULTS.items()}
 
 
 def _read_owner(path):
@@ -106,8 +105,8 @@ def _detect_persistence_format(settings):
 
 def _read_data_directives(text):
     """Parse only the data-related directives of a redis.conf that is invalid as a whole. Return None on failure."""
-    text = "\n".join(line for _path, _number, line in include.iter_lines_with_location("", text or ""))
-    lines = redis_conf.select_directives(text, DATA_DIRECTIVES)
+    text = "\n".join(line for _path, _number, line in configuration.iter_lines_with_location("", text or ""))
+    lines = configuration.select_directives(text, DATA_DIRECTIVES)
     with contextlib.suppress(ConfigRejected):
         return temporary_server.parse_settings(lines) if lines else None
     return None
@@ -123,8 +122,8 @@ def needs_aof_rewrite(old: Settings, new: Settings) -> bool:
 def rewrite_aof(client, old: Settings, new: Settings):
     """Rewrite the AOF, so that it contains the current data instead of the history of commands."""
     try:
-        redis_server.rewrite_aof(client)
-    except redis_server.RedisError as error:
+        runtime.rewrite_aof(client)
+    except RedisError as error:
         # With BGREWRITEAOF disabled, rely on rollback. That does not cover a missing database: Redis would start and
         # replay its commands in another one.
         if "unknown command" not in str(error) or int(new["databases"]) < int(old["databases"]):
@@ -141,7 +140,7 @@ def discard_temporary_snapshot(settings: Settings):
     is_temporary = not settings["save"] and not fs.exists(path)
     yield
     if is_temporary:
-        with fs.as_user(redis_server.USER):
+        with fs.as_user(flavors.USER):
             fs.unlink(path, missing_ok=True)
 
 
@@ -151,15 +150,15 @@ def save_data_before_restart(client, unit, old: Settings, new: Settings, carry):
         if needs_aof_rewrite(old, new):
             rewrite_aof(client, old, new)
         if old["appendonly"] == "yes":
-            redis_server.wait_for_aof_rewrite_before_stop(client)
+            runtime.wait_for_aof_rewrite_before_stop(client)
             if client.info("persistence")["aof_last_write_status"] != "ok":
                 raise RuntimeError("aof_last_write_status is not ok")
         if old["save"] or carry:
             with discard_temporary_snapshot(old):
-                redis_server.save_snapshot(client)
+                runtime.save_snapshot(client)
     except RuntimeError as error:
         log = logs.extract_last_lines(
-            logs.read_file_tail(old["logfile"], user=redis_server.USER) or systemd.read_journal_tail(unit)
+            logs.read_file_tail(old["logfile"], user=flavors.USER) or systemd.read_journal_tail(unit)
         )
         raise RuntimeError(
             f"[REDIS_RESTART_UNSAFE] The server was not restarted: {strip_error_code(error)}. The server may reject "
@@ -188,5 +187,5 @@ def make_safety_copy(have: Have, client) -> str:
     if not client or not have["keys"]:
         return data_files.make_safety_copy(settings, label)
     with discard_temporary_snapshot(settings):
-        redis_server.save_snapshot(client)
+        runtime.save_snapshot(client)
         return data_files.make_safety_copy({**settings, "appendonly": "no"}, label)

@@ -2,9 +2,7 @@
 
 from ...host import files, kernel, secrets
 from ...host.contract import WantedFile
-from .. import acl_file
-from .. import conf as redis_conf
-from .. import users as redis_users
+from .. import acl, configuration
 from . import access, endpoint_change, replication
 from .contract import Have, Settings, Step, Want
 from .persistence import needs_aof_rewrite
@@ -91,7 +89,7 @@ def _lacks_supervised(want: Want, have: Have) -> bool:
     """Whether the existing redis.conf would not make the server notify systemd. Parsed settings omit this directive."""
     found = have["files"].get(want["conf"]["path"])
     old, new = (
-        redis_conf.get_directive_value(text or "", "supervised", "").lower() in ("auto", "systemd")
+        configuration.get_directive_value(text or "", "supervised", "").lower() in ("auto", "systemd")
         for text in (found and found["text"], want["conf"]["content"])
     )
     return new and not old
@@ -104,7 +102,7 @@ def _plan_start(want: Want, have: Have, conf: list[Step]) -> list[Step]:
     if not have["version"]:
         return steps + start + enable
     if have["acl_default"]:
-        acl_file.validate_default_user_password(have["acl_file"], have["acl_default"], want["password"])
+        acl.validate_default_user_password(have["acl_file"], have["acl_default"], want["password"])
     before = have["current"][APPEND_ONLY]
     after = have["wanted"][APPEND_ONLY]
     users = access.plan_acl_file_update(have) if have["acl_file"] else []
@@ -156,14 +154,14 @@ def _may_fail_to_replay_aof(want: Want, have: Have, running: Settings):
     """
     found = have["files"].get(want["conf"]["path"])
     old, new = (
-        redis_conf.select_directives(text or "", STARTUP_DIRECTIVES)
+        configuration.select_directives(text or "", STARTUP_DIRECTIVES)
         for text in (found and found["text"], want["conf"]["content"])
     )
     return running[APPEND_ONLY] == "yes" and (old != new or needs_aof_rewrite(running, have["wanted"]))
 
 
 def _is_setting_applied_by_separate_step(name):
-    return name == APPEND_ONLY or name.startswith(redis_users.KEY)
+    return name == APPEND_ONLY or name.startswith(acl.KEY)
 
 
 def _needs_restart(name, pair, want: Want, have: Have):

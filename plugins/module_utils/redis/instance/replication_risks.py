@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from ...host.errors import Refused
 from ...host.safety import Risk
-from .. import data_sets, modes, tls, topology
+from .. import data_sets, modes, topology
 from ..data_sets import DataSet, Newest
-from ..start_guard import state as start_guard
+from ..start_guard import state
 from . import replication
 from .contract import Have, Step, Want
 
@@ -189,8 +189,8 @@ def select_start_mode(want: Want, have: Have) -> str:
     Call this only after the planned steps were checked for data loss.
     """
     if _find_replica_to_recover_from(want, have)[0]:
-        return start_guard.RECOVER
-    return start_guard.CONFIRMED if _is_data_loss_confirmed(want) else start_guard.START
+        return state.RECOVER
+    return state.CONFIRMED if _is_data_loss_confirmed(want) else state.START
 
 
 def _find_replica_to_recover_from(want: Want, have: Have) -> tuple[str | None, DataSet]:
@@ -216,7 +216,7 @@ def _find_primary(want: Want, have: Have):
     except Refused:
         return have["decision"] and have["decision"].named
     primary = (have["replicaof"] if primary is None else primary) or want["deployment"]["me"]
-    return tls.map_tls_and_plaintext_endpoints_to_inventory(want["deployment"]["nodes"]).get(str(primary), primary)
+    return topology.map_tls_and_plaintext_endpoints_to_inventory(want["deployment"]["nodes"]).get(str(primary), primary)
 
 
 def _summarize_local_data(have: Have) -> DataSet:

@@ -5,7 +5,8 @@ import re
 
 from ...host.errors import Refused
 from ...host.findings import Finding
-from .. import client, commands, conf, include
+from .. import configuration, modes
+from ..connection import RedisError, WrongPassword
 
 
 class Unmanageable(Refused):
@@ -19,10 +20,10 @@ def find_renamed_commands(path, text) -> dict[str, str]:
     """
     return {
         arguments[0].upper(): f"{file} line {number}"
-        for file, number, line in include.iter_lines_with_location(path, text)
+        for file, number, line in configuration.iter_lines_with_location(path, text)
         if "rename-command" in line.lower()
-        for name, arguments, _line in conf.parse_directives(line)
-        if name == "rename-command" and arguments and arguments[0].lower() in commands.MANAGEMENT
+        for name, arguments, _line in configuration.parse_directives(line)
+        if name == "rename-command" and arguments and arguments[0].lower() in modes.MANAGEMENT_COMMANDS
     }
 
 
@@ -35,7 +36,7 @@ def fail_on_renamed_commands(unit, renamed, link):
     try:
         yield
         missing = [name for name in renamed if link.client.execute_command("COMMAND", "INFO", name) == [None]]
-    except (client.RedisError, client.WrongPassword) as error:
+    except (RedisError, WrongPassword) as error:
         if not (match := re.search(r"unknown command [`'](\w+)", str(error))):
             raise
         missing = sorted({match[1].upper(), *renamed})

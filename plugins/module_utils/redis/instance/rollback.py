@@ -11,9 +11,7 @@ import os
 from ...host import files, fs, systemd
 from ...host.codes import strip_error_code
 from ...host.findings import Finding
-from .. import conf as redis_conf
-from .. import data_files, modules
-from .. import users as redis_users
+from .. import acl, configuration, data_files, modules
 from .contract import Have, Want
 from .plan import STARTUP_DIRECTIVES, diff_settings
 from .setting_risks import get_settings_after_change
@@ -44,7 +42,7 @@ def record_running_config(want: Want, have: Have, client) -> dict:
             return record
     lines = [
         f"{line}\n"
-        for name, arguments, line in redis_conf.parse_directives(_get_observed_config_text(want, have))
+        for name, arguments, line in configuration.parse_directives(_get_observed_config_text(want, have))
         if name in STARTUP_DIRECTIVES and arguments and _is_directive_in_effect(client, name, arguments)
     ]
     record = {"run_id": run_id, "files": _get_drop_ins(want, have), "lines": "".join(lines)}
@@ -83,17 +81,17 @@ def build_rollback_files_for_restart(want: Want, have: Have, client) -> dict:
     names = [
         name
         for name in diff_settings(new, running, want["aliases"])
-        if name in running and name not in STARTUP_DIRECTIVES and not name.startswith(redis_users.KEY)
+        if name in running and name not in STARTUP_DIRECTIVES and not name.startswith(acl.KEY)
     ]
     text = conf["text"]
-    if names or redis_conf.select_directives(text, STARTUP_DIRECTIVES) != record["lines"]:
+    if names or configuration.select_directives(text, STARTUP_DIRECTIVES) != record["lines"]:
         # Redis rejects the directives of a module that it does not load.
         unknown = new.keys() - running.keys() if new["loadmodule"] != running["loadmodule"] else ()
-        text = redis_conf.remove_directives(text, [*names, *unknown, *STARTUP_DIRECTIVES]) + record["lines"]
+        text = configuration.remove_directives(text, [*names, *unknown, *STARTUP_DIRECTIVES]) + record["lines"]
         text += "".join(_format_config_line(name, running[name]) for name in names)
     if "aclfile" in names:
         users = [] if running["aclfile"] else client.execute_command("ACL", "LIST")
-        text = redis_conf.remove_directives(text, ["user"]) + "".join(f"{user}\n" for user in users)
+        text = configuration.remove_directives(text, ["user"]) + "".join(f"{user}\n" for user in users)
     return {**record["files"], path: {**conf, "text": text}}
 
 
@@ -112,13 +110,13 @@ def build_rollback_files_for_start(want: Want, have: Have) -> dict:
     identity = (*data_files.DEFAULTS, "cluster-enabled")
     if not previous or any(previous.get(name) != have["wanted"].get(name) for name in identity):
         return {}
-    if redis_conf.HEADER_MARKER not in text and files.is_unmodified_package_conffile(path, text):
+    if configuration.HEADER_MARKER not in text and files.is_unmodified_package_conffile(path, text):
         return {}
     conf = files.read_file_states([path])[path]
     if conf["text"] != text:
         # The previous file may be older than a unit that needs `supervised` in it.
         names = (*GUARDED_DIRECTIVES, "supervised")
-        text = redis_conf.remove_directives(text, names) + redis_conf.select_directives(conf["text"], names)
+        text = configuration.remove_directives(text, names) + configuration.select_directives(conf["text"], names)
     acl_file = {fs.realpath(have["acl_file"]): have["files"][have["acl_file"]]} if have["acl_file"] else {}
     return {**_get_drop_ins(want, have), **acl_file, path: {**conf, "text": text}}
 

@@ -5,7 +5,7 @@ import math
 from ...host.formatting import format_redis_size, format_size
 from ...host.safety import Risk
 from .. import data_files, modes, modules
-from ..client import parse_major_minor_version
+from ..runtime import parse_major_minor_version
 from .contract import Have, Settings, Step, Want
 from .persistence import TEMPORARY_SAVE_POINT
 

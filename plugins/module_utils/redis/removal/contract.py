@@ -5,9 +5,8 @@ from __future__ import annotations
 import typing
 
 from ...host.contract import UnitState
-from ..contract import Deployment, NodeState
 from ..data_files import DataFiles
-from ..topology import Decision
+from ..topology import Decision, Deployment, NodeState
 
 
 class Want(typing.TypedDict):

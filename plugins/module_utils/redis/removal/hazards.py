@@ -7,7 +7,7 @@ import typing
 
 from ...host.safety import HARMLESS, Effect, Hazard, Risk
 from .. import data_files, data_sets
-from ..contract import NodeState
+from ..topology import NodeState
 from .contract import Have, Step, Want
 
 

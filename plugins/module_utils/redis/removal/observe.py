@@ -9,14 +9,12 @@ import os
 from ...host import files, fs, systemd
 from ...host.errors import Refused
 from ...host.findings import Finding
-from .. import client as redis_server
-from .. import conf as redis_conf
-from .. import data_files, flavors, modes, tls, topology
+from .. import configuration, connection, data_files, flavors, modes, runtime, tls, topology
 from ..cluster.cluster_state import select_reachable_nodes
 from ..cluster.observe import ERRORS, Nodes
 from ..connection import parse_pairs
-from ..contract import Deployment, Node, NodeState
 from ..sentinel import conf as sentinel_conf
+from ..topology import Deployment, Node, NodeState
 from .contract import Have, Want
 
 FILE_NAMES = {
@@ -55,9 +53,11 @@ def read_state_before_removal(want: Want) -> Have:
         "remaining_replicas": 0,
     }
     if want["deployment"] and want["data_dir"] and not state:
-        settings = {name: redis_conf.get_directive_value(conf, name) for name in (*data_files.DEFAULTS, "appendonly")}
+        settings = {
+            name: configuration.get_directive_value(conf, name) for name in (*data_files.DEFAULTS, "appendonly")
+        }
         have["stored"] = data_files.inspect_rdb_and_aof_files({**settings, "dir": want["data_dir"]}, count_keys=True)
-    passwords = [want["password"], redis_conf.get_directive_value(conf, "requirepass")]
+    passwords = [want["password"], configuration.get_directive_value(conf, "requirepass")]
     if want["deployment"] and modes.get_deployment_mode(want["deployment"]).has_slots:
         view = Nodes([_build_local_instance_entry(want["deployment"])], passwords).query_node_state(
             want["deployment"]["me"]
@@ -85,7 +85,7 @@ def read_state_before_removal(want: Want) -> Have:
 def _query_min_replicas_to_write(endpoint: str, passwords) -> int:
     """Return the setting, or 0 if min-replicas-max-lag is 0, which disables it (redis.conf)."""
     address, port = endpoint.rsplit(" ", 1)
-    client = redis_server.connect_remote(address, port, passwords, topology.TIMEOUT)
+    client = connection.connect_remote(address, port, passwords, topology.TIMEOUT)
     settings = parse_pairs(client.execute_command("CONFIG", "GET", "min-replicas-*"))
     return int(settings["min-replicas-to-write"]) if int(settings["min-replicas-max-lag"]) else 0
 
@@ -106,15 +106,17 @@ def _read_conf(want: Want) -> str:
 def connect_to_local_instance(want: Want):
     """Return a client of the local instance. Raises ERRORS."""
     conf = _read_conf(want)
-    addresses = [address.lstrip("-") for address in redis_conf.get_directive_value(conf, "bind", "127.0.0.1").split()]
-    ports = redis_server.list_ports(
+    addresses = [
+        address.lstrip("-") for address in configuration.get_directive_value(conf, "bind", "127.0.0.1").split()
+    ]
+    ports = runtime.list_ports(
         {
-            "port": redis_conf.get_directive_value(conf, "port", "6379"),
-            "tls-port": redis_conf.get_directive_value(conf, "tls-port", "0"),
+            "port": configuration.get_directive_value(conf, "port", "6379"),
+            "tls-port": configuration.get_directive_value(conf, "tls-port", "0"),
         }
     )
-    return redis_server.connect_to_server(
-        addresses, ports, [want["password"], redis_conf.get_directive_value(conf, "requirepass")], 0
+    return connection.connect_to_server(
+        addresses, ports, [want["password"], configuration.get_directive_value(conf, "requirepass")], 0
     )
 
 
@@ -144,7 +146,7 @@ def _refuse_during_tls_migration(deployment: Deployment, conf):
     """Raise Refused if the deployment is switching TLS on or off, because its ports may differ from the inventory."""
     names = ("port", "tls-port", "tls-cert-file", "tls-replication", "tls-cluster")
     present = tls.detect_tls_migration_level(
-        {name: redis_conf.get_directive_value(conf, name, "0") for name in names} if conf else {}
+        {name: configuration.get_directive_value(conf, name, "0") for name in names} if conf else {}
     )
     if present and present != deployment.get("tls", present):
         raise Refused(
@@ -175,7 +177,7 @@ def wait_for_aof_rewrite_before_stop(want: Want) -> None:
     """
     if want["deployment"]:
         with contextlib.suppress(*ERRORS):
-            redis_server.wait_for_aof_rewrite_before_stop(connect_to_local_instance(want))
+            runtime.wait_for_aof_rewrite_before_stop(connect_to_local_instance(want))
 
 
 def _build_local_instance_entry(deployment: Deployment) -> Node:
@@ -198,7 +200,7 @@ def list_data_files(directory, text, runs):
 
 def _get_file_names(text: str) -> dict[str, str]:
     """Return {directive: name} for the data files in a redis.conf. Raises Refused if one is a path."""
-    names = {name: redis_conf.get_directive_value(text, name, default) for name, default in FILE_NAMES.items()}
+    names = {name: configuration.get_directive_value(text, name, default) for name, default in FILE_NAMES.items()}
     for directive, name in names.items():
         if "/" in name or name in ("", ".", ".."):
             raise Refused(

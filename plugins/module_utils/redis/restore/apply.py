@@ -12,8 +12,8 @@ from ...host.codes import add_default_error_code
 from ...host.errors import Failed, LosesData, Refused
 from ...host.findings import Finding
 from ...host.quoting import format_extra_variable
-from .. import client as redis_server
-from .. import topology, value
+from .. import flavors, runtime, topology
+from ..connection import RedisError, WrongPassword
 from . import observe
 from .contract import Have, Want
 from .plan import DOWN_AFTER_OFFSET_MS, LAG, MIN_REPLICAS_OFFSET, REPLICAS, describe_step, validate_backup_fits_server
@@ -27,7 +27,7 @@ from .server import (
     require_loaded_modules,
 )
 
-ERRORS = (redis_server.RedisError, redis_server.WrongPassword, OSError)
+ERRORS = (RedisError, WrongPassword, OSError)
 # Timeouts in seconds: for a transfer without progress, for the whole transfer, and for a single command.
 STALL_TIMEOUT_SECONDS, TOTAL_TIMEOUT_SECONDS, COMMAND_TIMEOUT_SECONDS = 120, 6 * 3600, 120
 # The number of values to compare, and their maximum size in bytes. Reading a larger value would block the server.
@@ -220,14 +220,14 @@ class Restore:
         settings = self.have["settings"]
         path = os.path.join(settings["dir"], settings["dbfilename"])
         existed = fs.exists(path)
-        redis_server.save_snapshot(client)
+        runtime.save_snapshot(client)
         # The server has reported the path.
-        with fs.as_user(redis_server.USER):
+        with fs.as_user(flavors.USER):
             snapshot = fs.open(path, "rb")
         with snapshot:
             self.programs.copy_into_state_directory(snapshot, f"copy/{DUMP}")
         if not existed and not settings.get("save"):
-            with fs.as_user(redis_server.USER):
+            with fs.as_user(flavors.USER):
                 fs.unlink(path)  # A server without persistence would load this file at its next start.
         return self.programs.run_backup_operation("store")["id"]
 
@@ -309,8 +309,8 @@ class Restore:
                     break
                 if int(source.execute_command("MEMORY", "USAGE", key) or 0) > MAX_SAMPLE_BYTES:
                     continue
-                one, other = (value.hash_value(each.execute_command, key) for each in (source, client))
-                if one != other and one and value.hash_value(source.execute_command, key) == one:
+                one, other = (runtime.hash_value(each.execute_command, key) for each in (source, client))
+                if one != other and one and runtime.hash_value(source.execute_command, key) == one:
                     raise Failed(
                         Finding(
                             "RESTORE_VALUE_MISMATCH", f"the value of {key} in database {number} differs from the backup"

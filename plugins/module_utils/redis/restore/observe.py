@@ -5,8 +5,8 @@ import os
 import time
 
 from ...host import fs
-from .. import client, topology
-from ..connection import parse_pairs
+from .. import runtime, topology
+from ..connection import RedisError, WrongPassword, parse_pairs
 from .contract import Have, Journal
 
 JOURNAL = "journal.json"
@@ -27,7 +27,7 @@ def read_state_before_restore(servers, me, state, seconds=30) -> Have:
         "primary": decision.primary,
         "settled": decision.settled,
         "why": decision.why,
-        "settings": client.read_running_settings(servers.connect(me, topology.TIMEOUT)) if local["answers"] else {},
+        "settings": runtime.read_running_settings(servers.connect(me, topology.TIMEOUT)) if local["answers"] else {},
         "timeout": {endpoint: _read_sentinel_down_after(servers, endpoint) for endpoint in seen["sentinels"]},
         "journal": read_journal(state),
     }
@@ -38,7 +38,7 @@ def _read_sentinel_down_after(servers, endpoint):
         master = parse_pairs(
             servers.run_sentinel_command(endpoint, "MASTER", topology.get_monitor_name(servers.deployment))
         )
-    except (client.RedisError, client.WrongPassword, OSError):
+    except (RedisError, WrongPassword, OSError):
         return None
     return int(master["down-after-milliseconds"])
 

@@ -9,8 +9,8 @@ import time
 from ...host import fs, sandbox, secrets
 from ...host.errors import ConfigRejected, Failed, Refused
 from ...host.findings import Finding
-from .. import client as redis_server
-from .. import launcher, modules, temporary_server
+from .. import flavors, modules, runtime, temporary_server
+from ..connection import Client, RedisError
 
 DUMP = "dump.rdb"
 ADDRESS = "127.0.0.1"
@@ -40,8 +40,8 @@ class TemporaryServer:
     def __enter__(self):
         # The primary replicates from this server, and MIGRATE connects to the cluster's nodes.
         limits = sandbox.Limits(seconds=0, has_network=True)
-        launch = launcher.Launch(
-            redis_server.BINARY, redis_server.USER, list(self._generate_directives()), self._module_lines, limits
+        launch = temporary_server.Launch(
+            flavors.BINARY, flavors.USER, list(self._generate_directives()), self._module_lines, limits
         )
         with contextlib.ExitStack() as stack:
             stack.callback(fs.rmtree, self.directory, ignore_errors=True)
@@ -49,10 +49,10 @@ class TemporaryServer:
             fs.rename(os.path.join(self.directory, DUMP), os.path.join(scratch, DUMP))
             fs.set_attributes(self.directory, mode=0o711)
             try:
-                server = stack.enter_context(launcher.run_server(scratch, launch))
-                self.client = redis_server.Client(socket=server.socket, password=self._password or None)
+                server = stack.enter_context(temporary_server.run_server(scratch, launch))
+                self.client = Client(socket=server.socket, password=self._password or None)
                 server.wait_for(self._is_loaded, LOAD_SECONDS)
-            except launcher.Exited as error:
+            except temporary_server.Exited as error:
                 # The output quotes the rejected line, which may contain a password.
                 output = " ".join(map(secrets.mask_log_line, str(error).splitlines()[-3:]))
                 raise Failed(
@@ -74,11 +74,11 @@ class TemporaryServer:
         self._cleanup.close()
 
     def _generate_directives(self):
-        yield from launcher.DATA_DIRECTIVES
+        yield from temporary_server.DATA_DIRECTIVES
         yield from (("port", str(self.port)), ("bind", ADDRESS), ("dbfilename", DUMP), ("databases", "16384"))
         yield from (("repl-diskless-sync", "yes"), ("repl-diskless-sync-delay", "0"), ("repl-timeout", "3600"))
         yield "client-output-buffer-limit", "replica", "0", "0", "0"
-        yield from launcher.parse_lines(self._module_lines)
+        yield from temporary_server.parse_lines(self._module_lines)
         if self._certificates:
             yield from (("tls-port", str(self.link)), ("tls-auth-clients", "no"), ("tls-cluster", "yes"))
             yield from self._certificates.items()
@@ -91,7 +91,7 @@ class TemporaryServer:
     def _is_loaded(self):
         try:
             return not int(self.client.info("persistence")["loading"])
-        except redis_server.RedisError:
+        except RedisError:
             return False
 
     def delete_excluded_keys(self, only, without):
@@ -169,7 +169,7 @@ def persist_data_to_disk(client):
             )
         time.sleep(0.1)
     if client.execute_command("CONFIG", "GET", "save")[1]:
-        redis_server.save_snapshot(client)
+        runtime.save_snapshot(client)
 
 
 def _is_key_excluded(key, includes, excludes):

@@ -3,12 +3,10 @@
 import re
 import time
 
-from ...host import certificate, files, fs, systemd, systemd
+from ...host import certificate, files, fs, systemd
 from ...host.findings import Finding
-from .. import client as redis_server
-from .. import conf as redis_conf
-from .. import topology, users
-from ..client import Link
+from .. import acl, configuration, flavors, topology
+from ..connection import Link, WrongPassword
 from . import conf, logins
 from .contract import Have, Step, Want
 from .forget import reset_monitor
@@ -47,14 +45,14 @@ def apply_sentinel_step(step: Step, want: Want, have: Have, link: Link):
     elif do == "restart":
         _restart_with_new_config(step, want, have, link)
     elif do == "certificate" and want["certificate"]:
-        certificate.install_certificate_and_key(want["certificate"], redis_server.USER)
+        certificate.install_certificate_and_key(want["certificate"], flavors.USER)
     elif do == "client certificate":
         # The role has already installed it.
         pass
     elif do == "make password":
-        users.apply_acl_user_step(step, want["users"], None)
+        acl.apply_acl_user_step(step, want["users"], None)
     elif do in ("user", "remove user"):
-        users.apply_acl_user_step(step, want["users"], link.client)
+        acl.apply_acl_user_step(step, want["users"], link.client)
         link.client.execute_command("SENTINEL", "FLUSHCONFIG")
     elif do in logins.STEPS:
         logins.apply_step(step, want, have, link.client)
@@ -134,7 +132,7 @@ def _update_config_file(want: Want, have: Have):
     on_disk = files.read_file_states([path])[path]
     text = on_disk["text"] if on_disk else ""
     original = path + ".before-cistern"
-    if on_disk and redis_conf.HEADER_MARKER not in text and not fs.lexists(original):
+    if on_disk and configuration.HEADER_MARKER not in text and not fs.lexists(original):
         fs.copy(path, original, 0o640)
     content = conf.update_config(text, logins.build_config(want, have), want["deployments"], want["hooks"])
     files.write_managed_file({**want["conf"], "content": content})
@@ -166,11 +164,11 @@ def _start_or_roll_back(want: Want, have: Have, link: Link, previous):
     """Start the Sentinel. If that fails, roll back to `previous`, the earlier content of sentinel.conf or None."""
     kept = [path for path in _list_drop_ins(want) if fs.exists(path + PREVIOUS)]
     try:
-        systemd.start_or_restart_unit("start", want["unit"], _get_log_path(want), redis_server.USER, notifies=True)
+        systemd.start_or_restart_unit("start", want["unit"], _get_log_path(want), flavors.USER, notifies=True)
         link.client = _reconnect_to_sentinel(want)
     except systemd.NotNotified:  # The Sentinel is running.
         raise
-    except (RuntimeError, OSError, redis_server.WrongPassword) as error:
+    except (RuntimeError, OSError, WrongPassword) as error:
         if previous is None:
             raise
         changed = [path for path in kept if fs.stat(path).st_mtime > have["unit"]["started"]]
@@ -187,9 +185,7 @@ def _restore_previous_files(want: Want, previous, drop_ins) -> str:
         for path in drop_ins:
             fs.rename(path + PREVIOUS, path)
         systemd.run_systemctl("daemon-reload")
-        systemd.start_or_restart_unit(
-            "start", want["unit"], conf.get_log_file(previous), redis_server.USER, notifies=True
-        )
+        systemd.start_or_restart_unit("start", want["unit"], conf.get_log_file(previous), flavors.USER, notifies=True)
     except (RuntimeError, OSError) as error:
         return (
             "[SENTINEL_ROLLBACK_FAILED] The rollback failed: the Sentinel does not start with its previous "

@@ -5,7 +5,7 @@ import re
 
 from ...host import secrets
 from ...host.endpoint import Endpoint, is_loopback
-from .. import conf, tls
+from .. import configuration, tls, topology
 from ..connection import ADMIN_USER
 
 # Global options, written as `sentinel NAME VALUE`. All other `sentinel` lines belong to a monitor.
@@ -91,7 +91,7 @@ def _parse_lines(text):
 
     For lines that start with `sentinel`, the name has two words, such as "sentinel monitor".
     """
-    for name, args, line in conf.parse_directives(text):
+    for name, args, line in configuration.parse_directives(text):
         args = line.split()[1:] if args is None else args
         if name == "sentinel" and args:
             yield f"sentinel {args[0].lower()}", args[1:], line
@@ -160,7 +160,7 @@ def adapt_to_version(text, version):
             for name, args, line in _parse_lines(text)
             if name == "bind"
         }
-    return "".join(ordered.get(line, line) + "\n" for line in conf.split_lines(text) if line not in drop)
+    return "".join(ordered.get(line, line) + "\n" for line in configuration.split_lines(text) if line not in drop)
 
 
 def is_same_setting(name, args, found, version):
@@ -209,7 +209,7 @@ def update_config(text, content, deployments, hooks):
     Write the result only while Sentinel is stopped, or Sentinel overwrites it.
     """
     names = {each["name"]: each["settings"] for each in deployments}
-    current_endpoints = tls.map_tls_and_plaintext_endpoints_to_inventory(
+    current_endpoints = topology.map_tls_and_plaintext_endpoints_to_inventory(
         [server for each in deployments for server in each["nodes"] + each["sentinels"]]
     )
     managed = {name for name, _args, _line in _parse_lines(content) if name != "user"} | {*TLS}
@@ -247,7 +247,7 @@ def _replace_endpoint_in_config_line(name, args, line, current_endpoints):
 def mask_secrets(text):
     """Return the text with passwords hidden."""
     lines = []
-    for line in conf.split_lines(conf.mask_secrets(text)):
+    for line in configuration.split_lines(configuration.mask_secrets(text)):
         words = line.split()
         if len(words) > 2 and words[0].lower() == "sentinel" and words[1].lower() in secrets.SENTINEL:
             line = " ".join([*words[: 3 if words[1].lower() == "auth-pass" else 2], secrets.HIDDEN])

@@ -6,7 +6,7 @@ import typing
 
 from ...host.certificate import Certificate
 from ...host.contract import FoundFile, UnitState, WantedFile
-from ..contract import Node, User
+from ..topology import Node, User
 
 
 class MonitoredDeployment(typing.TypedDict):

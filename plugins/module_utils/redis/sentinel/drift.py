@@ -2,9 +2,8 @@
 
 from ...host import certificate, safety, systemd
 from ...host.errors import Refused
-from .. import client, data_files
-from ..client import Link
-from ..connection import UNINSPECTED, LibraryMissing
+from .. import data_files
+from ..connection import UNINSPECTED, LibraryMissing, Link, RedisError, WrongPassword
 from ..instance import health as redis_health
 from . import conf, logins, observe
 from .contract import Have, MonitoredDeployment, Step, Want
@@ -12,7 +11,7 @@ from .describe import list_operator_warnings
 from .hazards import STEP_HAZARDS
 from .plan import list_monitors_to_query, plan_sentinel_changes
 
-FAILURES = (Refused, client.WrongPassword, client.RedisError, OSError, RuntimeError)
+FAILURES = (Refused, WrongPassword, RedisError, OSError, RuntimeError)
 
 
 def detect_sentinel_drift(want: Want) -> dict:
@@ -24,7 +23,7 @@ def detect_sentinel_drift(want: Want) -> dict:
     try:
         if errors := data_files.check_directory_handover(want["files"]):
             raise Refused(*errors)
-        have = observe.read_sentinel_state(want, client.Link())
+        have = observe.read_sentinel_state(want, Link())
         client_renewal = (
             "" if have["unread"] else certificate.detect_client_certificate_from_old_ca(want["certificate"])
         )

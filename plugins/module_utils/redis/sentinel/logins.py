@@ -12,9 +12,8 @@ import contextlib
 import typing
 from concurrent.futures import ThreadPoolExecutor
 
-from .. import client as redis_server
-from .. import flavors, topology
-from ..connection import ADMIN_USER, LibraryMissing, parse_pairs
+from .. import connection, flavors, runtime, topology
+from ..connection import ADMIN_USER, LibraryMissing, RedisError, WrongPassword, parse_pairs
 from . import conf
 from .contract import Have, Login, Peer, Step, Want
 
@@ -42,7 +41,7 @@ def list_discovery_rules(version: str) -> list[str]:
 
     The versions are from src/commands/*.json of each release.
     """
-    series = redis_server.parse_major_minor_version(version or "0.0")
+    series = runtime.parse_major_minor_version(version or "0.0")
     # Clients subscribe to patterns such as *, which only &* allows. The channels are read-only without +publish.
     channels = ["&*"] if series >= [7, 0] else ["resetchannels", *(f"&{name}" for name in _SERVER_EVENTS.split())]
     rules = [*channels, _DISCOVERY_RULES, "" if version == "7.0.0" else "+sentinel|slaves"]
@@ -101,14 +100,14 @@ def _query_peer(want: Want, passwords: list[str], endpoint: str, name: str) -> P
     peer: Peer = {"name": name, "has_acl": True, "accepts": False, "uses": False}
     address, port = endpoint.rsplit(" ", 1)
     try:
-        client = redis_server.connect_remote(address, port, passwords, topology.TIMEOUT, sentinel=True)
+        client = connection.connect_remote(address, port, passwords, topology.TIMEOUT, sentinel=True)
         with contextlib.closing(client):
             peer["has_acl"] = conf.supports_runtime_config_changes(flavors.get_server_version(client.info("server")))
             peer["accepts"] = client.login == (ADMIN_USER, want["admin_password"])
             if peer["accepts"]:
                 own = parse_pairs(client.execute_command("SENTINEL", "CONFIG", "GET", "sentinel-*"))
                 peer["uses"] = (own.get("sentinel-user"), own.get("sentinel-pass")) == client.login
-    except (redis_server.WrongPassword, redis_server.RedisError, ValueError):
+    except (WrongPassword, RedisError, ValueError):
         pass
     except (OSError, LibraryMissing):
         return None

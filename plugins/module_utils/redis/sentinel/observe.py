@@ -4,19 +4,16 @@ from ...host import certificate, files, fs, systemd
 from ...host import network as host_names
 from ...host.codes import strip_error_code
 from ...host.findings import Finding
-from .. import client as redis_server
-from .. import conf as redis_conf
-from .. import flavors, temporary_server, tls, topology, users
-from ..client import Link
-from ..connection import ADMIN_USER, parse_pairs
-from ..contract import Deployment, View
+from .. import acl, configuration, connection, flavors, runtime, temporary_server, topology
+from ..connection import ADMIN_USER, Client, Link, RedisError, parse_pairs
+from ..topology import Deployment, View
 from . import conf, logins
 from .contract import Have, MonitoredDeployment, Want
 
 
 def read_installed_version():
     """Return the installed Sentinel version, or "" if it is not installed."""
-    return redis_server.read_version(redis_server.SENTINEL) if fs.exists(redis_server.SENTINEL) else ""
+    return flavors.read_version(flavors.SENTINEL) if fs.exists(flavors.SENTINEL) else ""
 
 
 def read_sentinel_state(want: Want, link: Link) -> Have:
@@ -33,7 +30,7 @@ def read_sentinel_state(want: Want, link: Link) -> Have:
         "files": found,
         "unit": systemd.read_unit_state(want["unit"]),
         "text": text,
-        "ours": text is not None and redis_conf.HEADER_MARKER in text,
+        "ours": text is not None and configuration.HEADER_MARKER in text,
         "first": text is None or files.is_unmodified_package_conffile(path, text),
         "version": read_installed_version(),
         "running_version": None,
@@ -55,7 +52,7 @@ def read_sentinel_state(want: Want, link: Link) -> Have:
         "unknown": {},
         "stale": {},
         "uninspected": [],
-        "no_password": users.list_users_needing_password_file(want["users"]),
+        "no_password": acl.list_users_needing_password_file(want["users"]),
         "users": {},
         "users_running": {},
         "users_on_disk": True,
@@ -88,7 +85,7 @@ def list_replicas_not_in_inventory(have: Have, each: MonitoredDeployment) -> lis
     """Return the replica endpoints that the Sentinel lists but that belong to no instance in the inventory."""
     declared = {
         *map(topology.get_endpoint, each["nodes"]),
-        *tls.map_tls_and_plaintext_endpoints_to_inventory(each["nodes"]),
+        *topology.map_tls_and_plaintext_endpoints_to_inventory(each["nodes"]),
     }
     return sorted({*have["knows"].get(each["name"], {}).get("replica", [])} - declared)
 
@@ -128,10 +125,10 @@ def _read_acl_user_rules(want: Want, have: Have, link: Link):
 
     The rules are normalized. "" means that a user is absent.
     """
-    in_file = users.parse_users(have["text"] or "")
-    running = users.read_users(link.client) if link.client else {}
-    names = users.list_managed_users({*running, *in_file} - {ADMIN_USER}, want["users"])
-    rules = {("wanted", user["name"]): users.build_rules(user) for user in want["users"]}
+    in_file = acl.parse_users(have["text"] or "")
+    running = acl.read_users(link.client) if link.client else {}
+    names = acl.list_managed_users({*running, *in_file} - {ADMIN_USER}, want["users"])
+    rules = {("wanted", user["name"]): acl.build_rules(user) for user in want["users"]}
     rules["wanted", logins.DEFAULT] = ["on", *logins.list_discovery_rules(have["version"])]
     normalized = temporary_server.normalize_sentinel_rules(
         {**rules, **{("file", name): words for name, words in in_file.items()}}
@@ -149,11 +146,9 @@ def _read_acl_user_rules(want: Want, have: Have, link: Link):
     for name in (logins.DEFAULT, ADMIN_USER) if is_comparable else ():
         have["users_on_disk"] &= normalized.get(("file", name)) == running.get(name)
     for name in names:
-        wanted = normalized.get(("wanted", name), "") + (
-            users.NO_PASSWORD_SUFFIX if name in have["no_password"] else ""
-        )
-        have["users"][users.KEY + name] = wanted
-        have["users_running"][users.KEY + name] = (
+        wanted = normalized.get(("wanted", name), "") + (acl.NO_PASSWORD_SUFFIX if name in have["no_password"] else "")
+        have["users"][acl.KEY + name] = wanted
+        have["users_running"][acl.KEY + name] = (
             running.get(name, "") if is_comparable or name not in running else wanted
         )
         have["users_on_disk"] &= normalized.get(("file", name), "") == wanted
@@ -165,7 +160,7 @@ def connect_to_local_sentinel(want: Want, reported, seconds=10):
     current = reported["settings"]
     old = [reported["own"].get("sentinel-pass"), " ".join(current.get("requirepass", []))]
     ports = [port for each in (current, wanted) for name in ("port", "tls-port") for port in each.get(name, [])]
-    client = redis_server.connect_to_server(
+    client = connection.connect_to_server(
         current.get("bind", [])[:1] + wanted["bind"][:1],
         # Port 0 is disabled.
         [port for port in ports if int(port)],
@@ -173,7 +168,7 @@ def connect_to_local_sentinel(want: Want, reported, seconds=10):
         seconds,
         sentinel=True,
     )
-    return redis_server.require_sentinel_admin(client)
+    return connection.require_sentinel_admin(client)
 
 
 def _read_running_sentinel_state(want: Want, have: Have, reported, link: Link):
@@ -190,8 +185,8 @@ def _read_running_sentinel_state(want: Want, have: Have, reported, link: Link):
     link.client = client
     have["running_version"] = flavors.get_server_version(info)
     addresses = conf.parse_config(want["conf"]["content"])["settings"]["bind"]
-    own_ports = redis_server.list_ports({name: words[0] for name, words in reported["settings"].items() if words})
-    have["open"] = redis_server.find_addresses_without_authentication(addresses, own_ports)
+    own_ports = runtime.list_ports({name: words[0] for name, words in reported["settings"].items() if words})
+    have["open"] = connection.find_addresses_without_authentication(addresses, own_ports)
     if conf.supports_runtime_config_changes(have["running_version"]):
         own = parse_pairs(client.execute_command("SENTINEL", "CONFIG", "GET", "*"))
         have["own"] = {**have["own"], **{name: str(value) for name, value in own.items()}}
@@ -222,7 +217,7 @@ def check_quorum(client, name):
     try:
         client.execute_command("SENTINEL", "CKQUORUM", name)
         return ""
-    except redis_server.RedisError as error:
+    except RedisError as error:
         return str(error)
 
 
@@ -318,11 +313,11 @@ def _primary_accepts_new_credentials(each: MonitoredDeployment, monitor):
     user, password = each["settings"].get("auth-user", ""), each["auth_pass"]
     if (monitor.get("auth-user", ""), monitor.get("auth-pass")) == (user, password):
         return True
-    client = redis_server.Client(monitor["ip"], int(monitor["port"]), user, password, connect_seconds=2, seconds=2)
+    client = Client(monitor["ip"], int(monitor["port"]), user, password, connect_seconds=2, seconds=2)
     try:
         client.execute_command("PING")
-    except redis_server.RedisError as error:
-        return redis_server.is_error_after_successful_login(error)
+    except RedisError as error:
+        return connection.is_error_after_successful_login(error)
     except OSError:
         return True
     finally:

@@ -3,7 +3,7 @@
 import typing
 
 from ...host import certificate, files
-from .. import users
+from .. import acl
 from .contract import Want
 
 ENDPOINTS = {"type": "list", "elements": "dict", "required": True}
@@ -35,7 +35,7 @@ SENTINEL = {
     },
     "retired": {"type": "list", "elements": "dict", "default": []},
     "certificate": {"type": "dict", "default": {}},
-    "users": {"type": "list", "elements": "dict", "default": [], "options": users.OPTIONS},
+    "users": {"type": "list", "elements": "dict", "default": [], "options": acl.OPTIONS},
 }
 
 

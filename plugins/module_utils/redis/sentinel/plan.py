@@ -8,8 +8,7 @@ import typing
 
 from ...host import files
 from ...host.contract import WantedFile
-from .. import tls
-from .. import users as redis_users
+from .. import acl, tls, topology
 from . import conf, logins
 from .contract import Have, Monitor, MonitoredDeployment, Reason, Step, Want
 from .validation import validate_settings
@@ -293,7 +292,7 @@ def _plan_live_changes(want: Want, have: Have, wanted, at_start) -> list[Step]:
         monitor = have["monitors"].get(each["name"])
         moved = "tls-replication" not in at_start and conf.get_primary(
             monitor or {}
-        ) in tls.map_tls_and_plaintext_endpoints_to_inventory(each["nodes"])
+        ) in topology.map_tls_and_plaintext_endpoints_to_inventory(each["nodes"])
         if moved and _can_add_monitor(each["name"], have):
             steps.append(_build_step("unmonitor", name=each["name"]))
             monitor = None
@@ -327,7 +326,7 @@ def _plan_user_changes(want: Want, have: Have) -> list[Step]:
     """Return the steps that change the Sentinel's logins and other ACL users, and save them to sentinel.conf."""
     if not conf.supports_runtime_config_changes(have["running_version"] or have["version"]):
         return []
-    steps = [_build_step(**step) for step in redis_users.plan_acl_user_changes(have["users"], have["users_running"])]
+    steps = [_build_step(**step) for step in acl.plan_acl_user_changes(have["users"], have["users_running"])]
     steps += logins.plan_changes(want, have)
     is_saved = have["users_on_disk"] or any(step["phase"] == "change" for step in steps)
     return steps if is_saved else [_build_step("flush", path=want["conf"]["path"]), *steps]

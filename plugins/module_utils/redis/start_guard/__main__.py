@@ -15,7 +15,7 @@ import sys
 import time
 
 from ...host import fs, sandbox
-from .. import client, conf, data_files, data_sets, flavors, include, modes
+from .. import configuration, data_files, data_sets, flavors, modes
 from ..connection import LibraryMissing
 from . import state
 from .decision import Action, Decision, Situation, decide_start_action
@@ -30,11 +30,14 @@ RECOVERY_ATTEMPTS = 3
 
 def read_settings(path):
     with fs.open(path, encoding="utf-8", errors="surrogateescape") as file:
-        text = include.expand_includes(file.read())
-    settings = {name: " ".join(words) for name, words, _line in conf.parse_directives(text) if words}
+        text = configuration.expand_includes(file.read())
+    settings = {name: " ".join(words) for name, words, _line in configuration.parse_directives(text) if words}
     # Elsewhere this key describes the modules that a server has loaded, not the text of a line.
     settings.pop("loadmodule", None)
-    return settings | {"replicaof": conf.get_replicaof(text), "appendonly": settings.get("appendonly", "no").lower()}
+    return settings | {
+        "replicaof": configuration.get_replicaof(text),
+        "appendonly": settings.get("appendonly", "no").lower(),
+    }
 
 
 class Guard:
@@ -210,5 +213,5 @@ def main(operation, unit) -> int:
 if __name__ == "__main__":
     # Unwind on `systemctl stop`, so that a temporarily promoted replica gets its role back.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
-    sandbox.switch_user(client.USER)
+    sandbox.switch_user(flavors.USER)
     sys.exit(main(*sys.argv[1:]))

@@ -23,7 +23,7 @@ from ...host.codes import add_default_error_code
 from ...host.errors import Failed, Refused
 from ...host.findings import Finding
 from .. import topology
-from ..contract import Deployment
+from ..topology import Deployment
 from .contract import Have, Step
 from .observe import ERRORS, Servers
 from .pause import LONG_PAUSE, POLL_SECONDS, TemporaryChanges, build_config_commands

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import typing
 
-from ..contract import Deployment, View
+from ..topology import Deployment, View
 
 
 class Want(typing.TypedDict):

@@ -2,7 +2,7 @@
 
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, refuse_unconfirmed_risks
 from .. import data_sets, modes, topology
-from ..contract import NodeState
+from ..topology import NodeState
 from .contract import Have, Step, Want
 from .plan import plan_switchover
 

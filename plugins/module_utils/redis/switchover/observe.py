@@ -2,15 +2,14 @@
 
 import time
 
-from .. import client as redis_server
-from .. import topology
-from ..connection import parse_pairs
-from ..contract import Deployment, View
+from .. import connection, topology
+from ..connection import RedisError, WrongPassword, parse_pairs
+from ..topology import Deployment, View
 from .contract import Have, Step
 from .hazards import plan_and_check_data_safety
 from .plan import LAG, PING, REPLICAS, SentinelsNotReady
 
-ERRORS = (redis_server.RedisError, redis_server.WrongPassword, OSError)
+ERRORS = (RedisError, WrongPassword, OSError)
 
 
 class Servers:
@@ -50,14 +49,14 @@ class Servers:
         """Return a new connection with a timeout of `seconds`."""
         passwords = self._sentinel_passwords if sentinel else self._passwords
         address, port = endpoint.rsplit(" ", 1)
-        client = redis_server.connect_remote(address, port, passwords, seconds, sentinel)
-        return redis_server.require_sentinel_admin(client) if sentinel else client
+        client = connection.connect_remote(address, port, passwords, seconds, sentinel)
+        return connection.require_sentinel_admin(client) if sentinel else client
 
     def _call_with_retry(self, endpoint, sentinel, command):
         """Call `command(client)`, and retry once on a new connection. A role change closes client connections."""
         try:
             return command(self._get_client(endpoint, sentinel))
-        except redis_server.RedisError:
+        except RedisError:
             raise
         except ERRORS:
             self._clients.pop(endpoint, None)
@@ -138,7 +137,7 @@ class Servers:
         try:
             self.run_sentinel_command(endpoint, "CKQUORUM", topology.get_monitor_name(self.deployment))
             quorum = ""
-        except redis_server.RedisError as error:
+        except RedisError as error:
             quorum = str(error)
         info = self._call_with_retry(endpoint, True, lambda client: client.info("sentinel"))
         return {"quorum": quorum, "tilt": bool(int(info["sentinel_tilt"])), "knows": self.list_known_replicas(endpoint)}

@@ -4,7 +4,7 @@ from ...host.codes import add_default_error_code
 from ...host.errors import Refused
 from ...host.findings import Finding
 from .. import modes, topology
-from ..contract import Deployment
+from ..topology import Deployment
 from .contract import Have, Step, Want
 
 # A switchover adds this offset to settings, so that a later run can recognize them and recover the original values. It

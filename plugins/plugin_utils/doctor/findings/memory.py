@@ -1,7 +1,7 @@
 """Check a Redis server's memory: maxmemory, eviction, fragmentation and swap. Pure."""
 
 from ....module_utils.host.formatting import format_redis_size, format_size
-from ....module_utils.redis import writes
+from ....module_utils.redis import health
 from ....module_utils.redis.instance.setting_risks import FULL_RATIO
 from ..context import format_percent, format_redis_cli
 
@@ -75,10 +75,10 @@ def _check_maxmemory_and_eviction(case, host, want, state):
         yield case.make_finding("memory-unlimited", host, message, evidence, fix)
         return
     is_near_limit = used >= case.limits["memory_ratio"] * limit
-    if writes.is_out_of_memory(info, keys, expires):
+    if health.is_out_of_memory(info, keys, expires):
         message = "The server has reached maxmemory and cannot evict keys, so writes fail (OOM)."
         yield case.make_finding("memory-full", host, message, evidence, fix)
-    elif is_near_limit and not writes.can_evict(info, expires):
+    elif is_near_limit and not health.can_evict(info, expires):
         message = "The server is close to maxmemory and cannot evict keys, so writes will fail soon."
         yield case.make_finding("memory-near-limit", host, message, evidence, fix)
     elif is_near_limit:

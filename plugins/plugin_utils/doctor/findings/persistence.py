@@ -1,6 +1,6 @@
 """Check a Redis server's persistence: snapshots, AOF and forks. Pure."""
 
-from ....module_utils.redis import writes
+from ....module_utils.redis import health
 from ..context import format_duration, format_redis_cli, quote_shell_argument
 
 
@@ -28,7 +28,7 @@ def _check_rdb_and_aof_writes(case, host, want, state, info):
     inspect = f"tail --lines 20 {quote_shell_argument(want['log'])}; " if want["log"] else ""
     inspect += f"df --human-readable {quote_shell_argument(want['directory'])}"
     if info.get("rdb_last_bgsave_status") != "ok":
-        blocks_writes = writes.are_writes_blocked_by_failed_snapshot(info, state.get("config", {}))
+        blocks_writes = health.are_writes_blocked_by_failed_snapshot(info, state.get("config", {}))
         evidence = {
             "rdb_last_bgsave_status": info.get("rdb_last_bgsave_status"),
             "rdb_changes_since_last_save": f"{info.get('rdb_changes_since_last_save')} changes",
@@ -38,7 +38,7 @@ def _check_rdb_and_aof_writes(case, host, want, state, info):
         yield case.make_finding(
             "save-failed", host, "The last snapshot failed.", evidence, fix, "" if blocks_writes else "warning"
         )
-    if writes.are_writes_blocked_by_aof_error(info):
+    if health.are_writes_blocked_by_aof_error(info):
         evidence = {"aof_last_write_status": info["aof_last_write_status"]}
         yield case.make_finding(
             "aof-failed", host, "The server cannot write its AOF, and rejects writes.", evidence, inspect

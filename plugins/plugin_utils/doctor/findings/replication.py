@@ -1,7 +1,7 @@
 """Check the replication of a deployment: primaries, links and replication lag. Pure."""
 
 from ....module_utils.host.formatting import format_count, format_size
-from ....module_utils.redis import modes, writes
+from ....module_utils.redis import health, modes
 from ....module_utils.redis.topology import normalize_endpoint
 from ..context import format_duration, format_redis_cli, join_names
 from .members import iter_redis_clusters
@@ -13,7 +13,7 @@ def collect_findings(case):
             yield from _check_replication_topology(case, name, deployment)
     for host, _want, state in case.iter_hosts_with_component("redis"):
         info, config = state.get("later", {}), state.get("config", {})
-        if info.get("role") == "master" and writes.has_too_few_replicas(info, config):
+        if info.get("role") == "master" and health.has_too_few_replicas(info, config):
             evidence = {
                 "min-replicas-to-write": format_count(int(config["min-replicas-to-write"]), "replica"),
                 "in sync": format_count(info["min_slaves_good_slaves"], "replica"),

@@ -14,7 +14,7 @@ from ....host.findings import Finding
 from ....host.quoting import format_extra_variable
 from ...cluster import cluster_state
 from ...cluster.observe import ERRORS, Nodes
-from .. import observe as restore_observe
+from .. import observe
 from ..server import DUMP, TemporaryServer, has_data, persist_data_to_disk, require_loaded_modules
 from . import users
 from .contract import Have, Journal, Want
@@ -138,7 +138,7 @@ class Restore:
         }
         # For nodes that an interrupted run has blocked, the journal has the original rules.
         self.journal["users"] = {**present, **self.journal.get("users", {})}
-        restore_observe.write_journal(self.programs.state, self.journal)
+        observe.write_journal(self.programs.state, self.journal)
         self._write_block = users.WriteBlock(self.nodes, self.journal["users"])
         self._write_block.revoke_write_permissions()
         self._sender = Sender(self.nodes, self._write_block.password)
@@ -150,7 +150,7 @@ class Restore:
             option = format_extra_variable("redis_restore_to", saved)
             self.report(f"[RESTORE_ROLLBACK_BACKUP] to undo this restore, use {option}")
         self.journal["snapshot"] = self.want["snapshot"]["id"]
-        restore_observe.write_journal(self.programs.state, self.journal)
+        observe.write_journal(self.programs.state, self.journal)
 
     def delete_all_cluster_keys(self, _step):
         self._replaced = True
@@ -216,4 +216,4 @@ class Restore:
             self.report(
                 f"[RESTORE_NODE_STILL_READ_ONLY] {host} is unreachable, and will reject writes until it is restarted"
             )
-        restore_observe.delete_journal(self.programs.state)
+        observe.delete_journal(self.programs.state)

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from ... import client
+from ... import runtime
 from ...cluster import cluster_state
 from ...cluster.observe import Nodes
-from .. import observe as restore_observe
+from .. import observe
 from . import users
 from .contract import Have
 
@@ -20,7 +20,7 @@ def read_cluster_state_before_restore(nodes: Nodes, me: str, state: str) -> Have
     return {
         "nodes": found["nodes"],
         "closed": any(users.is_write_blocked(nodes, endpoint) for endpoint in reachable),
-        "settings": client.read_running_settings(nodes.client(me)) if me in reachable else {},
+        "settings": runtime.read_running_settings(nodes.client(me)) if me in reachable else {},
         # read_journal is typed for the journal of a non-cluster restore, but reads both kinds.
-        "journal": restore_observe.read_journal(state),  # type: ignore[typeddict-item]
+        "journal": observe.read_journal(state),  # type: ignore[typeddict-item]
     }

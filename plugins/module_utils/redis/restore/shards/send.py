@@ -6,11 +6,11 @@ import time
 
 from ....host.errors import Failed
 from ....host.findings import Finding
-from ... import client as redis_server
-from ... import value
+from ... import runtime
 from ...cluster import cluster_state
 from ...cluster import slots as redis_slots
 from ...cluster.observe import Nodes
+from ...connection import Client, RedisError
 from ..server import scan_keys_in_batches
 from .users import USER
 
@@ -74,7 +74,7 @@ class Sender:
                 address, port = endpoint.rsplit(" ", 1)
                 to = [address, port, "", 0, MIGRATE_TIMEOUT_MS, "COPY", "REPLACE", *self._login]
                 source.execute_command("MIGRATE", *to, "KEYS", *batch)
-            except (redis_server.RedisError, ValueError) as error:
+            except (RedisError, ValueError) as error:
                 if time.monotonic() > until:
                     raise Failed(
                         Finding(
@@ -100,8 +100,8 @@ class Sender:
             if slot not in wanted or int(source.execute_command("MEMORY", "USAGE", key) or 0) > MAX_SAMPLE_BYTES:
                 continue
             client = self.nodes.client(self.list_slot_owners()[slot])
-            one, other = (value.hash_value(each.execute_command, key) for each in (source, client))
-            if one != other and one and value.hash_value(source.execute_command, key) == one:
+            one, other = (runtime.hash_value(each.execute_command, key) for each in (source, client))
+            if one != other and one and runtime.hash_value(source.execute_command, key) == one:
                 raise Failed(Finding("RESTORE_VALUE_MISMATCH", f"the value of {key} differs from the backup"))
 
     def copy_functions(self, source, policy="FLUSH") -> str:
@@ -111,12 +111,12 @@ class Sender:
         """
         try:
             dumped = source.execute_command("FUNCTION", "DUMP")
-        except redis_server.RedisError:
+        except RedisError:
             return ""
         try:
             for endpoint in dict.fromkeys(self.list_slot_owners()):
                 self.connect_as_restore_user(endpoint).execute_command("FUNCTION", "RESTORE", dumped, policy)
-        except redis_server.RedisError as error:
+        except RedisError as error:
             if "already exists" not in str(error):
                 raise
             return str(error)
@@ -129,7 +129,7 @@ class Sender:
     def connect_as_restore_user(self, endpoint):
         """Return a connection to a node as the temporary ACL user that may write during the restore."""
         address, port = endpoint.rsplit(" ", 1)
-        return redis_server.Client(address, int(port), username=USER, password=self._login[-1])
+        return Client(address, int(port), username=USER, password=self._login[-1])
 
     def count_keys(self) -> int:
         """Return the number of keys in the cluster."""

@@ -1,20 +1,20 @@
 """Check from one host whether a whole Redis deployment accepts writes and can fail over. Read-only."""
 
+from __future__ import annotations
+
 import contextlib
 import typing
 from concurrent.futures import ThreadPoolExecutor
 
-from ..host.codes import strip_error_code
-from ..host.endpoint import convert_to_connect_address
-from ..host.formatting import format_size
-from . import client as redis_server
-from . import modes, tls, topology, writes
-from .cluster import cluster_state, slots
-from .cluster import observe as cluster_observe
-from .connection import parse_pairs
-from .sentinel.observe import check_quorum
+from ...host.codes import strip_error_code
+from ...host.endpoint import convert_to_connect_address
+from ...host.formatting import format_size
+from .. import connection, health, modes, topology
+from ..cluster import cluster_state, observe, slots
+from ..connection import RedisError, WrongPassword, parse_pairs
+from ..sentinel.observe import check_quorum
 
-ERRORS = (redis_server.RedisError, redis_server.WrongPassword, OSError)
+ERRORS = (RedisError, WrongPassword, OSError)
 
 
 class Member(typing.NamedTuple):
@@ -63,7 +63,7 @@ def is_synchronizing(state) -> bool:
 
 def _query_instance(node, password, has_slots) -> Member:
     try:
-        client = redis_server.connect_remote(node["address"], node["port"], [password], topology.TIMEOUT)
+        client = connection.connect_remote(node["address"], node["port"], [password], topology.TIMEOUT)
         with contextlib.closing(client):
             info = client.info()
             state = topology.parse_node_state(info)
@@ -73,29 +73,28 @@ def _query_instance(node, password, has_slots) -> Member:
                 tuple(_find_reasons_writes_would_fail(node["host"], client, info)) if state["role"] == "primary" else ()
             )
             return Member(
-                node["host"],
-                state,
-                cluster_observe.query_cluster_state_from_node(client, info) if has_slots else None,
-                errors,
+                node["host"], state, observe.query_cluster_state_from_node(client, info) if has_slots else None, errors
             )
     except ERRORS as error:
         return Member(node["host"], {"answers": False, "why": str(error)})
 
 
 def _find_reasons_writes_would_fail(host, client, info):
-    settings = parse_pairs([word for name in writes.SETTINGS for word in client.execute_command("CONFIG", "GET", name)])
+    settings = parse_pairs(
+        [word for name in health.WRITE_SETTINGS for word in client.execute_command("CONFIG", "GET", name)]
+    )
     databases = [value for name, value in info.items() if name.startswith("db") and name[2:].isdigit()]
-    if writes.is_out_of_memory(info, *(sum(each[kind] for each in databases) for kind in ("keys", "expires"))):
+    if health.is_out_of_memory(info, *(sum(each[kind] for each in databases) for kind in ("keys", "expires"))):
         yield (
             f"[REDIS_OUT_OF_MEMORY] {host} rejects writes: it uses {format_size(info['used_memory'])}, maxmemory is "
             f"{format_size(info['maxmemory'])}, and {info['maxmemory_policy']} cannot evict a key. Raise maxmemory."
         )
-    if writes.are_writes_blocked_by_failed_snapshot(info, settings) or writes.are_writes_blocked_by_aof_error(info):
+    if health.are_writes_blocked_by_failed_snapshot(info, settings) or health.are_writes_blocked_by_aof_error(info):
         yield (
             f"[REDIS_DISK_ERROR] {host} rejects writes (MISCONF) because it cannot save its data. "
             "Check its log, and the free space and permissions of its data directory."
         )
-    if writes.has_too_few_replicas(info, settings):
+    if health.has_too_few_replicas(info, settings):
         yield (
             f"[REDIS_TOO_FEW_REPLICAS] {host} rejects writes: {info['min_slaves_good_slaves']} replicas are in sync, "
             f"and min-replicas-to-write is {settings['min-replicas-to-write']}. Start or reconnect the replicas."
@@ -109,7 +108,7 @@ def _query_sentinel(node, deployment, params):
     if not state["primary"]:
         return {**state, "quorum": state.get("why", f"does not monitor {name}")}
     try:
-        client = redis_server.connect_remote(node["address"], node["port"], passwords, topology.TIMEOUT, sentinel=True)
+        client = connection.connect_remote(node["address"], node["port"], passwords, topology.TIMEOUT, sentinel=True)
         with contextlib.closing(client):
             return {**state, "quorum": check_quorum(client, name)}
     except ERRORS as error:
@@ -136,7 +135,8 @@ def _check_sentinel_availability(deployment, members, states):
         return [f"[SENTINEL_NO_QUORUM] the Sentinels have no quorum, so failover is impossible ({reasons})"]
     nodes = {endpoint: member.state for endpoint, member in members.items()}
     decision = topology.determine_primary(
-        deployment, tls.use_inventory_endpoints_in_deployment_state({"nodes": nodes, "sentinels": quorate}, deployment)
+        deployment,
+        topology.use_inventory_endpoints_in_deployment_state({"nodes": nodes, "sentinels": quorate}, deployment),
     )
     if decision.primary and not all("s_down" in state["flags"] for state in quorate.values()):
         return []

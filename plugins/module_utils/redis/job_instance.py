@@ -5,11 +5,13 @@ it, a replica can only tell that a peer is up, not whether it is in sync. The pr
 so it elects itself unless the first replica by name is online. At least one instance is therefore always elected.
 """
 
+from __future__ import annotations
+
 import typing
 
 from ..host.endpoint import Endpoint
 from . import connection
-from .cluster import nodes as cluster_nodes
+from .cluster import nodes
 from .connection import redis
 
 TIMEOUT_SECONDS = 2
@@ -33,7 +35,7 @@ def query_shard_members(client):
     """
     if not int(client.info("cluster").get("cluster_enabled", 0)):
         return None
-    return cluster_nodes.parse_own_shard(client.execute_command("CLUSTER", "NODES").decode())
+    return nodes.parse_own_shard(client.execute_command("CLUSTER", "NODES").decode())
 
 
 def select_shard_nodes(nodes, shard):

@@ -1,19 +1,19 @@
 """Inspect a Redis server and a Sentinel that Cistern does not manage yet. Read-only. The results contain secrets."""
 
+from __future__ import annotations
+
 import contextlib
 import os
 
-from ..host import files, fs, systemd
-from ..host.errors import Refused
-from ..host.findings import Finding
-from . import client as redis_server
-from . import conf as redis_conf
-from . import flavors, include, modules, temporary_server, topology, users
-from .cluster.nodes import parse_cluster_nodes
-from .connection import parse_pairs
-from .instance import required_commands
-from .sentinel import conf as sentinel_conf
-from .sentinel.observe import list_replicas_or_sentinels
+from ...host import files, fs, systemd
+from ...host.errors import Refused
+from ...host.findings import Finding
+from .. import acl, configuration, connection, flavors, modules, runtime, temporary_server, topology
+from ..cluster.nodes import parse_cluster_nodes
+from ..connection import Link, WrongPassword, parse_pairs
+from ..instance import required_commands
+from ..sentinel import conf
+from ..sentinel.observe import list_replicas_or_sentinels
 
 
 def inspect_instance(unit, path, password):
@@ -35,23 +35,23 @@ def inspect_instance(unit, path, password):
         return None
     with _read_as_server():
         main = _read_text(path)
-        text = "\n".join(line for _path, _number, line in include.iter_lines_with_location(path, main))
-        acl_file = redis_conf.get_directive_value(text, "aclfile")
+        text = "\n".join(line for _path, _number, line in configuration.iter_lines_with_location(path, main))
+        acl_file = configuration.get_directive_value(text, "aclfile")
         # The first run keeps the users in redis.conf and in the ACL file, but not those in included files.
-        saved = users.parse_users(_read_text(acl_file) if acl_file else main)
+        saved = acl.parse_users(_read_text(acl_file) if acl_file else main)
         renamed = required_commands.find_renamed_commands(path, main)
-    passwords = [password, *_list_plaintext_passwords(saved.get(users.DEFAULT, []))]
-    link = redis_server.Link()
+    passwords = [password, *_list_plaintext_passwords(saved.get(acl.DEFAULT, []))]
+    link = Link()
     with required_commands.fail_on_renamed_commands(unit, renamed, link):
         link.client, password = _connect(unit, pid, path, text, passwords, sentinel=False)
-        settings = redis_server.read_running_settings(link.client, redis_conf.list_directive_names(text))
+        settings = runtime.read_running_settings(link.client, configuration.list_directive_names(text))
     client, info = link.client, link.client.info()
-    declared = [args for name, args, _line in redis_conf.parse_directives(text) if name == "loadmodule" and args]
+    declared = [args for name, args, _line in configuration.parse_directives(text) if name == "loadmodule" and args]
     # The service user can write the file, so the temporary server gets only packaged modules, without arguments.
     packaged = [path for path in modules.list_packaged() if path in [args[0] for args in declared]]
     module_lines = "".join(f"loadmodule {path}\n" for path in packaged)
     channels = f"acl-pubsub-default {settings['acl-pubsub-default']}\n" if "acl-pubsub-default" in settings else ""
-    on_disk, running = temporary_server.parse_settings(module_lines + channels, saved), users.read_users(client)
+    on_disk, running = temporary_server.parse_settings(module_lines + channels, saved), acl.read_users(client)
     defaults = temporary_server.parse_settings(module_lines, names=settings)
     if sorted(declared) != [[path] for path in packaged]:
         # The defaults of the other modules' directives are unknown, so all their values count as changed.
@@ -66,7 +66,7 @@ def inspect_instance(unit, path, password):
         "settings": settings,
         "defaults": defaults,
         "lines": {
-            directive: [args for name, args, _line in redis_conf.parse_directives(text) if name == directive]
+            directive: [args for name, args, _line in configuration.parse_directives(text) if name == directive]
             for directive in ("include", "loadmodule", "rename-command", "cluster-config-file")
         },
         "packaged_modules": modules.list_packaged(),
@@ -75,7 +75,7 @@ def inspect_instance(unit, path, password):
         "users": {
             name: {
                 "rules": rules,
-                "is_saved": on_disk.get(users.KEY + name) == running[name] or saved.get(name) == rules,
+                "is_saved": on_disk.get(acl.KEY + name) == running[name] or saved.get(name) == rules,
                 "passwords": _list_plaintext_passwords(saved.get(name, [])),
             }
             for _user, name, *rules in (line.split(" ") for line in client.execute_command("ACL", "LIST"))
@@ -104,10 +104,10 @@ def inspect_sentinel(unit, path, password):
     with _read_as_server():
         text = _read_text(path)
     client, password = _connect(unit, pid, path, text, [password], sentinel=True)
-    found, info = sentinel_conf.parse_config(text), client.info("server")
+    found, info = conf.parse_config(text), client.info("server")
     monitors = {
         each["name"]: {
-            **found["monitors"].get(each["name"], sentinel_conf.DEFAULTS),
+            **found["monitors"].get(each["name"], conf.DEFAULTS),
             **each,
             "peers": list(list_replicas_or_sentinels(client, "SENTINELS", each["name"])),
         }
@@ -139,13 +139,13 @@ def _read_pid(unit):
 def _read_as_server():
     """Access files with the permissions of the server's user, who can name any file in `include` and `aclfile`."""
     try:
-        with fs.as_user(redis_server.USER):
+        with fs.as_user(flavors.USER):
             yield
     except PermissionError as error:
         raise Refused(
             Finding(
                 "ADOPT_FILE_UNREADABLE",
-                f"the user {redis_server.USER} cannot read {error.filename}, so the server could not restart",
+                f"the user {flavors.USER} cannot read {error.filename}, so the server could not restart",
                 "Correct the configuration or the file's permissions, and rerun",
             )
         ) from error
@@ -159,7 +159,7 @@ def _list_foreign_paths(data="", log="", acl=""):
 
     def is_owned(path):
         with contextlib.suppress(OSError):
-            return fs.stat(path).st_uid == fs.get_owner(redis_server.USER)[0]
+            return fs.stat(path).st_uid == fs.get_owner(flavors.USER)[0]
         return False
 
     owners = ((data, [data]), (log, [os.path.dirname(log)]), (acl, [acl, acl and os.path.dirname(fs.realpath(acl))]))
@@ -176,8 +176,10 @@ def _list_plaintext_passwords(rules):
 
 def _connect(unit, pid, path, text, passwords, sentinel):
     """Return (client, accepted password) for the server that the configuration `text` describes."""
-    port = redis_conf.get_directive_value(text, "port", "26379" if sentinel else "6379")
-    uses_tls = [redis_conf.get_directive_value(text, name, "no").lower() for name in ("tls-replication", "tls-cluster")]
+    port = configuration.get_directive_value(text, "port", "26379" if sentinel else "6379")
+    uses_tls = [
+        configuration.get_directive_value(text, name, "no").lower() for name in ("tls-replication", "tls-cluster")
+    ]
     if port == "0" or "yes" in uses_tls:
         raise Refused(
             Finding(
@@ -186,12 +188,12 @@ def _connect(unit, pid, path, text, passwords, sentinel):
                 "manually; see docs/redis-tls.md",
             )
         )
-    addresses = redis_conf.get_directive_value(text, "bind", "127.0.0.1").split()
-    known = filter(None, [*passwords, redis_conf.get_directive_value(text, "requirepass")])
+    addresses = configuration.get_directive_value(text, "bind", "127.0.0.1").split()
+    known = filter(None, [*passwords, configuration.get_directive_value(text, "requirepass")])
     for password in [*dict.fromkeys(known), ""]:
         try:
-            client = redis_server.connect_to_server(addresses, [port], [password], 0, sentinel)
-        except redis_server.WrongPassword:
+            client = connection.connect_to_server(addresses, [port], [password], 0, sentinel)
+        except WrongPassword:
             continue
         info = client.info("server")
         if info["process_id"] != pid or fs.realpath(info["config_file"]) != fs.realpath(path):

@@ -1,23 +1,15 @@
 """Operations on a Redis server: find it, read its settings, change them at runtime, and save its data."""
 
-import functools
-import itertools
-import pwd
+from __future__ import annotations
+
+import collections
+import hashlib
 import re
-import subprocess
 import time
-import typing
 
-from ..host import fs
-from ..host.endpoint import convert_to_connect_address
 from ..host.findings import Finding
-from . import flavors, modules
-from .connection import ADMIN_USER, Client, RedisError, parse_pairs
-
-# Error prefixes that show a successful login to a server that is temporarily unable to serve requests.
-LOGGED_IN_ERRORS = ("MISCONF", "MASTERDOWN", "BUSY", "LOADING", "Redis is loading", "Valkey is loading")
-BINARY, SENTINEL = map(flavors.LOCAL.format_program_path, ("server", "sentinel"))
-USER = flavors.LOCAL.name
+from . import modes, modules
+from .connection import RedisError, parse_pairs
 
 # CONFIG GET patterns do not match this directive (HIDDEN_CONFIG in the server's src/config.c).
 _HIDDEN_DIRECTIVE = "cluster-ping-interval"
@@ -25,147 +17,14 @@ _HIDDEN_DIRECTIVE = "cluster-ping-interval"
 _NOT_SETTINGS = {"replicaof", "slaveof", "daemonize", "supervised", "cluster-config-file"}
 
 
-class Link:
-    """A shared reference to the local Redis connection, which is replaced after a restart and None while it is down."""
-
-    def __init__(self):
-        self.client: typing.Any = None
-
-
-class WrongPassword(Exception):
-    """A server responds but rejects all candidate passwords."""
-
-
-def is_redis_installed():
-    """Whether Redis is fully installed: both the redis-server binary and its OS user exist.
-
-    After an interrupted package installation, the binary can exist without the user.
-    """
-    return fs.exists(BINARY) and _has_os_user(USER)
-
-
-def read_installed_version():
-    """Return the version of the installed server, or "" if there is none."""
-    return read_version(BINARY) if is_redis_installed() else ""
-
-
-@functools.cache
-def read_version(binary):
-    """Return the version of a redis-server or redis-sentinel binary.
-
-    The result is cached, because the binary is not upgraded while the Ansible module runs.
-    """
-    output = subprocess.run([binary, "--version"], capture_output=True, text=True, check=True).stdout
-    match = re.search(r"v=(\S+)", output)
-    return match[1] if match else ""
-
-
 def parse_major_minor_version(version):
     """Return [major, minor] of a version, for comparisons."""
     return [int(part) for part in version.split(".")[:2]]
 
 
-def _has_os_user(user):
-    try:
-        pwd.getpwnam(user)
-    except KeyError:
-        return False
-    return True
-
-
-def connect_remote(host, port, passwords, seconds, sentinel=False):
-    """Return a client of a remote server or Sentinel, with a timeout of `seconds` for each command.
-
-    Raises WrongPassword if it rejects all passwords, and ConnectionError if it does not respond.
-    """
-    options = {"connect_seconds": seconds, "seconds": seconds}
-    client = _connect_to_first_available([(host, int(port))], _list_logins(passwords, sentinel), **options)
-    if client is None:
-        raise ConnectionError(f"no response from {host} port {port}")
-    return client
-
-
-def connect_to_server(addresses, ports, passwords, seconds=10, sentinel=False):
-    """Return a client for the first combination of address, port and password that works.
-
-    During a change, the configuration file, the inventory and the server may disagree, so all candidates are tried.
-    Attempts continue for `seconds`, because not every unit waits until its server is ready.
-
-    Raises WrongPassword if a server rejects all passwords, and ConnectionError if none responds.
-    """
-    endpoints = list(dict.fromkeys(itertools.product(map(convert_to_connect_address, addresses), map(int, ports))))
-    deadline = time.monotonic() + seconds
-    while True:
-        client = _connect_to_first_available(endpoints, _list_logins(passwords, sentinel))
-        if client:
-            return client
-        if time.monotonic() > deadline:
-            raise ConnectionError("no response from " + " or ".join(f"{host} port {port}" for host, port in endpoints))
-        time.sleep(0.1)
-
-
-def require_sentinel_admin(client):
-    """Return a Sentinel's client, or raise WrongPassword if its login can only discover servers."""
-    try:
-        client.execute_command("ACL", "WHOAMI")
-    except RedisError as error:
-        # Sentinel 6.0 lacks the command, and allows all others.
-        if str(error).startswith("NOPERM"):
-            raise WrongPassword(f"the Sentinel rejects the password of {ADMIN_USER}") from error
-    return client
-
-
-def _list_logins(passwords, sentinel):
-    """Return the (user, password) pairs to try. On a Sentinel, `default` ("") is last: it may have few permissions."""
-    pairs = itertools.product([ADMIN_USER, ""] if sentinel else [None], dict.fromkeys(passwords))
-    return [(user, password) for user, password in pairs if password or not user]
-
-
-def _connect_to_first_available(endpoints, logins, **options):
-    login_error = None
-    for host, port in endpoints:
-        for user, password in logins:
-            client = Client(host, port, user, password or None, **options)
-            try:
-                client.execute_command("PING")
-                return client
-            except RedisError as error:
-                if is_error_after_successful_login(error):
-                    return client
-                login_error = error
-            except OSError:
-                break
-    if login_error:
-        raise WrongPassword(str(login_error))
-    return None
-
-
-def is_error_after_successful_login(error):
-    """Whether a Redis error reply means that the password was accepted but the command could not run."""
-    return str(error).startswith(LOGGED_IN_ERRORS)
-
-
 def list_ports(settings):
     """Return the ports that are enabled in a server's settings, the plaintext port first."""
     return [int(settings[name]) for name in ("port", "tls-port") if settings.get(name, "0") != "0"]
-
-
-def find_addresses_without_authentication(addresses, port_numbers):
-    """Return the addresses at which a server accepts commands without a password on one of `port_numbers`."""
-    open_addresses = []
-    for address, port in itertools.product(dict.fromkeys(map(convert_to_connect_address, addresses)), port_numbers):
-        client = Client(address, port, connect_seconds=2, seconds=2)
-        try:
-            client.execute_command("PING")
-            open_addresses.append(address)
-        except RedisError as error:
-            if is_error_after_successful_login(error):
-                open_addresses.append(address)
-        except OSError:
-            continue
-        finally:
-            client.close()
-    return open_addresses
 
 
 def read_running_settings(client, names=()):
@@ -300,3 +159,121 @@ def _wait_for_background_save(client, busy, scheduled, status, seconds):
     raise TimeoutError(
         Finding("REDIS_SAVE_TIMEOUT", f"The server is still writing its data after {seconds} s ({busy})")
     )
+
+
+# -- List the clients of a server, excluding the servers and Sentinels of its deployment. Read-only.
+
+# The last command of a client that may be only logging in or checking health, such as a module on another host.
+TRANSIENT_COMMANDS = {*modes.MANAGEMENT_COMMANDS, *modes.REPLICATION_LINK_COMMANDS, "cluster", "hello", "select"}
+
+
+def list_addresses_by_user(client, port=None):
+    """Return {user: sorted client addresses}. With `port`, include only the clients that connected to that port."""
+    addresses_by_user, connections = collections.defaultdict(set), list_clients(client)
+    selected = connections if port is None else _filter_by_port(connections, int(port))
+    for entry in selected:
+        addresses_by_user[entry["user"]].add(_parse_endpoint(entry["addr"])[0])
+    return {user: sorted(addresses) for user, addresses in addresses_by_user.items()}
+
+
+def _filter_by_port(connections, port):
+    """Return the connections to a local port. Before Redis 6.2, which added `laddr`, this queries the kernel."""
+    if all("laddr" in entry for entry in connections):
+        return [entry for entry in connections if _parse_endpoint(entry["laddr"])[1] == port]
+    # Imported here because only old servers need it.
+    from ..host.claims import processes
+
+    peers = processes.list_connected_clients(port)
+    return [entry for entry in connections if _parse_endpoint(entry["addr"]) in peers]
+
+
+def _parse_endpoint(text):
+    """Return (address, port) of an endpoint in CLIENT LIST. The port of a Unix socket is 0."""
+    address, _colon, port = text.rpartition(":")
+    return address.strip("[]"), int(port)
+
+
+def list_client_addresses_of_user(client, user):
+    """Return the sorted addresses of the clients that are logged in as an ACL user, ignoring brief health checks.
+
+    A connection that looks like a health check is included only if it is still open one second later.
+    """
+    entries = _list_user_clients(client, user)
+    transient_ids = {entry["id"] for entry in entries if _may_be_health_check_client(entry)}
+    if transient_ids:
+        time.sleep(1)
+        later = [
+            entry
+            for entry in _list_user_clients(client, user)
+            if entry["id"] in transient_ids or not _may_be_health_check_client(entry)
+        ]
+        entries = [entry for entry in entries if not _may_be_health_check_client(entry)] + later
+    return sorted({_parse_endpoint(entry["addr"])[0] for entry in entries})
+
+
+def _list_user_clients(client, user):
+    return [entry for entry in list_clients(client) if entry["user"] == user]
+
+
+def _may_be_health_check_client(entry):
+    return entry["cmd"].partition("|")[0] in TRANSIENT_COMMANDS
+
+
+def list_clients(client):
+    """Return the entries of CLIENT LIST as dictionaries, without this connection, replication links and Sentinels.
+
+    Clients that have sent no command yet are also excluded: the server lists them as `default` until they log in.
+    """
+    own_id, entries = str(client.execute_command("CLIENT", "ID")), []
+    for line in client.execute_command("CLIENT", "LIST").splitlines():
+        entry = dict(word.partition("=")[::2] for word in line.split())
+        # The flag S marks a replica and M a primary. Sentinels name their connections.
+        is_link = {*"SM"} & {*entry["flags"]} or entry["name"].startswith("sentinel-")
+        if not is_link and entry["cmd"] != "NULL" and entry["id"] != own_id:
+            entries.append(entry)
+    return entries
+
+
+# -- Compare the value of a key between two servers.
+#
+# DUMP is unsuitable: hash table order depends on a per-process seed, and encoding and compression depend on settings.
+# Values are therefore read with the command for their type, and unordered types are sorted.
+#
+# This module is installed on hosts, so it imports nothing else from the collection.
+
+READ_COMMANDS = {
+    "string": ("GET",),
+    "list": ("LRANGE", "0", "-1"),
+    "set": ("SMEMBERS",),
+    "zset": ("ZRANGE", "0", "-1", "WITHSCORES"),
+    "hash": ("HGETALL",),
+    "stream": ("XRANGE", "-", "+"),
+}
+
+
+def hash_value(call, key):
+    """Return a hash of a key's value, or "" if the key is missing, has a module type, or changes its type meanwhile.
+
+    `call(*words)` runs a command on one server. Only hashes obtained with the same client library are comparable.
+    """
+    kind = call("TYPE", key)
+    kind = kind.decode() if isinstance(kind, bytes) else kind
+    if kind not in READ_COMMANDS:
+        return ""
+    command, *more = READ_COMMANDS[kind]
+    try:
+        value = call(command, key, *more)
+    except Exception as error:  # The exception class depends on the client library.
+        if "WRONGTYPE" not in str(error):
+            raise
+        return ""
+    if not value and value != b"" and value != "":
+        return ""
+    serialized = repr((kind, _sort_if_set(kind, value))).encode("utf-8", "surrogateescape")
+    return hashlib.sha256(serialized).hexdigest()[:32]
+
+
+def _sort_if_set(kind, value):
+    if kind == "hash":
+        return sorted(value.items() if isinstance(value, dict) else zip(value[::2], value[1::2]))
+    return sorted(value) if kind == "set" else value

@@ -3,7 +3,9 @@
 The conditions follow processCommand() in the server's src/server.c, so no test key has to be written.
 """
 
-SETTINGS = ("min-replicas-to-write", "save", "stop-writes-on-bgsave-error")
+from __future__ import annotations
+
+WRITE_SETTINGS = ("min-replicas-to-write", "save", "stop-writes-on-bgsave-error")
 # A full server falls slightly below its limit whenever a client buffer is released.
 HEADROOM_BYTES, HEADROOM_RATIO = 1 << 20, 0.01
 
