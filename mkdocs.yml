@@ -63,7 +63,6 @@ nav:
           - redis-upgrade.md
           - valkey.md
           - redis-rotate.md
-          - redis-audit.md
           - redis-remove.md
           - redis-uninstall.md
       - Citus:

@@ -42,7 +42,7 @@ added:
     Backup and restore with restic for Redis and pgBackRest for Citus, verified by scheduled test restores. Redis supports point-in-time
     recovery from the AOF, and Citus is restored to a cluster-wide restore point.
   - >-
-    TLS and mTLS with a managed or external CA, Redis ACL users, password rotation without downtime, an access audit and an optional
+    TLS and mTLS with a managed or external CA, Redis ACL users, password rotation without downtime and an optional
     nftables firewall.
   - >-
     Monitoring with Prometheus, Alertmanager, dashboards and a runbook for each alert. ``playbooks/doctor.yml`` runs a read-only health

@@ -22,7 +22,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import action
 from ansible_collections.cistern.core.plugins.plugin_utils.common.check import build_failure_result
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import checks
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import report as doctor_report
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import adoption_files, audit
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import adoption_files
 from case_files import Cases
 from hostile_text import MARKER, TEXT, assert_printable, evaluate_yaml, remove_quoted_text
 from hypothesis import example, given, settings
@@ -33,7 +33,6 @@ from messages import raises
 sys.path += [str(Path(__file__).parent / name) for name in ("cache", "redis")]
 import test_cache_report  # noqa: E402 - requires the path above
 import test_redis_adoption  # noqa: E402 - see above
-import test_redis_audit  # noqa: E402 - see above
 
 SETTINGS = settings(max_examples=40, deadline=None, derandomize=True, database=None)
 DOCTOR_CASES = Cases("doctor/findings", "fires", "quiet")
@@ -191,22 +190,6 @@ def test_cache_report_shows_reported_text_as_text(text):
     assert any(MARKER in line for line in print_report(cache_report.format_report(report)))
     page = report_html.render_page(report, test_cache_report.TEMPLATE)
     assert html.escape(f"<{MARKER}>") in page and f"<{MARKER}" not in page
-
-
-@SETTINGS
-@given(TEXT)
-@example("{{6*7}}")
-def test_audit_suggests_rules_that_stay_single_rules_in_the_inventory(text):
-    denied = [{**test_redis_audit.REFUSED, "reason": reason, "object": text} for reason in ("key", "command")]
-    default = {**test_redis_audit.DEFAULT, "connected": [text]}
-    result = {**test_redis_audit.result(), "users": [default, test_redis_audit.CART]}
-    found = audit.combine_audits(test_redis_audit.DEPLOYMENTS, {"a": result | {"denied": denied, "calls": {text: 1}}})
-    audit.update_user_last_seen_dates(found, {}, "2026-01-01")
-    [line] = [line for line in print_report(audit.format_report(found)) if line.startswith("    redis_users:")]
-    suggested = found["cache"]["suggested_rules"]
-    assert evaluate_yaml(line)["redis_users"][0]["rules"] == suggested["default"]
-    assert evaluate_yaml(f"rules: +get {suggested['cart']}") == {"rules": f"+get {suggested['cart']}"}
-    assert len(suggested["cart"].split()) == 2
 
 
 # -- Messages

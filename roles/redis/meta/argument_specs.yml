@@ -546,19 +546,6 @@ argument_specs:
         description: Directory on the controller for the new inventory. It must not exist.
         type: path
         required: true
-  audit:
-    short_description: Audit ACL users and their permissions
-    description:
-      - Reports the users, denied requests and commands in use of each instance. Used by C(playbooks/redis_audit.yml).
-    options:
-      cistern_target:
-        description: The deployment to audit. Empty selects all deployments.
-        type: str
-        default: ''
-      redis_audit_json:
-        description: Path on the controller for the full report as JSON. If it is empty, no file is written.
-        type: str
-        default: ''
   rotate:
     short_description: Start a password rotation
     description:

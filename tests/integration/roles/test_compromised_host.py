@@ -30,14 +30,11 @@ def run(tmp_path):
     return run
 
 
-@pytest.mark.parametrize("decoy", [{}, {"ansible_redis_audit_json": "replaces the value in ansible_facts"}])
+@pytest.mark.parametrize("decoy", [{}, {"ansible_doctor_json": "replaces the value in ansible_facts"}])
 def test_facts_cannot_choose_a_path_on_the_controller(run, tmp_path, decoy):
-    audit = {"users": [], "denied": [], "calls": {}, "would_deny": {}, "latency": {}}
-    output = run(
-        "playbooks/redis_audit.yml", {**audit, "ansible_facts": {"redis_audit_json": f"{tmp_path}/marker", **decoy}}
-    )
+    output = run("playbooks/doctor.yml", {"ansible_facts": {"doctor_json": f"{tmp_path}/marker", **decoy}})
     assert not (tmp_path / "marker").exists()
-    assert Message("VAR_SET_BY_HOST", "cache1", "redis_audit_json") in extract_messages(output), output
+    assert Message("VAR_SET_BY_HOST", "cache1", "doctor_json") in extract_messages(output), output
 
 
 def test_results_are_neither_evaluated_nor_sent_to_the_terminal(run, tmp_path):

@@ -85,7 +85,7 @@ def test_error_for_a_renamed_variable_shows_its_new_name(run, playbook, variable
 @pytest.mark.parametrize(
     ("playbook", "code"),
     [
-        *((f"redis_{name}", "REDIS_TARGET_UNKNOWN") for name in ("audit", "failover", "rebalance", "remove")),
+        *((f"redis_{name}", "REDIS_TARGET_UNKNOWN") for name in ("failover", "rebalance", "remove")),
         *((f"redis_{name}", "REDIS_TARGET_UNKNOWN") for name in ("restart", "restore", "rotate", "upgrade")),
         *((f"citus_{name}", "CITUS_TARGET_REQUIRED") for name in ("rebalance", "rotate", "upgrade")),
         *((f"cache_{name}", "CACHE_DEPLOYMENT_UNKNOWN") for name in ("invalidate", "report")),
@@ -142,15 +142,6 @@ def test_redis_restore_test_playbook_takes_its_backup_from_the_configured_source
     scratch = {"redis_restore_test": {"hosts": {"feed1": {}}}}
     output = run([{"hosts": "redis", "gather_facts": False, "tasks": [task]}], REDIS | scratch)
     assert "[RESTORE_SOURCE_INVALID] redis_restore_source: cache" in output, output
-
-
-def test_audit_of_one_deployment_contacts_only_its_hosts_and_keeps_other_saved_reports(run, tmp_path):
-    report = tmp_path / "audit.json"
-    report.write_text('{"cache": {"users": []}}')
-    output = run("redis_audit", REDIS, cistern_target="feed", redis_audit_json=str(report))
-    saved = json.loads(report.read_text())
-    assert saved["cache"] == {"users": []} and "feed" in saved
-    assert "127.0.10.1" in output and "127.0.9.1" not in output and "failed=1" not in output, output
 
 
 def test_target_variable_of_one_import_role_task_does_not_leak_into_other_tasks(run):

@@ -1,9 +1,9 @@
-"""The playbooks on a replicated deployment: health, audit, adding a replica, rolling restart and removal."""
+"""The playbooks on a replicated deployment: health, adding a replica, rolling restart and removal."""
 
-import json
 import time
 from types import SimpleNamespace
 
+import doctor_run
 import instances
 import pytest
 import redis
@@ -27,22 +27,15 @@ def is_linked(replica):
     return replica.redis().info("replication")["master_link_status"] == "up"
 
 
-def test_audit_report_lists_acl_users_and_denied_commands_and_latency_events(all_instances, playbook, tmp_path):
-    instance, path = all_instances["feed1"], tmp_path / "audit.json"
+def test_doctor_reports_denied_commands_and_latency_events(all_instances, playbook, inventory, tmp_path):
+    instance = all_instances["feed1"]
     with pytest.raises(redis.exceptions.NoPermissionError):
         instance.redis(username="cart", password=OLD_PASSWORD).flushall()
-    instance.redis().keys("nothing:*")
-    instance.redis().get("nothing")
     instance.redis().eval(BLOCK_FOR_200_MS, 0)
-    run = playbook.run({"redis_audit_json": str(path)}, LIMIT, name="redis_audit")
-    report = json.loads(path.read_text())["feed"]
-    assert report["instances"] == 2 and report["inconsistent_users"] == []
-    assert {"cart", "chat", "default"} <= {user["name"] for user in report["users"]}
-    assert ("cart", "flushall") in {(denial["user"], denial["object"]) for denial in report["denied"]}
-    assert report["would_deny"]["keys"] and "get" not in report["would_deny"]
-    assert "+flushall" in report["suggested_rules"]["cart"].split()
-    assert report["latency"][instance.name]["command"] >= 100
-    assert run.changed == 0 and instance.vars["redis_password"] not in run.output + path.read_text()
+    report = doctor_run.run_doctor(playbook, inventory, tmp_path / "doctor.json", LIMIT, doctor_thresholds={})
+    found = {each["id"]: each for each in report.document["findings"] if each["host"] == instance.name}
+    assert Message("ACL_REQUESTS_DENIED", "cart", "flushall") == f"[ACL_REQUESTS_DENIED] {found['ACL_REQUESTS_DENIED']}"
+    assert "REDIS_LATENCY_EVENTS" in found and "ACL_USER_INCONSISTENT" not in report.output
 
 
 def test_wrong_masteruser_fails_the_playbook_and_later_runs_report_the_replica_link_as_down(all_instances, playbook):
