@@ -6,13 +6,8 @@ from pathlib import Path
 
 import pytest
 import yaml
-from messages import (
-    CODE,
-    add_context_to_message,
-    add_default_error_code,
-)
 from generator.codes import find_code_sources
-from messages import Message, extract_messages
+from messages import CODE, Message, extract_messages
 
 ROOT = Path(__file__).resolve().parents[2]
 FAILURES = {"Refused", "LosesData", "Failed", "BackupFailed", "Wrong", "fail_json", "warn"}
@@ -60,12 +55,6 @@ def test_negative_assertions_in_tests_refer_only_to_existing_message_codes():
     pattern = re.compile(r'Message\("(\w+)".*\) not in |"([A-Z]+_[A-Z_]+)" not in (?:messages\.)?codes')
     used = {"".join(match) for path in ROOT.glob("tests/**/*.py") for match in pattern.findall(path.read_text())}
     assert used - set(find_code_sources()) == set()
-
-
-def test_adding_context_to_a_message_keeps_its_error_code_at_the_start():
-    assert add_context_to_message("cache1", "[VAR_MISSING] text") == "[VAR_MISSING] cache1: text"
-    assert add_default_error_code("[HOST_ERROR]", OSError("text")) == "[HOST_ERROR] text"
-    assert add_default_error_code("[HOST_ERROR]", OSError("[VAR_MISSING] text")) == "[VAR_MISSING] text"
 
 
 @pytest.mark.parametrize(

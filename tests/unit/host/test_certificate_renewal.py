@@ -5,6 +5,7 @@ import ipaddress
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate as host_certificate
+from ansible_collections.cistern.core.plugins.module_utils.host.certificate import CertificateState
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
@@ -80,12 +81,16 @@ def node(tmp_path):
     return create
 
 
+def observe(tls):
+    return host_certificate.observe_certificate(host_certificate.Certificate(**tls))
+
+
 def renewal_reason(tls):
-    return host_certificate.check_certificate_and_ca_bundle(tls)["why"]
+    return observe(tls).renewal
 
 
 def test_valid_certificate_needs_no_renewal(node):
-    assert host_certificate.check_certificate_and_ca_bundle(node()) == {"trusts": True, "why": ""}
+    assert observe(node()) == CertificateState(is_bundle_current=True)
 
 
 @pytest.mark.parametrize("missing", ["certificate", "key"])
@@ -96,7 +101,7 @@ def test_renews_missing_certificate_or_key(node, tmp_path, missing):
 
 
 @pytest.mark.parametrize(
-    ("days", "reason"), [(31, ""), (29, Message("TLS_CERT_EXPIRING", 30)), (-1, Message("TLS_CERT_EXPIRED"))]
+    ("days", "reason"), [(31, None), (29, Message("TLS_CERT_EXPIRING", 30)), (-1, Message("TLS_CERT_EXPIRED"))]
 )
 def test_renews_expiring_or_expired_certificate(node, days, reason):
     assert renewal_reason(node(days=days)) == reason
@@ -116,10 +121,7 @@ def test_renews_a_certificate_signed_by_the_previous_ca_during_a_ca_rotation(nod
     tls = node(issuer=OTHER_CA)
     tls["ca_content"] = CA[1] + OTHER_CA[1]
     (tmp_path / "ca.crt").write_text(tls["ca_content"], encoding="utf-8")
-    assert host_certificate.check_certificate_and_ca_bundle(tls) == {
-        "trusts": True,
-        "why": Message("TLS_CERT_OTHER_CA"),
-    }
+    assert observe(tls) == CertificateState(True, Message("TLS_CERT_OTHER_CA"))
 
 
 def test_ca_with_the_same_name_but_another_key_is_untrusted(node):
@@ -135,7 +137,9 @@ def test_certificate_signed_by_an_intermediate_ca_needs_no_renewal(node):
     key, root = ec.generate_private_key(ec.SECP256R1()), authority("root")
     constraints = [x509.BasicConstraints(ca=True, path_length=0)]
     intermediate = pem(certificate("between", key.public_key(), root[0], 3650, constraints))
-    assert renewal_reason({**node(issuer=((x509_name("between"), key), intermediate)), "authority": intermediate}) == ""
+    assert (
+        renewal_reason({**node(issuer=((x509_name("between"), key), intermediate)), "authority": intermediate}) is None
+    )
 
 
 @pytest.mark.parametrize("name", NAMES)
@@ -151,7 +155,7 @@ def test_required_certificate_name_must_fully_match_a_subject_alternative_name(n
 
 @pytest.mark.parametrize("name", ["DB.example.org", "2001:db8:0::1"])
 def test_certificate_names_ignore_case_and_ipv6_notation(node, name):
-    assert renewal_reason({**node(), "names": [name]}) == ""
+    assert renewal_reason({**node(), "names": [name]}) is None
 
 
 @pytest.mark.parametrize("text", ["", "garbage"])
@@ -173,4 +177,4 @@ def test_detects_outdated_trusted_ca_file(node, tmp_path, on_disk):
     (tmp_path / "ca.crt").unlink()
     if on_disk is not None:
         (tmp_path / "ca.crt").write_text(on_disk, encoding="utf-8")
-    assert host_certificate.check_certificate_and_ca_bundle(tls) == {"trusts": False, "why": ""}
+    assert observe(tls) == CertificateState(is_bundle_current=False)

@@ -4,24 +4,20 @@ import grp
 import os
 import pwd
 import stat
+from dataclasses import replace
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host import files, files, fs
+from ansible_collections.cistern.core.plugins.module_utils.host import files, fs
 
 
 @pytest.fixture
 def want(tmp_path):
-    return {
-        "path": str(tmp_path / "directory" / "file"),
-        "content": "text ✓\n",
-        "owner": pwd.getpwuid(os.getuid()).pw_name,
-        "group": grp.getgrgid(os.getgid()).gr_name,
-        "mode": "0640",
-    }
+    owner, group = pwd.getpwuid(os.getuid()).pw_name, grp.getgrgid(os.getgid()).gr_name
+    return files.File(str(tmp_path / "directory" / "file"), owner, group, "0640", "text ✓\n")
 
 
 def observe_file(want):
-    return files.read_file_states([want["path"]])[want["path"]]
+    return files.read_file_state(want.path)
 
 
 @pytest.mark.parametrize(
@@ -40,13 +36,13 @@ def observe_file(want):
     ],
 )
 def test_comparing_files_by_checksum_gives_the_same_result_as_by_content(want, change, differs):
-    missing = {**want, **change}
+    missing = replace(want, **change)
     assert files.differs_from_fingerprint(missing, None) == (not change.get("absent", False))
     files.write_managed_file(want)
     have = files.compute_fingerprint(observe_file(want))
-    assert "text" not in have and "✓" not in str(have)
-    assert files.differs_from_fingerprint({**want, **change}, have) == differs
-    assert bool(files.list_differences({**want, **change}, observe_file(want))) == differs
+    assert "✓" not in str(have)
+    assert files.differs_from_fingerprint(replace(want, **change), have) == differs
+    assert bool(files.list_differences(replace(want, **change), observe_file(want))) == differs
 
 
 def test_written_file_matches_its_desired_state(want):
@@ -61,30 +57,30 @@ def test_written_file_matches_its_desired_state(want):
 )
 def test_file_comparison_names_the_differing_attribute(want, change, attributes):
     files.write_managed_file(want)
-    assert files.list_differences({**want, **change}, observe_file(want)) == attributes
+    assert files.list_differences(replace(want, **change), observe_file(want)) == attributes
 
 
 def test_managed_path_without_content_is_created_as_a_directory(want):
-    directory = {**want, "content": None, "mode": "0750"}
+    directory = replace(want, content=None, mode="0750")
     files.write_managed_file(directory)
-    assert os.path.isdir(directory["path"]) and files.list_differences(directory, observe_file(directory)) == []
+    assert os.path.isdir(directory.path) and files.list_differences(directory, observe_file(directory)) == []
 
 
 def test_failed_write_keeps_the_old_file_and_leaves_no_temporary_file(want, monkeypatch):
     files.write_managed_file(want)
     monkeypatch.setattr(os, "rename", lambda *_names, **_directories: (_ for _ in ()).throw(OSError("disk")))
     with pytest.raises(OSError, match="disk"):
-        files.write_managed_file({**want, "content": "new"})
-    assert observe_file(want)["text"] == "text ✓\n"
-    assert os.listdir(os.path.dirname(want["path"])) == ["file"]
+        files.write_managed_file(replace(want, content="new"))
+    assert observe_file(want).text == "text ✓\n"
+    assert os.listdir(os.path.dirname(want.path)) == ["file"]
 
 
 def test_file_diff_masks_secrets(want):
     files.write_managed_file(want)
     shown = files.build_file_diff(
-        {**want, "content": "secret"}, observe_file(want), show=lambda text: text.replace("secret", "(hidden)")
+        replace(want, content="secret"), observe_file(want), show=lambda text: text.replace("secret", "(hidden)")
     )
-    assert shown["after"] == "(hidden)" and shown["before"] == "text ✓\n"
+    assert shown.after == "(hidden)" and shown.before == "text ✓\n"
 
 
 def test_created_parent_directories_are_traversable_under_any_umask(tmp_path):
@@ -131,8 +127,8 @@ def test_temporary_file_of_an_atomic_write_is_hidden_and_lacks_the_extension_of_
 
 def test_diff_shows_that_cisterns_own_code_changes_without_printing_it():
     owner = {"owner": "root", "group": "root", "mode": "0644"}
-    want = {**owner, "path": "/usr/local/lib/cistern_start_guard/client.py", "content": "import new\n" * 100}
-    shown = files.build_file_diff(want, {**owner, "text": "import old\n" * 100})
-    assert shown["before"] != shown["after"] and "import" not in shown["before"] + shown["after"]
-    assert files.build_file_diff(want, None)["before"] == ""
-    assert files.build_file_diff({**want, "path": "/etc/redis/notify.py"}, None)["after"] == want["content"]
+    want = files.File("/usr/local/lib/cistern_start_guard/client.py", **owner, content="import new\n" * 100)
+    shown = files.build_file_diff(want, files.FileState("file", "import old\n" * 100, **owner))
+    assert shown.before != shown.after and "import" not in shown.before + shown.after
+    assert files.build_file_diff(want, None).before == ""
+    assert files.build_file_diff(replace(want, path="/etc/redis/notify.py"), None).after == want.content

@@ -1,5 +1,6 @@
 """Observing a machine: sockets, processes, directories, addresses, DNS names, PostgreSQL clusters and unit files."""
 
+import dataclasses
 import os
 import socket
 import subprocess
@@ -7,9 +8,17 @@ import sys
 import threading
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host import network
-from ansible_collections.cistern.core.plugins.module_utils.host.claims import conflicts, postgresql, processes, units
-from ansible_collections.cistern.core.plugins.module_utils.host.claims import observe as claims
+from ansible_collections.cistern.core.plugins.module_utils.host import endpoint, network
+from ansible_collections.cistern.core.plugins.module_utils.host.claims import observe, processes, units
+from ansible_collections.cistern.core.plugins.module_utils.host.claims.spec import (
+    BindClaim,
+    Claims,
+    DirectoryClaim,
+    PortClaim,
+    UnitClaim,
+)
+from ansible_collections.cistern.core.plugins.module_utils.host.claims.units import Assignment, EnabledServer, Overrides
+from ansible_collections.cistern.core.plugins.module_utils.host.network import Resolution
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology
 
 LISTENER = (
@@ -29,11 +38,11 @@ def server(tmp_path):
 def test_listening_port_is_reported_with_its_process(server, tmp_path):
     process, port = server
     [found] = processes.list_listening_sockets([port])
-    assert (found["port"], found["address"]) == (port, "127.0.0.1")
-    assert found["process"]["pid"] == process.pid
-    assert found["process"]["program"] == os.path.realpath(sys.executable)
-    assert found["process"]["directory"] == str(tmp_path)
-    assert found["process"]["name"] == sys.executable
+    assert (found.port, found.address) == (port, "127.0.0.1")
+    assert found.process.pid == process.pid
+    assert found.process.program == os.path.realpath(sys.executable)
+    assert found.process.directory == str(tmp_path)
+    assert found.process.name == sys.executable
     assert "create_server" not in str(found), "command-line arguments may contain secrets"
 
 
@@ -58,7 +67,7 @@ def test_owner_of_a_listening_socket_is_reported_even_if_its_process_cannot_be_i
 
     monkeypatch.setattr(processes, "_find_open_sockets", refused)
     [found] = processes.list_listening_sockets([server[1]])
-    assert found["process"] is None and found["user"]
+    assert found.process is None and found.user
 
 
 def test_process_on_a_port_is_found_even_if_root_is_denied_access_to_its_proc_entry(server, monkeypatch):
@@ -73,7 +82,7 @@ def test_process_on_a_port_is_found_even_if_root_is_denied_access_to_its_proc_en
 
     monkeypatch.setattr(processes, "_find_open_sockets", refused)
     [found] = processes.list_listening_sockets([server[1]])
-    assert found["process"]["pid"] == server[0].pid
+    assert found.process.pid == server[0].pid
 
 
 def test_finds_running_servers_by_their_working_directory(server, tmp_path):
@@ -82,7 +91,7 @@ def test_finds_running_servers_by_their_working_directory(server, tmp_path):
     link = tmp_path.parent / "link"
     link.symlink_to(tmp_path)
     [found] = processes.find_by_working_directory([f"{link}/"], (name,))
-    assert found["pid"] == server[0].pid
+    assert found.pid == server[0].pid
     assert processes.find_by_working_directory([str(tmp_path)], ("other",)) == []
     assert processes.find_by_working_directory([], (name,)) == []
 
@@ -143,9 +152,9 @@ def test_resolves_names_concurrently_with_a_timeout(monkeypatch, tmp_path):
     assert finished == []
     released.set()
     assert found == {
-        "a.example.net": {"addresses": ["fd00::1", "10.0.0.1"], "why": "", "in_hosts": True},
-        "slow.example.net": {"addresses": [], "why": network.TIMED_OUT, "in_hosts": False},
-        "none.example.net": {"addresses": [], "why": "Name or service not known", "in_hosts": False},
+        "a.example.net": Resolution(["fd00::1", "10.0.0.1"], "", True),
+        "slow.example.net": Resolution([], network.TIMED_OUT, False),
+        "none.example.net": Resolution([], "Name or service not known", False),
     }
 
 
@@ -157,15 +166,10 @@ def test_endpoint_comparison_ignores_case_and_a_trailing_dot_in_the_host_name():
 
 def test_bind_name_that_resolves_to_no_local_address_is_unusable(monkeypatch):
     dns = {"here.net": ["203.0.113.9", "127.0.0.1"], "nat.net": ["203.0.113.9"], "gone.net": [], "slow.net": []}
-    answers = {
-        name: {"addresses": each, "why": network.TIMED_OUT if name == "slow.net" else ""} for name, each in dns.items()
-    }
+    answers = {name: Resolution(each, network.TIMED_OUT if name == "slow.net" else "") for name, each in dns.items()}
     monkeypatch.setattr(network, "resolve_host_names", lambda _names: answers)
-    binds = [{"addresses": [*dns, "127.0.0.1"]}]
-    found = claims.inspect_required_host_resources(
-        {"ours": [], "ports": [], "directories": [], "units": [], "binds": binds, "clusters": None, "names": []}
-    )
-    assert found["unusable"] == ["nat.net", "gone.net"]
+    found = observe.observe_usage(Claims("a", binds=[BindClaim("bind", "bind", [*dns, "127.0.0.1"])]))
+    assert found.unbindable_addresses == ["nat.net", "gone.net"]
 
 
 def test_finds_postgresql_clusters_by_reading_their_configuration_files(tmp_path):
@@ -176,27 +180,27 @@ def test_finds_postgresql_clusters_by_reading_their_configuration_files(tmp_path
         encoding="utf-8",
     )
     pattern = f"{tmp_path}/*/*/postgresql.conf"
-    cluster = {"name": "15/main", "port": 5432, "directory": "/srv/data", "start": "auto"}
-    assert postgresql.list_postgres_clusters(pattern) == [cluster]
+    cluster = observe.PostgresCluster("15/main", 5432, "/srv/data", "auto")
+    assert observe.list_postgres_clusters(pattern) == [cluster]
     (directory / "conf.d/own.conf").write_text("port 5433\n", encoding="utf-8")
     (directory / "start.conf").write_text("# automatic\nmanual\n", encoding="utf-8")
-    assert postgresql.list_postgres_clusters(pattern) == [{**cluster, "port": 5433, "start": "manual"}]
+    assert observe.list_postgres_clusters(pattern) == [dataclasses.replace(cluster, port=5433, start="manual")]
 
 
 def test_detects_unmanaged_unit_file_that_replaces_the_packaged_one(tmp_path):
-    assert claims.find_custom_unit_file("redis-server@a.service", [str(tmp_path)]) is None
+    assert units.find_custom_unit_overrides("redis-server@a.service", [str(tmp_path)]).unit_file is None
     file = tmp_path / "redis-server@.service"
     file.write_text("[Service]\nExecStartPre=/bin/true\nExecStart=-/opt/redis-server /x\n", encoding="utf-8")
-    found = claims.find_custom_unit_file("redis-server@a.service", [str(tmp_path)])
-    assert found == {"path": str(file), "program": "/opt/redis-server"}
+    found = units.find_custom_unit_overrides("redis-server@a.service", [str(tmp_path)]).unit_file
+    assert found == Assignment(str(file), "/opt/redis-server")
     # A unit file written by the collection.
     file.write_text("# Written by Cistern\n" + file.read_text(encoding="utf-8"), encoding="utf-8")
-    assert claims.find_custom_unit_file("redis-server@a.service", [str(tmp_path)]) is None
-    assert units.find_custom_unit_overrides("redis-server@a.service", [str(tmp_path)]) == {}
+    assert units.find_custom_unit_overrides("redis-server@a.service", [str(tmp_path)]).unit_file is None
+    assert units.find_custom_unit_overrides("redis-server@a.service", [str(tmp_path)]) == Overrides()
     file.unlink()
     # An enabled unit links to the packaged file, and a masked unit links to /dev/null.
     file.symlink_to("/dev/null")
-    assert claims.find_custom_unit_file("redis-server@a.service", [str(tmp_path)]) is None
+    assert units.find_custom_unit_overrides("redis-server@a.service", [str(tmp_path)]).unit_file is None
 
 
 def test_systemd_unit_overrides_are_read_in_systemd_order_of_precedence(tmp_path):
@@ -209,23 +213,23 @@ def test_systemd_unit_overrides_are_read_in_systemd_order_of_precedence(tmp_path
         return str(path)
 
     unit = "redis-server@a.service"
-    assert units.find_custom_unit_overrides(unit, directories) == {}
+    assert units.find_custom_unit_overrides(unit, directories) == Overrides()
     write(f"etc/{unit}.d/limits.conf", "LimitNOFILE=5", "Restart=no", "# ExecStart=/x", "Environment=User=x")
-    assert units.find_custom_unit_overrides(unit, directories) == {}
+    assert units.find_custom_unit_overrides(unit, directories) == Overrides()
     second = write("etc/redis-server@.service.d/second.conf", "ExecStart=/y \\", "  --z 1")
-    package = {"path": "", "value": ""}
-    found = units.find_custom_unit_overrides(unit, directories)["ExecStart"]
-    assert found == [package, {"path": second, "value": "/y    --z 1"}]
+    package = Assignment()
+    found = units.find_custom_unit_overrides(unit, directories).exec_start
+    assert found == [package, Assignment(second, "/y    --z 1")]
     # An empty assignment in a later drop-in resets the list.
     other = write(f"run/{unit}.d/zz.conf", "ExecStart=", "ExecStart=/z", "[Unit]", "User=nobody")
     write("etc/redis-.service.d/user.conf", "User=bob", "User=eve")
     found = units.find_custom_unit_overrides(unit, directories)
-    assert found["ExecStart"] == [{"path": other, "value": "/z"}]
-    assert [each["value"] for each in found["User"]] == ["eve"]
+    assert found.exec_start == [Assignment(other, "/z")]
+    assert [each.value for each in found.user] == ["eve"]
     # A drop-in with the same name in /etc hides the one in /run.
     write(f"etc/{unit}.d/zz.conf", "User=")
     (tmp_path / "etc/redis-server@.service.d/second.conf").unlink()
-    assert units.find_custom_unit_overrides(unit, directories) == {}
+    assert units.find_custom_unit_overrides(unit, directories) == Overrides()
 
 
 def test_custom_systemd_drop_in_is_reported_only_if_it_overrides_the_drop_in_of_the_role(tmp_path):
@@ -233,17 +237,17 @@ def test_custom_systemd_drop_in_is_reported_only_if_it_overrides_the_drop_in_of_
     directory.mkdir()
     for name in ("a.conf", "cistern.conf"):
         (directory / name).write_text(f"[Service]\nExecStart=\nExecStart=/{name}\n", encoding="utf-8")
-    assert units.find_custom_unit_overrides("prometheus.service", [str(tmp_path)]) == {}
+    assert units.find_custom_unit_overrides("prometheus.service", [str(tmp_path)]) == Overrides()
     (directory / "override.conf").write_text("[Service]\nExecStart=\nExecStart=/o\n", encoding="utf-8")
-    [found] = units.find_custom_unit_overrides("prometheus.service", [str(tmp_path)])["ExecStart"]
-    assert found == {"path": f"{directory}/override.conf", "value": "/o"}
+    [found] = units.find_custom_unit_overrides("prometheus.service", [str(tmp_path)]).exec_start
+    assert found == Assignment(f"{directory}/override.conf", "/o")
 
 
 def test_custom_systemd_unit_file_is_reported_as_an_execstart_override(tmp_path):
     path = tmp_path / "redis-server.service"
     path.write_text("[Service]\nExecStart=/usr/bin/redis-server /etc/redis/redis.conf --hz 9\n", encoding="utf-8")
-    [found] = units.find_custom_unit_overrides("redis-server.service", [str(tmp_path)])["ExecStart"]
-    assert found["path"] == str(path)
+    [found] = units.find_custom_unit_overrides("redis-server.service", [str(tmp_path)]).exec_start
+    assert found.path == str(path)
 
 
 @pytest.mark.parametrize(
@@ -266,24 +270,18 @@ def test_custom_systemd_unit_file_is_reported_as_an_execstart_override(tmp_path)
     ],
 )
 def test_detects_overlapping_bind_addresses(wanted, listening, overlaps):
-    assert conflicts.has_address_overlap(wanted, listening) is overlaps
-
-
-def test_host_inspection_returns_nothing_if_no_ports_or_paths_are_requested():
-    assert claims.inspect_required_host_resources({}) == {} and claims.inspect_required_host_resources(None) == {}
+    assert endpoint.has_address_overlap(wanted, listening) is overlaps
 
 
 def test_full_host_inspection_finds_the_process_listening_on_a_requested_port(server):
-    required = {
-        "ours": [],
-        "ports": [{"port": server[1]}],
-        "directories": [{"path": "/var/lib/redis"}],
-        "units": [{"unit": "redis-server.service"}],
-        "binds": [{"addresses": ["127.0.0.1"]}],
-        "clusters": [],
-        "names": [],
-    }
-    assert claims.inspect_required_host_resources(required)["listeners"]
+    required = Claims(
+        "a",
+        ports=[PortClaim("port", "port", server[1], ["127.0.0.1"])],
+        directories=[DirectoryClaim("dir", "dir", "/var/lib/redis")],
+        units=[UnitClaim("unit", "redis-server.service", "/usr/bin/redis-server")],
+        binds=[BindClaim("bind", "bind", ["127.0.0.1"])],
+    )
+    assert observe.observe_usage(required).listeners
 
 
 def test_host_inspection_ignores_a_process_that_exits_while_being_inspected(monkeypatch):
@@ -301,7 +299,7 @@ def test_host_inspection_finds_the_port_and_directory_of_servers_enabled_at_boot
     conf.write_text('# port 1\nport 6390\nbind 127.0.0.1 -::1\ndir "/srv/redis"\n', encoding="utf-8")
     (tmp_path / "odd.conf").write_text("port ${PORT}\n", encoding="utf-8")
     (tmp_path / "sentinel.conf").write_text("dir /srv/redis/\n", encoding="utf-8")
-    units = {
+    lines = {
         "redis.service": f"ExecStart=/usr/local/bin/redis-server {conf} --port 6391",
         "redis-server@6379.service": f"ExecStart=/usr/bin/redis-server {tmp_path}/%i.conf",
         "gone.service": "ExecStart=/usr/bin/redis-server /nowhere/redis.conf",
@@ -311,23 +309,18 @@ def test_host_inspection_finds_the_port_and_directory_of_servers_enabled_at_boot
         "redis-sentinel.service": f"ExecStart=/usr/bin/redis-sentinel {tmp_path}/sentinel.conf",
         "ssh.service": "ExecStart=/usr/sbin/sshd -D",
     }
-    for name, line in units.items():
+    for name, line in lines.items():
         (wants / name).write_text(f"[Service]\n{line}\n", encoding="utf-8")
     (tmp_path / "data").symlink_to("/srv/redis")
     claimed = [f"{tmp_path}/data"]
     servers = units.list_unmanaged_redis_units_enabled_at_boot(
         ["ours.service"], claimed, f"{tmp_path}/*.wants/*.service"
     )
-    found = {each["unit"]: each for each in servers}
+    found = {each.unit: each for each in servers}
     assert sorted(found) == ["redis-sentinel.service", "redis-server@6379.service", "redis.service"]
     # Sentinel shares the server's working directory, but stores no data there.
-    assert (found["redis-sentinel.service"]["port"], found["redis-sentinel.service"]["directory"]) == (26379, "")
-    assert found["redis.service"] == {
-        "unit": "redis.service",
-        "program": "/usr/local/bin/redis-server",
-        "conf": str(conf),
-        "port": 6391,
-        "addresses": ["127.0.0.1", "::1"],
-        "directory": claimed[0],
-    }
-    assert found["redis-server@6379.service"]["port"] == 6390
+    assert (found["redis-sentinel.service"].port, found["redis-sentinel.service"].directory) == (26379, "")
+    assert found["redis.service"] == EnabledServer(
+        "redis.service", "/usr/local/bin/redis-server", str(conf), 6391, ["127.0.0.1", "::1"], claimed[0]
+    )
+    assert found["redis-server@6379.service"].port == 6390

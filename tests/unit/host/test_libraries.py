@@ -22,7 +22,7 @@ def test_reports_library_missing_from_a_custom_python(custom_python):
         "python3-nobody",
         ["/opt/py/bin/python", "/usr/bin/python3"],
     )
-    assert "json" not in text
+    assert "json" not in str(text)
 
 
 def test_accepts_custom_python_that_has_the_library(custom_python):
@@ -42,7 +42,7 @@ def test_accepts_system_python_that_will_get_the_library_from_apt(monkeypatch, t
 
 
 def test_apt_packages_for_missing_libraries_are_used_only_with_the_system_python(monkeypatch):
-    packages = {"json": "python3-json", "no_such_library": "python3-missing"}
+    names = {"json": "python3-json", "no_such_library": "python3-missing"}
     for is_system, expected in ((True, ["python3-missing"]), (False, [])):
         monkeypatch.setattr(packages, "_is_system_python", lambda answer=is_system: answer)
-        assert packages.find_missing_library_packages(packages) == expected
+        assert packages.find_missing_library_packages(names) == expected

@@ -2,10 +2,12 @@
 
 import ast
 import json
+import os
 import re
 import runpy
 import shlex
 import syslog
+from dataclasses import dataclass
 from pathlib import Path
 from urllib.parse import quote, quote_plus
 
@@ -14,6 +16,8 @@ import yaml
 from ansible.module_utils import basic
 from ansible.module_utils.testing import patch_module_args
 from ansible_collections.cistern.core.plugins.module_utils.host import module as base
+from ansible_collections.cistern.core.plugins.module_utils.host import records
+from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import conf_syntax
 from messages import Message
 
@@ -21,11 +25,20 @@ PLUGINS = Path(__file__).parents[3] / "plugins"
 # The other files only document an action.
 MODULES = sorted(path for path in PLUGINS.glob("modules/*.py") if "__main__" in path.read_text(encoding="utf-8"))
 SECRET = "Secret7 'a' \"b\" \\n$HOME%41#für€\t\\7terceS"
-SPEC = {
-    "file": {"type": "dict", "options": {"content": {"no_log": True}}},
-    "unmarked": {"type": "dict"},
-    "port": {"type": "int"},
-}
+
+
+@dataclass(frozen=True)
+class SecretFile:
+    content: records.Secret
+
+
+@dataclass(frozen=True)
+class Options:
+    file: SecretFile
+    unmarked: dict[str, str] | None = None
+    port: int | None = None
+
+
 SPELLINGS = {
     "plain": str,
     "repr": repr,
@@ -69,9 +82,12 @@ def has_secret(found):
 
 
 def test_arguments_are_neither_logged_nor_returned(run, logged):
-    result = run(lambda: base.AnsibleModule(SPEC).exit_json(changed=True), unmarked={"key": "another Secret7"})
+    result = run(lambda: base.AnsibleModule(Options).exit_json(changed=True), unmarked={"key": "another Secret7"})
     assert result["changed"] and not has_secret(result) and logged == []
-    run(lambda: basic.AnsibleModule(SPEC).exit_json(), unmarked={"key": "another Secret7"})
+    run(
+        lambda: basic.AnsibleModule(records.build_argument_spec(Options)).exit_json(),
+        unmarked={"key": "another Secret7"},
+    )
     assert has_secret(logged)
 
 
@@ -79,12 +95,23 @@ def test_arguments_are_neither_logged_nor_returned(run, logged):
 @pytest.mark.parametrize("finish", ["exit_json", "fail_json"])
 def test_result_hides_escaped_secrets(run, finish, spelling):
     text = f"before {SPELLINGS[spelling](SECRET)} after"
-    result = run(lambda: getattr(base.AnsibleModule(SPEC), finish)(msg=text, steps=[text]))
+    result = run(lambda: getattr(base.AnsibleModule(Options), finish)(msg=text, steps=[text]))
     assert not has_secret(result) and result["msg"].startswith("before") and result["steps"][0].endswith("after")
 
 
+def test_result_hides_a_secret_inside_a_record(run):
+    result = run(lambda: base.AnsibleModule(Options).exit_json(health=[Finding("TEST_FAILED", SECRET)]))
+    assert result["health"] == [Message("TEST_FAILED")] and not has_secret(result)
+
+
+def test_module_resets_a_strict_umask(run):
+    before = os.umask(0o077)
+    run(lambda: base.AnsibleModule(Options).exit_json())
+    assert os.umask(before) == 0o022
+
+
 def test_rejected_argument_hides_the_secret(run):
-    result = run(lambda: base.AnsibleModule(SPEC), port=[SECRET])
+    result = run(lambda: base.AnsibleModule(Options), port=[SECRET])
     assert result["failed"] and not has_secret(result)
 
 
@@ -92,7 +119,7 @@ def test_unexpected_exception_hides_the_secret(run, monkeypatch):
     monkeypatch.setattr(basic._traceback, "is_traceback_enabled", lambda _event: True)
 
     def main():
-        raise KeyError(base.AnsibleModule(SPEC).params["file"]["content"])
+        raise KeyError(base.AnsibleModule(Options).options.file.content)
 
     result = run(main)
     assert result["msg"] == Message("HOST_UNEXPECTED_ERROR", "KeyError")

@@ -2,6 +2,7 @@
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host import facts
+from ansible_collections.cistern.core.plugins.plugin_utils.common.results import Register
 from ansible_collections.cistern.core.plugins.plugin_utils.host import opt_in
 from local_role import resolve_host_variables
 from messages import Message
@@ -14,9 +15,9 @@ MONITORING = Message("MONITORING_OPT_IN_MISSING", "cistern_monitoring", "true", 
 def find_refusals(result, variables, **others):
     hosts = {"a": {"ansible_host": "192.0.2.1", **variables}, **others}
     inventory = resolve_host_variables(
-        "redis", "a", hosts, {"redis": list(hosts)}, {"a": {"observed": result}}
+        "redis", "a", hosts, {"redis": list(hosts)}, {"a": {"__observed": result}}
     ).inventory
-    return opt_in.find_services_installed_without_opt_in(inventory, list(hosts), ["observed"])
+    return opt_in.find_services_installed_without_opt_in(inventory, list(hosts), [Register.OBSERVED])
 
 
 @pytest.mark.parametrize(("value", "members"), [(None, []), (False, []), ("false", []), (True, ["m"]), ("yes", ["m"])])
@@ -31,7 +32,6 @@ def test_monitoring_group_is_ignored_unless_cistern_monitoring_is_set(value, mem
     ("result", "variables", "errors"),
     [
         (INSTALLED, {}, [FIREWALL, MONITORING]),
-        ({"node": INSTALLED}, {}, [FIREWALL, MONITORING]),
         (INSTALLED, {"firewall_enabled": True, "cistern_monitoring": True}, [FIREWALL]),
         (INSTALLED, {"cistern_firewall": True}, [MONITORING]),
         (INSTALLED, {"cistern_firewall": False, "cistern_monitoring": "false"}, []),

@@ -1,6 +1,5 @@
 """Files and directories get the intended permissions regardless of the session's umask."""
 
-import importlib
 import os
 import pathlib
 import stat
@@ -8,13 +7,6 @@ import stat
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host import files, fs
 from ansible_collections.cistern.core.plugins.modules import cache_warm
-
-# A file without AnsibleModule only documents an action.
-MODULES = sorted(
-    path.stem
-    for path in (pathlib.Path(__file__).parents[3] / "plugins" / "modules").glob("*.py")
-    if "AnsibleModule(" in path.read_text(encoding="utf-8")
-)
 
 
 @pytest.fixture
@@ -24,28 +16,11 @@ def strict_umask():
     os.umask(before)
 
 
-class ModuleStarted(Exception):
-    """Raised when the module starts to parse its options."""
-
-
-@pytest.mark.parametrize("name", MODULES)
-def test_module_sets_umask_022_at_start(strict_umask, monkeypatch, name):
-    module = importlib.import_module(f"ansible_collections.cistern.core.plugins.modules.{name}")
-
-    def begin(*_arguments, **_options):
-        raise ModuleStarted
-
-    monkeypatch.setattr(module, "AnsibleModule", begin)
-    with pytest.raises(ModuleStarted):
-        module.main()
-    assert os.umask(0o022) == 0o022
-
-
 @pytest.mark.parametrize("content", ["text\n", None])
 def test_writing_a_file_creates_traversable_parent_directories(strict_umask, tmp_path, content):
     user, group = pathlib.Path(tmp_path).owner(), pathlib.Path(tmp_path).group()
     path = tmp_path / "srv" / "data" / "cache"
-    files.write_managed_file({"path": str(path), "content": content, "owner": user, "group": group, "mode": "0750"})
+    files.write_managed_file(files.File(str(path), user, group, "0750", content))
     for directory in (tmp_path / "srv", tmp_path / "srv" / "data"):
         assert stat.S_IMODE(directory.stat().st_mode) == 0o755
     assert stat.S_IMODE(path.stat().st_mode) == 0o750

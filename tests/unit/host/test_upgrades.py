@@ -6,7 +6,7 @@ import subprocess
 import sys
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host import facts, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import packages, systemd
 
 POLICY = """redis-server:
   Installed: 5:7.0.15-2
@@ -24,13 +24,13 @@ POLICY = """redis-server:
      5:7.0.15-1 500
         500 http://deb.debian.org/debian bookworm/main amd64 Packages
 """
-INSTALLED = {"version": "5:7.0.15-2", "hold": True}
+INSTALLED = packages.Package("5:7.0.15-2", hold=True)
 
 
 def query_updates(monkeypatch, candidate, suite="bookworm-security"):
-    monkeypatch.setattr(facts, "_run_apt_policy", lambda names: POLICY.format(candidate=candidate, suite=suite))
-    monkeypatch.setattr(facts.packages, "query_installed_packages", lambda names: {"redis-server": INSTALLED})
-    return facts.query_package_updates(["redis-server", "unknown"])
+    monkeypatch.setattr(packages, "_run_apt_policy", lambda names: POLICY.format(candidate=candidate, suite=suite))
+    monkeypatch.setattr(packages, "query_installed_packages", lambda names: {"redis-server": INSTALLED})
+    return packages.query_package_updates(["redis-server", "unknown"])
 
 
 @pytest.mark.parametrize("candidate", ["5:7.0.15-3", "5:7.0.15-30"])
@@ -38,7 +38,7 @@ def query_updates(monkeypatch, candidate, suite="bookworm-security"):
     ("suite", "security"), [("bookworm-security", True), ("jammy-security", True), ("bookworm-updates", False)]
 )
 def test_only_versions_up_to_the_candidate_make_a_security_update(monkeypatch, candidate, suite, security):
-    update = {**INSTALLED, "offered": candidate, "security": security}
+    update = packages.Update(INSTALLED.version, INSTALLED.hold, candidate, security)
     assert query_updates(monkeypatch, candidate, suite) == {"redis-server": update}
 
 

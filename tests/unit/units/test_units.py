@@ -3,9 +3,13 @@
 `want` and `have` override usual(), a timer and a service without drift. `steps` are the expected codes and values.
 """
 
-from ansible_collections.cistern.core.plugins.module_utils.units.apply import apply_unit_step
-from ansible_collections.cistern.core.plugins.module_utils.units.observe import read_units_files_and_users
+from ansible_collections.cistern.core.plugins.module_utils.host import records
+from ansible_collections.cistern.core.plugins.module_utils.host.files import File
+from ansible_collections.cistern.core.plugins.module_utils.host.steps import RemoveFile, WriteFile, apply_steps
+from ansible_collections.cistern.core.plugins.module_utils.units.observe import UnitsState, observe_units
 from ansible_collections.cistern.core.plugins.module_utils.units.plan import plan_unit_changes, summarize_steps
+from ansible_collections.cistern.core.plugins.module_utils.units.spec import UnitsSpec
+from ansible_collections.cistern.core.plugins.module_utils.units.steps import RemoveUnlistedFile
 from case_files import Cases
 from deep_merge import deep_merge
 from messages import Message, parse_expected_messages
@@ -20,16 +24,7 @@ def file(path):
 
 def usual():
     found = {"kind": "file", "text": "x", "owner": "root", "group": "root", "mode": "0644", "mtime": 100}
-    unit = {
-        "load": "loaded",
-        "active": "active",
-        "enabled": "enabled",
-        "reload": False,
-        "since": 200,
-        "reloaded": 0,
-        "ends": False,
-        "intact": True,
-    }
+    unit = {"load": "loaded", "active": "active", "enabled": "enabled", "activated": 200}
     want = {
         "files": {path: file(path) for path in (USERS, SERVICE, TIMER)},
         "users": ["a"],
@@ -43,8 +38,6 @@ def usual():
         "files": {path: dict(found) for path in (USERS, SERVICE, TIMER)},
         "users": ["a"],
         "units": {"a.service": dict(unit), "a.timer": dict(unit)},
-        "swept": [],
-        "aside": {},
     }
     return want, have
 
@@ -55,7 +48,8 @@ def test_systemd_unit_plan_has_the_expected_steps(path):
     want, have = usual()
     want, have = deep_merge(want, case.get("want", {})), deep_merge(have, case.get("have", {}))
     want = {**want, "files": list(want["files"].values()), "units": list(want["units"].values())}
-    assert summarize_steps(plan_unit_changes(want, have)) == parse_expected_messages(case["steps"])
+    steps = plan_unit_changes(records.load(UnitsSpec, want), records.load(UnitsState, have))
+    assert summarize_steps(steps) == parse_expected_messages(case["steps"])
 
 
 def test_at_least_8_yaml_test_cases_for_systemd_units_are_loaded():
@@ -63,15 +57,8 @@ def test_at_least_8_yaml_test_cases_for_systemd_units_are_loaded():
 
 
 def written(names):
-    want = {
-        "files": [file(f"/usr/local/lib/x/{name}.py") for name in names],
-        "users": [],
-        "units": [],
-        "remove_unlisted": [],
-    }
-    have = {"files": dict.fromkeys([each["path"] for each in want["files"]]), "users": [], "units": {}}
-    have.update(swept=[], aside={})
-    return summarize_steps(plan_unit_changes(want, have))
+    spec = UnitsSpec([File(**file(f"/usr/local/lib/x/{name}.py")) for name in names])
+    return summarize_steps(plan_unit_changes(spec, UnitsState(dict.fromkeys(each.path for each in spec.files), [], {})))
 
 
 def test_five_or_more_file_writes_in_a_directory_are_reported_as_one_line():
@@ -81,7 +68,10 @@ def test_five_or_more_file_writes_in_a_directory_are_reported_as_one_line():
 
 
 def test_changes_to_a_few_files_are_reported_with_one_line_per_file():
-    steps = [{"do": "write", "path": f"/etc/x/{name}", "file": {"absent": name == "a"}} for name in "abcde"]
+    steps = [
+        RemoveFile(File(**{**file("/etc/x/a"), "absent": True})),
+        *(WriteFile(File(**file(f"/etc/x/{name}"))) for name in "bcde"),
+    ]
     assert summarize_steps(steps) == [
         Message("FILE_REMOVE", "/etc/x/a"),
         *[Message("FILE_WRITE", f"/etc/x/{name}") for name in "bcde"],
@@ -90,39 +80,26 @@ def test_changes_to_a_few_files_are_reported_with_one_line_per_file():
 
 def test_backing_up_an_unmanaged_file_does_not_overwrite_earlier_backups(tmp_path):
     path = tmp_path / "prometheus.yml"
-    want = {
-        "files": [],
-        "users": [],
-        "units": [],
-        "remove_unlisted": [f"{tmp_path}/*"],
-        "ownership_marker": str(tmp_path / "mark"),
-    }
+    want = UnitsSpec([], remove_unlisted=[f"{tmp_path}/*"], ownership_marker=str(tmp_path / "mark"))
     lines = []
     for text in ("first", "second", "third"):
         path.write_text(text)
-        steps = plan_unit_changes(want, read_units_files_and_users(want))
+        steps = plan_unit_changes(want, observe_units(want))
         lines += summarize_steps(steps)
-        for step in steps:
-            apply_unit_step(step)
+        apply_steps(steps, want)
     assert lines == [Message("FILE_RENAME", [path, f"{path}.before-cistern{end}"]) for end in ("", "-2", "-3")]
     assert sorted(each.read_text() for each in tmp_path.iterdir()) == ["first", "second", "third"]
-    assert plan_unit_changes(want, read_units_files_and_users(want)) == []
+    assert plan_unit_changes(want, observe_units(want)) == []
 
 
 def test_unmodified_package_config_file_is_overwritten_without_a_backup_copy():
     """Every Debian machine has /etc/debconf.conf, unmodified."""
     path = "/etc/debconf.conf"
-    want = {
-        "files": [{**file(path), "content": "ours"}],
-        "users": [],
-        "units": [],
-        "remove_unlisted": [],
-        "ownership_marker": "/nonexistent",
-    }
-    assert summarize_steps(plan_unit_changes(want, read_units_files_and_users(want))) == [Message("FILE_WRITE", path)]
+    want = UnitsSpec([File(**file(path))], ownership_marker="/nonexistent")
+    assert summarize_steps(plan_unit_changes(want, observe_units(want))) == [Message("FILE_WRITE", path)]
 
 
 def test_summary_line_for_many_file_writes_appears_where_the_first_write_would_be_listed():
-    steps = [{"do": "write", "path": f"/usr/local/lib/x/{name}.py", "file": {}} for name in "abcdef"]
-    steps.insert(1, {"do": "remove", "path": "/etc/old"})
+    steps = [WriteFile(File(**file(f"/usr/local/lib/x/{name}.py"))) for name in "abcdef"]
+    steps.insert(1, RemoveUnlistedFile("/etc/old"))
     assert summarize_steps(steps) == [Message("FILE_WRITE", 6, "/usr/local/lib/x"), Message("FILE_REMOVE", "/etc/old")]

@@ -2,31 +2,34 @@
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.units import validate as units_checks
-from ansible_collections.cistern.core.plugins.module_utils.units.plan import describe_step, plan_unit_changes
+from ansible_collections.cistern.core.plugins.module_utils.host.files import File, FileState
+from ansible_collections.cistern.core.plugins.module_utils.host.steps import WriteFile
+from ansible_collections.cistern.core.plugins.module_utils.host.systemd import UnitState
+from ansible_collections.cistern.core.plugins.module_utils.units import validate
+from ansible_collections.cistern.core.plugins.module_utils.units.observe import UnitsState
+from ansible_collections.cistern.core.plugins.module_utils.units.plan import plan_unit_changes
+from ansible_collections.cistern.core.plugins.module_utils.units.spec import Check, Unit, UnitsSpec
+from ansible_collections.cistern.core.plugins.module_utils.units.steps import StartUnit
 from messages import Message, raises
 
-FILE = {"owner": "root", "group": "root", "mode": "0644", "absent": False}
+OWNER = ("root", "root", "0644")
 RULES, DROP_IN = "/etc/p/rules", "/etc/systemd/system/p.service.d/c.conf"
 UNIT = {"name": "p.service", "files": [DROP_IN], "reloads": [RULES, f"{RULES}/a.yml"]}
-UNIT.update(ready="", check_command=[], absent=False)
-RUNNING = {"load": "loaded", "active": "active", "enabled": "enabled", "reload": False, "since": 100, "reloaded": 0}
-RUNNING["intact"] = True
 
 
-def steps(text="a", mtime=50, swept=(), unit=None, **unit_state):
+def steps(text="a", mtime=50, removable=(), unit=None, reloaded=0, active="active"):
     """Return the steps for a host whose rule file has this text and that has no other drift."""
     path = f"{RULES}/a.yml"
-    want = {"files": [{**FILE, "path": path, "content": "a"}], "users": [], "units": [{**UNIT, **(unit or {})}]}
-    found = {"kind": "file", "mtime": mtime, **FILE}
-    have = {
-        "files": {path: {**found, "text": text}, RULES: {**found, "kind": "directory", "text": None}, DROP_IN: found},
-        "users": [],
-        "units": {"p.service": {**RUNNING, **unit_state}, "old.yml": {**RUNNING, "active": "inactive", "enabled": ""}},
-        "swept": list(swept),
-        "aside": {},
-    }
-    return [describe_step(step) for step in plan_unit_changes(want, have)]
+    spec = UnitsSpec([File(path, *OWNER, "a")], units=[Unit(**UNIT | (unit or {}))])
+    found = FileState("file", text, *OWNER, mtime)
+    state = UnitsState(
+        files={path: found, RULES: FileState("directory", None, *OWNER, mtime), DROP_IN: found},
+        users=[],
+        units={"p.service": UnitState("loaded", active, "enabled", activated=100), "old.yml": UnitState()},
+        reload_times={"p.service": reloaded},
+        removable=list(removable),
+    )
+    return plan_unit_changes(spec, state)
 
 
 RELOAD = Message("UNIT_RELOAD", "p.service")
@@ -46,7 +49,7 @@ RELOAD = Message("UNIT_RELOAD", "p.service")
             {"text": "b", "active": "failed"},
             [Message("FILE_WRITE", "/etc/p/rules/a.yml"), Message("UNIT_START", "p.service")],
         ),
-        ({"swept": [f"{RULES}/old.yml"]}, [Message("FILE_REMOVE", "/etc/p/rules/old.yml"), RELOAD]),
+        ({"removable": [f"{RULES}/old.yml"]}, [Message("FILE_REMOVE", "/etc/p/rules/old.yml"), RELOAD]),
         (
             {"text": "b", "unit": {"ready": "http://x"}},
             [Message("FILE_WRITE", "/etc/p/rules/a.yml"), RELOAD, Message("UNIT_WAIT_READY", "p.service")],
@@ -57,30 +60,30 @@ def test_reloads_or_restarts_unit_when_its_files_change(case, expected):
     assert steps(**case) == expected
 
 
-WANTED = [{**FILE, "path": "/etc/p/p.yml", "content": "good"}, {**FILE, "path": "/etc/q", "content": "other"}]
+WANTED = [File("/etc/p/p.yml", *OWNER, "good"), File("/etc/q", *OWNER, "other")]
 
 
 def check(script):
-    return [{"command": ["sh", "-c", script, "{root}/etc/p/p.yml"], "files": ["/etc/p/"]}]
+    return [Check(["sh", "-c", script, "{root}/etc/p/p.yml"], ["/etc/p/"])]
 
 
 def test_config_validator_runs_when_its_files_change_or_its_unit_starts():
-    want = {"checks": check(""), "units": [{**UNIT, "reloads": ["/etc/p/p.yml"]}]}
-    assert units_checks.select_validation_commands(want, [{"do": "write", "path": "/etc/p/p.yml"}])
-    assert not units_checks.select_validation_commands(want, [{"do": "write", "path": "/etc/q"}])
+    want = UnitsSpec([], checks=check(""), units=[Unit("p.service", reloads=["/etc/p/p.yml"])])
+    assert validate.select_validation_commands(want, [WriteFile(WANTED[0])])
+    assert not validate.select_validation_commands(want, [WriteFile(WANTED[1])])
     # Unchanged files can have become invalid, for example after an upgrade.
-    assert units_checks.select_validation_commands(want, [{"do": "start", "unit": "p.service"}])
+    assert validate.select_validation_commands(want, [StartUnit("p.service")])
 
 
 def test_config_validation_command_receives_copies_of_only_the_files_that_it_checks():
-    units_checks.validate_files_before_install(
+    validate.validate_files_before_install(
         check('test "$(cat $0)" = good && test ! -e $(dirname $0)/../q'), WANTED, False
     )
 
 
 def test_config_validator_error_masks_quoted_values():
     with raises(Refused, "FILE_VALIDATION_FAILED", "field 'x' in (hidden) of /etc/p/p.yml"):
-        units_checks.validate_files_before_install(
+        validate.validate_files_before_install(
             check("echo \"field 'x' in \\`a secret\\` of $0\" >&2; exit 1"), WANTED, False
         )
 
@@ -88,13 +91,11 @@ def test_config_validator_error_masks_quoted_values():
 @pytest.mark.parametrize("quoted", [r'"a\"geheim\"\\"', "`a`geheim`b`", '`a"b`geheim`', '"a`b`geheim"'])
 def test_config_validator_error_masks_values_that_contain_quotes(quoted):
     with raises(Refused, "FILE_VALIDATION_FAILED", "cannot parse (hidden) here"):
-        units_checks.validate_files_before_install(
-            check(f"printf %s 'cannot parse {quoted} here'; exit 1"), WANTED, False
-        )
+        validate.validate_files_before_install(check(f"printf %s 'cannot parse {quoted} here'; exit 1"), WANTED, False)
 
 
 def test_missing_config_validator_is_tolerated_only_in_check_mode():
-    missing = [{"command": ["no-such-program"], "files": ["/etc/p/"]}]
-    units_checks.validate_files_before_install(missing, WANTED, True)
+    missing = [Check(["no-such-program"], ["/etc/p/"])]
+    validate.validate_files_before_install(missing, WANTED, True)
     with raises(Refused, "FILE_VALIDATOR_MISSING", "no-such-program"):
-        units_checks.validate_files_before_install(missing, WANTED, False)
+        validate.validate_files_before_install(missing, WANTED, False)

@@ -8,5 +8,5 @@ have:
     /etc/a.yml: {kind: file, text: x, owner: root, group: root, mode: '0644', mtime: 400}
     /etc/b.yml: {kind: file, text: x, owner: root, group: root, mode: '0644', mtime: 200}
     /etc/gone.yml: null
-  units: {a.service: {reloaded: 400}, a.timer: {reloaded: 0}}
+  reload_times: {a.service: 400, a.timer: 0}
 steps: []

@@ -2,8 +2,8 @@ have:
   files: {/etc/sysusers.d/a.conf: null, /etc/systemd/system/a.service: null, /etc/systemd/system/a.timer: null}
   users: []
   units:
-    a.service: {load: not-found, active: inactive, enabled: '', since: 0}
-    a.timer: {load: not-found, active: inactive, enabled: '', since: 0}
+    a.service: {load: not-found, active: inactive, enabled: '', activated: 0}
+    a.timer: {load: not-found, active: inactive, enabled: '', activated: 0}
 steps:
   - [FILE_WRITE, /etc/sysusers.d/a.conf]
   - [FILE_WRITE, /etc/systemd/system/a.service]

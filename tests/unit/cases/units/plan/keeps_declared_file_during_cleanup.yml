@@ -4,6 +4,6 @@ want:
       {path: /etc/systemd/system/b.timer, content: x, owner: root, group: root, mode: '0644', absent: false}
 have:
   files: {/etc/systemd/system/b.timer: {kind: file, text: x, owner: root, group: root, mode: '0644', mtime: 100}}
-  swept: [/etc/systemd/system/b.timer, /etc/c.yml]
+  removable: [/etc/systemd/system/b.timer, /etc/c.yml]
 steps:
   - [FILE_REMOVE, /etc/c.yml]

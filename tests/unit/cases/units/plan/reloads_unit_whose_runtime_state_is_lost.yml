@@ -1,3 +1,3 @@
-have: {units: {a.service: {intact: false}}}
+have: {failing_check: [a.service]}
 steps:
   - [UNIT_RELOAD, a.service]

@@ -2,7 +2,7 @@
 want:
   units: {a.service: {files: [/etc/a.d]}, a.timer: {reloads: [/etc/b.d]}}
 have:
-  swept: [/etc/a.d/old.yml, /etc/b.d/old.yml]
+  removable: [/etc/a.d/old.yml, /etc/b.d/old.yml]
 steps:
   - [FILE_REMOVE, /etc/a.d/old.yml]
   - [FILE_REMOVE, /etc/b.d/old.yml]

@@ -1,12 +1,12 @@
 # Files that existed before the first run are preserved.
 have:
-  aside:
+  backup_paths:
     /etc/systemd/system/a.service: /etc/systemd/system/a.service.before-cistern
     /etc/theirs.yml: /etc/theirs.yml.before-cistern-2
   files:
     /etc/systemd/system/a.service: {text: theirs}
     /etc/systemd/system/a.timer: null
-  swept: [/etc/theirs.yml]
+  removable: [/etc/theirs.yml]
 steps:
   - [FILE_RENAME, [/etc/systemd/system/a.service, /etc/systemd/system/a.service.before-cistern]]
   - [FILE_RENAME, [/etc/theirs.yml, /etc/theirs.yml.before-cistern-2]]

@@ -6,7 +6,7 @@ have:
   files:
     /etc/a.yml: {kind: file, text: x, owner: root, group: root, mode: '0644', mtime: 401}
     /etc/b.yml: {kind: file, text: x, owner: root, group: root, mode: '0644', mtime: 201}
-  units: {a.service: {reloaded: 400}, a.timer: {reloaded: 0}}
+  reload_times: {a.service: 400, a.timer: 0}
 steps:
   - [UNIT_RELOAD, a.service]
   - [UNIT_RELOAD, a.timer]

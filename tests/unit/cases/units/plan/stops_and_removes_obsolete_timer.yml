@@ -1,7 +1,7 @@
 # For example the timer of a key family that is no longer warmed.
 have:
-  swept: [/etc/systemd/system/a.timer, /etc/systemd/system/b.timer]
-  units: {b.timer: {load: loaded, active: active, enabled: enabled, reload: false, since: 1}}
+  removable: [/etc/systemd/system/a.timer, /etc/systemd/system/b.timer]
+  units: {b.timer: {load: loaded, active: active, enabled: enabled, activated: 1}}
 steps:
   - [UNIT_STOP, b.timer]
   - [FILE_REMOVE, /etc/systemd/system/b.timer]

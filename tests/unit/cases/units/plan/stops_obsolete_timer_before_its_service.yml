@@ -2,10 +2,10 @@
 want:
   units: {b.timer: {name: b.timer, files: [], reloads: [], ready: "", absent: true}}
 have:
-  swept: [/etc/systemd/system/b.service, /etc/systemd/system/b.timer]
+  removable: [/etc/systemd/system/b.service, /etc/systemd/system/b.timer]
   units:
-    b.service: {load: loaded, active: inactive, enabled: static, reload: false, since: 1}
-    b.timer: {load: loaded, active: active, enabled: enabled, reload: false, since: 1}
+    b.service: {load: loaded, active: inactive, enabled: static, activated: 1}
+    b.timer: {load: loaded, active: active, enabled: enabled, activated: 1}
 steps:
   - [UNIT_STOP, b.timer]
   - [UNIT_STOP, b.service]

@@ -1,5 +1,5 @@
 # A rerun must fail again while the unit keeps exiting.
 want: {units: {a.service: {ready: 'http://127.0.0.1:9/'}}}
-have: {units: {a.service: {ends: true}}}
+have: {crash_looping: [a.service]}
 steps:
   - [UNIT_WAIT_READY, a.service]
