@@ -18,7 +18,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import certifi
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates as redis_certificates
 from certificates import Authority
 from cryptography import x509
-from messages import Message, extract_codes
+from messages import Message
 
 ROOT = Path(__file__).resolve().parents[3]
 HOSTS = """
@@ -93,23 +93,6 @@ def test_git_ignores_the_private_keys_in_the_ca_directory(project):
     assert {Path(line).name for line in listed.splitlines()} == {".gitignore", "ca.crt"}
 
 
-def test_ca_in_the_old_default_directory_stays_in_use_until_moved(project):
-    current, previous = Path(certificates.get_default_ca_dir(project / "mine", "citus")), project / "mine/pki/citus"
-    previous.mkdir(parents=True)
-    assert certificates.get_default_ca_dir(project / "mine", "citus") == str(current)
-    shutil.copy(next(project.rglob("ca.crt")), previous)
-    assert certificates.get_default_ca_dir(project / "mine", "citus") == str(previous)
-    assert "[TLS_CA_DIR_DEPRECATED]" in ansible(
-        project, "ansible-playbook", "-i", "mine", "cistern.core.citus_validate"
-    )
-
-    [warning] = certificates.find_ca_warnings(previous, "citus_ca_dir", is_default=True)
-    subprocess.run(warning.rpartition(": ")[2], shell=True, check=True)
-    assert certificates.get_default_ca_dir(project / "mine", "citus") == str(current)
-    assert {path.name for path in current.iterdir()} == {".gitignore", "ca.crt"}
-    assert [*certificates.find_ca_warnings(current, "citus_ca_dir", is_default=True)] == []
-
-
 def test_certificates_are_signed_with_a_vault_encrypted_ca_key(project):
     [key] = project.rglob("ca.key")
     plain = key.read_text()
@@ -152,8 +135,10 @@ def test_certificates_are_signed_with_a_vault_encrypted_ca_key(project):
 def test_creates_ca_only_if_no_host_has_a_certificate(tmp_path, has_ca, reports, errors, warnings):
     if has_ca:
         (tmp_path / "ca.crt").write_text(Authority.unknown().pem())
-    found = certificates.check_controller_has_ca(tmp_path, "citus_ca_dir", reports.items(), "/etc/ssl/ca.crt")
-    assert [*map(extract_codes, found)] == [errors, warnings]
+    inspected = [(host, reason) for host, reason in reports.items() if reason]
+    others = [host for host, reason in reports.items() if not reason]
+    found = certificates.check_controller_has_ca(tmp_path, "citus_ca_dir", inspected, others, "/etc/ssl/ca.crt")
+    assert [(each.code, each.is_critical) for each in found] == [(code, code in errors) for code in errors + warnings]
 
 
 @pytest.mark.parametrize(

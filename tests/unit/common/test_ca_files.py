@@ -129,7 +129,7 @@ def test_intermediate_ca_requires_its_chain(directory):
     (directory / "ca.crt").write_text((directory / "below.crt").read_text())
     (directory / "below.key").rename(directory / "ca.key")
     [error] = certificates.find_ca_errors(directory, "citus_ca_dir")
-    assert error.replace(str(directory), "") == Message("TLS_CA_CHAIN_INCOMPLETE", "ca.crt", "root")
+    assert str(error).replace(str(directory), "") == Message("TLS_CA_CHAIN_INCOMPLETE", "ca.crt", "root")
     # OpenSSL, which the servers use, requires the chain too.
     (directory / "issued").mkdir()
     issue_certificate(directory, "ca")

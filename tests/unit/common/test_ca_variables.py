@@ -100,7 +100,7 @@ def test_validates_ca_certificate_key_and_passphrase_variables(pem, tmp_path, ro
 def test_ca_key_of_the_wrong_type_is_not_printed_in_the_error(pem, tmp_path, role):
     own = {"certificate": pem["root.crt"], "key": ["not this"]}
     [error] = validate(role, tmp_path, a=own, b=own)
-    assert error == Message("VAR_WRONG_TYPE") and "not this" not in error
+    assert error == Message("VAR_WRONG_TYPE") and "not this" not in str(error)
 
 
 @for_each_role
@@ -171,11 +171,10 @@ def test_reports_an_expiring_or_expired_ca_certificate_given_in_a_variable(pem, 
     ("reason", "errors"), [(CERTIFICATE_MISSING, []), (UNTRUSTED, [Message("TLS_CA_LOST", "citus_ca_certificate")])]
 )
 def test_ca_supplied_in_a_variable_must_be_the_issuer_of_the_existing_host_certificates(pem, tmp_path, reason, errors):
-    reports = [("a", reason), ("b", None)]
-    assert certificates.check_controller_has_ca(tmp_path, "citus_ca_dir", reports, "/ca.crt", pem["root.crt"]) == (
-        errors,
-        [],
+    found = certificates.check_controller_has_ca(
+        tmp_path, "citus_ca_dir", [("a", reason)], ["b"], "/ca", pem["root.crt"]
     )
+    assert found == errors
 
 
 def test_vaulted_ca_key_signs_without_being_written_to_disk(pem, tmp_path):
@@ -188,9 +187,9 @@ def test_vaulted_ca_key_signs_without_being_written_to_disk(pem, tmp_path):
         "ansible_python_interpreter": sys.executable,
         "redis_ca_certificate": pem["chain"],
         "redis_ca_dir": f"{tmp_path}/pki",
-        "certificates_authority": certificates.read_ca_settings(
-            {name: f"{{{{ {name} }}}}" for name in role_files.load_role_argument_spec("redis")}, "redis"
-        ),
+        "certificates_authority": {
+            name: f"{{{{ redis_ca_{name} }}}}" for name in ("dir", "certificate", "key", "passphrase")
+        },
         "redis_ca_passphrase": "",
         "certificates_server": server,
     }

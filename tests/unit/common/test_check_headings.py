@@ -1,14 +1,16 @@
 """A failed check lists data-safety refusals and inventory errors under separate headings."""
 
 import ast
+import re
 from pathlib import Path
 
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
 from ansible_collections.cistern.core.plugins.plugin_utils.common import check
 from messages import extract_codes
 
 PLUGINS = Path(__file__).resolve().parents[3] / "plugins"
-RISK, MISTAKE = "[REDIS_SETTING_EVICTS_KEYS] text", "[VAR_UNKNOWN] text"
+RISK, MISTAKE = Finding("REDIS_SETTING_EVICTS_KEYS", "text"), Finding("VAR_UNKNOWN", "text")
 # These refusals fail their operation's own module, which prints no heading.
 OPERATIONS = {"restore", "removal", "switchover", "failover.py"}
 
@@ -17,6 +19,7 @@ OPERATIONS = {"restore", "removal", "switchover", "failover.py"}
     ("errors", "codes"),
     [
         ([MISTAKE], ["INVENTORY_INVALID", "VAR_UNKNOWN"]),
+        ([Finding("FILE_NOT_REGULAR", "text")] * 2, ["HOST_PATHS_UNSAFE", "FILE_NOT_REGULAR"]),
         ([RISK], ["DATA_AT_RISK", "REDIS_SETTING_EVICTS_KEYS"]),
         ([RISK, MISTAKE], ["INVENTORY_INVALID", "VAR_UNKNOWN", "DATA_AT_RISK", "REDIS_SETTING_EVICTS_KEYS"]),
     ],
@@ -33,6 +36,6 @@ def test_every_data_loss_error_is_reported_under_the_data_at_risk_heading():
         if OPERATIONS.isdisjoint(path.relative_to(PLUGINS).parts)
         for node in ast.walk(ast.parse(path.read_text()))
         if isinstance(node, ast.Call) and getattr(node.func, "id", None) in ("Risk", "LosesData")
-        for code in extract_codes(ast.unparse(node))
+        for code in re.findall(r"(?:Risk|Finding)\('(\w+)'", ast.unparse(node))
     }
     assert len(codes) > 20 and codes - check.DATA_SAFETY_CODES == set()

@@ -1,5 +1,7 @@
 """Variable resolution. tests/integration/roles runs the same rules through ansible-playbook."""
 
+from dataclasses import dataclass
+
 import pytest
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
@@ -24,9 +26,9 @@ def test_variable_with_a_template_error_is_reported_with_a_hint(text, hint):
         "redis", "redis1", {"redis1": {"redis_password": trust_as_template(text)}}
     ).inventory
     inventory.source.create_template_evaluator = lambda variables: Templar(DataLoader(), variables).template
-    error = inventory.read("redis1", "redis", ("redis_",), ())["broken"]["redis_password"]
-    assert error == Message("VAR_TEMPLATE_ERROR", hint) and ("!unsafe" in error) == (hint == "!unsafe")
-    assert "geheim" not in error
+    error = inventory.read("redis1", "redis", ("redis_",)).broken["redis_password"]
+    assert error == Message("VAR_TEMPLATE_ERROR", hint) and ("!unsafe" in str(error)) == (hint == "!unsafe")
+    assert "geheim" not in str(error)
 
 
 HOSTS = {"a": {}, "b": {}, "c": {"redis_password": "of the inventory"}, "s": {}}
@@ -61,3 +63,22 @@ def test_play_variables_apply_to_all_hosts_of_the_same_redis_deployment_and_to_n
     hosts = {"a": {"redis_deployment": "x"}, "b": {"redis_deployment": "x"}, "c": {"redis_deployment": "y"}}
     inventory = resolve_host_variables("redis", "a", hosts, ansible_play_hosts_all=["a"], redis_port=7000).inventory
     assert [inventory[name]["redis_port"] for name in hosts] == [7000, 7000, 6379]
+
+
+@dataclass(frozen=True)
+class Variables:
+    port: int
+    password: str
+    default_user: bool
+
+
+@pytest.mark.parametrize(
+    ("declared", "expected"),
+    [
+        ({}, Variables(6379, "", True)),
+        ({"redis_port": "7000", "redis_password": "x", "redis_default_user": "no"}, Variables(7000, "x", False)),
+        ({"redis_port": None, "redis_password": 1, "redis_default_user": []}, Variables(6379, "", True)),
+    ],
+)
+def test_variables_load_as_their_declared_type_or_else_as_the_default(declared, expected):
+    assert resolve_host_variables("redis", "a", {"a": declared}).load(Variables, "redis") == expected

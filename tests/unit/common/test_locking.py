@@ -2,6 +2,7 @@
 
 import os
 import time
+from dataclasses import replace
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host import lock
@@ -9,8 +10,8 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import locking
 
 DURATION = 60
 ME = locking.build_lock_holder_record(os.getpid(), "redis.yml")
-LOCAL = {**ME, "id": "local"}
-REMOTE = {**ME, "id": "remote", "namespace": "another controller"}
+LOCAL = replace(ME, id="local")
+REMOTE = replace(ME, id="remote", namespace="another controller")
 
 
 @pytest.fixture
@@ -23,16 +24,16 @@ def contend(tmp_path, monkeypatch):
         monkeypatch.setattr(time, "sleep", lambda seconds: (waits.append(seconds), meanwhile()))
         lock.acquire_lease(tmp_path, other, DURATION)
         result = locking.acquire_deployment_lock(
-            lambda replace: {"lease": lock.acquire_lease(tmp_path, ME, DURATION, replace)}, ME, print
+            lambda dead: lock.acquire_lease(tmp_path, ME, DURATION, dead), ME, print
         )
         assert len([*tmp_path.glob("*.json")]) == 1
-        return result.get("overlapped"), sum(waits)
+        return result.overlapped, sum(waits)
 
     return run
 
 
 @pytest.mark.parametrize(
-    "other", [ME, {**LOCAL, "pid": 2**30}, {**LOCAL, "started": "1"}], ids=["own", "exited", "reused"]
+    "other", [ME, replace(LOCAL, pid=2**30), replace(LOCAL, started="1")], ids=["own", "exited", "reused"]
 )
 def test_deployment_lock_is_acquired_at_once_if_its_holder_is_this_run_or_a_dead_process(contend, other):
     assert contend(other) == (None, 0)
@@ -54,18 +55,12 @@ def test_run_that_waited_for_the_deployment_lock_is_refused_even_if_the_other_ru
     assert contend(REMOTE, lambda: os.unlink(lock.get_lease_path(tmp_path, REMOTE))) == (REMOTE, locking.POLL_SECONDS)
 
 
-@pytest.mark.parametrize("content", ["", "[]", "{}", '{"renewed": 1e18, "duration": 60}'])
+@pytest.mark.parametrize("content", ["", "[]", "{}", '{"holder": {"id": "x"}, "renewed": 1e18, "duration": 60}'])
 def test_corrupt_lock_file_is_replaced(tmp_path, content):
     (tmp_path / "other.json").write_text(content)
-    assert lock.acquire_lease(tmp_path, ME, DURATION)["holder"] == ME
+    assert lock.acquire_lease(tmp_path, ME, DURATION).holder == ME
 
 
-@pytest.mark.parametrize(
-    ("targets", "hosts"), [([""], []), (["b"], ["b1"]), (["a2"], ["a1", "a2"]), (["shared"], ["a1", "a2", "b1"])]
-)
-def test_locks_of_the_affected_deployments_are_acquired_in_a_fixed_order(targets, hosts):
-    members = {
-        "b": {"instances": ["b1"], "sentinels": ["shared"]},
-        "a": {"instances": ["a2", "a1"], "sentinels": ["shared"]},
-    }
-    assert [each["host"] for each in locking.list_hosts_that_can_store_lock(members, "redis", targets)] == hosts
+def test_locks_are_acquired_in_a_fixed_order():
+    found = locking.list_lock_hosts("redis", {"b": ["b1"], "a": ["a2", "a1"]})
+    assert [(each.name, each.host) for each in found] == [("redis-a", "a1"), ("redis-a", "a2"), ("redis-b", "b1")]

@@ -2,7 +2,9 @@
 
 import os
 
+import pytest
 from ansible.parsing.dataloader import DataLoader
+from ansible_collections.cistern.core.plugins.plugin_utils import ansible_compat
 from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import (
     Origin,
     format_source_location,
@@ -39,3 +41,10 @@ def test_source_location_without_a_line_number_is_the_file_path(tmp_path, monkey
         None,
         None,
     )
+
+
+@pytest.mark.parametrize("changed", [None, object, type("Origin", (), {"get_tag": staticmethod(str)})])
+def test_locations_are_omitted_if_ansible_stores_them_differently(monkeypatch, changed):
+    tagged = Origin(path="/vars.yml", line_num=1).tag("x")
+    monkeypatch.setattr(ansible_compat, "Origin", changed)
+    assert (format_source_location(tagged), get_source_position(tagged)) == ("", (None, None, None))

@@ -23,7 +23,7 @@ PROGRAMS = {
 
 def test_background_jobs_do_not_share_installed_python_files():
     paths = [
-        {file["path"] for file in base.build_python_package_file_specs(path, name)}
+        {file.path for file in base.build_python_package_file_specs(path, name)}
         for name, path in set(PROGRAMS.values())
     ]
     assert not any(one & other for one, other in itertools.combinations(paths, 2))
@@ -38,4 +38,4 @@ def test_pythonpath_of_each_systemd_unit_points_to_its_own_job_directory():
 def test_removing_monitoring_deletes_the_prom_files_of_the_certificate_metrics_service():
     unit = (ROLES / "monitoring/templates/etc/systemd/system/cistern-certificates.service.j2").read_text()
     written = set(re.findall(r"\S+\.prom\b", unit))
-    assert written and written <= {path for removal in monitoring.REMOVALS for path in removal["remove_unlisted"]}
+    assert written and written <= {path for removal in monitoring.REMOVALS for path in removal.remove_unlisted}

@@ -1,8 +1,7 @@
 """Validation of variables against an argument spec."""
 
-import types
-
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
 from messages import Message
 
@@ -14,7 +13,7 @@ MAPPING = {
 
 
 def host(broken=None, origins=None, **values):
-    return types.SimpleNamespace(values=values, origins=origins or {}, broken=broken or {})
+    return variables.Declared(values=values, origins=origins or {}, broken=broken or {})
 
 
 @pytest.mark.parametrize(
@@ -104,7 +103,7 @@ def test_reports_every_invalid_variable_with_its_location():
         "left": {"type": "int"},
     }
     invalid_host = host(
-        {"mode": "[VAR_TEMPLATE_ERROR] undefined"},
+        {"mode": Finding("VAR_TEMPLATE_ERROR", "undefined")},
         {"port": "hosts.yml:3"},
         port="x",
         prot=1,
@@ -119,7 +118,7 @@ def test_reports_every_invalid_variable_with_its_location():
         Message("VAR_MISSING", "name", "group_vars/all"),
         Message("VAR_WRONG_TYPE", "redis_password"),
     ]
-    assert "1234" not in errors[-1]
+    assert "1234" not in str(errors[-1])
 
 
 @pytest.mark.parametrize(
@@ -156,7 +155,7 @@ def test_rejects_thresholds_with_an_unknown_name_or_wrong_type_or_out_of_range_v
     known = {"memory_ratio", "hit_rate", "hit_rate_lookups", "evictions"}
     found = list(variables.validate_thresholds(host(limits={name: value}), "limits", known))
     assert found == ([problem] if problem else [])
-    assert all(name in error and "limits" in error for error in found)
+    assert all(name in error.subject and "limits" in error.subject for error in found)
     assert list(variables.validate_thresholds(host(limits=[name]), "limits", known)) == []
 
 
@@ -216,7 +215,7 @@ def test_rejects_passwords_copied_from_the_published_examples(name, value, is_re
 @pytest.mark.parametrize("value", ["{requirepass: geheim}", ["requirepass geheim"], [["geheim"]], {"port": ["geheim"]}])
 def test_type_error_does_not_show_a_container_because_it_may_contain_a_secret(option, value):
     [error] = variables.validate_variables(host(settings=value), {"settings": option}, home="")
-    assert error == Message("VAR_WRONG_TYPE", "settings") and "geheim" not in error
+    assert error == Message("VAR_WRONG_TYPE", "settings") and "geheim" not in str(error)
 
 
 @pytest.mark.parametrize("name", ["redis_apt_repository", "citus_apt_repository", "postgresql_apt_repository"])

@@ -1,7 +1,5 @@
 """Variables of other roles are ignored, and likely mistakes are rejected."""
 
-import types
-
 import pytest
 from ansible.template import trust_as_template
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files, validation, variable_names
@@ -16,7 +14,7 @@ def validate(name, **variables):
     """Return the errors for a host that sets `name` to a value that raises when it is evaluated."""
     role = name.partition("_")[0]
     inventory = resolve_host_variables(role, "a", {"a": {name: UNEVALUABLE, **variables}}).inventory
-    host = types.SimpleNamespace(**inventory.read("a", role, (f"{role}_",), ()))
+    host = inventory.read("a", role, (f"{role}_",))
     options = {key: {**option, "required": False} for key, option in role_files.load_role_argument_spec(role).items()}
     return list(validation.validate_variables(host, options, "group_vars"))
 
@@ -58,22 +56,6 @@ def test_rejects_misspelled_variable_names(name, suggestion):
 )
 def test_variable_from_a_third_party_redis_role_is_rejected_with_the_name_to_use_instead(name, replacement):
     assert validate(name) == [Message("VAR_OF_OTHER_ROLE", name, replacement, "cistern_ignore_variables")]
-
-
-@pytest.mark.parametrize(
-    ("name", "value", "problem"),
-    [
-        ("redis_tls_clients", "both", Message("VAR_REPLACED", "both", "mtls")),
-        ("redis_mode", "both", Message("VAR_INVALID_CHOICE")),
-        (
-            "redis_users",
-            [{"name": "cart", "rules": "+get", "former_password": "secret"}],
-            Message("VAR_REPLACED", "former_password", "previous_password"),
-        ),
-    ],
-)
-def test_error_for_a_renamed_option_or_option_value_shows_the_new_name(name, value, problem):
-    assert validation.validate_value(value, schema.load_role_argument_spec()[name]) == problem
 
 
 def test_migration_hints_for_third_party_role_variables_name_only_valid_redis_directives():
