@@ -117,9 +117,18 @@ class Results:
 
         The result is None if the task did not run or did not succeed, or if it lacks `part`.
         """
-        status, result = self.get_status(register, host), self._read(register, host)
+        status = self.get_status(register, host)
+        return self._load(register, record_type, host, part) if status and status.succeeded else None
+
+    def get_even_if_failed(self, register: Register, record_type: type[T], host: str | None = None) -> T | None:
+        """Like get(), also for a module that failed. Every field of the record needs a default."""
+        status = self.get_status(register, host)
+        return self._load(register, record_type, host, "") if status and not status.skipped else None
+
+    def _load(self, register: Register, record_type: type[T], host: str | None, part: str) -> T | None:
+        result = self._read(register, host)
         data = result.get(part) if part else result
-        if not status or not status.succeeded or data is None:
+        if data is None:
             return None
         try:
             return records.load(record_type, data, ignore_unknown=not part)
