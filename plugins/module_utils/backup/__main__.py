@@ -30,7 +30,7 @@ OPERATIONS = {
 }
 
 
-def main():
+def main() -> None:
     server, operation = [*sys.argv[1:3], "", ""][:2]
     if operation not in OPERATIONS.get(server, {}):
         known = " or ".join(f"{server} {'|'.join(operations)}" for server, operations in OPERATIONS.items())

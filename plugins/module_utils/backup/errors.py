@@ -1,4 +1,4 @@
-"""Exceptions of the backup jobs. Each has a one-line message for the operator."""
+"""Exceptions of the backup jobs. The argument of each is a one-line Finding for the operator."""
 
 
 class BackupFailed(Exception):
@@ -23,3 +23,7 @@ class NoRepository(BackupFailed):
 
 class Locked(BackupFailed):
     """Another job holds an exclusive lock on the repository."""
+
+
+class AlreadyInitialized(BackupFailed):
+    """The repository to be created exists."""

@@ -3,6 +3,8 @@
 The configuration and secrets are systemd credentials. The state directory is readable only by the service and root.
 """
 
+from __future__ import annotations
+
 import contextlib
 import fcntl
 import json
@@ -10,10 +12,13 @@ import os
 import re
 import sys
 import time
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from typing import Generic, TypeVar
 
-from ..host import fs
-from ..host.codes import add_context_to_message, add_default_error_code
+from ..host import fs, records, wait
 from ..host.findings import Finding
+from ..host.programs import BackupResult, JobResult, JobStatus
 from .errors import BackupFailed, NotReachable
 
 # How long to wait for another job of the same instance, such as a verification.
@@ -21,125 +26,138 @@ LOCK_SECONDS = 3600
 CHILD_EXIT_TIMEOUT_SECONDS = 10
 
 
-class Job:
-    """Base class of the Redis and Citus backup jobs. Each key of the job's configuration becomes an attribute."""
+@dataclass(frozen=True)
+class JobConfig:
+    """Base class of the content of job.json."""
 
-    def __init__(self, declared, credentials, state):
-        self.declared, self.state = declared, state
+    deployment: str
+
+
+Config = TypeVar("Config", bound=JobConfig)
+State = TypeVar("State")
+Request = TypeVar("Request")
+
+
+class Job(Generic[Config, State]):
+    """Base class of the Redis and Citus backup jobs. All fields of `state_type` have defaults."""
+
+    config_type: type[Config]
+    state_type: type[State]
+
+    def __init__(self, config: Config, credentials: str, state_dir: str) -> None:
+        self.config, self.state_dir = config, state_dir
         self._credentials = credentials
+        self.operation = ""
         # Set by request(), and returned in the result.
         self.request_id = ""
 
-    def __getattr__(self, name):
-        try:
-            return self.declared[name]
-        except KeyError as error:
-            raise AttributeError(name) from error
-
-    def secret(self, name):
+    def secret(self, name: str) -> str:
         return read_text(os.path.join(self._credentials, name))
 
-    def path(self, *names):
-        return os.path.join(self.state, *names)
+    def path(self, *names: str) -> str:
+        return os.path.join(self.state_dir, *names)
 
-    def update_state(self, **facts):
-        """Merge the keyword arguments into the job's JSON state file, atomically and under a file lock."""
+    def update_state(self, change: Callable[[State], State]) -> State:
+        """Replace the saved state with `change(saved state)`, atomically and under a file lock, and return it."""
         with fs.open(self.path("facts.lock"), "w", encoding="utf-8") as file:
             fcntl.flock(file, fcntl.LOCK_EX)
-            fs.write_text(self.path("facts.json"), json.dumps({**self.load_state(), **facts}), 0o600, durable=True)
+            state = change(self.load_state())
+            fs.write_text(self.path("facts.json"), json.dumps(records.dump(state)), 0o600, durable=True)
+        return state
 
-    def load_state(self):
+    def load_state(self) -> State:
         try:
-            return json.loads(read_text(self.path("facts.json")))
+            return records.load(self.state_type, json.loads(read_text(self.path("facts.json"))), ignore_unknown=True)
         except (OSError, ValueError):
-            return {}
+            return self.state_type()
 
-    def request(self):
-        """Read and delete the JSON file with this run's parameters. Return {} if there is no such file.
+    def request(self, request_type: type[Request]) -> Request | None:
+        """Read and delete the JSON file with this run's parameters. Return None if there are none.
 
         Root writes the file, which may contain secrets.
         """
+        found = self.consume_request()
+        try:
+            return records.load(request_type, found, ignore_unknown=True) if found else None
+        except records.InvalidRecord as error:
+            raise BackupFailed(Finding("BACKUP_FAILED", f"the request does not match this job: {error}")) from error
+
+    def consume_request(self) -> object:
+        """Delete the request file and return its content. The result of the job then contains the request's ID."""
         try:
             found = json.loads(read_text(self.path("request.json")))
         except FileNotFoundError:
-            return {}
+            return None
         fs.unlink(self.path("request.json"))
         self.request_id = found.pop("id", "")
         return found
 
-    def result(self, operation, **found):
-        """Write a backup operation's result to a file, for the Ansible module that started the operation."""
-        found = {
-            "invocation": os.environ.get("INVOCATION_ID", ""),
-            "at": time.time(),
-            "asked": self.request_id,
-            **found,
-        }
-        fs.write_text(self.path(f"{operation}.json"), json.dumps(found), 0o600)
+    def write_result(self, result: JobResult, ok: bool, unreachable: bool = False) -> None:
+        """Write the operation's result to a file, for the Ansible module that started the operation."""
+        invocation = os.environ.get("INVOCATION_ID", "")
+        status = JobStatus(ok, self.request_id, str(result.message), invocation, time.time(), unreachable)
+        content = {**records.dump(status), **records.dump(result)}
+        fs.write_text(self.path(f"{self.operation}.json"), json.dumps(content), 0o600)
 
     @contextlib.contextmanager
-    def locked(self, name="lock", seconds=None):
+    def locked(self, name: str = "lock", seconds: float | None = None) -> Iterator[None]:
         """Hold a file lock so that only one backup job runs for this server. A killed job releases the lock."""
         with fs.open(self.path(name), "w", encoding="utf-8") as file:
-            until = time.monotonic() + (LOCK_SECONDS if seconds is None else seconds)
-            while True:
-                try:
+            for _ in wait.poll(LOCK_SECONDS if seconds is None else seconds, 0.5):
+                with contextlib.suppress(BlockingIOError):
                     fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
                     break
-                except BlockingIOError as error:
-                    if time.monotonic() > until:
-                        raise BackupFailed(
-                            Finding("BACKUP_LOCK_TIMEOUT", "timed out waiting for another backup job")
-                        ) from error
-                    time.sleep(0.5)
+            else:
+                raise BackupFailed(Finding("BACKUP_LOCK_TIMEOUT", "timed out waiting for another backup job"))
             yield
 
 
-def load_job(kind):
-    """Read a backup job's configuration from systemd credentials, and return it as an instance of the class `kind`."""
+def load_job(job_type: type[Job[Config, State]]) -> Job[Config, State]:
+    """Return a job with the configuration in the unit's systemd credentials."""
     credentials = os.environ["CREDENTIALS_DIRECTORY"]
     lines = read_text(os.path.join(credentials, "job.json")).splitlines()
     declared = json.loads("\n".join(line for line in lines if not line.startswith("#")))
-    return kind(declared, credentials, os.environ["STATE_DIRECTORY"])
+    return job_type(records.load(job_type.config_type, declared), credentials, os.environ["STATE_DIRECTORY"])
 
 
-def read_text(path):
+def read_text(path: str) -> str:
     with fs.open(path, encoding="utf-8") as file:
         return file.read()
 
 
-def run_operation_and_write_result(operation, main, kind):
+def run_operation_and_write_result(
+    operation: str, main: Callable[[Job[Config, State]], JobResult], job_type: type[Job[Config, State]]
+) -> None:
     """Run a backup operation by calling `main(job)`, and write the result to a file for the Ansible module.
 
-    `kind` is the job's class. On failure, exit with status 1 and a one-line message.
+    On failure, exit with status 1 and a one-line message.
     """
-    job = load_job(kind)
+    job = load_job(job_type)
     job.operation = operation
     try:
-        found = main(job)
+        result = main(job)
     except (BackupFailed, OSError) as error:
-        text = add_default_error_code("[BACKUP_FAILED]", error)
-        job.result(operation, ok=False, text=text, unreachable=isinstance(error, NotReachable))
-        sys.exit(add_context_to_message(f"{job.deployment}: {operation}", text))
+        cause = Finding.from_error("BACKUP_FAILED", error)
+        job.write_result(JobResult(cause), ok=False, unreachable=isinstance(error, NotReachable))
+        sys.exit(str(cause.about(f"{job.config.deployment}: {operation}")))
     finally:
         _wait_for_child_processes()
-    job.result(operation, ok=True, **found)
-    print(add_context_to_message(job.deployment, found["text"]), flush=True)
-    if found.get("warning"):
-        print(found["warning"], flush=True)
+    job.write_result(result, ok=True)
+    print(result.message.about(job.config.deployment), flush=True)
+    if isinstance(result, BackupResult) and result.warning:
+        print(result.warning, flush=True)
 
 
-def _wait_for_child_processes():
+def _wait_for_child_processes() -> None:
     """Wait until all child processes in this systemd unit's cgroup have exited.
 
     The ssh process that restic starts exits slightly after restic. If it outlives this process, systemd may not notice
     that the unit has finished.
     """
-    until = time.monotonic() + CHILD_EXIT_TIMEOUT_SECONDS
     with contextlib.suppress(OSError, IndexError):
         groups = read_text("/proc/self/cgroup")
         # If systemd has a named cgroup v1 hierarchy, its units are there and not in the unified one.
         own = [f"/systemd{path}" for path in re.findall(r"^\d+:name=systemd:(/.*)$", groups, re.MULTILINE)]
         path = [*own, *re.findall(r"^0::(/.*)$", groups, re.MULTILINE)][0]
-        while len(read_text(f"/sys/fs/cgroup{path}/cgroup.procs").split()) > 1 and time.monotonic() < until:
-            time.sleep(0.02)
+        processes = f"/sys/fs/cgroup{path}/cgroup.procs"
+        wait.until(lambda: len(read_text(processes).split()) <= 1, CHILD_EXIT_TIMEOUT_SECONDS, 0.02)

@@ -4,10 +4,14 @@ Secrets are in a configuration file that only postgres can read, never in argume
 (Debian 12) and 2.55 (Debian 13) are used.
 """
 
+from __future__ import annotations
+
 import json
 import re
 import subprocess
+from dataclasses import dataclass, field
 
+from ..host import records
 from ..host.findings import Finding
 from .errors import BackupFailed, Damaged, NoRepository, NotReachable, OtherCluster
 
@@ -22,37 +26,41 @@ KNOWN_ERRORS = (
     (
         r"'sftp' is not allowed",
         BackupFailed,
-        "[BACKUP_SFTP_UNSUPPORTED] SFTP requires pgBackRest 2.46 or later; install a newer package",
+        Finding("BACKUP_SFTP_UNSUPPORTED", "SFTP requires pgBackRest 2.46 or later; install a newer package"),
     ),
     (
         # A single corrupt backup file would leave the stanza's info files readable.
         r"key/value found outside of section|unable to load info file[\s\S]*unable to flush",
         NotReachable,
-        "[BACKUP_WRONG_PASSWORD] the repository password is wrong",
+        Finding("BACKUP_WRONG_PASSWORD", "the repository password is wrong"),
     ),
-    (r"failed with 404", NotReachable, "[BACKUP_BUCKET_MISSING] the bucket does not exist"),
-    (r"failed with 403|authentication failed", NotReachable, "[BACKUP_ACCESS_DENIED] the repository denied access"),
+    (r"failed with 404", NotReachable, Finding("BACKUP_BUCKET_MISSING", "the bucket does not exist")),
+    (
+        r"failed with 403|authentication failed",
+        NotReachable,
+        Finding("BACKUP_ACCESS_DENIED", "the repository denied access"),
+    ),
     (
         r"certificate|TLS error",
         NotReachable,
-        "[BACKUP_CERTIFICATE_UNTRUSTED] the repository's certificate is not trusted",
+        Finding("BACKUP_CERTIFICATE_UNTRUSTED", "the repository's certificate is not trusted"),
     ),
     (
         r"unable to connect|unable to get address|timeout after \d+ms waiting|\[11[013]\]|init libssh2",
         NotReachable,
-        "[BACKUP_REPOSITORY_UNREACHABLE] cannot reach the repository",
+        Finding("BACKUP_REPOSITORY_UNREACHABLE", "cannot reach the repository"),
     ),
-    (r"No space left|quota|failed with 507", BackupFailed, "[BACKUP_REPOSITORY_FULL] the repository is full"),
+    (r"No space left|quota|failed with 507", BackupFailed, Finding("BACKUP_REPOSITORY_FULL", "the repository is full")),
     (
         r"do not match (the database|stanza version)",
         OtherCluster,
-        "[BACKUP_STANZA_MISMATCH] the stanza contains backups of a different database cluster",
+        Finding("BACKUP_STANZA_MISMATCH", "the stanza contains backups of a different database cluster"),
     ),
     (
         r"checksum|unable to flush|cipher header missing|(threw|lz4|zst|bz2) error|unexpected eof|invalid JSON"
         r"|protocol: unable to open missing",
         Damaged,
-        "[BACKUP_REPOSITORY_CORRUPT] the repository is corrupt",
+        Finding("BACKUP_REPOSITORY_CORRUPT", "the repository is corrupt"),
     ),
 )
 
@@ -63,13 +71,38 @@ class Failure(BackupFailed):
     code = 0
 
 
+@dataclass(frozen=True)
+class BaseBackup:
+    label: str
+    # "full", "diff" or "incr".
+    type: str
+    # The Unix time at which the backup ended.
+    at: float
+    timeline: int
+    # The WAL position at which the backup becomes consistent.
+    lsn: str
+    # The size of the database cluster.
+    bytes: int
+    # Whether any page had an invalid checksum.
+    error: bool = False
+    annotations: dict[str, str] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class Stanza:
+    # Oldest first.
+    backups: list[BaseBackup] = field(default_factory=list)
+    # The name of the newest WAL segment of each archive that has one.
+    newest_segments: list[str] = field(default_factory=list)
+
+
 class PgBackRest:
     """A pgBackRest client for one configuration file and stanza."""
 
-    def __init__(self, config, stanza):
+    def __init__(self, config: str, stanza: str) -> None:
         self.config, self.stanza = config, stanza
 
-    def call(self, command, *options, seconds=None, stanza=True):
+    def call(self, command: str, *options: str, seconds: float | None = None, stanza: bool = True) -> str:
         """Run a pgBackRest command with a timeout of `seconds`, and return its output. Raises BackupFailed."""
         words = [BINARY, f"--config={self.config}", *([f"--stanza={self.stanza}"] if stanza else [])]
         words += ["--log-level-console=off", "--log-level-stderr=error", *options, command]
@@ -85,11 +118,8 @@ class PgBackRest:
             raise classify_error(done.stderr.decode("utf-8", "replace"), command, done.returncode)
         return done.stdout.decode("utf-8", "replace")
 
-    def info(self):
-        """Run `pgbackrest info` and return the backups and WAL archives of each stanza.
-
-        The result is {stanza: {backup: [...], archive: [...]}}, oldest backup first.
-        """
+    def info(self) -> dict[str, Stanza]:
+        """Run `pgbackrest info` and return the backups and WAL archives of each stanza."""
         # pgBackRest copies undecryptable bytes into its JSON without escaping them.
         stanzas = json.loads(
             self.call("info", "--output=json", seconds=QUERY_TIMEOUT_SECONDS, stanza=False) or "[]", strict=False
@@ -101,10 +131,51 @@ class PgBackRest:
             each = broken.get(self.stanza) or next(iter(broken.values()))
             texts = [repo["status"]["message"] for repo in each["repo"] if repo["status"]["code"]]
             raise classify_error("; ".join(texts) or each["status"]["message"], "info", each["status"]["code"])
-        return {name: each for name, each in found.items() if name not in broken}
+        return {name: parse_stanza(each) for name, each in found.items() if name not in broken}
 
 
-def classify_error(text, command, code=0):
+def parse_stanza(entry: object) -> Stanza:
+    """Convert one stanza of the output of `pgbackrest info --output=json`."""
+    stanza = records.load(_StanzaInfo, entry, ignore_unknown=True)
+    segments = [str(archive["max"]) for archive in stanza.archive if archive.get("max")]
+    return Stanza([_parse_backup(backup) for backup in stanza.backup], segments)
+
+
+@dataclass(frozen=True)
+class _StanzaInfo:
+    backup: list[object] = field(default_factory=list)
+    archive: list[dict[str, object]] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class _BackupInfo:
+    label: str
+    type: str
+    timestamp: dict[str, float]
+    archive: dict[str, str | None]
+    info: dict[str, object]
+    lsn: dict[str, str | None] = field(default_factory=dict)
+    # Old pgBackRest versions omit this field.
+    error: bool = False
+    annotation: dict[str, str] = field(default_factory=dict)
+
+
+def _parse_backup(entry: object) -> BaseBackup:
+    backup = records.load(_BackupInfo, entry, ignore_unknown=True)
+    return BaseBackup(
+        label=backup.label,
+        type=backup.type,
+        at=backup.timestamp["stop"],
+        # An offline backup has no WAL position.
+        timeline=int((backup.archive.get("stop") or "0")[:8], 16),
+        lsn=backup.lsn.get("stop") or "0/0",
+        bytes=records.load(int, backup.info["size"]),
+        error=backup.error,
+        annotations=backup.annotation,
+    )
+
+
+def classify_error(text: str, command: str, code: int = 0) -> BackupFailed:
     """Return the exception for pgBackRest's error output, with an explanation if the error is known."""
     lines = [line.strip() for line in text.splitlines() if line.strip()]
     first = next((line for line in lines if "ERROR" in line), (lines or ["no error output"])[0])
@@ -113,19 +184,21 @@ def classify_error(text, command, code=0):
     # Ignore quoted host names and paths, and the HTTP headers after "***". They could match any pattern.
     searchable = re.sub(r"'[^'\n]*'", _redact_quoted_name, text.split("\n*** ")[0])
     if command == "restore" and "No space left" in searchable:
-        return BackupFailed(f"[RESTORE_DISK_FULL] this node's disk is full (pgbackrest {command}: {detail})")
+        return BackupFailed(Finding("RESTORE_DISK_FULL", f"this node's disk is full (pgbackrest {command}: {detail})"))
     for pattern, kind, meaning in KNOWN_ERRORS:
         if re.search(pattern, searchable, re.IGNORECASE):
-            return kind(f"{meaning} (pgbackrest {command}: {detail})")
+            return kind(Finding(meaning.code, f"{meaning.problem} (pgbackrest {command}: {detail})"))
     if re.search("unable to load info file", text):
         return NoRepository(
-            "[BACKUP_STANZA_MISSING] the backup repository has no pgBackRest stanza for this node (pgbackrest "
-            f"{command}: {detail})"
+            Finding(
+                "BACKUP_STANZA_MISSING",
+                f"the backup repository has no pgBackRest stanza for this node (pgbackrest {command}: {detail})",
+            )
         )
-    found = Failure(f"[BACKUP_PGBACKREST_FAILED] pgbackrest {command}: {detail}")
+    found = Failure(Finding("BACKUP_PGBACKREST_FAILED", f"pgbackrest {command}: {detail}"))
     found.code = code
     return found
 
 
-def _redact_quoted_name(found):
+def _redact_quoted_name(found: re.Match[str]) -> str:
     return found[0] if found[0] == "'sftp'" else "''"

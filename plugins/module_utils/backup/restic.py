@@ -4,17 +4,19 @@ Secrets are passed in files and in the environment, never in arguments. Only fea
 0.18 (Debian 13) are used.
 """
 
+from __future__ import annotations
+
 import json
 import os
 import re
 import shlex
 import subprocess
-import time
-import typing
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
 
-from ..host import fs
+from ..host import fs, records, wait
 from ..host.findings import Finding
-from .errors import BackupFailed, Damaged, Locked, NoRepository, NotReachable
+from .errors import AlreadyInitialized, BackupFailed, Damaged, Locked, NoRepository, NotReachable
 
 BINARY = "/usr/bin/restic"
 # Timeout of read-only queries. restic itself retries an unreachable backend for 15 minutes.
@@ -30,25 +32,33 @@ UNREACHABLE = re.compile(
     r"dial tcp|connection refused|connection reset|no such host|timed? ?out|ssh: |subprocess ssh", re.IGNORECASE
 )
 KNOWN_ERRORS = (
-    (r"wrong password or no key found", NotReachable, "[BACKUP_WRONG_PASSWORD] the repository password is wrong"),
-    (r"already locked", Locked, "[BACKUP_REPOSITORY_LOCKED] the repository is locked by another job"),
-    (r"no space left|disk quota|507 Insufficient", BackupFailed, "[BACKUP_REPOSITORY_FULL] the repository is full"),
+    (
+        r"wrong password or no key found",
+        NotReachable,
+        Finding("BACKUP_WRONG_PASSWORD", "the repository password is wrong"),
+    ),
+    (r"already locked", Locked, Finding("BACKUP_REPOSITORY_LOCKED", "the repository is locked by another job")),
+    (
+        r"no space left|disk quota|507 Insufficient",
+        BackupFailed,
+        Finding("BACKUP_REPOSITORY_FULL", "the repository is full"),
+    ),
     # OpenSSH reports a full disk only with this generic error.
     (
         r"SSH_FX_FAILURE",
         BackupFailed,
-        "[BACKUP_SFTP_WRITE_FAILED] the SFTP server rejected a write; its disk may be full",
+        Finding("BACKUP_SFTP_WRITE_FAILED", "the SFTP server rejected a write; its disk may be full"),
     ),
     (
         r"read-only file system|permission denied|403 Forbidden|Access Denied",
         NotReachable,
-        "[BACKUP_ACCESS_DENIED] the repository denied access",
+        Finding("BACKUP_ACCESS_DENIED", "the repository denied access"),
     ),
-    (r"no snapshot found|no matching ID", BackupFailed, "[BACKUP_NOT_FOUND] the snapshot does not exist"),
+    (r"no snapshot found|no matching ID", BackupFailed, Finding("BACKUP_NOT_FOUND", "the snapshot does not exist")),
     (
         r"ciphertext verification failed|invalid data returned|does not match|hash mismatch|contains (\d+ )?errors",
         Damaged,
-        "[BACKUP_REPOSITORY_CORRUPT] the repository is corrupt",
+        Finding("BACKUP_REPOSITORY_CORRUPT", "the repository is corrupt"),
     ),
 )
 OWNER = re.compile(r": lchown \S+: invalid argument$")
@@ -56,16 +66,32 @@ OWNER = re.compile(r": lchown \S+: invalid argument$")
 IGNORED_PREFIXES = ("Is there a repository", "lock was created at", "storage ID", "the `unlock` command")
 
 
+@dataclass(frozen=True)
+class Snapshot:
+    """An entry in the output of `restic snapshots --json`."""
+
+    short_id: str
+    time: str
+    tags: list[str] = field(default_factory=list)
+    # The first ID of a snapshot whose tags have changed.
+    original: str = ""
+
+
+@dataclass(frozen=True)
+class _Progress:
+    """A line in the output of `restic backup --json`."""
+
+    message_type: str = ""
+    snapshot_id: str = ""
+
+
 class Restic:
-    """A restic client for one repository.
+    """A restic client for one repository. `credentials` and `state` are directories."""
 
-    `where` is {repository, environment, known_hosts}; `credentials` and `state` are directories.
-    """
-
-    def __init__(self, where, credentials, state):
-        self.repository = where["repository"]
+    def __init__(self, repository: str, environment: Mapping[str, str], credentials: str, state: str) -> None:
+        self.repository = repository
         # Seconds to wait for another job's exclusive lock.
-        self.timeout = 0
+        self.timeout: float = 0
         self._environment = {
             "PATH": os.environ.get("PATH", "/usr/bin:/bin"),
             "TMPDIR": state,
@@ -74,22 +100,20 @@ class Restic:
             "RESTIC_REPOSITORY": self.repository,
             "RESTIC_PASSWORD_FILE": os.path.join(credentials, "repository.password"),
             "RESTIC_CACHE_DIR": os.path.join(state, "cache"),
-            **where["environment"],
+            **environment,
         }
-        self._options = _build_sftp_options(self.repository, os.path.join(credentials, "ssh.key"), where, state)
+        self._options = _build_sftp_options(self.repository, os.path.join(credentials, "ssh.key"), state)
 
-    def call(self, *words, seconds=None, cwd=None):
+    def call(self, *words: str, seconds: float | None = None, cwd: str | None = None) -> str:
         """Run restic and return its output. `seconds` is a timeout. Raises BackupFailed."""
-        until = time.monotonic() + self.timeout
-        while True:
+        for _ in wait.poll(self.timeout, LOCK_RETRY_SECONDS):
             try:
                 return self._run_restic(words, seconds, cwd)
-            except Locked:
-                if time.monotonic() > until:
-                    raise
-                time.sleep(LOCK_RETRY_SECONDS)
+            except Locked as error:
+                locked = error
+        raise locked
 
-    def _run_restic(self, words, seconds, cwd):
+    def _run_restic(self, words: Sequence[str], seconds: float | None, cwd: str | None) -> str:
         try:
             done = subprocess.run(
                 [BINARY, *self._options, *words],
@@ -118,11 +142,13 @@ class Restic:
             raise _classify_error(done.stderr, words[0])
         return done.stdout
 
-    def call_json(self, *words, **options):
-        """Run restic with --json and return the parsed output lines."""
-        return [json.loads(line) for line in self.call(*words, "--json", **options).splitlines() if line.strip()]
+    def back_up(self, *arguments: str, cwd: str) -> str:
+        """Run `restic backup` and return the snapshot ID."""
+        lines = self.call("backup", *arguments, "--json", cwd=cwd).splitlines()
+        printed = [records.load(_Progress, json.loads(line), ignore_unknown=True) for line in lines if line.strip()]
+        return next(each.snapshot_id for each in printed if each.message_type == "summary")
 
-    def repository_exists(self, seconds=QUERY_TIMEOUT_SECONDS):
+    def repository_exists(self, seconds: float = QUERY_TIMEOUT_SECONDS) -> bool:
         """Whether the repository exists. Raises NotReachable if it is unreachable or the password is wrong."""
         try:
             self.call("cat", "config", seconds=seconds)
@@ -130,23 +156,22 @@ class Restic:
             return False
         return True
 
-    def create_repository(self):
+    def create_repository(self) -> bool:
         """Create the repository. Return False if it already exists."""
         try:
             self.call("init", seconds=QUERY_TIMEOUT_SECONDS)
-        except BackupFailed as error:
-            if "already exists" in str(error) or "already initialized" in str(error):
-                return False
-            raise
+        except AlreadyInitialized:
+            return False
         return True
 
-    def snapshots(self, series):
+    def snapshots(self, series: str) -> list[Snapshot]:
         """Return the Redis snapshots whose restic host name is `series`."""
-        [found] = self.call_json("snapshots", "--host", series, "--tag", "redis", seconds=QUERY_TIMEOUT_SECONDS) or [[]]
-        return found or []
+        output = self.call("snapshots", "--host", series, "--tag", "redis", "--json", seconds=QUERY_TIMEOUT_SECONDS)
+        found = json.loads(output.strip() or "[]") or []
+        return [records.load(Snapshot, each, ignore_unknown=True) for each in found]
 
 
-def _has_only_ownership_errors(text):
+def _has_only_ownership_errors(text: str) -> bool:
     """Whether `restic restore` failed only to set file owners, in which case the restored data is complete.
 
     This happens with another host's backup, whose UIDs do not exist in this systemd unit's user namespace.
@@ -156,23 +181,29 @@ def _has_only_ownership_errors(text):
     return count is not None and int(count[1]) == len(found) and all(OWNER.search(line) for line in found)
 
 
-def _classify_error(text, operation):
+def _classify_error(text: str, operation: str) -> BackupFailed:
     """Return the exception for restic's error output, with an explanation if the error is known."""
     text = _decode_errors(text)
     detail = _summarize_errors(text)
+    if operation == "init" and re.search("already (exists|initialized)", detail):
+        return AlreadyInitialized(Finding("BACKUP_RESTIC_FAILED", f"restic init failed: {detail}"))
     if ABSENT.search(text) and not UNREACHABLE.search(text):
-        return NoRepository(f"[BACKUP_REPOSITORY_MISSING] the repository does not exist (restic {operation}: {detail})")
+        return NoRepository(
+            Finding("BACKUP_REPOSITORY_MISSING", f"the repository does not exist (restic {operation}: {detail})")
+        )
     for pattern, kind, meaning in KNOWN_ERRORS:
         if re.search(pattern, text, re.IGNORECASE):
-            return kind(f"{meaning} (restic {operation}: {detail})")
+            return kind(Finding(meaning.code, f"{meaning.problem} (restic {operation}: {detail})"))
     if UNREACHABLE.search(text) or "unable to open" in text:
         return NotReachable(
-            f"[BACKUP_REPOSITORY_UNREACHABLE] cannot reach the backup repository (restic {operation}: {detail})"
+            Finding(
+                "BACKUP_REPOSITORY_UNREACHABLE", f"cannot reach the backup repository (restic {operation}: {detail})"
+            )
         )
-    return BackupFailed(f"[BACKUP_RESTIC_FAILED] restic {operation} failed: {detail}")
+    return BackupFailed(Finding("BACKUP_RESTIC_FAILED", f"restic {operation} failed: {detail}"))
 
 
-def _decode_errors(text):
+def _decode_errors(text: str | bytes) -> str:
     """Return restic's error output as plain text. With --json, 0.18 wraps errors in JSON objects."""
     text = text.decode("utf-8", "replace") if isinstance(text, bytes) else text
     return re.sub(
@@ -180,7 +211,7 @@ def _decode_errors(text):
     )
 
 
-def _summarize_errors(text):
+def _summarize_errors(text: str) -> str:
     """Summarize restic's error output in one line: the last message from ssh, if any, and restic's last error.
 
     For an SFTP repository, only the message from ssh gives the cause.
@@ -192,13 +223,13 @@ def _summarize_errors(text):
     return "; ".join(re.sub(r"^Fatal: ", "", line) for line in relevant)[:300]
 
 
-def _build_sftp_options(repository, key, where, state):
+def _build_sftp_options(repository: str, key: str, state: str) -> list[str]:
     """Return the option that makes ssh use the deployment's key and known hosts, or [] for other backends."""
-    if not repository.startswith("sftp:"):
-        return []
-    found: typing.Any = re.match(
+    found = re.match(
         r"sftp:(?://)?(?:(?P<user>[^@/:]+)@)?(?P<host>\[[^\]]+\]|[^:/]+)(?::(?P<port>\d+)(?=/))?", repository
     )
+    if not found:
+        return []
     known = os.path.join(state, "known_hosts")
     words = ["ssh", "-F", "none", "-o", "BatchMode=yes", "-o", f"UserKnownHostsFile={known}"]
     words += ["-o", "ServerAliveInterval=15", "-o", "ServerAliveCountMax=4", "-o", "ConnectTimeout=30"]

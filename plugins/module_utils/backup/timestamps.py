@@ -1,5 +1,7 @@
 """Parse and format backup timestamps. The default time zone is UTC."""
 
+from __future__ import annotations
+
 import re
 import time
 from datetime import datetime
@@ -8,7 +10,7 @@ from ..host.findings import Finding
 from .errors import BackupFailed
 
 
-def parse_timestamp(wanted):
+def parse_timestamp(wanted: str) -> float | None:
     """Parse a timestamp into Unix time. Return None if the string is not a timestamp.
 
     Accepts Unix time, or 2026-11-28 20:15[:30] with an optional Z or +01:00. Raises BackupFailed for an invalid date.
@@ -26,5 +28,5 @@ def parse_timestamp(wanted):
         raise BackupFailed(Finding("RESTORE_TIME_INVALID", f"{wanted} is not a valid time: {error}")) from error
 
 
-def format_timestamp(at):
+def format_timestamp(at: float) -> str:
     return time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(at))

@@ -1,12 +1,16 @@
 """Run backup jobs from an Ansible module by starting their systemd units. Only the units have the credentials."""
 
+from __future__ import annotations
+
 import json
 import os
 import shutil
-import time
 import uuid
+from contextlib import AbstractContextManager
+from dataclasses import dataclass
+from typing import IO, TypeVar
 
-from . import fs, systemd
+from . import fs, records, systemd, wait
 from .errors import Refused
 from .findings import Finding
 
@@ -16,19 +20,55 @@ MIN_FREE_BYTES = 256 << 20
 STOP_TIMEOUT_SECONDS = 100
 
 
+@dataclass(frozen=True)
+class JobResult:
+    """Base class of the results of backup operations. `message` is the summary, or the error of a failed job."""
+
+    message: Finding
+
+
+@dataclass(frozen=True)
+class BackupResult(JobResult):
+    """The result of an operation that may detect a loss of data."""
+
+    warning: Finding | None
+
+
+@dataclass(frozen=True)
+class JobStatus:
+    """The fields that every result file contains besides those of its JobResult."""
+
+    ok: bool
+    # The ID of the request, or "" if the job read none.
+    asked: str = ""
+    # The formatted message, for people who read the file.
+    text: str = ""
+    # systemd's invocation ID and the Unix time distinguish the result from the previous one.
+    invocation: str = ""
+    at: float = 0
+    # Whether the job failed because the repository was unreachable.
+    unreachable: bool = False
+
+
+Result = TypeVar("Result", bound=JobResult)
+
+
 class BackupJobRunner:
     """Runs the backup operations of one Redis or PostgreSQL server by starting their systemd units.
 
     `unit` is the template unit's name before the @, `state` is the state directory, and `playbook` installs the jobs.
     """
 
-    def __init__(self, unit, state, playbook="redis_backup.yml"):
+    def __init__(self, unit: str, state: str, playbook: str = "redis_backup.yml") -> None:
         self._unit, self.state, self._playbook = unit, state, playbook
         # The job's user can write the results, so root takes no path from them.
         self.downloads = os.path.join(state, "restore")
 
-    def run_backup_operation(self, operation, request=None):
-        """Run a backup operation in its systemd unit and return the JSON result. Raises Refused if the job fails."""
+    def run_backup_operation(self, operation: str, result_type: type[Result], request: object = None) -> Result:
+        """Run a backup operation in its systemd unit and return its result. Raises Refused if the job fails.
+
+        `request` is the record with the operation's parameters, if it has any.
+        """
         if not fs.isdir(self.state):
             raise Refused(
                 Finding(
@@ -38,60 +78,52 @@ class BackupJobRunner:
                 )
             )
         while True:
-            is_own_result, result = self._start_backup_unit_once(operation, request)
-            if is_own_result:
-                return result
+            if (content := self._start_backup_unit_once(operation, request)) is not None:
+                return records.load(result_type, content, ignore_unknown=True)
 
-    def _start_backup_unit_once(self, operation, request):
-        """Start the backup unit once. Return (whether the result is for this request, the result).
+    def _start_backup_unit_once(self, operation: str, request: object) -> object:
+        """Start the backup unit once. Return the content of the result file, or None if it is for another request.
 
         The unit may still be working on an earlier request from an Ansible module that was killed.
         """
         self._remove_state_file(f"{operation}.json")  # The previous result.
         request_id = uuid.uuid4().hex
-        self.write_file("request.json", json.dumps({**request, "id": request_id} if request else {}).encode())
-        unit, failure = f"{self._unit}@{operation}.service", ""
-        self._wait_until_stopped(unit)
+        fields = {**records.dump(request), "id": request_id} if request else {}
+        self.write_file("request.json", json.dumps(fields).encode())
+        unit, failure = f"{self._unit}@{operation}.service", None
+        # A unit that is stopping cannot be started.
+        wait.until(lambda: systemd.read_unit_state(unit).active != "deactivating", STOP_TIMEOUT_SECONDS, 0.2)
         try:
             systemd.run_systemctl("start", unit, seconds=None)
         except RuntimeError as error:
-            failure = str(error)
+            failure = Finding.from_error("BACKUP_FAILED", error)
         finally:
             # The request may contain secrets, and remains if the job did not start.
             self._remove_state_file("request.json")
-        result = self._read_job_result_file(operation)
-        result_id = result.get("asked", request_id) if result and request else request_id
+        content = read_result_file(os.path.join(self.state, f"{operation}.json"))
+        if not content:
+            raise Refused(
+                failure or Finding("BACKUP_JOB_NO_RESULT", f"{unit} produced no result; see journalctl -u {unit}")
+            )
+        status = records.load(JobStatus, content, ignore_unknown=True)
         # A job that failed before it read the request reports no request ID.
-        if result_id != request_id and (result_id or result["ok"]):
-            return False, result
-        if result and not result["ok"]:
-            raise Refused(result["text"])
-        if failure or not result:
-            raise Refused(failure or f"[BACKUP_JOB_NO_RESULT] {unit} produced no result; see journalctl -u {unit}")
-        return True, result
-
-    def _wait_until_stopped(self, unit):
-        """Wait while the unit is stopping, because it cannot be started until then."""
-        deadline = time.monotonic() + STOP_TIMEOUT_SECONDS
-        while systemd.read_unit_state(unit)["active"] == "deactivating" and time.monotonic() < deadline:
-            time.sleep(0.2)
-
-    def _read_job_result_file(self, operation):
-        path = os.path.join(self.state, f"{operation}.json")
-        if not fs.exists(path):
+        if request and status.asked != request_id and (status.asked or status.ok):
             return None
-        with fs.open(path, encoding="utf-8") as file:
-            return json.load(file)
+        if not status.ok:
+            raise Refused(records.load(JobResult, content, ignore_unknown=True).message)
+        if failure:
+            raise Refused(failure)
+        return content
 
-    def _remove_state_file(self, name):
+    def _remove_state_file(self, name: str) -> None:
         fs.unlink(os.path.join(self.state, name), missing_ok=True)
 
-    def write_file(self, name, content):
+    def write_file(self, name: str, content: bytes) -> None:
         """Write bytes to a file in the state directory that only the job's user can read."""
         with self._open_file_owned_by_job_user(name) as file:
             file.write(content)
 
-    def copy_into_state_directory(self, source, name):
+    def copy_into_state_directory(self, source: IO[bytes], name: str) -> None:
         """Copy an open file into the backup job's state directory. Raises Refused if there is not enough disk space."""
         if fs.read_free_bytes(self.state) < os.fstat(source.fileno()).st_size + MIN_FREE_BYTES:
             raise Refused(
@@ -100,7 +132,15 @@ class BackupJobRunner:
         with self._open_file_owned_by_job_user(name) as file:
             shutil.copyfileobj(source, file)
 
-    def _open_file_owned_by_job_user(self, name):
+    def _open_file_owned_by_job_user(self, name: str) -> AbstractContextManager[IO[bytes]]:
         path, owner = os.path.join(self.state, name), fs.stat(self.state)
         fs.makedirs(os.path.dirname(path), 0o700, (owner.st_uid, owner.st_gid))
         return fs.replacing(path, 0o600, owner=(owner.st_uid, owner.st_gid))
+
+
+def read_result_file(path: str) -> object:
+    """Return the parsed content of a job's result file, or None if there is no such file."""
+    if not fs.exists(path):
+        return None
+    with fs.open(path, encoding="utf-8") as file:
+        return json.load(file)
