@@ -7,10 +7,43 @@ from __future__ import annotations
 
 import re
 import typing
+from collections.abc import Iterable
+from dataclasses import dataclass, field
 
 from ...host.endpoint import Endpoint
-from .contract import NodeEntry, OpenSlot
 from .slots import expand_ranges
+
+
+@dataclass(frozen=True)
+class NodeEntry:
+    """One line of CLUSTER NODES."""
+
+    endpoint: str
+    flags: list[str] = field(default_factory=list)
+    # "" for a primary.
+    primary_id: str = ""
+    # The config epoch. The higher epoch wins a slot conflict.
+    epoch: int = 0
+    # Whether the cluster bus link is up.
+    connected: bool = True
+    slots: list[str] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class OpenSlot:
+    """A hash slot that is being migrated. `node` is the other node's ID."""
+
+    slot: int
+    state: typing.Literal["importing", "migrating"]
+    node: str
+
+
+class NodeTable(typing.NamedTuple):
+    """The output of CLUSTER NODES: {node ID: entry}, and the ID and open slots of the node that produced it."""
+
+    entries: dict[str, NodeEntry]
+    own_id: str
+    open_slots: list[OpenSlot]
 
 
 class Shard(typing.NamedTuple):
@@ -21,8 +54,8 @@ class Shard(typing.NamedTuple):
     slots: list[str]
 
 
-def parse_cluster_nodes(lines: list[str]) -> tuple[dict[str, NodeEntry], str, list[OpenSlot]]:
-    """Return ({node ID: entry}, the node's own ID, its open slots) from the lines of CLUSTER NODES.
+def parse_cluster_nodes(lines: Iterable[str]) -> NodeTable:
+    """Parse the lines of CLUSTER NODES.
 
     The format is: id address:port@busport[,name] flags primary ping pong epoch link slots. The node's own line also
     lists open slots as [slot->-id] (migrating) and [slot-<-id] (importing).
@@ -42,27 +75,26 @@ def parse_cluster_nodes(lines: list[str]) -> tuple[dict[str, NodeEntry], str, li
         for text in slots:
             found = re.fullmatch(r"\[(\d+)-([<>])-(\w+)\]", text)
             if found:
-                state = "importing" if found[2] == "<" else "migrating"
-                open_slots.append(OpenSlot(slot=int(found[1]), state=state, node=found[3]))
-        entries[name] = {
-            "endpoint": Endpoint(address, int(port)).format_for_comparison(),
-            "flags": [flag for flag in flag_names if flag not in ("myself", "noflags")],
-            "of": "" if of == "-" else of,
-            "epoch": int(epoch),
-            "linked": link == "connected",
-            "slots": [text for text in slots if not text.startswith("[")],
-        }
-    return entries, own_id, open_slots
+                open_slots.append(OpenSlot(int(found[1]), "importing" if found[2] == "<" else "migrating", found[3]))
+        entries[name] = NodeEntry(
+            endpoint=Endpoint(address, int(port)).format_for_comparison(),
+            flags=[flag for flag in flag_names if flag not in ("myself", "noflags")],
+            primary_id="" if of == "-" else of,
+            epoch=int(epoch),
+            connected=link == "connected",
+            slots=[text for text in slots if not text.startswith("[")],
+        )
+    return NodeTable(entries, own_id, open_slots)
 
 
 def parse_own_shard(text: str) -> Shard:
     """Return the shard of the node that produced this CLUSTER NODES output."""
-    knows, own, _marks = parse_cluster_nodes(text.splitlines())
-    primary = knows[own]["of"] or own
-    members = [each["endpoint"] for name, each in knows.items() if primary in (name, each["of"])]
+    entries, own, _marks = parse_cluster_nodes(text.splitlines())
+    primary = entries[own].primary_id or own
+    members = [each.endpoint for name, each in entries.items() if primary in (name, each.primary_id)]
     # A replica still refers to its primary after that node was forgotten.
-    slots = knows[primary]["slots"] if primary in knows else []
-    return Shard(knows.get(primary, knows[own])["endpoint"], sorted(members), slots)
+    slots = entries[primary].slots if primary in entries else []
+    return Shard(entries.get(primary, entries[own]).endpoint, sorted(members), slots)
 
 
 class SlotOwnership(typing.NamedTuple):
@@ -75,8 +107,8 @@ class SlotOwnership(typing.NamedTuple):
 
 def parse_slot_ownership(text: str) -> SlotOwnership:
     """Return the slots of the node that produced this CLUSTER NODES output. A replica owns none."""
-    knows, own, marks = parse_cluster_nodes(text.splitlines())
+    entries, own, marks = parse_cluster_nodes(text.splitlines())
     giving, getting = (
-        frozenset(mark["slot"] for mark in marks if mark["state"] == state) for state in ("migrating", "importing")
+        frozenset(mark.slot for mark in marks if mark.state == state) for state in ("migrating", "importing")
     )
-    return SlotOwnership(frozenset(expand_ranges(knows[own]["slots"])), giving, getting)
+    return SlotOwnership(frozenset(expand_ranges(entries[own].slots)), giving, getting)

@@ -48,7 +48,7 @@ def list_range_bounds(texts: typing.Iterable[str]) -> list[str]:
     return [word for first, last in pairs for word in (first, last or first)]
 
 
-def format_ranges(texts: list[str], most=4) -> str:
+def format_ranges(texts: list[str], most: int = 4) -> str:
     """Format ranges for a message, for example "3 slots (1-2, 7)". At most `most` ranges are listed."""
     count = len(expand_ranges(texts))
     more = f" and {len(texts) - most} more ranges" if len(texts) > most else ""

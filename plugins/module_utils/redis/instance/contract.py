@@ -7,7 +7,7 @@ import typing
 from ...host.certificate import Certificate
 from ...host.contract import FoundFile, UnitState, WantedFile
 from ...host.safety import Risk
-from ..cluster.contract import NodeView
+from ..cluster.state import NodeView
 from ..data_files import DataFiles
 from ..topology import Decision, Deployment, NodeState, User, View
 

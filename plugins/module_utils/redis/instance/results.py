@@ -8,7 +8,7 @@ from typing import Literal
 from ...host.certificate import CertificateState
 from ...host.files import Diff
 from ...host.findings import Finding
-from ..cluster.contract import NodeView
+from ..cluster.state import NodeView
 from ..data_sets import DataSet
 from ..restarts import RestartReason
 

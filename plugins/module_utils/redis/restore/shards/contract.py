@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import typing
 
-from ...cluster.contract import NodeView
+from ...cluster.state import NodeView
 
 
 class Want(typing.TypedDict):
