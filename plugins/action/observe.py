@@ -6,7 +6,7 @@ from collections.abc import Iterable
 
 from ..module_utils.host import facts, records
 from ..module_utils.host.files import File, differs_from_fingerprint
-from ..module_utils.redis.connection import UNINSPECTED
+from ..module_utils.redis.connection import explain_uninspected
 from ..module_utils.units.drift import HostObservation, HostRequest
 from ..plugin_utils import ansible_compat
 from ..plugin_utils.ansible_compat import TaskData, Variables
@@ -98,7 +98,7 @@ class ActionModule(ReportingAction):
         """
         # The observing tasks set `check_mode: false`, so the task's own mode is no indication.
         if task_vars["ansible_check_mode"] or ansible_compat.is_play_in_check_mode(self):
-            return {"failed": True, "msg": UNINSPECTED.format(f"Redis on {task_vars['inventory_hostname']}")}
+            return {"failed": True, "msg": str(explain_uninspected(f"Redis on {task_vars['inventory_hostname']}"))}
         # Otherwise Ubuntu's needrestart could restart a server whose libraries were upgraded earlier.
         ansible_compat.add_task_environment(self, {"NEEDRESTART_SUSPEND": "1"})
         # The package lists are usually current enough, and an update fails if any repository is unavailable.

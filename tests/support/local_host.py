@@ -19,6 +19,7 @@ from unittest import mock
 
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.testing import patch_module_args
+from ansible_collections.cistern.core.plugins.module_utils.host.files import File
 from local_services import ServiceManager, find_program
 
 PLUGINS = "ansible_collections.cistern.core.plugins"
@@ -79,7 +80,7 @@ class LocalHost:
             "module_utils.redis.modules.ROOT": str(root),
             "module_utils.redis.start_guard.state.DIRECTORY": f"{root}/var/lib/cistern-start-guard",
             "module_utils.redis.tls.DIRECTORY": f"{root}/etc/ssl/cistern-redis",
-            "module_utils.redis.acl.FILE": {"owner": USER, "group": GROUP, "mode": "0600"},
+            "module_utils.redis.acl.FILE": File("", USER, GROUP, "0600"),
             "modules.redis_cluster.MARKER_DIRECTORY": f"{root}/run/cistern",
         }
 

@@ -1,31 +1,29 @@
-"""The ACL users that Cistern manages: those of local services, and those declared in the inventory.
+"""ACL users and ACL files.
 
-A user is {name, rules, path, digests}, with `rules` in ACL syntax. A local service has a random password, generated on
-the host and stored in the root-only file `path`. For other users, only the SHA-256 hashes of the passwords are known.
-Unmanaged users are kept unless they are listed in `former`.
+Cistern manages the users of local services and those declared in the inventory. Other users are kept unless they are
+listed in `former`.
 """
 
 from __future__ import annotations
 
+import dataclasses
 import hashlib
 import os
 import re
 import secrets
 import shlex
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Protocol
 
-from ..host import files, fs
+from ..host import files, fs, versions
 from ..host.errors import Refused
 from ..host.findings import Finding
-from . import configuration, modes, runtime
-from .connection import ADMIN_USER, RedisError
+from ..host.records import FilePath, Secret
+from ..host.safety import HARMLESS, Effect, Hazard, Step
+from . import configuration, modes
+from .connection import ADMIN_USER, Client, RedisError
 
-# The argument spec of a user.
-OPTIONS = {
-    "name": {"type": "str", "required": True},
-    "rules": {"type": "str", "required": True},
-    "path": {"type": "path", "default": ""},
-    "digests": {"type": "list", "elements": "str", "default": [], "no_log": True},
-}
 # Users with this prefix belong to Cistern and are removed when no longer needed.
 PREFIX = "cistern-"
 # The user that Cistern logs in as when `default` is disabled. It has the same password.
@@ -45,83 +43,99 @@ KEY = "user "
 REFUSED = "(refused)"
 # Appended to the rules of a user whose password is not generated yet, so that they always compare as different.
 NO_PASSWORD_SUFFIX = " (without a password)"
-FILE = {"owner": "root", "group": "root", "mode": "0600"}
+# The owner and mode of a password file.
+FILE = files.File("", "root", "root", "0600")
+CHANGES_ACCESS = Hazard(Effect.BLOCKS_WRITES, safeguard="Only credentials that the inventory revokes stop working.")
 
 
-def read_password(path):
+@dataclass(frozen=True)
+class User:
+    """A managed ACL user, with `rules` in ACL syntax."""
+
+    name: str
+    rules: str
+    # A local service has a random password, which is generated on the host and stored in this root-only file.
+    path: FilePath = ""
+    # For other users, only the SHA-256 hashes of the passwords are known.
+    digests: list[Secret] = field(default_factory=list)
+
+
+def read_password(path: str) -> str:
     """Return the password in a file, or "" if the file does not exist."""
-    found = files.read_file_states([path])[path]
-    return found["text"].strip() if found else ""
+    found = files.read_file_state(path)
+    return (found.text or "").strip() if found else ""
 
 
-def list_users_needing_password_file(users):
+def list_users_needing_password_file(users: Iterable[User]) -> list[str]:
     """Return the names of service users whose password file is missing or has the wrong owner or mode."""
-    programs = [user for user in users if user["path"]]
-    found = files.read_file_states([user["path"] for user in programs])
+    programs = [user for user in users if user.path]
+    found = files.read_file_states([user.path for user in programs])
     return [
-        user["name"]
+        user.name
         for user in programs
-        if not read_password(user["path"])
-        or files.list_differences({**FILE, "path": user["path"]}, found[user["path"]])
+        if not read_password(user.path)
+        or files.list_differences(dataclasses.replace(FILE, path=user.path), found[user.path])
     ]
 
 
-def generate_password(path):
+def generate_password(path: str) -> None:
     """Generate a password file if it is missing. If two instances on a host race, the first password wins."""
     fs.makedirs(os.path.dirname(path))
     if fs.exists(path) and not read_password(path):
         fs.unlink(path)
     if not fs.exists(path):
         new = f"{path}.{os.getpid()}"
-        files.write_managed_file({**FILE, "path": new, "content": secrets.token_hex(32) + "\n"})
+        files.write_managed_file(dataclasses.replace(FILE, path=new, content=secrets.token_hex(32) + "\n"))
         try:
             fs.link(new, path)
         except FileExistsError:
             pass
         finally:
             fs.unlink(new)
-    fs.set_attributes(path, fs.get_owner(FILE["owner"], FILE["group"]), int(FILE["mode"], 8))
+    fs.set_attributes(path, fs.get_owner(FILE.owner, FILE.group), int(FILE.mode, 8))
 
 
-def build_rules(user):
+def build_rules(user: User) -> list[str]:
     """Return a user's rules and password hashes as a list, for ACL SETUSER or a configuration line."""
-    text = read_password(user["path"]) if user["path"] else ""
-    digests = [hashlib.sha256(text.encode()).hexdigest()] if text else user.get("digests", [])
-    return ["on", *[f"#{digest}" for digest in digests], *user["rules"].split()]
+    text = read_password(user.path) if user.path else ""
+    digests = [hash_password(text)] if text else user.digests
+    return ["on", *[f"#{digest}" for digest in digests], *user.rules.split()]
 
 
-def remove_unsupported_acl_rules(users, version):
+def remove_unsupported_acl_rules(users: Iterable[User], version: str | None) -> list[User]:
     """Return the ACL users without the rules that this Redis version lacks. Channel rules require Redis 6.2."""
-    if not version or runtime.parse_major_minor_version(version) >= [6, 2]:
-        return users
+    if not version or versions.parse(version) >= (6, 2):
+        return list(users)
     return [
-        {**user, "rules": " ".join(word for word in user["rules"].split() if word[:1] != "&" and word != "allchannels")}
+        dataclasses.replace(
+            user, rules=" ".join(word for word in user.rules.split() if word[:1] != "&" and word != "allchannels")
+        )
         for user in users
     ]
 
 
-def format_acl_user_line(user):
+def format_acl_user_line(user: User) -> str:
     """Return the user's line for redis.conf or an ACL file."""
-    return " ".join(["user", user["name"], *build_rules(user)])
+    return " ".join(["user", user.name, *build_rules(user)])
 
 
-def list_managed_users(names, users, former=()):
+def list_managed_users(names: Iterable[str], users: Iterable[User], former: Collection[str] = ()) -> list[str]:
     """Return the names of the ACL users that Cistern must create, update or remove. `default` is never included.
 
-    * users: the users that should exist, each a dict with a `name`. All are included.
+    * users: the users that should exist. All are included.
     * names: the names of the existing users. Those that start with "cistern-" are included.
     * former: the names of further users to remove if they exist. The name "*" stands for all existing users.
     """
     removable = {name for name in names if name.startswith(PREFIX) or name in former or ALL in former}
-    return sorted((removable | {user["name"] for user in users}) - {DEFAULT})
+    return sorted((removable | {user.name for user in users}) - {DEFAULT})
 
 
-def parse_users(text):
+def parse_users(text: str) -> dict[str, list[str]]:
     """Return {name: list of rules} for the user lines in a configuration."""
     return {args[0]: args[1:] for key, args, _line in configuration.parse_directives(text) if key == "user" and args}
 
 
-def read_users(client):
+def read_users(client: Client) -> dict[str, str]:
     """Return {name: normalized rules} for a server's users."""
     found = {}
     for entry in client.execute_command("ACL", "LIST"):
@@ -130,7 +144,7 @@ def read_users(client):
     return found
 
 
-def normalize_acl_rules_on_server(client, rules_of):
+def normalize_acl_rules_on_server(client: Client, rules_of: Mapping[str, Sequence[str]]) -> dict[str, str]:
     """Return ACL rules as a server normalizes them, by applying each set to a scratch user.
 
     `rules_of` is {key: rules}, and the result is {key: normalized rules}. Use only on a temporary server.
@@ -145,7 +159,7 @@ def normalize_acl_rules_on_server(client, rules_of):
     return found
 
 
-def _normalize_rules(words):
+def _normalize_rules(words: Iterable[str]) -> str:
     """Return a user's ACL rules as a string that can be compared between servers.
 
     The rules are sorted, because servers list them in different orders. The default flag sanitize-payload is removed,
@@ -154,61 +168,112 @@ def _normalize_rules(words):
     return " ".join(sorted(word for word in words if word != "sanitize-payload"))
 
 
-def plan_acl_user_changes(wanted, running):
+class UserTarget(Protocol):
+    """The server or Sentinel whose users the steps change."""
+
+    @property
+    def users(self) -> Sequence[User]: ...
+
+    def execute_acl_command(self, *words: str) -> None:
+        """Run `ACL words...`. A Sentinel must also save its configuration."""
+
+
+@dataclass(frozen=True)
+class UserStep(Step[object, object, UserTarget]):
+    name: str
+
+    def get_user(self, target: UserTarget) -> User:
+        return next(user for user in target.users if user.name == self.name)
+
+
+@dataclass(frozen=True)
+class GeneratePassword(UserStep):
+    code, hazard = "ACL_GENERATE_PASSWORD", HARMLESS
+
+    def describe(self) -> str:
+        return f"generate a password for the user {self.name}"
+
+    def apply(self, target: UserTarget) -> None:
+        generate_password(self.get_user(target).path)
+
+
+@dataclass(frozen=True)
+class SetUser(UserStep):
+    code, hazard = "ACL_SET_USER", CHANGES_ACCESS
+
+    def describe(self) -> str:
+        return f"create or update the user {self.name}"
+
+    def apply(self, target: UserTarget) -> None:
+        target.execute_acl_command("SETUSER", self.name, "reset", *build_rules(self.get_user(target)))
+
+
+@dataclass(frozen=True)
+class RemoveUser(UserStep):
+    code, hazard = "ACL_REMOVE_USER", CHANGES_ACCESS
+
+    def describe(self) -> str:
+        return f"remove the user {self.name}"
+
+    def apply(self, target: UserTarget) -> None:
+        target.execute_acl_command("DELUSER", self.name)
+
+
+def plan_acl_user_changes(wanted: Mapping[str, str], running: Mapping[str, str]) -> list[UserStep]:
     """Return the steps that create, update or remove ACL users so that the `running` settings match `wanted`.
 
     In both dictionaries, a user's rules are stored under the key "user NAME".
     """
     return [
-        {"do": "user" if text else "remove user", "name": key[len(KEY) :]}
+        SetUser(key[len(KEY) :]) if text else RemoveUser(key[len(KEY) :])
         for key, text in sorted(wanted.items())
         if key.startswith(KEY) and running.get(key, "") != text
     ]
 
 
-def apply_acl_user_step(step, users, client):
-    """Apply a step that creates, changes or removes a user, or generates its password."""
-    user: dict = next((each for each in users if each["name"] == step["name"]), {})
-    if step["do"] == "make password":
-        generate_password(user["path"])
-    elif step["do"] == "user":
-        client.execute_command("ACL", "SETUSER", step["name"], "reset", *build_rules(user))
-    else:
-        client.execute_command("ACL", "DELUSER", step["name"])
-
-
-# -- Parse and validate ACL files. With an ACL file, only that file defines the user `default`.
+# -- ACL files. With an ACL file, only that file defines the user `default`.
 #
 # Redis then silently ignores requirepass: a file without a line for `default` allows access without a password, although
 # CONFIG GET requirepass still returns one (seen with Redis 7.0 and 8.0; ACLLoadFromFile in src/acl.c).
 # The temporary server validates the rules of `default` under this name, so that `default` itself stays usable.
 DEFAULT_USER_ALIAS = "cistern-default"
-DISABLED_USER = {
-    "on": False,
-    "nopass": False,
-    "digests": set(),
-    "commands": False,
-    "denied": set(),
-    "granted": set(),
-    "channels": set(),
-}
-# The state of `default` if the file has no line for it.
-UNRESTRICTED_USER = {**DISABLED_USER, "on": True, "nopass": True, "commands": True, "channels": {"*"}}
 # ACL categories that contain no command required by a deployment.
 DATA_CATEGORIES = ("bitmap", "geo", "hash", "hyperloglog", "list", "set", "sortedset", "stream", "string")
 # The channel on which Sentinels discover each other.
 HELLO_CHANNEL = "__sentinel__:hello"
 
 
+@dataclass(frozen=True)
+class Permissions:
+    """The passwords and permissions that ACL rules give a user. The defaults describe a disabled user."""
+
+    is_enabled: bool = False
+    nopass: bool = False
+    digests: frozenset[str] = frozenset()
+    # Whether the rules start from +@all.
+    has_all_commands: bool = False
+    # The commands and categories that the rules remove after +@all.
+    denied: frozenset[str] = frozenset()
+    # The commands and categories that the rules add after the last removal of a category.
+    granted: frozenset[str] = frozenset()
+    # The allowed channel patterns.
+    channels: frozenset[str] = frozenset()
+
+
+ALL_CHANNELS = frozenset("*")
+# The permissions of `default` if the file has no line for it.
+UNRESTRICTED_USER = Permissions(is_enabled=True, nopass=True, has_all_commands=True, channels=ALL_CHANNELS)
+
+
 class Unusable(Refused):
     """An ACL file that is invalid, would lock Cistern out, or would allow access without a password."""
 
 
-def hash_password(password):
+def hash_password(password: str) -> str:
     return hashlib.sha256(password.encode()).hexdigest()
 
 
-def read_acl_file(path, user=None):
+def read_acl_file(path: str, user: str | None = None) -> str:
     """Return the text of an ACL file. Raises Unusable if the server, whose OS account is `user`, cannot read it."""
     if reason := files.explain_unreadable(path, user) if user else "":
         raise Unusable(
@@ -231,109 +296,95 @@ def read_acl_file(path, user=None):
         ) from error
 
 
-def _format_acl_path_for_message(path):
+def _format_acl_path_for_message(path: str) -> str:
     return f"{path} (aclfile in redis_config)"
 
 
-def parse_default_user(text, channels=True):
+def parse_default_user(text: str, channels: bool = True) -> Permissions:
     """Return the passwords and permissions of the user `default` in an ACL file or redis.conf.
 
     If the user is undefined, it is unrestricted. `channels` is whether new users may use all channels
-    (acl-pubsub-default). The result has these keys:
-
-    * on, nopass: the ACL flags
-    * digests: the password hashes
-    * commands: whether the rules start from +@all
-    * denied: the commands and categories that the rules remove after +@all
-    * granted: the commands and categories that the rules add after the last removal of a category
-    * channels: the allowed channel patterns
+    (acl-pubsub-default).
     """
     found = [words[2:] for words in map(_split_line, text.split("\n")) if _is_default_user_line(words)]
-    return parse_rules(found[-1], channels) if found else dict(UNRESTRICTED_USER)
+    return parse_rules(found[-1], channels) if found else UNRESTRICTED_USER
 
 
-def parse_rules(words, channels=True):
+def parse_rules(words: Iterable[str], channels: bool = True) -> Permissions:
     """Return the passwords and permissions that a list of ACL rules gives a user, as ACLSetUser in src/acl.c does."""
-    initial = {**DISABLED_USER, "channels": {"*"} if channels else set()}
+    initial = Permissions(channels=ALL_CHANNELS if channels else frozenset())
     state, in_selector = initial, False
     for word in words:
         in_selector |= word.startswith("(")
         if word == "reset":
             state = initial
         elif not in_selector:
-            state = {**state, **_apply_rule(word, state)}
+            state = _apply_rule(word, state)
         in_selector &= not word.endswith(")")
     return state
 
 
-def _apply_rule(word, state):
-    """Return the fields of an ACL user's state that one rule changes, with their new values."""
-    lower, rest, change = word.lower(), word[1:], {}
+def _apply_rule(word: str, state: Permissions) -> Permissions:
+    """Return a user's permissions after one more rule."""
+    lower, rest, none = word.lower(), word[1:], frozenset[str]()
     if lower in ("on", "off"):
-        change = {"on": lower == "on"}
-    elif lower in ("nopass", "resetpass"):
-        change = {"nopass": lower == "nopass", "digests": set()}
-    elif lower in ("+@all", "allcommands", "-@all", "nocommands"):
-        change = {"commands": lower in ("+@all", "allcommands"), "denied": set(), "granted": set()}
-    elif lower in ("allchannels", "resetchannels"):
-        change = {"channels": {"*"} if lower == "allchannels" else set()}
-    elif word[:1] == "&":
-        change = {"channels": state["channels"] | {rest}}
-    elif word[:1] in (">", "#"):
-        change = {"nopass": False, "digests": state["digests"] | {hash_password(rest) if word[0] == ">" else rest}}
-    elif word[:1] in ("<", "!"):
-        change = {"digests": state["digests"] - {hash_password(rest) if word[0] == "<" else rest}}
-    elif word[:1] in ("+", "-"):
-        names, denied, granted = {lower[1:].split("|")[0]}, state["denied"], state["granted"]
-        if word[0] == "+":
-            change = {"denied": denied - names, "granted": granted | names}
-        else:
-            change = {"denied": denied | names, "granted": set() if word[1:2] == "@" else granted - names}
-    return change
+        return dataclasses.replace(state, is_enabled=lower == "on")
+    if lower in ("nopass", "resetpass"):
+        return dataclasses.replace(state, nopass=lower == "nopass", digests=none)
+    if lower in ("+@all", "allcommands", "-@all", "nocommands"):
+        return dataclasses.replace(state, has_all_commands=lower in ("+@all", "allcommands"), denied=none, granted=none)
+    if lower in ("allchannels", "resetchannels"):
+        return dataclasses.replace(state, channels=ALL_CHANNELS if lower == "allchannels" else none)
+    if word[:1] == "&":
+        return dataclasses.replace(state, channels=state.channels | {rest})
+    if word[:1] in (">", "#"):
+        digest = hash_password(rest) if word[0] == ">" else rest
+        return dataclasses.replace(state, nopass=False, digests=state.digests | {digest})
+    if word[:1] in ("<", "!"):
+        return dataclasses.replace(state, digests=state.digests - {hash_password(rest) if word[0] == "<" else rest})
+    names = {lower[1:].split("|")[0]}
+    if word[:1] == "+":
+        return dataclasses.replace(state, denied=state.denied - names, granted=state.granted | names)
+    if word[:1] == "-":
+        granted = none if word[1:2] == "@" else state.granted - names
+        return dataclasses.replace(state, denied=state.denied | names, granted=granted)
+    return state
 
 
-def validate_default_user(path, state, mode=""):
+def validate_default_user(path: str, state: Permissions, mode: str = "") -> None:
     """Raise Unusable if the user `default` has no password, is disabled, or lacks a permission that `mode` needs."""
     remedy = (
         f"add the line `user {DEFAULT} on #<sha256 of redis_password> ~* &* +@all` (without &* before Redis 6.2), or "
         "remove aclfile from redis_config"
     )
+    file = _format_acl_path_for_message(path)
     missing = [
         f"the command {name.upper()}"
         for name in modes.list_required_commands(mode)
         if not _is_command_allowed(state, name)
     ]
-    if modes.get_mode_by_name(mode).has_sentinels and not state["channels"] & {"*", HELLO_CHANNEL, "__sentinel__:*"}:
+    if modes.get_mode_by_name(mode).has_sentinels and not state.channels & {"*", HELLO_CHANNEL, "__sentinel__:*"}:
         missing.append(f"the channel {HELLO_CHANNEL}")
-    if state["nopass"] and state["on"]:
-        problem = (
-            f"[ACL_FILE_DEFAULT_NOPASS] {_format_acl_path_for_message(path)} allows logins as the user {DEFAULT} without "
-            "a password, regardless of redis_password"
-        )
-    elif not state["on"] or not state["digests"]:
-        problem = (
-            f"[ACL_FILE_DEFAULT_DISABLED] {_format_acl_path_for_message(path)} allows no login as the user {DEFAULT}, "
-            "which Cistern, replicas and Sentinels use"
-        )
-    elif missing:
-        problem = (
-            f"[ACL_FILE_DEFAULT_RESTRICTED] {_format_acl_path_for_message(path)} denies the user {DEFAULT} a required "
-            f"permission ({missing[0]})"
-        )
-    else:
-        return
-    raise Unusable(f"{problem}; {remedy}")
+    if state.nopass and state.is_enabled:
+        problem = f"{file} allows logins as the user {DEFAULT} without a password, regardless of redis_password"
+        raise Unusable(Finding("ACL_FILE_DEFAULT_NOPASS", f"{problem}; {remedy}"))
+    if not state.is_enabled or not state.digests:
+        problem = f"{file} allows no login as the user {DEFAULT}, which Cistern, replicas and Sentinels use"
+        raise Unusable(Finding("ACL_FILE_DEFAULT_DISABLED", f"{problem}; {remedy}"))
+    if missing:
+        problem = f"{file} denies the user {DEFAULT} a required permission ({missing[0]})"
+        raise Unusable(Finding("ACL_FILE_DEFAULT_RESTRICTED", f"{problem}; {remedy}"))
 
 
-def _is_command_allowed(state, name):
-    categories = {each[1:] for each in state["denied"] if each[:1] == "@"}
-    is_denied = name in state["denied"] or categories - set(DATA_CATEGORIES) and name not in state["granted"]
-    return state["commands"] and not is_denied
+def _is_command_allowed(state: Permissions, name: str) -> bool:
+    categories = {each[1:] for each in state.denied if each[:1] == "@"}
+    is_denied = name in state.denied or categories - set(DATA_CATEGORIES) and name not in state.granted
+    return state.has_all_commands and not is_denied
 
 
-def validate_default_user_password(path, state, password):
+def validate_default_user_password(path: str, state: Permissions, password: str) -> None:
     """Raise Unusable if the ACL file that the server is about to load rejects this password for the user `default`."""
-    if hash_password(password) not in state["digests"]:
+    if hash_password(password) not in state.digests:
         raise Unusable(
             Finding(
                 "ACL_FILE_PASSWORD_MISMATCH",
@@ -345,7 +396,7 @@ def validate_default_user_password(path, state, password):
         )
 
 
-def has_conflicting_default_user(text, password, default_user=True):
+def has_conflicting_default_user(text: str, password: str, default_user: bool = True) -> bool:
     """Whether redis.conf would give the ACL user `default` the wrong password or on/off state at the next start.
 
     `text` is the content of redis.conf. The user should be enabled with `password`, or disabled if `default_user` is
@@ -353,12 +404,12 @@ def has_conflicting_default_user(text, password, default_user=True):
     """
     state = parse_default_user(text)
     if not default_user:
-        return state["on"]
-    matches_password = state["on"] and not state["nopass"] and state["digests"] == {hash_password(password)}
+        return state.is_enabled
+    matches_password = state.is_enabled and not state.nopass and state.digests == {hash_password(password)}
     return any(_is_default_user_line(_split_line(line)) for line in text.split("\n")) and not matches_password
 
 
-def validate_no_users_lost(conf, users, path):
+def validate_no_users_lost(conf: str, users: Iterable[str], path: str) -> None:
     """Raise Unusable if the ACL file lacks users from redis.conf. The server would load only the ACL file."""
     defined = {words[1] for words in map(_split_line, read_acl_file(path).split("\n")) if _is_user_line(words)}
     lost = sorted(set(users) - defined - {DEFAULT})
@@ -373,7 +424,7 @@ def validate_no_users_lost(conf, users, path):
         )
 
 
-def validate_rules(wanted, version):
+def validate_rules(wanted: Mapping[str, str], version: str) -> None:
     """Raise Unusable if the installed server rejected the ACL rules of a user in the `wanted` settings."""
     for key, text in wanted.items():
         if key.startswith(KEY) and text.startswith(REFUSED):
@@ -387,7 +438,7 @@ def validate_rules(wanted, version):
             )
 
 
-def adjust_user_lines_for_acl_file_change(text, previous_path, path):
+def adjust_user_lines_for_acl_file_change(text: str, previous_path: str | None, path: str | None) -> str:
     """Return the text of redis.conf with its `user` lines adjusted for a change of the aclfile setting.
 
     * When switching to an ACL file (`path`), remove all `user` lines.
@@ -402,7 +453,7 @@ def adjust_user_lines_for_acl_file_change(text, previous_path, path):
     return text
 
 
-def replace_managed_users(text, users, former=()):
+def replace_managed_users(text: str, users: Sequence[User], former: Collection[str] = ()) -> str:
     """Return the text of an ACL file with the managed users replaced by `users`.
 
     Use this only for a file that no server uses yet. A running server writes the file itself with ACL SAVE.
@@ -418,7 +469,7 @@ def replace_managed_users(text, users, former=()):
     return "".join(line + "\n" for line in [*kept, *map(format_acl_user_line, users)])
 
 
-def check_file_mode(path):
+def check_file_mode(path: str) -> list[Finding]:
     """Return a warning if the file is world-readable: its hashes allow offline password guessing."""
     found = fs.stat(path)
     mode = found.st_mode
@@ -426,14 +477,11 @@ def check_file_mode(path):
     remedy = shlex.join(
         ["setpriv", f"--reuid={found.st_uid}", f"--regid={found.st_gid}", "--clear-groups", "chmod", "o=", path]
     )
-    return (
-        [f"[ACL_FILE_WORLD_READABLE] {path} contains password hashes and is world-readable. Run: {remedy}"]
-        if mode & 0o007
-        else []
-    )
+    problem = f"{path} contains password hashes and is world-readable"
+    return [Finding("ACL_FILE_WORLD_READABLE", problem, f"Run: {remedy}").as_warning()] if mode & 0o007 else []
 
 
-def make_default_user_unrestricted(text):
+def make_default_user_unrestricted(text: str) -> str:
     """Return a copy of an ACL file in which `default` needs no password, so that a test server can be queried.
 
     The original `default` line is renamed instead of removed, so that errors have the original line numbers.
@@ -445,7 +493,7 @@ def make_default_user_unrestricted(text):
     return "\n".join([*lines, f"user {DEFAULT} on nopass ~* +@all", ""])
 
 
-def raise_acl_errors(output, temporary_path, path):
+def raise_acl_errors(output: str, temporary_path: str, path: str) -> None:
     """Raise Unusable if the Redis server that test-loaded the ACL file (copied to `temporary_path`) logged errors."""
     found = re.search(r"because of ACL errors: (.*?)( WARNING: ACL errors detected.*)?$", output, re.MULTILINE)
     if found:
@@ -457,14 +505,14 @@ def raise_acl_errors(output, temporary_path, path):
         )
 
 
-def _split_line(line):
+def _split_line(line: str) -> list[str]:
     """Split a line at spaces. ACL files have no quoting and no comments (ACLLoadFromFile in src/acl.c)."""
     return line.strip(" \t\r\n").split(" ")
 
 
-def _is_user_line(words):
+def _is_user_line(words: Sequence[str]) -> bool:
     return words[0] == "user" and bool(words[1:])
 
 
-def _is_default_user_line(words):
+def _is_default_user_line(words: list[str]) -> bool:
     return words[:2] == ["user", DEFAULT]

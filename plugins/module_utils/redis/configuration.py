@@ -1,4 +1,4 @@
-"""Parse redis.conf as the server does, and edit it without disturbing unmanaged lines."""
+"""Parse redis.conf and its includes as the server does, and edit it without disturbing unmanaged lines."""
 
 from __future__ import annotations
 
@@ -6,6 +6,8 @@ import contextlib
 import glob
 import os
 import re
+import typing
+from collections.abc import Collection, Iterator
 
 from ..host import files, fs, secrets
 from ..host.findings import Finding
@@ -23,13 +25,13 @@ _HEX = re.compile(r"\\x([0-9a-fA-F]{2})")
 SPACES, _ENDS = " \t\n\r\v\f", " \t\n\r"
 
 
-def split_lines(text):
+def split_lines(text: str) -> list[str]:
     """Split a file into lines as the server does, at line feeds only."""
     found = text.split("\n")
     return found if found[-1] else found[:-1]
 
 
-def split_arguments(text):
+def split_arguments(text: str) -> list[str]:
     r"""Return the arguments of one line. Raises ValueError for invalid quoting.
 
     The rules are those of sdssplitargs() in the server's src/sds.c: double quotes support escapes and \xHH, single
@@ -37,7 +39,7 @@ def split_arguments(text):
     """
     # The server works on bytes. Latin-1 maps each byte to one character.
     raw = text.encode("utf-8", "surrogateescape").decode("latin-1")
-    found: list = []
+    found: list[str] = []
     index = 0
     while True:
         while index < len(raw) and raw[index] in SPACES:
@@ -48,7 +50,7 @@ def split_arguments(text):
         found.append(word)
 
 
-def _read_argument(raw, index):
+def _read_argument(raw: str, index: int) -> tuple[str, int]:
     """Return the argument that starts at `index`, and the index after it."""
     word, quote = "", ""
     while index < len(raw):
@@ -73,7 +75,7 @@ def _read_argument(raw, index):
     return word, index
 
 
-def parse_directives(text):
+def parse_directives(text: str) -> Iterator[tuple[str, list[str] | None, str]]:
     """Yield (name, arguments, line) for each directive in a redis.conf. Invalid quoting gives None as arguments."""
     for line in split_lines(text):
         if line.strip(SPACES) and not line.lstrip(SPACES).startswith("#"):
@@ -90,30 +92,41 @@ def list_directive_names(text: str) -> set[str]:
     return {name for name, _args, _line in parse_directives(text)}
 
 
-def get_directive_value(text, name, default=None):
+@typing.overload
+def get_directive_value(text: str, name: str, default: str) -> str: ...
+@typing.overload
+def get_directive_value(text: str, name: str) -> str | None: ...
+def get_directive_value(text: str, name: str, default: str | None = None) -> str | None:
     """Return the arguments of the last occurrence of a directive, joined with spaces."""
-    found = [args for key, args, _line in parse_directives(text) if key == name and args]
+    found = list_arguments(text, name)
     return " ".join(found[-1]) if found else default
 
 
-def remove_directives(text, names):
+def list_arguments(text: str, name: str) -> list[list[str]]:
+    """Return the arguments of each occurrence of a directive, except those that have none or invalid quoting."""
+    return [args for key, args, _line in parse_directives(text) if key == name and args]
+
+
+def remove_directives(text: str, names: Collection[str]) -> str:
     """Return the configuration text without the lines of the directives in `names`."""
     drop = {line for name, _args, line in parse_directives(text) if name in names}
     return "".join(line + "\n" for line in split_lines(text) if line not in drop)
 
 
-def select_directives(text, names):
+def select_directives(text: str, names: Collection[str]) -> str:
     """Return only those lines of a configuration that set one of the directives in `names`."""
     return "".join(line + "\n" for name, _args, line in parse_directives(text) if name in names)
 
 
-def get_replicaof(text):
+def get_replicaof(text: str) -> str:
     """Return the configured primary as "address port", or "" if the server starts as a primary."""
     found = get_directive_value(text, "replicaof", get_directive_value(text, "slaveof", ""))
     return "" if found.lower() == "no one" else found.lower().replace(". ", " ")
 
 
-def preserve_lines_written_by_redis(text, on_disk, follow=None, ours=()):
+def preserve_lines_written_by_redis(
+    text: str, on_disk: str, follow: str | None = None, ours: Collection[str] = ()
+) -> str:
     """Return the new redis.conf (`text`) with the `replicaof` and `user` lines of the old one (`on_disk`) appended.
 
     Redis writes these lines itself, so they must survive an update. Two kinds of `user` lines are dropped: those for
@@ -132,7 +145,7 @@ def preserve_lines_written_by_redis(text, on_disk, follow=None, ours=()):
     return text + "".join(line + "\n" for line in kept)
 
 
-def resolve_paths_redis_writes_to(text):
+def resolve_paths_redis_writes_to(text: str) -> dict[str, str]:
     """Return {path: path with symlinks resolved} for the data, log, socket and ACL paths in a redis.conf."""
     found = {name: get_directive_value(text, name) for name in ("dir", "logfile", "unixsocket", "aclfile")}
     files = [get_directive_value(text, name) for name in ("dbfilename", "appenddirname", "appendfilename")]
@@ -141,7 +154,7 @@ def resolve_paths_redis_writes_to(text):
     return {os.path.normpath(path): fs.realpath(path) for path in written}
 
 
-def mask_secrets(text):
+def mask_secrets(text: str) -> str:
     """Return the text with the arguments of secret directives hidden."""
     lines = []
     for line in split_lines(text):
@@ -150,7 +163,7 @@ def mask_secrets(text):
     return "".join(line + "\n" for line in lines)
 
 
-# -- Expand the include directives of a redis.conf as the server does.
+# -- Includes
 
 # The maximum nesting depth, which stops include cycles.
 MAX_INCLUDE_DEPTH = 16
@@ -174,7 +187,7 @@ class IncludeUnreadable(Exception):
     """An included file that the server could not read, or that contains a forbidden directive."""
 
 
-def expand_includes(text, user=None, parents=()):
+def expand_includes(text: str, user: str | None = None, parents: tuple[str, ...] = ()) -> str:
     """Return the text with each include line replaced by the file's content. `user` is the server's OS account.
 
     A glob pattern expands to all matching files in sorted order, and may match none (since Redis 7.0; loadServerConfig
@@ -206,7 +219,7 @@ def expand_includes(text, user=None, parents=()):
     return "".join(lines)
 
 
-def iter_lines_with_location(path, text, parents=()):
+def iter_lines_with_location(path: str, text: str, parents: tuple[str, ...] = ()) -> Iterator[tuple[str, int, str]]:
     """Yield (path, line number, line) for a configuration and its readable includes, without validating them."""
     for number, line in enumerate(split_lines(text), 1):
         yield path, number, line
@@ -222,12 +235,12 @@ def read_as_server(path: str) -> str:
         return file.read()
 
 
-def _expand_glob_pattern(pattern):
+def _expand_glob_pattern(pattern: str) -> list[str]:
     with fs.as_user(flavors.USER):
         return fs.glob(pattern) if glob.has_magic(pattern) else [pattern]
 
 
-def _read_included_file(path, user, parents):
+def _read_included_file(path: str, user: str | None, parents: tuple[str, ...]) -> str:
     path = os.path.normpath(path)
     if path in parents or len(parents) >= MAX_INCLUDE_DEPTH:
         raise IncludeUnreadable(

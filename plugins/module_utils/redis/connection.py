@@ -18,11 +18,14 @@ import socket
 import sys
 import threading
 import time
-import typing
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from typing import Any, TypeVar
 
-from ..host import fs, packages
+from ..host import fs, packages, wait
 from ..host.endpoint import convert_to_connect_address
+from ..host.findings import Finding
 from . import flavors, tls
+from .info import Info
 
 # A command may have to wait for a fork or a slow disk.
 COMMAND_TIMEOUT_SECONDS = 120
@@ -40,14 +43,19 @@ READ_ONLY_COMMANDS = {
     *(f"SENTINEL {name}" for name in ("CKQUORUM", "MASTER", "MASTERS", "REPLICAS", "SENTINELS")),
     *(f"CLUSTER {name}" for name in ("COUNTKEYSINSLOT", "GETKEYSINSLOT", "INFO", "MYID", "NODES")),
 }
-LIBRARY_MISSING_MESSAGE = (
-    f"[HOST_PYTHON_LIBRARY_MISSING] Cannot connect to Redis, because {sys.executable} cannot import redis-py. "
-    "Run playbooks/redis.yml, or install the package python3-redis."
+
+LIBRARY_MISSING = Finding(
+    "HOST_PYTHON_LIBRARY_MISSING",
+    f"Cannot connect to Redis, because {sys.executable} cannot import redis-py",
+    "Run playbooks/redis.yml, or install the package python3-redis.",
 )
-UNINSPECTED = (
-    "[REDIS_NOT_INSPECTED] Check mode cannot inspect {}, because it does not install python3-redis. Install that "
-    "package, or run without --check."
-)
+
+# The shape of a reply depends on the command, so callers convert it at once.
+Reply = Any
+# The redis-py package and a redis.Redis. The package is imported late, and its type information is incomplete.
+Library = Any
+LibraryClient = Any
+T = TypeVar("T")
 
 _IMPORT_LOCK = threading.Lock()
 
@@ -67,7 +75,16 @@ class RedisError(RuntimeError):
     """An error reply to a Client. The text includes the error prefix, except for the generic ERR."""
 
 
-def import_redis():
+def explain_uninspected(what: str) -> Finding:
+    """Return the finding for a server that check mode cannot query without redis-py."""
+    return Finding(
+        "REDIS_NOT_INSPECTED",
+        f"Check mode cannot inspect {what}, because it does not install python3-redis",
+        "Install that package, or run without --check.",
+    )
+
+
+def import_redis() -> Library:
     """Import and return redis-py, which takes about 0.1 s. Raises LibraryMissing.
 
     The import also searches the directory of apt's Python packages, so it works in a virtual environment and under
@@ -80,14 +97,15 @@ def import_redis():
         try:
             import redis.connection
         except Exception as error:  # A damaged installation can raise anything, including OSError.
-            raise LibraryMissing(f"{LIBRARY_MISSING_MESSAGE} Import error: {error}.") from error
+            remedy = f"{LIBRARY_MISSING.remedy} Import error: {error}."
+            raise LibraryMissing(Finding(LIBRARY_MISSING.code, LIBRARY_MISSING.problem, remedy)) from error
         finally:
             if not is_searched:
                 sys.path.remove(packages.PACKAGED)
     return redis
 
 
-def __getattr__(name):
+def __getattr__(name: str) -> Library:
     """Provide the attribute `redis` on first use: the redis-py package, or None if it is missing."""
     if name != "redis":
         raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
@@ -97,13 +115,13 @@ def __getattr__(name):
         return None
 
 
-def list_usernames_to_try(port):
+def list_usernames_to_try(port: int) -> list[str]:
     """Return the ACL user names to try with `redis_password`, in order: "" (the user `default`), then cistern-admin.
 
     The order is reversed if the local instance on this port has `default` disabled, to avoid failed logins in the ACL
     log. If no local instance uses the port, the order is reversed if any local instance has `default` disabled.
     """
-    is_default_off = {}
+    is_default_off: dict[int, bool] = {}
     for path in fs.glob(CONFIG_FILES):
         try:
             with fs.open(path, encoding="utf-8", errors="replace") as file:
@@ -115,7 +133,14 @@ def list_usernames_to_try(port):
     return [ADMIN_USER, ""] if is_default_off.get(int(port), any(is_default_off.values())) else ["", ADMIN_USER]
 
 
-def _open_tcp_socket(host, port, connect_seconds, seconds, certificate=(), allow_expired=False):
+def _open_tcp_socket(
+    host: str,
+    port: int,
+    connect_seconds: float,
+    seconds: float,
+    certificate: tuple[str, ...] = (),
+    allow_expired: bool = False,
+) -> socket.socket:
     """Return a connected socket, with TLS if the endpoint requires it.
 
     redis-py's SSLConnection is unsuitable: it trusts the system's CAs in addition to the deployment's.
@@ -129,7 +154,7 @@ def _open_tcp_socket(host, port, connect_seconds, seconds, certificate=(), allow
 
 
 @functools.cache
-def build_resp2_option(redis):
+def build_resp2_option(redis: Library) -> dict[str, int]:
     """Return the option that selects RESP2. redis-py 4 and earlier have no other protocol, and no such option."""
     import inspect  # Slow, and needed only with redis-py.
 
@@ -137,21 +162,20 @@ def build_resp2_option(redis):
 
 
 @functools.cache
-def _define_connection_classes(redis):
+def _define_connection_classes(redis: Library) -> tuple[Any, Any]:
     """Define and return two subclasses of redis.Connection: one for connection pools, one for an existing socket."""
 
-    # mypy cannot resolve base classes from a module that is passed as an argument.
-    class PooledConnection(redis.Connection):  # type: ignore[name-defined]
-        def __init__(self, **kwargs):
+    class PooledConnection(redis.Connection):
+        def __init__(self, **kwargs: object) -> None:
             super().__init__(**kwargs)
             # Disables CLIENT SETINFO (redis-py 5 and later), which restricted ACL users may not run.
             self.lib_name = self.lib_version = self.driver_info = None
 
-        def _connect(self):
+        def _connect(self) -> socket.socket:
             return _open_tcp_socket(self.host, self.port, self.socket_connect_timeout, self.socket_timeout)
 
-    class Parser(redis.connection.DefaultParser):  # type: ignore[name-defined]  # see above
-        def parse_error(self, response):
+    class Parser(redis.connection.DefaultParser):
+        def parse_error(self, response: str) -> ErrorReply:
             """Return an error reply as an ErrorReply that keeps its prefix, such as ERR or NOAUTH.
 
             redis-py would strip some prefixes, and treat LOADING and NOAUTH as connection failures.
@@ -161,15 +185,15 @@ def _define_connection_classes(redis):
     class SocketConnection(PooledConnection):
         """A redis-py connection on a socket that the caller opens and closes, so redis-py can never reconnect."""
 
-        def __init__(self, sock, **kwargs):
+        def __init__(self, sock: socket.socket, **kwargs: object) -> None:
             super().__init__(parser_class=Parser, **build_resp2_option(redis), **kwargs)
             self._connected_socket = sock
             self.connect()
 
-        def _connect(self):
+        def _connect(self) -> socket.socket:
             return self._connected_socket
 
-        def disconnect(self, *_args, **_kwargs):
+        def disconnect(self, *_args: object, **_kwargs: object) -> None:
             pass
 
     return PooledConnection, SocketConnection
@@ -189,25 +213,25 @@ class Connection:
     """
 
     # (certificate, key) to present instead of the machine's client certificate
-    client_certificate: tuple = ()
+    client_certificate: tuple[str, ...] = ()
 
     def __init__(
         self,
-        host=None,
-        port=0,
-        user=None,
-        password=None,
-        seconds=10,
-        path=None,
-        connect_seconds=None,
-        allow_expired=True,
-    ):
+        host: str = "",
+        port: int | str = 0,
+        user: str | None = None,
+        password: str | None = None,
+        seconds: float = 10,
+        path: str | None = None,
+        connect_seconds: float | None = None,
+        allow_expired: bool = True,
+    ) -> None:
         self._host, self._port, self._path, self._allow_expired = host, int(port), path, allow_expired
         self._seconds, self._connect_seconds = seconds, connect_seconds or seconds
         self._user, self._password = user, password
         self._connect()
 
-    def _connect(self):
+    def _connect(self) -> None:
         self._socket = self._open_socket()
         try:
             self._redis = import_redis()
@@ -222,7 +246,7 @@ class Connection:
             self.close()
             raise
 
-    def _open_socket(self):
+    def _open_socket(self) -> socket.socket:
         if not self._path:
             timeouts = self._connect_seconds, self._seconds
             return _open_tcp_socket(self._host, self._port, *timeouts, self.client_certificate, self._allow_expired)
@@ -231,7 +255,7 @@ class Connection:
         sock.connect(self._path)
         return sock
 
-    def log_in(self, password, users):
+    def log_in(self, password: str, users: Sequence[str]) -> None:
         """Try AUTH with this password for each of `users`, until one succeeds. The name "" means the user `default`."""
         for user in users:
             try:
@@ -241,26 +265,26 @@ class Connection:
                 if user == users[-1] or not str(error).startswith("WRONGPASS"):
                     raise
 
-    def __enter__(self):
+    def __enter__(self) -> Connection:
         return self
 
-    def __exit__(self, *_):
+    def __exit__(self, *_: object) -> None:
         self.close()
 
-    def close(self):
+    def close(self) -> None:
         self._socket.close()
 
-    def is_closed_by_server(self):
+    def is_closed_by_server(self) -> bool:
         """Whether the server has closed the connection. Call this only when no reply is pending."""
         poller = select.poll()
         poller.register(self._socket, select.POLLIN)
         return bool(poller.poll(0))
 
-    def is_idle(self):
+    def is_idle(self) -> bool:
         """Whether the connection has been idle long enough for a server to close it."""
         return time.monotonic() - self._last_reply >= IDLE_SECONDS
 
-    def reconnect_if_closed(self):
+    def reconnect_if_closed(self) -> bool:
         """Test the connection with PING, and reconnect if it is closed. Return whether it had to reconnect.
 
         Call this only when no reply is pending.
@@ -275,7 +299,7 @@ class Connection:
         return False
 
     @contextlib.contextmanager
-    def _close_on_failure(self):
+    def _close_on_failure(self) -> Iterator[None]:
         """Close the connection after a failure, and raise the socket's OSError instead of redis-py's wrapper."""
         unrelated = sys.exc_info()[1]
         try:
@@ -293,19 +317,19 @@ class Connection:
                 raise ConnectionError("the peer is not a Redis server") from None
             raise ConnectionError("the server closed the connection") from None
 
-    def send(self, commands):
+    def send(self, commands: bytes) -> None:
         """Send commands that were encoded with pack_command() and concatenated, without waiting for replies."""
         with self._close_on_failure():
             self._connection.send_packed_command([commands])
 
-    def read_replies(self, count):
+    def read_replies(self, count: int) -> list[Reply]:
         """Read and return the next `count` replies. An error reply is returned as an ErrorReply, not raised."""
         with self._close_on_failure():
             replies = [self._connection.read_response() for _index in range(count)]
         self._last_reply = time.monotonic()
         return replies
 
-    def call(self, *words):
+    def call(self, *words: object) -> Reply:
         """Run one command and return its reply: bytes, an integer, None or a list."""
         self.send(pack_command(*words))
         [reply] = self.read_replies(1)
@@ -313,16 +337,14 @@ class Connection:
             raise reply
         return reply
 
-    def info(self, section):
-        """Return a section of INFO as {name: string}."""
-        text = self.call("INFO", section).decode(errors="replace")
-        return dict(line.split(":", 1) for line in text.split("\r\n") if ":" in line)
+    def info(self, section: str) -> Info:
+        return Info.parse(self.call("INFO", section).decode(errors="replace"))
 
-    def is_primary(self):
+    def is_primary(self) -> bool:
         """Whether the server reports the primary role."""
         return self.call("ROLE")[0] == b"master"
 
-    def stream_snapshot(self):
+    def stream_snapshot(self) -> Iterator[bytes]:
         """Yield the server's data in RDB format, with empty blocks while the server prepares it.
 
         redis-py cannot read the reply to SYNC: newlines precede it, it has no terminator, and it may exceed the memory.
@@ -346,29 +368,31 @@ class Connection:
 class Client:
     """A connection that opens with the first command, and reopens with the next command after it was lost.
 
-    Methods raise RedisError for an error reply and OSError for a network failure. The options are `socket` (the path of
-    a Unix socket), `seconds` (the command timeout) and `connect_seconds`.
+    Methods raise RedisError for an error reply and OSError for a network failure. `socket` is the path of a Unix
+    socket, and `seconds` is the command timeout.
 
     Sentinel closes all connections to a server whose role it changes (CLIENT KILL TYPE normal in sentinel.c), which may
     be the event that a run is waiting for. So each command checks the connection first, and READ_ONLY_COMMANDS are
     retried once. No other command is ever sent twice.
     """
 
-    def __init__(self, host=None, port=0, username=None, password=None, **options):
-        self._options = {
-            "host": host,
-            "port": port,
-            "user": username,
-            "password": password,
-            "path": options.get("socket"),
-            "seconds": options.get("seconds", COMMAND_TIMEOUT_SECONDS),
-            "connect_seconds": options.get("connect_seconds", CONNECT_TIMEOUT_SECONDS),
-        }
+    def __init__(
+        self,
+        host: str = "",
+        port: int | str = 0,
+        username: str | None = None,
+        password: str | None = None,
+        *,
+        socket: str | None = None,
+        seconds: float = COMMAND_TIMEOUT_SECONDS,
+        connect_seconds: float = CONNECT_TIMEOUT_SECONDS,
+    ) -> None:
+        self._open = lambda: Connection(host, port, username, password, seconds, socket, connect_seconds)
         self.login = (username, password)
-        self._connection: typing.Any = None
+        self._connection: Connection | None = None
         self._in_transaction = False
 
-    def execute_command(self, *words):
+    def execute_command(self, *words: object) -> Reply:
         """Run one command and return its reply: a string, an integer, None or a list."""
         with self._translate_errors():
             connection = self._ensure_connection()
@@ -380,7 +404,7 @@ class Client:
                     raise
             return decode_reply(self._ensure_connection().call(*words), "surrogateescape")
 
-    def execute_transaction(self, *commands):
+    def execute_transaction(self, *commands: Sequence[object]) -> None:
         """Run commands in a transaction, so that an interruption executes all or none. Raises the first error."""
         self.execute_command("MULTI")
         self._in_transaction = True
@@ -394,7 +418,7 @@ class Client:
             self._in_transaction = False
         _raise_first_error(replies)
 
-    def execute_pipeline(self, commands):
+    def execute_pipeline(self, commands: Sequence[Sequence[object]]) -> list[str]:
         """Run commands in a pipeline and return their scalar replies as strings, with "" for nil.
 
         All commands run even if one fails. Raises the first error.
@@ -406,19 +430,16 @@ class Client:
         _raise_first_error(replies)
         return ["" if reply is None else str(reply) for reply in decode_reply(replies)]
 
-    def info(self, section=None):
-        """Return INFO as {name: value}. A value is a string, an integer, or a dictionary for `keys=1,expires=0`."""
-        reply = self.execute_command("INFO", *([section] if section else []))
-        lines = (line.partition(":") for line in reply.splitlines() if line and not line.startswith("#"))
-        return {name: _parse_info_value(text) for name, _sep, text in lines}
+    def info(self, section: str | None = None) -> Info:
+        return Info.parse(self.execute_command("INFO", *([section] if section else [])))
 
-    def close(self):
+    def close(self) -> None:
         if self._connection is not None:
             self._connection.close()
             self._connection = None
 
     @contextlib.contextmanager
-    def _translate_errors(self):
+    def _translate_errors(self) -> Iterator[None]:
         try:
             yield
         except ErrorReply as error:
@@ -427,19 +448,29 @@ class Client:
             self.close()
             raise
 
-    def _ensure_connection(self):
+    def _ensure_connection(self) -> Connection:
         if self._in_transaction:
+            # A new connection would run the remaining commands outside the transaction.
+            if self._connection is None:
+                raise ConnectionError("the server closed the connection")
             return self._connection
         if self._connection is not None and self._connection.is_closed_by_server():
             self.close()
         if self._connection is None:
-            self._connection = Connection(**self._options)
+            self._connection = self._open()
         elif self._connection.is_idle():
             self._connection.reconnect_if_closed()
         return self._connection
 
 
-def connect_to_first_address(addresses, port, password, username=None, db=0, seconds=10):
+def connect_to_first_address(
+    addresses: Sequence[str],
+    port: int,
+    password: str | None,
+    username: str | None = None,
+    db: int = 0,
+    seconds: float = 10,
+) -> LibraryClient:
     """Return a redis.Redis client for the first address that responds. Replies are bytes; commands are not retried.
 
     Without `username`, try the users `default` and cistern-admin. Raises redis.ConnectionError if no address responds,
@@ -447,9 +478,9 @@ def connect_to_first_address(addresses, port, password, username=None, db=0, sec
     """
     redis = import_redis()
     connection_class, _socket = _define_connection_classes(redis)
-    options = {"port": port, "db": db, "password": password or None, **build_resp2_option(redis)}
+    options: dict[str, object] = {"port": port, "db": db, "password": password or None, **build_resp2_option(redis)}
     options |= {"socket_connect_timeout": min(CONNECT_TIMEOUT_SECONDS, seconds), "socket_timeout": seconds}
-    users, last_error = [username] if username or not password else list_usernames_to_try(port), None
+    users, last_error = [username or ""] if username or not password else list_usernames_to_try(port), None
     for address in map(convert_to_connect_address, addresses):
         for user in users:
             pool = redis.ConnectionPool(connection_class, host=address, username=user or None, **options)
@@ -467,7 +498,12 @@ def connect_to_first_address(addresses, port, password, username=None, db=0, sec
     raise redis.ConnectionError(f"cannot connect to {' or '.join(addresses)} port {port}: {last_error}")
 
 
-def pack_command(*words):
+def query_info(client: LibraryClient, section: str) -> Info:
+    """Return a section of INFO from a client of connect_to_first_address()."""
+    return Info.from_parsed(client.info(section))
+
+
+def pack_command(*words: object) -> bytes:
     """Return a command in wire format. Strings may contain surrogate escapes, as file names do.
 
     Unlike redis-py's pack_command(), this needs no connection. Cache warming calls it for every key.
@@ -476,40 +512,29 @@ def pack_command(*words):
     return b"*%d\r\n" % len(parts) + b"".join(b"$%d\r\n%b\r\n" % (len(part), part) for part in parts)
 
 
-def decode_reply(reply, errors="replace"):
+def decode_reply(reply: Reply, errors: str = "replace") -> Reply:
     """Return a reply with strings instead of bytes."""
     if isinstance(reply, list):
         return [decode_reply(item, errors) for item in reply]
     return reply.decode(errors=errors) if isinstance(reply, bytes) else reply
 
 
-def parse_pairs(reply):
+def parse_pairs(reply: Sequence[T]) -> dict[T, T]:
     """Return a reply of alternating names and values as a dictionary."""
     return dict(zip(reply[::2], reply[1::2]))
 
 
-def _raise_first_error(replies):
+def _raise_first_error(replies: Iterable[object]) -> None:
     for reply in replies:
         if isinstance(reply, ErrorReply):
             raise RedisError(str(reply).removeprefix("ERR "))
 
 
-def _is_read_only_command(words):
+def _is_read_only_command(words: Sequence[object]) -> bool:
     return any(" ".join(map(str, words[:count])).upper() in READ_ONLY_COMMANDS for count in (1, 2, 3))
 
 
-def _parse_info_value(text):
-    fields = [field.partition("=") for field in text.split(",")]
-    if len(fields) > 1 and all(separator for _name, separator, _value in fields):
-        return {name: _parse_number(value) for name, _separator, value in fields}
-    return _parse_number(text)
-
-
-def _parse_number(text):
-    return int(text) if re.fullmatch(r"-?\d+", text) else text
-
-
-# -- Operations on a Redis server: find it, read its settings, change them at runtime, and save its data.
+# -- Find a server and a login that it accepts
 
 
 # Error prefixes that show a successful login to a server that is temporarily unable to serve requests.
@@ -519,27 +544,44 @@ LOGGED_IN_ERRORS = ("MISCONF", "MASTERDOWN", "BUSY", "LOADING", "Redis is loadin
 class Link:
     """A shared reference to the local Redis connection, which is replaced after a restart and None while it is down."""
 
-    def __init__(self):
-        self.client: typing.Any = None
+    def __init__(self) -> None:
+        self.client: Client | None = None
+
+    def require_client(self) -> Client:
+        """Return the connection. Raises ConnectionError while the server is down."""
+        if self.client is None:
+            raise ConnectionError("the server is not running")
+        return self.client
 
 
 class WrongPassword(Exception):
     """A server responds but rejects all candidate passwords."""
 
 
-def connect_remote(host, port, passwords, seconds, sentinel=False):
+# The errors of a server that is unreachable, rejects the login or rejects a command.
+ERRORS = (RedisError, WrongPassword, OSError)
+
+
+def connect_remote(
+    host: str, port: int | str, passwords: Iterable[str], seconds: float, sentinel: bool = False
+) -> Client:
     """Return a client of a remote server or Sentinel, with a timeout of `seconds` for each command.
 
     Raises WrongPassword if it rejects all passwords, and ConnectionError if it does not respond.
     """
-    options = {"connect_seconds": seconds, "seconds": seconds}
-    client = _connect_to_first_available([(host, int(port))], _list_logins(passwords, sentinel), **options)
+    client = _connect_to_first_available([(host, int(port))], _list_logins(passwords, sentinel), seconds, seconds)
     if client is None:
         raise ConnectionError(f"no response from {host} port {port}")
     return client
 
 
-def connect_to_server(addresses, ports, passwords, seconds=10, sentinel=False):
+def connect_to_server(
+    addresses: Iterable[str],
+    ports: Iterable[int | str],
+    passwords: Collection[str],
+    seconds: float = 10,
+    sentinel: bool = False,
+) -> Client:
     """Return a client for the first combination of address, port and password that works.
 
     During a change, the configuration file, the inventory and the server may disagree, so all candidates are tried.
@@ -548,17 +590,12 @@ def connect_to_server(addresses, ports, passwords, seconds=10, sentinel=False):
     Raises WrongPassword if a server rejects all passwords, and ConnectionError if none responds.
     """
     endpoints = list(dict.fromkeys(itertools.product(map(convert_to_connect_address, addresses), map(int, ports))))
-    deadline = time.monotonic() + seconds
-    while True:
-        client = _connect_to_first_available(endpoints, _list_logins(passwords, sentinel))
-        if client:
-            return client
-        if time.monotonic() > deadline:
-            raise ConnectionError("no response from " + " or ".join(f"{host} port {port}" for host, port in endpoints))
-        time.sleep(0.1)
+    if client := wait.until(lambda: _connect_to_first_available(endpoints, _list_logins(passwords, sentinel)), seconds):
+        return client
+    raise ConnectionError("no response from " + " or ".join(f"{host} port {port}" for host, port in endpoints))
 
 
-def require_sentinel_admin(client):
+def require_sentinel_admin(client: Client) -> Client:
     """Return a Sentinel's client, or raise WrongPassword if its login can only discover servers."""
     try:
         client.execute_command("ACL", "WHOAMI")
@@ -569,17 +606,23 @@ def require_sentinel_admin(client):
     return client
 
 
-def _list_logins(passwords, sentinel):
+def _list_logins(passwords: Iterable[str], sentinel: bool) -> list[tuple[str | None, str]]:
     """Return the (user, password) pairs to try. On a Sentinel, `default` ("") is last: it may have few permissions."""
-    pairs = itertools.product([ADMIN_USER, ""] if sentinel else [None], dict.fromkeys(passwords))
+    users: list[str | None] = [ADMIN_USER, ""] if sentinel else [None]
+    pairs = itertools.product(users, dict.fromkeys(passwords))
     return [(user, password) for user, password in pairs if password or not user]
 
 
-def _connect_to_first_available(endpoints, logins, **options):
+def _connect_to_first_available(
+    endpoints: Iterable[tuple[str, int]],
+    logins: Sequence[tuple[str | None, str]],
+    seconds: float = COMMAND_TIMEOUT_SECONDS,
+    connect_seconds: float = CONNECT_TIMEOUT_SECONDS,
+) -> Client | None:
     login_error = None
     for host, port in endpoints:
         for user, password in logins:
-            client = Client(host, port, user, password or None, **options)
+            client = Client(host, port, user, password or None, seconds=seconds, connect_seconds=connect_seconds)
             try:
                 client.execute_command("PING")
                 return client
@@ -594,12 +637,12 @@ def _connect_to_first_available(endpoints, logins, **options):
     return None
 
 
-def is_error_after_successful_login(error):
+def is_error_after_successful_login(error: Exception) -> bool:
     """Whether a Redis error reply means that the password was accepted but the command could not run."""
     return str(error).startswith(LOGGED_IN_ERRORS)
 
 
-def find_addresses_without_authentication(addresses, port_numbers):
+def find_addresses_without_authentication(addresses: Iterable[str], port_numbers: Iterable[int]) -> list[str]:
     """Return the addresses at which a server accepts commands without a password on one of `port_numbers`."""
     open_addresses = []
     for address, port in itertools.product(dict.fromkeys(map(convert_to_connect_address, addresses)), port_numbers):

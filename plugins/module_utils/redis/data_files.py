@@ -2,21 +2,27 @@
 
 `settings` is always {directive: value} as CONFIG GET reports it; missing directives have their default values.
 The server can choose those paths, so files are read and written only with its permissions.
-The start guard uses this module on the host, so its imports are relative.
 """
 
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import glob
 import os
 import shlex
 import time
 import typing
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
 
 from ..host import files, fs, sandbox
+from ..host.findings import Finding, Severity
 from . import flavors, modules, temporary_server
 from .connection import Client
+from .info import Info
+
+Settings = Mapping[str, str]
 
 DEFAULTS = {
     "dir": "/var/lib/redis",
@@ -34,36 +40,51 @@ _FUNCTION, _AUX, _RESIZE_DB, _SELECT_DB, _EOF = 245, 250, 251, 254, 255
 _INTEGER_WIDTHS, _LZF = {0: 1, 1: 2, 2: 4}, 3
 
 
-class DataFiles(typing.TypedDict):
+@dataclass(frozen=True)
+class DataFiles:
     """A summary of an instance's RDB and AOF files: sizes, key count and replication position.
 
     Except for `files`, `persistent` and `free_bytes`, the fields describe the files that the server would load.
     """
 
     # {path: size in bytes} of all RDB and AOF files
-    files: dict[str, int]
-    # "rdb", "aof", or "" if the server would start empty
-    loads: str
-    bytes: int
+    files: dict[str, int] = field(default_factory=dict)
+    # "" if the server would start empty
+    loads: typing.Literal["rdb", "aof", ""] = ""
+    bytes: int = 0
     # whether save points or the AOF are enabled
-    persistent: bool
+    persistent: bool = True
     # False only if the files are known to contain no keys
-    has_data: bool
+    has_data: bool = False
     # Unless `exact`, `keys` and `databases` cover only the first database in the RDB header.
-    exact: bool
-    keys: int
-    databases: list[int]
+    exact: bool = True
+    keys: int = 0
+    databases: list[int] = field(default_factory=list)
     # keys in the files that have expired; not included in an exact count
-    expired: int
-    memory_bytes: int
-    # Only the RDB file of a server that has replicated contains these; otherwise None and 0.
-    replication_id: str | None
-    offset: int
-    age_seconds: int
-    free_bytes: int
+    expired: int = 0
+    memory_bytes: int = 0
+    # Only the RDB file of a server that has replicated contains these.
+    replication_id: str | None = None
+    offset: int = 0
+    age_seconds: int = 0
+    free_bytes: int = 0
 
 
-def inspect_rdb_and_aof_files(settings, count_keys=False) -> DataFiles:
+@dataclass(frozen=True)
+class RdbHeader:
+    """The readable part of the beginning of an RDB file. `keys` and `databases` cover only the first database."""
+
+    # Unix time
+    created: int = 0
+    memory_bytes: int = 0
+    replication_id: str = ""
+    offset: int = 0
+    is_empty: bool = False
+    keys: int = 0
+    databases: list[int] = field(default_factory=list)
+
+
+def inspect_rdb_and_aof_files(settings: Settings, count_keys: bool = False) -> DataFiles:
     """Return the sizes, key count and replication position of an instance's RDB and AOF files.
 
     Only one file header is read.
@@ -71,56 +92,57 @@ def inspect_rdb_and_aof_files(settings, count_keys=False) -> DataFiles:
     With `count_keys`, which is meant for stopped servers, a temporary server also loads a copy of small files.
     """
     rdb, aof = list_files(settings)
-    kind, loaded = ("aof", aof) if settings.get("appendonly") == "yes" else ("rdb", rdb)
+    is_aof = settings.get("appendonly") == "yes"
+    loaded = aof if is_aof else rdb
     parts = {path: stat for path, stat in loaded.items() if stat.st_size and not path.endswith(".manifest")}
     first = min(parts, key=lambda path: ".base." not in os.path.basename(path), default="")
     with fs.as_user(_get_data_user(settings)):
-        header = _read_rdb_header(first) if first else {}
-    position = header if kind == "rdb" else {}
-    written = int(position.get("ctime") or max((stat.st_mtime for stat in parts.values()), default=time.time()))
-    is_empty = not parts or (len(parts) == 1 and header.get("empty", False))
-    found: DataFiles = {
-        "files": {path: stat.st_size for path, stat in (rdb | aof).items()},
-        "loads": kind if loaded else "",
-        "bytes": sum(stat.st_size for stat in parts.values()),
-        "persistent": is_persistent(settings),
-        "has_data": not is_empty,
-        "exact": is_empty,
-        "keys": header.get("keys", 0),
-        "databases": header.get("databases", []),
-        "expired": 0,
-        "memory_bytes": int(header.get("used-mem") or 0),
-        "replication_id": position.get("repl-id") or None,
-        "offset": int(position.get("repl-offset") or 0),
-        "age_seconds": int(time.time()) - written,
-        "free_bytes": fs.read_free_bytes(get_path(settings)),
-    }
-    if (
-        count_keys
-        and not is_empty
-        and found["bytes"] <= LOAD_LIMIT_BYTES
-        and (info := _load_in_temporary_server(settings, loaded))
-    ):
-        counts = {int(name[2:]): info[name]["keys"] for name in info if name[:2] == "db" and name[2:].isdigit()}
-        found.update({"exact": True, "has_data": bool(counts), "keys": sum(counts.values()), "databases": [*counts]})
-        skipped = info.get("rdb_last_load_keys_expired", max(0, position.get("keys", 0) - found["keys"]))
-        found["expired"] = skipped + info["expired_keys"]
-        found["memory_bytes"] = info["used_memory"] - info.get("used_memory_startup", 0)
-    return found
+        header = _read_rdb_header(first) if first else RdbHeader()
+    position = RdbHeader() if is_aof else header
+    written = int(position.created or max((stat.st_mtime for stat in parts.values()), default=time.time()))
+    is_empty = not parts or (len(parts) == 1 and header.is_empty)
+    found = DataFiles(
+        files={path: stat.st_size for path, stat in (rdb | aof).items()},
+        loads=("aof" if is_aof else "rdb") if loaded else "",
+        bytes=sum(stat.st_size for stat in parts.values()),
+        persistent=is_persistent(settings),
+        has_data=not is_empty,
+        exact=is_empty,
+        keys=header.keys,
+        databases=header.databases,
+        memory_bytes=header.memory_bytes,
+        replication_id=position.replication_id or None,
+        offset=position.offset,
+        age_seconds=int(time.time()) - written,
+        free_bytes=fs.read_free_bytes(get_path(settings)),
+    )
+    can_load = count_keys and not is_empty and found.bytes <= LOAD_LIMIT_BYTES
+    if not can_load or not (info := _load_in_temporary_server(settings, loaded)):
+        return found
+    skipped = info.get_int("rdb_last_load_keys_expired", max(0, position.keys - info.keys))
+    return dataclasses.replace(
+        found,
+        exact=True,
+        has_data=bool(info.keyspace),
+        keys=info.keys,
+        databases=list(info.keyspace),
+        expired=skipped + info.get_int("expired_keys"),
+        memory_bytes=info.get_int("used_memory") - info.get_int("used_memory_startup", 0),
+    )
 
 
-def _get_data_user(settings) -> str:
+def _get_data_user(settings: Settings) -> str:
     """Return the service user that may read the data files. Another flavor's files belong to that flavor's user."""
     directory = get_path(settings)
     owner = fs.get_user_name(fs.stat(directory).st_uid) if fs.exists(directory) else ""
     return owner if owner in flavors.FLAVORS else flavors.USER
 
 
-def is_persistent(settings) -> bool:
+def is_persistent(settings: Settings) -> bool:
     return settings.get("appendonly") == "yes" or settings.get("save") != ""
 
 
-def get_path(settings, *directives) -> str:
+def get_path(settings: Settings, *directives: str) -> str:
     """Return the path of the Redis data directory, or of a file in it.
 
     For example, get_path(settings, "dbfilename") returns the path of the RDB file.
@@ -128,7 +150,7 @@ def get_path(settings, *directives) -> str:
     return os.path.join(*(settings.get(name) or DEFAULTS[name] for name in ("dir", *directives)))
 
 
-def list_files(settings) -> tuple[dict[str, os.stat_result], dict[str, os.stat_result]]:
+def list_files(settings: Settings) -> tuple[dict[str, os.stat_result], dict[str, os.stat_result]]:
     """Return an instance's existing RDB files and AOF files, as two dictionaries of {path: stat result}.
 
     Redis 7 still loads a single-file AOF if there is no manifest.
@@ -139,7 +161,7 @@ def list_files(settings) -> tuple[dict[str, os.stat_result], dict[str, os.stat_r
     return _stat_existing_files([get_path(settings, "dbfilename")]), _stat_existing_files(parts)
 
 
-def _stat_existing_files(paths):
+def _stat_existing_files(paths: Iterable[str]) -> dict[str, os.stat_result]:
     found = {}
     for path in filter(fs.isfile, paths):
         with contextlib.suppress(FileNotFoundError):  # An AOF rewrite has just finished.
@@ -147,68 +169,77 @@ def _stat_existing_files(paths):
     return found
 
 
-def check_directory_handover(wanted: list, names: typing.Sequence[str] = ()) -> list[str]:
+def check_directory_handover(wanted: Iterable[files.File], names: Sequence[str] = ()) -> list[Finding]:
     """Return an error for each directory with other software's files that would be handed over to the service user.
 
     `wanted` has the managed files and directories. `names` are the instance's own file names, if not the usual ones.
     """
     patterns = ("*.rdb", "*.aof*", "nodes*.conf", "*.log*", "*.acl", "appendonlydir", f"{COPY_PREFIX}*", *names)
     return [
-        f"[REDIS_DIRECTORY_SHARED] The user {file['owner']} would become the owner of {file['path']}, which contains "
-        f"{found[0]!r}. Use a dedicated directory, or run `chown {file['owner']}: {shlex.quote(file['path'])}`"
+        Finding(
+            "REDIS_DIRECTORY_SHARED",
+            f"The user {file.owner} would become the owner of {file.path}, which contains {found[0]!r}",
+            f"Use a dedicated directory, or run `chown {file.owner}: {shlex.quote(file.path)}`",
+        )
         for file in wanted
-        if file["owner"] in flavors.FLAVORS and file.get("content") is None and not file.get("absent")
-        if os.path.basename(file["path"]) not in flavors.FLAVORS
-        if (found := files.list_foreign_files(file["path"], flavors.FLAVORS, patterns))
+        if file.owner in flavors.FLAVORS and file.text is None and not file.absent
+        if os.path.basename(file.path) not in flavors.FLAVORS
+        if (found := files.list_foreign_files(file.path, flavors.FLAVORS, patterns))
     ]
 
 
 def describe_data_size(data: DataFiles) -> str:
     """Return the amount of data in the data files as text for messages, for example "120 keys"."""
-    if data["exact"]:
-        return f"{data['keys']} keys"
-    return f"{data['bytes']} bytes of data" + (f" (about {data['keys']} keys)" if data["keys"] else "")
+    if data.exact:
+        return f"{data.keys} keys"
+    return f"{data.bytes} bytes of data" + (f" (about {data.keys} keys)" if data.keys else "")
 
 
-def _read_rdb_header(path) -> dict:
-    """Parse the header of an RDB file, and return its auxiliary fields and key count as far as they are readable.
-
-    In addition to the auxiliary fields, the result has `empty`, or `keys` and `databases`.
-
-    The layout is that of rdbSaveRio() in src/rdb.c.
-    """
-    header: dict = {}
+def _read_rdb_header(path: str) -> RdbHeader:
+    """Parse the header of an RDB file as far as it is readable. The layout is that of rdbSaveRio() in src/rdb.c."""
+    header = RdbHeader()
     with contextlib.suppress(OSError, LookupError, ValueError), fs.open(path, "rb") as file:
         if not file.read(9).startswith((b"REDIS", b"VALKEY")):
-            return {}
+            return header
         while (opcode := file.read(1)[0]) in (_AUX, _FUNCTION):
             name = _read_rdb_string(file)
             if opcode == _AUX:
-                value = _read_rdb_string(file)
-                header[name] = int(value) if name in ("ctime", "used-mem", "repl-offset") else value
+                header = _add_auxiliary_field(header, name, _read_rdb_string(file))
         # In a single-file AOF, commands may follow the 8-byte checksum.
-        header["empty"] = opcode == _EOF and len(file.read(9)) <= 8
+        header = dataclasses.replace(header, is_empty=opcode == _EOF and len(file.read(9)) <= 8)
         if opcode == _SELECT_DB:
-            header["databases"] = [_read_rdb_length(file)]
+            header = dataclasses.replace(header, databases=[_read_rdb_length(file)])
             if file.read(1)[0] == _RESIZE_DB:
-                header["keys"] = _read_rdb_length(file)
+                header = dataclasses.replace(header, keys=_read_rdb_length(file))
     return header
 
 
-def _read_rdb_length(file) -> int:
+def _add_auxiliary_field(header: RdbHeader, name: str, value: str) -> RdbHeader:
+    if name == "ctime":
+        return dataclasses.replace(header, created=int(value))
+    if name == "used-mem":
+        return dataclasses.replace(header, memory_bytes=int(value))
+    if name == "repl-offset":
+        return dataclasses.replace(header, offset=int(value))
+    return dataclasses.replace(header, replication_id=value) if name == "repl-id" else header
+
+
+def _read_rdb_length(file: typing.IO[bytes]) -> int:
     first = file.read(1)[0]
     if first < 0x80:
         return first if first < 0x40 else (first & 0x3F) << 8 | file.read(1)[0]
     return int.from_bytes(file.read({0x80: 4, 0x81: 8}[first]), "big")
 
 
-def _read_rdb_string(file) -> str:
+def _read_rdb_string(file: typing.IO[bytes]) -> str:
     """Read a string from an RDB file. A long or compressed string is skipped and returned as ""."""
-    if file.peek(1)[0] < 0xC0:
+    first = file.read(1)[0]
+    if first < 0xC0:
+        file.seek(-1, os.SEEK_CUR)
         size = _read_rdb_length(file)
         if size <= 256:
             return file.read(size).decode(errors="replace")
-    elif (encoding := file.read(1)[0] & 0x3F) == _LZF:
+    elif (encoding := first & 0x3F) == _LZF:
         size, _uncompressed = _read_rdb_length(file), _read_rdb_length(file)
     else:
         return str(int.from_bytes(file.read(_INTEGER_WIDTHS[encoding]), "little", signed=True))
@@ -216,7 +247,7 @@ def _read_rdb_string(file) -> str:
     return ""
 
 
-def _load_in_temporary_server(settings, paths) -> dict | None:
+def _load_in_temporary_server(settings: Settings, paths: Collection[str]) -> Info | None:
     """Load a copy of the data files in a temporary server and return its INFO, or None if loading fails.
 
     The server has only the packaged modules, because `settings` may come from a file that the service user can write.
@@ -237,25 +268,25 @@ def _load_in_temporary_server(settings, paths) -> dict | None:
         launch = temporary_server.Launch(flavors.BINARY, flavors.USER, lines)
         with temporary_server.run_server(directory, launch) as server:
             client = Client(socket=server.socket)
-            return server.wait_for(lambda: not (info := client.info())["loading"] and info, LOAD_TIMEOUT_SECONDS)
+            return server.wait_for(lambda: None if (info := client.info()).is_loading else info, LOAD_TIMEOUT_SECONDS)
     return None
 
 
-def make_safety_copy(settings, label="confirmed") -> str:
-    """Copy all data files to a new subdirectory of the data directory, and return a message on how to recover them.
+def make_safety_copy(settings: Settings, label: str = "confirmed") -> Finding | None:
+    """Copy all data files to a new subdirectory of the data directory, and return a note on how to recover them.
 
-    Returns "" if there are no files. Save a running server first. Raises OSError, for example if the disk is full.
+    Returns None if there are no files. Save a running server first. Raises OSError, for example if the disk is full.
     """
     rdb, aof = list_files(settings)
     if not rdb and not aof:
-        return ""
+        return None
     with create_safety_copy_directory(settings, label) as directory:
         _copy_data_files(settings, [*rdb, *aof], directory)
-    return format_safety_copy_message(settings, directory, settings.get("appendonly") == "yes" and bool(aof))
+    return describe_safety_copy(settings, directory, settings.get("appendonly") == "yes" and bool(aof))
 
 
 @contextlib.contextmanager
-def create_safety_copy_directory(settings, label):
+def create_safety_copy_directory(settings: Settings, label: str) -> Iterator[str]:
     """Create and yield a directory for a safety copy. Remove it if the block fails."""
     prefix = f"{COPY_PREFIX}{label}-{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}-"
     with fs.as_user(flavors.USER):
@@ -268,21 +299,24 @@ def create_safety_copy_directory(settings, label):
         raise
 
 
-def format_safety_copy_message(settings, directory, is_aof=False) -> str:
+def describe_safety_copy(settings: Settings, directory: str, is_aof: bool = False) -> Finding:
     names = ("appendonly", "appendfilename", "appenddirname") if is_aof else ("dbfilename",)
     command = [flavors.BINARY, "--port", "0", "--unixsocket", f"{directory}/s", "--dir", directory]
     command += [word for name in names if settings.get(name) for word in (f"--{name}", settings[name])]
     loaded = modules.parse_loaded(settings.get("loadmodule", "")).values()
     for words in [words for words in loaded if words[0]] or [[path] for path in modules.list_packaged()]:
         command += ["--loadmodule", *words]
-    return (
-        f"[REDIS_DATA_KEPT] A copy of the previous data is in {directory}. To recover keys, run "
-        f"`{shlex.join(command)}` as {flavors.USER} and MIGRATE them from that server. Delete the directory when "
-        "it is no longer needed."
+    return Finding(
+        "REDIS_DATA_KEPT",
+        f"A copy of the previous data is in {directory}",
+        f"To recover keys, run `{shlex.join(command)}` as {flavors.USER} and MIGRATE them from that server. Delete the "
+        "directory when it is no longer needed.",
+        severity=Severity.NOTE,
+        values={"directory": directory},
     )
 
 
-def _copy_data_files(settings, paths, directory):
+def _copy_data_files(settings: Settings, paths: Iterable[str], directory: str) -> None:
     """Copy data files into a directory of the server's user.
 
     RDB files are hard-linked, because Redis never modifies them in place.

@@ -5,11 +5,16 @@ ID, and before Redis 7.0 a restarted primary remembers none. In those cases the 
 All times are durations measured on one host, so clock differences between hosts do not matter.
 """
 
+from __future__ import annotations
+
 import enum
 import typing
+from dataclasses import dataclass
 
-# The address that the start guard announces while it downloads the data of a temporarily promoted replica.
-DOWNLOAD_ADDRESS = "cistern-start-guard"
+from ..host.safety import Risk
+from .data_files import DataFiles
+from .topology import NodeState
+
 # A primary without replicas discards its replication ID after this time (the default of repl-backlog-ttl).
 BACKLOG_TTL_SECONDS = 3600
 # Without a replication ID, a smaller difference is no sign of data loss: a queue may simply have been drained.
@@ -19,28 +24,42 @@ MIN_BYTES_PER_KEY = 7
 RESYNC_REMEDY = "Stop that replica, move its RDB and AOF files away and start it, so that it copies the data again."
 
 
-class DataSet(typing.NamedTuple):
+Origin = typing.Literal["complete", "replaced", "unknown"]
+
+
+class KeyCount(typing.Protocol):
+    """The number of keys that a server has at a replication offset."""
+
+    @property
+    def keys(self) -> int: ...
+
+    @property
+    def offset(self) -> int: ...
+
+
+@dataclass(frozen=True)
+class DataSet:
     keys: int = 0
     has_data: bool = False
     # whether `keys` is a count rather than an estimate
     exact: bool = True
     # keys that expired or were evicted since the data was loaded
     expired: int = 0
-    replication_id: typing.Optional[str] = None
+    replication_id: str | None = None
     offset: int = 0
     # the ID before the last promotion or restart, and the first offset that does not belong to it
-    previous_id: typing.Optional[str] = None
+    previous_id: str | None = None
     fork_offset: int = -1
     # seconds since the files were written or the replica lost its link; None if it has not had a link since it started
-    age: typing.Optional[int] = None
-    # for files: "complete", "replaced" or "unknown"; see start_guard/state.py
-    origin: str = "unknown"
+    age: int | None = None
+    # for files; see start_guard/state.py
+    origin: Origin = "unknown"
     is_aof: bool = False
     # for running servers
     uptime: int = 0
     restores_id: bool = False
 
-    def __str__(self):
+    def __str__(self) -> str:
         if self.exact:
             return f"{self.keys} keys"
         return f"about {self.keys} keys" if self.keys else "an unknown number of keys"
@@ -53,41 +72,35 @@ class Newest(enum.Enum):
     UNCLEAR = enum.auto()
 
 
-def parse_keys_and_replication_info(info) -> dict:
-    """Extract the key count, replication IDs, offset and data age from an INFO reply, as fields of a NodeState."""
-    uptime = int(info.get("uptime_in_seconds", 0))
-    age = int(info.get("master_link_down_since_seconds", info.get("master_last_io_seconds_ago", 0)))
-    counters = ("expired_keys", "evicted_keys", "rdb_last_load_keys_expired")
-    return {
-        "offset": int(info["slave_repl_offset" if info["role"] == "slave" else "master_repl_offset"]),
-        "keys": sum(value["keys"] for key, value in info.items() if key.startswith("db") and key[2:].isdigit()),
-        "history": [info.get("master_replid"), info.get("master_replid2")],
-        "shared": int(info.get("second_repl_offset", -1)),
-        "expired": sum(int(info.get(name, 0)) for name in counters),
-        # A replica that never had a link reports -1, or before Redis 6.2 the Unix time.
-        "age": age if 0 <= age <= uptime + 1 else None,
-        "uptime": uptime,
-        "restores_id": int(str(info["redis_version"]).partition(".")[0]) >= 7 and not int(info.get("aof_enabled", 0)),
-    }
-
-
-def build_from_server_state(state) -> DataSet:
+def build_from_server_state(state: NodeState) -> DataSet:
     """Return a DataSet (key count and replication position) for the observed state of a running server."""
     return DataSet(
-        has_data=bool(state["keys"]),
-        replication_id=state["history"][0],
-        previous_id=state["history"][1],
-        fork_offset=state["shared"],
-        **{
-            name: state[name] for name in ("keys", "offset", "expired", "age", "uptime", "restores_id") if name in state
-        },
+        keys=state.keys,
+        has_data=bool(state.keys),
+        expired=state.expired,
+        replication_id=state.replication_id,
+        offset=state.offset,
+        previous_id=state.previous_id,
+        fork_offset=state.fork_offset,
+        age=state.age,
+        uptime=state.uptime,
+        restores_id=state.restores_id,
     )
 
 
-def build_from_data_files(files, origin) -> DataSet:
+def build_from_data_files(files: DataFiles, origin: Origin) -> DataSet:
     """Return a DataSet (key count and replication position) for the files that a stopped server would load."""
-    fields = {name: files[name] for name in ("keys", "has_data", "exact", "expired", "replication_id", "offset")}
-    return DataSet(age=files["age_seconds"], origin=origin, is_aof=files["loads"] == "aof", **fields)
+    return DataSet(
+        keys=files.keys,
+        has_data=files.has_data,
+        exact=files.exact,
+        expired=files.expired,
+        replication_id=files.replication_id,
+        offset=files.offset,
+        age=files.age_seconds,
+        origin=origin,
+        is_aof=files.loads == "aof",
+    )
 
 
 def source_has_all_writes_of_copy(source: DataSet, copy: DataSet) -> bool:
@@ -124,21 +137,24 @@ def has_less_than_half_the_keys(source: DataSet, copy: DataSet) -> bool:
     return copy.has_data and 2 * (source.keys + source.expired) < max(copy.keys, 1)
 
 
-def lacks_most_keys_of(server, peer) -> bool:
+def lacks_most_keys_of(server: KeyCount, peer: KeyCount) -> bool:
     """Whether a server has under half the keys of its primary or replica `peer`, and lag cannot explain that.
 
-    Both arguments have `keys` and `offset`. Writes to a replica, such as FLUSHALL, change neither its replication ID
-    nor its offset, so the replica appears to be in sync.
+    Writes to a replica, such as FLUSHALL, change neither its replication ID nor its offset, so the replica appears to
+    be in sync.
     """
-    lag_bytes = abs(peer["offset"] - server["offset"])
-    return peer["keys"] - server["keys"] > max(peer["keys"] // 2, lag_bytes // MIN_BYTES_PER_KEY)
+    lag_bytes = abs(peer.offset - server.offset)
+    return peer.keys - server.keys > max(peer.keys // 2, lag_bytes // MIN_BYTES_PER_KEY)
 
 
-def describe_missing_keys(host: str, replica, primary) -> str:
-    """Return the coded reason for not promoting the replica `host`. See lacks_most_keys_of()."""
-    return (
-        f"[REDIS_REPLICA_LACKS_KEYS] {host} reports that it is in sync, but it has {replica['keys']} keys and its "
-        f"primary has {primary['keys']}. Promoting it would lose the other keys."
+def build_missing_keys_risk(host: str, replica: KeyCount, primary: KeyCount, target: str | None = None) -> Risk:
+    """Return the risk of promoting the replica `host`. See lacks_most_keys_of()."""
+    return Risk(
+        "REDIS_REPLICA_LACKS_KEYS",
+        f"{host} reports that it is in sync, but it has {replica.keys} keys and its primary has {primary.keys}. "
+        "Promoting it would lose the other keys.",
+        RESYNC_REMEDY,
+        target,
     )
 
 
@@ -189,10 +205,10 @@ def select_replicas_by_data_recency(
     return {name: data for name, data in replicas.items() if determine_which_has_newer_data(primary, data) is verdict}
 
 
-def select_replica_with_newest_data(replicas: typing.Mapping[str, DataSet]) -> typing.Optional[str]:
+def select_replica_with_newest_data(replicas: typing.Mapping[str, DataSet]) -> str | None:
     """Return the name of the replica with the most recent data, or None if none has any."""
 
-    def rank_by_data_recency(name):
+    def rank_by_data_recency(name: str) -> tuple[int, ...]:
         data = replicas[name]
         is_superseded = any(
             source_has_all_writes_of_copy(other, data) and not source_has_all_writes_of_copy(data, other)

@@ -14,6 +14,7 @@ import subprocess
 import typing
 
 from ..host import fs
+from ..host.findings import Finding
 
 
 class Flavor(typing.NamedTuple):
@@ -23,47 +24,47 @@ class Flavor(typing.NamedTuple):
     title: str
 
     @property
-    def server(self):
+    def server(self) -> str:
         """The name of the server's package and program."""
         return f"{self.name}-server"
 
     @property
-    def sentinel(self):
+    def sentinel(self) -> str:
         """The name of the Sentinel's package and program."""
         return f"{self.name}-sentinel"
 
     @property
-    def config_directory(self):
+    def config_directory(self) -> str:
         return f"/etc/{self.name}"
 
     @property
-    def data_directory(self):
+    def data_directory(self) -> str:
         return f"/var/lib/{self.name}"
 
     @property
-    def log_directory(self):
+    def log_directory(self) -> str:
         return f"/var/log/{self.name}"
 
     @property
-    def sentinel_unit(self):
+    def sentinel_unit(self) -> str:
         return f"{self.sentinel}.service"
 
     @property
-    def sentinel_conf(self):
+    def sentinel_conf(self) -> str:
         return f"{self.config_directory}/sentinel.conf"
 
-    def format_program_path(self, suffix):
+    def format_program_path(self, suffix: str) -> str:
         """Return the path of a program, such as /usr/bin/valkey-cli for "cli"."""
         return f"/usr/bin/{self.name}-{suffix}"
 
-    def format_instance_name(self, instance):
+    def format_instance_name(self, instance: str | None) -> str:
         """Return the name of an instance's configuration file and runtime directory. `instance` is redis_instance."""
         return f"{self.name}-{instance}" if instance else self.name
 
-    def format_unit_name(self, instance):
+    def format_unit_name(self, instance: str | None) -> str:
         return f"{self.server}@{instance}.service" if instance else f"{self.server}.service"
 
-    def format_conf_path(self, instance):
+    def format_conf_path(self, instance: str | None) -> str:
         return f"{self.config_directory}/{self.format_instance_name(instance)}.conf"
 
 
@@ -73,12 +74,12 @@ FLAVORS = {each.name: each for each in (REDIS, VALKEY)}
 PACKAGE_PREFIXES = tuple(f"{name}-" for name in FLAVORS)
 
 
-def get_flavor_by_name(name):
+def get_flavor_by_name(name: object) -> Flavor:
     """Return the Flavor for a value of redis_flavor. Validation reports an invalid value, which gives REDIS here."""
     return FLAVORS.get(str(name), REDIS)
 
 
-def find_installed_flavor(root=""):
+def find_installed_flavor(root: str = "") -> Flavor | None:
     """Return the Flavor whose server or Sentinel is installed on this machine, or None. Redis takes precedence."""
     for flavor in FLAVORS.values():
         for path in (root + flavor.format_program_path(suffix) for suffix in ("server", "sentinel")):
@@ -88,30 +89,25 @@ def find_installed_flavor(root=""):
     return None
 
 
-def describe_flavor_mismatch(wanted, installed):
+def describe_flavor_mismatch(wanted: Flavor, installed: Flavor) -> Finding:
     """Return the error for a machine on which another Flavor is installed than the inventory selects."""
-    return (
-        f"[REDIS_FLAVOR_MISMATCH] redis_flavor is {wanted.name}, but {installed.title} is installed, and "
-        f"{wanted.title} would not have its data. Set redis_flavor: {installed.name} for this machine. To migrate, see "
-        "docs/valkey.md"
+    return Finding(
+        "REDIS_FLAVOR_MISMATCH",
+        f"redis_flavor is {wanted.name}, but {installed.title} is installed, and {wanted.title} would not have its "
+        "data",
+        f"Set redis_flavor: {installed.name} for this machine. To migrate, see docs/valkey.md",
     )
-
-
-def get_server_version(info):
-    """Return the version in a parsed INFO reply, or "". Valkey's redis_version is always 7.2.4 (src/version.h)."""
-    return str(info.get("valkey_version") or info.get("redis_version", ""))
 
 
 # For code that runs on hosts. A machine has one flavor, which the validation enforces.
 LOCAL = find_installed_flavor() or REDIS
 
 
-# -- Operations on a Redis server: find it, read its settings, change them at runtime, and save its data.
 BINARY, SENTINEL = map(LOCAL.format_program_path, ("server", "sentinel"))
 USER = LOCAL.name
 
 
-def is_redis_installed():
+def is_redis_installed() -> bool:
     """Whether Redis is fully installed: both the redis-server binary and its OS user exist.
 
     After an interrupted package installation, the binary can exist without the user.
@@ -119,13 +115,13 @@ def is_redis_installed():
     return fs.exists(BINARY) and _has_os_user(USER)
 
 
-def read_installed_version():
+def read_installed_version() -> str:
     """Return the version of the installed server, or "" if there is none."""
     return read_version(BINARY) if is_redis_installed() else ""
 
 
 @functools.cache
-def read_version(binary):
+def read_version(binary: str) -> str:
     """Return the version of a redis-server or redis-sentinel binary.
 
     The result is cached, because the binary is not upgraded while the Ansible module runs.
@@ -135,7 +131,7 @@ def read_version(binary):
     return match[1] if match else ""
 
 
-def _has_os_user(user):
+def _has_os_user(user: str) -> bool:
     try:
         pwd.getpwnam(user)
     except KeyError:

@@ -1,4 +1,4 @@
-"""The Redis deployment modes, such as Sentinel and cluster, and the properties that distinguish them."""
+"""The Redis deployment modes, such as Sentinel and cluster: their properties and the commands that they require."""
 
 from __future__ import annotations
 
@@ -38,13 +38,9 @@ SHARDED = tuple(mode.name for mode in _MODES if mode.has_slots)
 UNKNOWN = Mode("", False, False, False, False, "", False)
 
 
-def get_mode_by_name(name):
+def get_mode_by_name(name: object) -> Mode:
     """Return the mode with this name, or UNKNOWN."""
     return next((mode for mode in _MODES if mode.name == name), UNKNOWN)
-
-
-def get_deployment_mode(deployment):
-    return get_mode_by_name(deployment["mode"])
 
 
 # -- Commands that a deployment requires. They must not be renamed or denied.
@@ -71,7 +67,7 @@ CLIENT_RULES = "+@connection +@transaction -@dangerous"
 CLUSTER_CLIENT_RULES = "+readonly +asking +command +cluster|slots +cluster|shards +cluster|nodes"
 
 
-def list_required_commands(mode):
+def list_required_commands(mode: str) -> dict[str, str]:
     """Return the Redis commands that a deployment mode needs, as {command: the component that needs it}."""
     found = dict.fromkeys(MANAGEMENT_COMMANDS, "Cistern")
     if get_mode_by_name(mode).replicated:

@@ -2,8 +2,6 @@
 
 The redis-server package of packages.redis.io has had modules since 8.0, and its redis.conf loads all of them
 (https://github.com/redis/redis-debian). The service user can write redis.conf, so the list comes from dpkg instead.
-
-The start guard and the backup jobs use this file on the host, so its imports are relative.
 """
 
 from __future__ import annotations
@@ -11,21 +9,23 @@ from __future__ import annotations
 import json
 import os
 import subprocess
-import typing
+from dataclasses import dataclass
 
 from ..host import fs
 from . import configuration, flavors
+from .connection import Client
 
 ROOT = ""
 
 
-class Wanted(typing.TypedDict):
+@dataclass(frozen=True)
+class Modules:
     """The modules that the inventory selects."""
 
     # the loadmodule lines from redis_config
-    lines: str
+    lines: str = ""
     # redis_packaged_modules
-    packaged: bool
+    packaged: bool = False
 
 
 def list_packaged() -> list[str]:
@@ -50,12 +50,12 @@ def format_packaged_lines(text: str) -> str:
     return "".join(f"loadmodule {path}\n" for path in list_packaged() if os.path.basename(path) not in names)
 
 
-def format_lines(wanted: Wanted) -> str:
+def format_lines(wanted: Modules) -> str:
     """Return all loadmodule lines of an instance, for a temporary server that must load its data."""
-    return wanted["lines"] + (format_packaged_lines(wanted["lines"]) if wanted["packaged"] else "")
+    return wanted.lines + (format_packaged_lines(wanted.lines) if wanted.packaged else "")
 
 
-def query_loaded(client: typing.Any) -> str:
+def query_loaded(client: Client) -> str:
     """Return a server's modules as comparable text: name, version, path and arguments, one module per line.
 
     Built-in modules are left out. Their path is empty (vectorset in Redis 8) or their name (lua in Valkey 9.1). Redis 6

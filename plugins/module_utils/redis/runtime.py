@@ -1,15 +1,20 @@
-"""Operations on a Redis server: find it, read its settings, change them at runtime, and save its data."""
+"""Query and change a running Redis server: its settings, its persistence, its clients and the values of its keys."""
 
 from __future__ import annotations
 
 import collections
 import hashlib
+import math
 import re
 import time
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+from typing import Protocol
 
+from ..host import versions, wait
 from ..host.findings import Finding
 from . import modes, modules
-from .connection import RedisError, parse_pairs
+from .connection import Client, RedisError, Reply, parse_pairs
 
 # CONFIG GET patterns do not match this directive (HIDDEN_CONFIG in the server's src/config.c).
 _HIDDEN_DIRECTIVE = "cluster-ping-interval"
@@ -17,17 +22,12 @@ _HIDDEN_DIRECTIVE = "cluster-ping-interval"
 _NOT_SETTINGS = {"replicaof", "slaveof", "daemonize", "supervised", "cluster-config-file"}
 
 
-def parse_major_minor_version(version):
-    """Return [major, minor] of a version, for comparisons."""
-    return [int(part) for part in version.split(".")[:2]]
-
-
-def list_ports(settings):
+def list_ports(settings: Mapping[str, str]) -> list[int]:
     """Return the ports that are enabled in a server's settings, the plaintext port first."""
     return [int(settings[name]) for name in ("port", "tls-port") if settings.get(name, "0") != "0"]
 
 
-def read_running_settings(client, names=()):
+def read_running_settings(client: Client, names: Iterable[str] = ()) -> dict[str, str]:
     """Return the settings of a running server as {directive: string}.
 
     A server reports a hidden directive only on request, so the result has only those that are in `names`.
@@ -42,7 +42,7 @@ def read_running_settings(client, names=()):
     return settings
 
 
-def _list_commands(client):
+def _list_commands(client: Client) -> list[str]:
     """Return the command names. COMMAND LIST is much faster than COMMAND, which describes each command."""
     try:
         return client.execute_command("COMMAND", "LIST")
@@ -50,13 +50,10 @@ def _list_commands(client):
         return [command[0] for command in client.execute_command("COMMAND")]
 
 
-def wait_until_loaded(client, seconds=3600):
+def wait_until_loaded(client: Client, seconds: float = 3600) -> None:
     """Wait until the server has loaded its data. Raises TimeoutError."""
-    deadline = time.monotonic() + seconds
-    while time.monotonic() < deadline:
-        if not int(client.info("persistence").get("loading", 0)):
-            return
-        time.sleep(0.1)
+    if wait.until(lambda: not client.info("persistence").is_loading, seconds):
+        return
     raise TimeoutError(
         Finding(
             "REDIS_LOAD_TIMEOUT",
@@ -66,19 +63,19 @@ def wait_until_loaded(client, seconds=3600):
     )
 
 
-def set_config_at_runtime(client, values, version):
+def set_config_at_runtime(client: Client, values: Mapping[str, str], version: str) -> None:
     """Apply {directive: value} with CONFIG SET.
 
     Redis 7.0 and later get all directives in one atomic command. Older versions get one command per directive.
     """
-    if parse_major_minor_version(version) >= [7, 0]:
+    if versions.parse(version) >= (7, 0):
         client.execute_command("CONFIG", "SET", *[word for pair in values.items() for word in pair])
         return
     for name, text in values.items():
         client.execute_command("CONFIG", "SET", name, text)
 
 
-def set_appendonly_and_wait(client, value, seconds=3600):
+def set_appendonly_and_wait(client: Client, value: str, seconds: float = 3600) -> None:
     """Set appendonly to `value` ("yes" or "no"), and wait until Redis could restart without losing data.
 
     For "yes", wait for the first AOF rewrite: a restart before it has finished would lose all keys. For "no", save an
@@ -98,7 +95,7 @@ def set_appendonly_and_wait(client, value, seconds=3600):
         raise
 
 
-def rewrite_aof(client, seconds=3600):
+def rewrite_aof(client: Client, seconds: float = 3600) -> None:
     """Rewrite the AOF in the background and wait for it."""
     _start_background_save(client, "BGREWRITEAOF", seconds)
     _wait_for_background_save(
@@ -106,7 +103,7 @@ def rewrite_aof(client, seconds=3600):
     )
 
 
-def save_snapshot(client, seconds=3600):
+def save_snapshot(client: Client, seconds: float = 3600) -> None:
     """Write a snapshot in the background and wait for it."""
     _start_background_save(client, "BGSAVE", seconds)
     _wait_for_background_save(
@@ -114,13 +111,13 @@ def save_snapshot(client, seconds=3600):
     )
 
 
-def _start_background_save(client, command, seconds):
+def _start_background_save(client: Client, command: str, seconds: float) -> None:
     """Start BGSAVE or BGREWRITEAOF, retrying while another background save or rewrite is running.
 
     The server allows one child process, and may start one automatically at any time.
     """
     deadline = time.monotonic() + seconds
-    while True:
+    for _ in wait.poll(math.inf):
         wait_for_aof_rewrite_before_stop(client, seconds)
         _wait_for_background_save(client, "rdb_bgsave_in_progress", "rdb_bgsave_in_progress", None, seconds)
         try:
@@ -129,10 +126,9 @@ def _start_background_save(client, command, seconds):
         except RedisError as error:
             if not re.search("in progress|child process is active", str(error)) or time.monotonic() > deadline:
                 raise
-        time.sleep(0.1)
 
 
-def wait_for_aof_rewrite_before_stop(client, seconds=3600):
+def wait_for_aof_rewrite_before_stop(client: Client, seconds: float = 3600) -> None:
     """Wait for any AOF rewrite. A server refuses to shut down while it writes its first AOF, as a new replica does.
 
     See "Writing initial AOF, can't exit" in prepareForShutdown() in src/server.c.
@@ -140,87 +136,101 @@ def wait_for_aof_rewrite_before_stop(client, seconds=3600):
     _wait_for_background_save(client, "aof_rewrite_in_progress", "aof_rewrite_scheduled", None, seconds)
 
 
-def _wait_for_background_save(client, busy, scheduled, status, seconds):
-    deadline = time.monotonic() + seconds
-    while time.monotonic() < deadline:
-        state = client.info("persistence")
+def _wait_for_background_save(client: Client, busy: str, scheduled: str, status: str | None, seconds: float) -> None:
+    for _ in wait.poll(seconds, 0.05):
+        info = client.info("persistence")
         # Redis keeps rescheduling an initial AOF rewrite that fails.
-        has_failed = state.get("aof_last_bgrewrite_status") == "err" and not state.get("rdb_bgsave_in_progress")
-        if not int(state[busy]) and (not int(state.get(scheduled, 0)) or (status and has_failed)):
-            if status and state[status] != "ok":
+        has_failed = info.get_text("aof_last_bgrewrite_status", "") == "err" and not info.is_set(
+            "rdb_bgsave_in_progress"
+        )
+        if not info.get_int(busy) and (not info.is_set(scheduled) or (status and has_failed)):
+            if status and (result := info.get_text(status)) != "ok":
                 raise RuntimeError(
                     Finding(
                         "REDIS_PERSISTENCE_FAILED",
-                        f"The server cannot write its data ({status} is {state[status]}). See its log for the cause.",
+                        f"The server cannot write its data ({status} is {result}). See its log for the cause.",
                     )
                 )
             return
-        time.sleep(0.05)
     raise TimeoutError(
         Finding("REDIS_SAVE_TIMEOUT", f"The server is still writing its data after {seconds} s ({busy})")
     )
 
 
-# -- List the clients of a server, excluding the servers and Sentinels of its deployment. Read-only.
+# -- The clients of a server, excluding the servers and Sentinels of its deployment
 
 # The last command of a client that may be only logging in or checking health, such as a module on another host.
 TRANSIENT_COMMANDS = {*modes.MANAGEMENT_COMMANDS, *modes.REPLICATION_LINK_COMMANDS, "cluster", "hello", "select"}
 
 
-def list_addresses_by_user(client, port=None):
+@dataclass(frozen=True)
+class ClientEntry:
+    """A line of CLIENT LIST."""
+
+    id: str
+    user: str
+    # The last command, such as "get" or "config|get".
+    command: str
+    address: str
+    port: int
+    # None before Redis 6.2.
+    local_port: int | None
+
+
+def list_addresses_by_user(client: Client, port: int | None = None) -> dict[str, list[str]]:
     """Return {user: sorted client addresses}. With `port`, include only the clients that connected to that port."""
     addresses_by_user, connections = collections.defaultdict(set), list_clients(client)
     selected = connections if port is None else _filter_by_port(connections, int(port))
     for entry in selected:
-        addresses_by_user[entry["user"]].add(_parse_endpoint(entry["addr"])[0])
+        addresses_by_user[entry.user].add(entry.address)
     return {user: sorted(addresses) for user, addresses in addresses_by_user.items()}
 
 
-def _filter_by_port(connections, port):
+def _filter_by_port(connections: list[ClientEntry], port: int) -> list[ClientEntry]:
     """Return the connections to a local port. Before Redis 6.2, which added `laddr`, this queries the kernel."""
-    if all("laddr" in entry for entry in connections):
-        return [entry for entry in connections if _parse_endpoint(entry["laddr"])[1] == port]
+    if all(entry.local_port is not None for entry in connections):
+        return [entry for entry in connections if entry.local_port == port]
     # Imported here because only old servers need it.
     from ..host.claims import processes
 
     peers = processes.list_connected_clients(port)
-    return [entry for entry in connections if _parse_endpoint(entry["addr"]) in peers]
+    return [entry for entry in connections if (entry.address, entry.port) in peers]
 
 
-def _parse_endpoint(text):
+def _parse_endpoint(text: str) -> tuple[str, int]:
     """Return (address, port) of an endpoint in CLIENT LIST. The port of a Unix socket is 0."""
     address, _colon, port = text.rpartition(":")
     return address.strip("[]"), int(port)
 
 
-def list_client_addresses_of_user(client, user):
+def list_client_addresses_of_user(client: Client, user: str) -> list[str]:
     """Return the sorted addresses of the clients that are logged in as an ACL user, ignoring brief health checks.
 
     A connection that looks like a health check is included only if it is still open one second later.
     """
     entries = _list_user_clients(client, user)
-    transient_ids = {entry["id"] for entry in entries if _may_be_health_check_client(entry)}
+    transient_ids = {entry.id for entry in entries if _may_be_health_check_client(entry)}
     if transient_ids:
         time.sleep(1)
         later = [
             entry
             for entry in _list_user_clients(client, user)
-            if entry["id"] in transient_ids or not _may_be_health_check_client(entry)
+            if entry.id in transient_ids or not _may_be_health_check_client(entry)
         ]
         entries = [entry for entry in entries if not _may_be_health_check_client(entry)] + later
-    return sorted({_parse_endpoint(entry["addr"])[0] for entry in entries})
+    return sorted({entry.address for entry in entries})
 
 
-def _list_user_clients(client, user):
-    return [entry for entry in list_clients(client) if entry["user"] == user]
+def _list_user_clients(client: Client, user: str) -> list[ClientEntry]:
+    return [entry for entry in list_clients(client) if entry.user == user]
 
 
-def _may_be_health_check_client(entry):
-    return entry["cmd"].partition("|")[0] in TRANSIENT_COMMANDS
+def _may_be_health_check_client(entry: ClientEntry) -> bool:
+    return entry.command.partition("|")[0] in TRANSIENT_COMMANDS
 
 
-def list_clients(client):
-    """Return the entries of CLIENT LIST as dictionaries, without this connection, replication links and Sentinels.
+def list_clients(client: Client) -> list[ClientEntry]:
+    """Return the entries of CLIENT LIST, without this connection, replication links and Sentinels.
 
     Clients that have sent no command yet are also excluded: the server lists them as `default` until they log in.
     """
@@ -230,7 +240,10 @@ def list_clients(client):
         # The flag S marks a replica and M a primary. Sentinels name their connections.
         is_link = {*"SM"} & {*entry["flags"]} or entry["name"].startswith("sentinel-")
         if not is_link and entry["cmd"] != "NULL" and entry["id"] != own_id:
-            entries.append(entry)
+            local_port = _parse_endpoint(entry["laddr"])[1] if "laddr" in entry else None
+            entries.append(
+                ClientEntry(entry["id"], entry["user"], entry["cmd"], *_parse_endpoint(entry["addr"]), local_port)
+            )
     return entries
 
 
@@ -238,8 +251,6 @@ def list_clients(client):
 #
 # DUMP is unsuitable: hash table order depends on a per-process seed, and encoding and compression depend on settings.
 # Values are therefore read with the command for their type, and unordered types are sorted.
-#
-# This module is installed on hosts, so it imports nothing else from the collection.
 
 READ_COMMANDS = {
     "string": ("GET",),
@@ -251,7 +262,11 @@ READ_COMMANDS = {
 }
 
 
-def hash_value(call, key):
+class Caller(Protocol):
+    def __call__(self, *words: str | bytes) -> Reply: ...
+
+
+def hash_value(call: Caller, key: str | bytes) -> str:
     """Return a hash of a key's value, or "" if the key is missing, has a module type, or changes its type meanwhile.
 
     `call(*words)` runs a command on one server. Only hashes obtained with the same client library are comparable.
@@ -273,7 +288,7 @@ def hash_value(call, key):
     return hashlib.sha256(serialized).hexdigest()[:32]
 
 
-def _sort_if_set(kind, value):
+def _sort_if_set(kind: str, value: Reply) -> object:
     if kind == "hash":
         return sorted(value.items() if isinstance(value, dict) else zip(value[::2], value[1::2]))
     return sorted(value) if kind == "set" else value

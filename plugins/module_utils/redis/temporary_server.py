@@ -1,25 +1,25 @@
-"""Start a temporary Redis server or Sentinel. Nothing else starts one.
+"""Start a temporary Redis server or Sentinel, and let it validate and normalize a redis.conf. Nothing else starts one.
 
-The server runs in a sandbox, and is controlled through a Unix socket in its scratch directory. The start guard and the
-backup jobs use this file, so its imports are relative.
+The server runs in a sandbox, and is controlled through a Unix socket in its scratch directory.
 """
 
 from __future__ import annotations
 
 import contextlib
 import functools
+import itertools
 import os
 import re
-import time
 import typing
+from collections.abc import Callable, Iterable, Mapping, Sequence
 
-from ..host import fs, sandbox
+from ..host import fs, sandbox, wait
 from ..host.errors import ConfigRejected
 from ..host.findings import Finding
 from . import acl, configuration, flavors, modules, runtime
-from .acl import make_default_user_unrestricted, raise_acl_errors, read_acl_file
 from .connection import Client, RedisError
 
+T = typing.TypeVar("T")
 # [name, argument, ...]
 Directive = typing.Sequence[str]
 # For a server that loads data files. It runs every command in an AOF, regardless of ACLs and enable-module-command
@@ -61,24 +61,23 @@ class Launch(typing.NamedTuple):
 class Server:
     """A running temporary server. Clients connect to the path `socket`."""
 
-    def __init__(self, process: sandbox.Process):
+    def __init__(self, process: sandbox.Process) -> None:
         self._process = process
         self.socket = self.wait_for(lambda: process.find_socket(_SOCKET), sandbox.DEFAULT_LIMITS.seconds)
 
-    def wait_for(self, query: typing.Callable[[], typing.Any], seconds: float) -> typing.Any:
+    def wait_for(self, query: Callable[[], T | None], seconds: float) -> T:
         """Return the first true result of query(), which is repeated after an OSError.
 
         Raises Exited, TimeoutError and sandbox.Unavailable.
         """
-        began = time.monotonic()
-        while (elapsed := time.monotonic() - began) < seconds:
+        # Most servers are ready within milliseconds.
+        for _ in itertools.chain(wait.poll(min(seconds, 1), 0.005), wait.poll(seconds - 1)):
             with contextlib.suppress(OSError):
                 if result := query():
                     return result
             if self._process.has_exited():
                 done = self._process.wait()
                 raise Exited(done.stdout + done.stderr)
-            time.sleep(min(0.1, 0.002 + elapsed / 50))
         raise TimeoutError(
             Finding("REDIS_TEMPORARY_SERVER_TIMEOUT", f"the temporary server was not ready within {seconds} s")
         )
@@ -155,7 +154,7 @@ def _escape_byte(found: re.Match[bytes]) -> bytes:
     return b"\\x%02x" % found[0][0]
 
 
-# -- Validate and normalize a redis.conf with a temporary server that listens only on a private Unix socket.
+# -- Validate and normalize a redis.conf
 
 # {directive: default} for directives that the temporary server must not apply. Their values come from the file's text.
 _NOT_APPLIED = {
@@ -189,33 +188,37 @@ class DirectivesRejected(ConfigRejected):
         self.names, self.reason = names, reason
 
 
-def parse_settings(text, users=(), names=(), declared=""):
+def parse_settings(
+    text: str, users: Mapping[str, Sequence[str]] | None = None, names: Iterable[str] = (), declared: str = ""
+) -> dict[str, str]:
     """Parse a redis.conf with the installed Redis, and return {directive: value}, including defaults.
 
     `users` is {name: rules}. Their normalized rules are returned under the keys "user NAME". Hidden directives are
     included if they are in `text` or in `names`. Raises ConfigRejected if the server rejects the configuration.
 
-    `text` is untrusted. Raises launcher.ModuleUndeclared unless each of its modules is packaged or in `declared`, which
+    `text` is untrusted. Raises ModuleUndeclared unless each of its modules is packaged or in `declared`, which
     is configuration text from the inventory.
     """
     return query_version_and_settings(text, users, names, declared)[1]
 
 
-def query_version_and_settings(text, users=(), names=(), declared=""):
+def query_version_and_settings(
+    text: str, users: Mapping[str, Sequence[str]] | None = None, names: Iterable[str] = (), declared: str = ""
+) -> tuple[str, dict[str, str]]:
     """Parse a redis.conf with a temporary server. Return the Redis version and the settings, as in parse_settings().
 
     The server itself resolves units, aliases and defaults. Raises ConfigRejected if it rejects the configuration.
     """
-    found: dict = {}
+    found: dict[str, list[list[str]]] = {}
     text = _expand_includes(text)
     for name, *args in parse_lines(text):
         found.setdefault(name, []).append(args)
     acl_file = found.get("aclfile", [[""]])[-1][0]
-    acl = make_default_user_unrestricted(read_acl_file(acl_file, flavors.USER)) if acl_file else ""
-    rules = tuple((name, tuple(words)) for name, words in dict(users).items())
+    acl_text = acl.make_default_user_unrestricted(acl.read_acl_file(acl_file, flavors.USER)) if acl_file else ""
+    rules = tuple((name, tuple(words)) for name, words in (users or {}).items())
     asked = frozenset({*found, *names} - _LEFT_OUT)
     version, known = _query_settings_cached(
-        configuration.remove_directives(text, _LEFT_OUT), rules, (acl_file, acl), asked, declared
+        configuration.remove_directives(text, _LEFT_OUT), rules, (acl_file, acl_text), asked, declared
     )
     settings = dict(known)
     for name, default in _NOT_APPLIED.items():
@@ -227,7 +230,7 @@ def find_rejected_directives(text: str) -> dict[str, str]:
     """Return {directive: reason} for the directives in the inventory's redis.conf that the installed server rejects.
 
     The server stops at the first error, so it is started again without each rejected directive. Errors that name no
-    directive are omitted. Raises the errors of include.expand_includes().
+    directive are omitted. Raises the errors of configuration.expand_includes().
     """
     text = _expand_includes(text)
     rejected: dict[str, str] = {}
@@ -250,14 +253,14 @@ def find_immutable_directives(text: str, values: dict[str, str]) -> list[str]:
     The temporary server loads the modules of the inventory's redis.conf `text`, which may define directives. Raises
     ConfigRejected.
     """
-    modules = configuration.select_directives(_expand_includes(text), ("loadmodule",))
+    lines = configuration.select_directives(_expand_includes(text), ("loadmodule",))
     names = [name for name in values if name not in _LEFT_OUT]
     return _query(
-        modules, lambda client: [name for name in names if _is_immutable(client, name, values[name])], declared=text
+        lines, lambda client: [name for name in names if _is_immutable(client, name, values[name])], declared=text
     )
 
 
-def _is_immutable(client, name: str, value: str) -> bool:
+def _is_immutable(client: Client, name: str, value: str) -> bool:
     """Try CONFIG SET. This can depend on the value: Redis 8.8 enables memory statistics of slots only at startup."""
     try:
         client.execute_command("CONFIG", "SET", name, value)
@@ -266,7 +269,7 @@ def _is_immutable(client, name: str, value: str) -> bool:
     return False
 
 
-def _expand_includes(text):
+def _expand_includes(text: str) -> str:
     """Return the configuration with each include line replaced by the content of the included file.
 
     Redis 7 changes how it parses `save` lines once it has read an include: each line then replaces the previous ones
@@ -283,22 +286,34 @@ def _expand_includes(text):
 
 
 @functools.cache
-def _query_settings_cached(text, rules, acl, names, declared):
+def _query_settings_cached(
+    text: str,
+    rules: tuple[tuple[str, tuple[str, ...]], ...],
+    acl_file: tuple[str, str],
+    names: frozenset[str],
+    declared: str,
+) -> tuple[str, dict[str, str]]:
     """Start a temporary server with this configuration, and return its (version, settings).
 
     The result is cached, because the module parses the same configuration again after applying changes.
     """
-    return _query(text, lambda client: _read_settings(client, dict(rules), names), acl, declared)
+    return _query(text, lambda client: _read_settings(client, dict(rules), names), acl_file, declared)
 
 
-def normalize_sentinel_rules(users):
+def normalize_sentinel_rules(users: Mapping[str, Sequence[str]]) -> dict[str, str]:
     """Return each user's ACL rules as the installed Sentinel normalizes them. `users` is {name: rules}."""
     return _query("", lambda client: acl.normalize_acl_rules_on_server(client, users), is_sentinel=True)
 
 
-def _query(text, query, acl=("", ""), declared="", is_sentinel=False):
-    """Return query(client) for a temporary server with the redis.conf `text`. `acl` is an ACL file's (path, text)."""
-    (acl_path, acl_text), directives = acl, parse_lines(text)
+def _query(
+    text: str,
+    query: Callable[[Client], T],
+    acl_file: tuple[str, str] = ("", ""),
+    declared: str = "",
+    is_sentinel: bool = False,
+) -> T:
+    """Return query(client) for a temporary server with the redis.conf `text` and an ACL file's (path, text)."""
+    (acl_path, acl_text), directives = acl_file, parse_lines(text)
     # With an ACL file, requirepass is ignored.
     password = "" if acl_text else configuration.get_directive_value(text, "requirepass")
     # A host may have only the Sentinel package.
@@ -313,23 +328,25 @@ def _query(text, query, acl=("", ""), declared="", is_sentinel=False):
                 client = Client(socket=server.socket, password=password)
                 return server.wait_for(lambda: [query(client)], _CONNECT_SECONDS)[0]
         except Exited as error:
-            raise_acl_errors(str(error), _ACL_COPY, acl_path)
+            acl.raise_acl_errors(str(error), _ACL_COPY, acl_path)
             raise _parse_error(str(error), text) from None
 
 
-def _read_settings(client, users, names=()):
+def _read_settings(
+    client: Client, users: Mapping[str, Sequence[str]], names: Iterable[str] = ()
+) -> tuple[str, dict[str, str]]:
     meanings = {acl.KEY + name: text for name, text in acl.normalize_acl_rules_on_server(client, users).items()}
     return _read_version(client), {**runtime.read_running_settings(client, names), **meanings}
 
 
-def _read_version(client):
+def _read_version(client: Client) -> str:
     try:
-        return flavors.get_server_version(client.info("server"))
+        return client.info("server").version
     except RedisError:  # An existing configuration may have renamed INFO.
         return flavors.read_version(flavors.BINARY)
 
 
-def _normalize_value(name, text):
+def _normalize_value(name: str, text: str) -> str:
     """Return a value from redis.conf in the form in which CONFIG GET would report it."""
     if name == "dir":  # The server reports getcwd(), which resolves symlinks.
         return fs.realpath(text)

@@ -11,9 +11,14 @@ from __future__ import annotations
 import functools
 import os
 import socket
+import typing
+from collections.abc import Mapping
 
 from ..host import fs
 from ..host.endpoint import Endpoint
+
+if typing.TYPE_CHECKING:
+    import ssl
 
 DIRECTORY = "/etc/ssl/cistern-redis"
 # The base name of the machine's client certificate, and the systemd credential that passes its root-owned key to units.
@@ -23,7 +28,7 @@ VERIFY_NO_CHECK_TIME = 0x200000
 ENDPOINTS, CA_FILE = "endpoints", "ca.crt"
 
 
-def find_ca_file(host, port):
+def find_ca_file(host: str, port: int) -> str:
     """Return the path of the CA file for an endpoint, or "" if the endpoint does not use TLS."""
     try:
         directories = sorted(fs.listdir(DIRECTORY))
@@ -41,7 +46,7 @@ def find_ca_file(host, port):
     return os.path.join(DIRECTORY, matches[0][0], CA_FILE) if matches else ""
 
 
-def _read_tls_endpoints_file(path):
+def _read_tls_endpoints_file(path: str) -> list[list[str]]:
     """Read the file that lists the endpoints which use TLS, and return [address, port] for each.
 
     A loopback address does not identify a machine, so such an entry is [loopback address, port, machine's address].
@@ -53,7 +58,7 @@ def _read_tls_endpoints_file(path):
         return []
 
 
-def _is_local_address(address):
+def _is_local_address(address: str) -> bool:
     """Whether an address belongs to this machine."""
     try:
         family, kind, protocol, _name, socket_address = socket.getaddrinfo(address, 0, type=socket.SOCK_STREAM)[0]
@@ -64,7 +69,7 @@ def _is_local_address(address):
     return True
 
 
-def find_client_certificate(path):
+def find_client_certificate(path: str) -> tuple[str, str] | None:
     """Return the (certificate, key) paths of this machine's mTLS client certificate, or None if there is none.
 
     First look in the directory of the CA file `path`, then in the directories of the other deployments. The second case
@@ -79,12 +84,14 @@ def find_client_certificate(path):
     return None
 
 
-def _needs_hostname_verification(host):
+def _needs_hostname_verification(host: str) -> bool:
     """Whether the server's certificate must match `host`. That is not required for a loopback address."""
     return not str(host).startswith("127.") and str(host) not in ("::1", "localhost")
 
 
-def wrap_socket(sock, host, path, client_certificate=(), allow_expired=False):
+def wrap_socket(
+    sock: socket.socket, host: str, path: str, client_certificate: tuple[str, ...] = (), allow_expired: bool = False
+) -> socket.socket:
     """Wrap a connected socket in TLS. Raises OSError if the server's certificate is not trusted.
 
     Only the CAs in the file `path` are trusted, not the system's. `client_certificate` is (certificate, key), and
@@ -99,7 +106,9 @@ def wrap_socket(sock, host, path, client_certificate=(), allow_expired=False):
 
 
 @functools.lru_cache(maxsize=8)
-def _create_ssl_context(path, check_hostname, client_certificate, allow_expired, _file_versions):
+def _create_ssl_context(
+    path: str, check_hostname: bool, client_certificate: tuple[str, ...], allow_expired: bool, _file_versions: object
+) -> ssl.SSLContext:
     # The import takes 20 ms, which a machine without TLS avoids.
     import ssl
 
@@ -110,11 +119,11 @@ def _create_ssl_context(path, check_hostname, client_certificate, allow_expired,
     if allow_expired:
         context.verify_flags |= VERIFY_NO_CHECK_TIME
     if client_certificate:
-        context.load_cert_chain(*client_certificate)
+        context.load_cert_chain(client_certificate[0], client_certificate[1])
     return context
 
 
-# -- Detect how far a Redis server has migrated to TLS, and map between its plaintext and TLS ports.
+# -- The migration of a deployment to TLS
 
 # A migration advances one level at a time. plugin_utils/redis/tls.py describes the levels.
 LINKED = "linked"
@@ -124,7 +133,7 @@ LEVELS = ("off", "both", LINKED, "required")
 MIGRATION_FAILOVER_TIMEOUT = ("failover-timeout", "86400000")
 
 
-def detect_tls_migration_level(settings):
+def detect_tls_migration_level(settings: Mapping[str, str] | None) -> str:
     """Return how far a Redis server has migrated to TLS, according to its settings, or "" if there are none.
 
     The levels are `off` (no TLS with a certificate that Cistern manages), `both` (plaintext and TLS ports are open),

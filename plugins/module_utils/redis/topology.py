@@ -1,138 +1,302 @@
-"""Query the instances and Sentinels of a deployment, and determine its primary.
+"""The members of a deployment and the state that they report. Queries them, and determines the primary.
 
-An endpoint is the "address port" at which other members reach an instance. See contract.py for Deployment and View.
+An endpoint is the "address port" at which other members reach an instance or a Sentinel.
 """
 
 from __future__ import annotations
 
-import time
-import typing
+import dataclasses
+import enum
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass, field
+from typing import Literal
 
+from ..host import versions, wait
 from ..host.endpoint import Endpoint
-from ..host.findings import Finding
-from . import connection, data_sets, flavors
-from .connection import RedisError, WrongPassword, parse_pairs
+from ..host.findings import Finding, Severity, format_all
+from . import connection, modes
+from .connection import Client, RedisError, parse_pairs
+from .info import Info
 
 # Seconds. Replies take milliseconds, and an unreachable host must not delay the run.
 TIMEOUT = 2
-# Reasons for a settled Decision.
-NAMED_BY_SENTINELS = "the Sentinels report it as the primary"
-HAS_REPLICAS = "it has replicas"
-PROMOTED = "it was promoted"
-AWAITED_BY_REPLICAS = "the replicas are waiting for an unreachable primary"
-ONLY_ONE_WITH_KEYS = "it is the only instance with keys"
-NEW_DEPLOYMENT = "no primary exists yet"
+# The address that the start guard announces while it downloads the data of a temporarily promoted replica.
+DOWNLOAD_ADDRESS = "cistern-start-guard"
 
 
-class Decision(typing.NamedTuple):
-    """The result of determining which instance is a deployment's primary.
+def normalize_endpoint(address: str, port: int | str) -> str:
+    """Return the normalized endpoint, "address port"."""
+    return Endpoint(address, int(port)).format_for_comparison()
 
-    `primary` is an endpoint, or None if unknown. `settled` is false while the primary is about to change.
 
-    `named` is the endpoint that the Sentinels report, whether settled or not.
+@dataclass(frozen=True)
+class Node:
+    """A Redis instance or a Sentinel in the inventory."""
+
+    host: str
+    address: str
+    port: int
+    # Its second endpoint (plaintext or TLS), which other members may still use during a TLS migration.
+    other: str | None = None
+
+    @property
+    def endpoint(self) -> str:
+        return normalize_endpoint(self.address, self.port)
+
+
+@dataclass(frozen=True)
+class Deployment:
+    """The members and mode of a Redis deployment."""
+
+    name: str
+    mode: str
+    nodes: list[Node]
+    sentinels: list[Node] = field(default_factory=list)
+    # The name under which Sentinels monitor it, if that differs from `name`.
+    monitor: str = ""
+    # One of tls.LEVELS.
+    tls: str = "off"
+    # The endpoints of the local instance, and of the primary of a new deployment.
+    me: str | None = None
+    initial: str | None = None
+    # Replicas per primary, in a cluster.
+    replicas: int = 0
+
+    @property
+    def traits(self) -> modes.Mode:
+        return modes.get_mode_by_name(self.mode)
+
+    @property
+    def monitor_name(self) -> str:
+        return self.monitor or self.name
+
+    @property
+    def hosts(self) -> dict[str, str]:
+        """The inventory host of each instance, by endpoint."""
+        return {node.endpoint: node.host for node in self.nodes}
+
+
+@dataclass(frozen=True)
+class NodeState:
+    """The role, replication state and key count that a Redis instance reports in INFO.
+
+    Offsets are bytes of the replication stream. An unreachable instance has only `error`.
     """
 
-    primary: typing.Optional[str]
+    is_reachable: bool = True
+    error: str = ""
+    role: Literal["primary", "replica"] | None = None
+    # The endpoint of a replica's primary.
+    upstream: str | None = None
+    is_link_up: bool = False
+    is_syncing: bool = False
+    is_loading: bool = False
+    offset: int = 0
+    keys: int = 0
+    # See DataSet in data_sets.py.
+    replication_id: str | None = None
+    previous_id: str | None = None
+    fork_offset: int = -1
+    expired: int = 0
+    age: int | None = None
+    uptime: int = 0
+    restores_id: bool = False
+    # Whether it is a primary only while a start guard downloads its data.
+    is_recovery_source: bool = False
+    priority: int = 100
+    # The endpoints of its online replicas.
+    replicas: list[str] = field(default_factory=list)
+    version: str = ""
+    run_id: str = ""
+
+    @staticmethod
+    def unreachable(error: object) -> NodeState:
+        return NodeState(is_reachable=False, error=str(error))
+
+    @property
+    def is_primary(self) -> bool:
+        return self.role == "primary"
+
+    @property
+    def is_replica(self) -> bool:
+        return self.role == "replica"
+
+
+@dataclass(frozen=True)
+class SentinelState:
+    """The state of one monitor in a Sentinel. `primary` is None if the Sentinel is unreachable or lacks the monitor."""
+
+    is_reachable: bool = True
+    error: str = ""
+    primary: str | None = None
+    flags: list[str] = field(default_factory=list)
+    replicas: list[str] = field(default_factory=list)
+    # The error of SENTINEL CKQUORUM. Only a switchover and the health check query it.
+    quorum_error: str = ""
+
+
+@dataclass(frozen=True)
+class View:
+    """The states of a deployment's instances and Sentinels, by endpoint."""
+
+    nodes: dict[str, NodeState] = field(default_factory=dict)
+    sentinels: dict[str, SentinelState] = field(default_factory=dict)
+
+
+class Reason(enum.Enum):
+    """The evidence for a Decision."""
+
+    NAMED_BY_SENTINELS = "the Sentinels report it as the primary"
+    HAS_REPLICAS = "it has replicas"
+    PROMOTED = "it was promoted"
+    AWAITED_BY_REPLICAS = "the replicas are waiting for an unreachable primary"
+    ONLY_ONE_WITH_KEYS = "it is the only instance with keys"
+    NEW_DEPLOYMENT = "no primary exists yet"
+
+
+@dataclass(frozen=True)
+class Decision:
+    """The result of determining which instance is a deployment's primary."""
+
+    # An endpoint, or None if the primary is unknown.
+    primary: str | None
+    # False while the primary is about to change.
     settled: bool
-    why: str
-    named: typing.Optional[str] = None
+    # A Finding if a problem prevents a decision.
+    reason: Reason | Finding
+    # The endpoint that the Sentinels report, whether settled or not.
+    named: str | None = None
 
-
-def normalize_endpoint(address, port) -> str:
-    """Return the normalized endpoint, "address port"."""
-    return Endpoint(address, port).format_for_comparison()
-
-
-def get_endpoint(each: Node) -> str:
-    return normalize_endpoint(each["address"], each["port"])
-
-
-def get_monitor_name(deployment) -> str:
-    """Return the name under which Sentinels monitor a deployment."""
-    return deployment.get("monitor") or deployment["name"]
-
-
-def map_endpoints_to_hosts(deployment: Deployment) -> dict[str, str]:
-    """Return the inventory host of each instance in a deployment, keyed by endpoint."""
-    return {get_endpoint(node): node["host"] for node in deployment["nodes"]}
+    @property
+    def finding(self) -> Finding:
+        """The explanation for an unknown or unsettled primary."""
+        if isinstance(self.reason, Finding):
+            return self.reason
+        return Finding("REDIS_PRIMARY_UNKNOWN", self.reason.value).as_warning()
 
 
 # -- Observation
 
 
-def query_deployment_state(deployment: Deployment, passwords, sentinel_passwords, own=None) -> View:
+def query_deployment_state(
+    deployment: Deployment, passwords: Sequence[str], sentinel_passwords: Sequence[str], own: NodeState | None = None
+) -> View:
     """Query all instances and Sentinels in parallel.
 
-    `own` is the NodeState of the local instance, which is not queried, or None if it is stopped.
+    `own` is the state of the local instance, which is not queried, or None if it is stopped.
     """
-    nodes = [node for node in deployment["nodes"] if get_endpoint(node) != deployment["me"]]
+    nodes = [node for node in deployment.nodes if node.endpoint != deployment.me]
     with ThreadPoolExecutor(max_workers=16) as pool:
         states = pool.map(lambda node: query_instance_state(node, passwords), nodes)
         sentinels = pool.map(
             # During a password change, a Sentinel may still use the instances' password.
-            lambda each: query_sentinel_state(each, get_monitor_name(deployment), [*sentinel_passwords, *passwords]),
-            deployment["sentinels"],
+            lambda each: query_sentinel_state(each, deployment.monitor_name, [*sentinel_passwords, *passwords]),
+            deployment.sentinels,
         )
-        found = {get_endpoint(node): state for node, state in zip(nodes, states)}
-        found_sentinels = {get_endpoint(each): state for each, state in zip(deployment["sentinels"], sentinels)}
-    if deployment["me"]:
-        stopped: NodeState = {"answers": False, "why": "it is not running"}
-        found[deployment["me"]] = own or stopped
-    return use_inventory_endpoints_in_deployment_state({"nodes": found, "sentinels": found_sentinels}, deployment)
+        found = {node.endpoint: state for node, state in zip(nodes, states)}
+        found_sentinels = {each.endpoint: state for each, state in zip(deployment.sentinels, sentinels)}
+    if deployment.me:
+        found[deployment.me] = own or NodeState.unreachable("it is not running")
+    return use_inventory_endpoints(View(found, found_sentinels), deployment)
 
 
-def query_instance_state(node: Node, passwords) -> NodeState:
-    """Return the state of an instance, or {answers: False, why} if it is unreachable."""
+def query_instance_state(node: Node, passwords: Sequence[str]) -> NodeState:
     try:
-        client = connection.connect_remote(node["address"], node["port"], passwords, TIMEOUT)
-        return parse_node_state(client.info())
-    except (RedisError, WrongPassword, OSError) as error:
-        return {"answers": False, "why": str(error)}
+        return parse_node_state(connection.connect_remote(node.address, node.port, passwords, TIMEOUT).info())
+    except connection.ERRORS as error:
+        return NodeState.unreachable(error)
 
 
-def parse_node_state(info) -> NodeState:
-    """Extract an instance's role, replication state and key count (a NodeState) from its INFO reply."""
-    replica = info["role"] == "slave"
-    attached = [info[key] for key in info if key.startswith("slave") and key[5:].isdigit()]
-    return {
-        "answers": True,
-        "role": "replica" if replica else "primary",
-        "of": normalize_endpoint(info["master_host"], info["master_port"]) if replica else None,
-        "link": info.get("master_link_status") == "up",
-        "syncs": bool(int(info.get("master_sync_in_progress", 0))),
-        "loading": bool(int(info.get("loading", 0))),
-        **data_sets.parse_keys_and_replication_info(info),
-        "is_recovery_source": any(each["ip"] == data_sets.DOWNLOAD_ADDRESS for each in attached),
-        "priority": int(info.get("slave_priority", 100)),
-        "replicas": [
-            normalize_endpoint(each["ip"], each["port"]) for each in attached if each.get("state") == "online"
-        ],
-        "version": flavors.get_server_version(info),
-        "run_id": info["run_id"],
-    }
+def parse_node_state(info: Info) -> NodeState:
+    """Extract an instance's role, replication state and key count from its INFO reply."""
+    uptime = info.get_int("uptime_in_seconds", 0)
+    age = info.get_int("master_link_down_since_seconds", info.get_int("master_last_io_seconds_ago", 0))
+    return NodeState(
+        role="primary" if info.is_primary else "replica",
+        upstream=info.upstream,
+        is_link_up=info.is_link_up,
+        is_syncing=info.is_syncing,
+        is_loading=info.is_loading,
+        offset=info.get_int("master_repl_offset" if info.is_primary else "slave_repl_offset"),
+        keys=info.keys,
+        replication_id=info.fields.get("master_replid"),
+        previous_id=info.fields.get("master_replid2"),
+        fork_offset=info.get_int("second_repl_offset", -1),
+        expired=sum(info.get_int(name, 0) for name in ("expired_keys", "evicted_keys", "rdb_last_load_keys_expired")),
+        # A replica that never had a link reports -1, or before Redis 6.2 the Unix time.
+        age=age if 0 <= age <= uptime + 1 else None,
+        uptime=uptime,
+        restores_id=versions.parse(info.version) >= (7,) and not info.is_set("aof_enabled"),
+        is_recovery_source=any(each.address == DOWNLOAD_ADDRESS for each in info.replicas),
+        priority=info.get_int("slave_priority", 100),
+        replicas=[each.endpoint for each in info.replicas if each.is_online],
+        version=info.version,
+        run_id=info.get_text("run_id", ""),
+    )
 
 
-def query_sentinel_state(sentinel: Node, name, passwords) -> SentinelState:
-    """Query a Sentinel for the primary, flags and replicas of the monitor `name`.
-
-    `primary` is None if it has no such monitor.
-    """
+def query_sentinel_state(sentinel: Node, name: str, passwords: Sequence[str]) -> SentinelState:
+    """Query a Sentinel for the primary, flags and replicas of the monitor `name`."""
     try:
-        client = connection.connect_remote(sentinel["address"], sentinel["port"], passwords, TIMEOUT, sentinel=True)
+        client = connection.connect_remote(sentinel.address, sentinel.port, passwords, TIMEOUT, sentinel=True)
         try:
             state = parse_pairs(client.execute_command("SENTINEL", "MASTER", name))
         except RedisError:
-            return {"answers": True, "primary": None, "flags": [], "replicas": []}
-        replicas = [parse_pairs(each) for each in client.execute_command("SENTINEL", "REPLICAS", name)]
-        return {
-            "answers": True,
-            "primary": normalize_endpoint(state["ip"], state["port"]),
-            "flags": state["flags"].split(","),
-            "replicas": [normalize_endpoint(each["ip"], each["port"]) for each in replicas],
-        }
-    except (RedisError, WrongPassword, OSError) as error:
-        return {"answers": False, "why": str(error), "primary": None, "flags": [], "replicas": []}
+            return SentinelState()
+        return SentinelState(
+            primary=normalize_endpoint(state["ip"], state["port"]),
+            flags=state["flags"].split(","),
+            replicas=list(list_replicas_or_sentinels(client, "REPLICAS", name)),
+        )
+    except connection.ERRORS as error:
+        return SentinelState(is_reachable=False, error=str(error))
+
+
+def list_replicas_or_sentinels(
+    client: Client, kind: Literal["REPLICAS", "SENTINELS"], name: str
+) -> dict[str, list[str]]:
+    """Return {endpoint: flags} from SENTINEL REPLICAS or SENTINEL SENTINELS."""
+    found = map(parse_pairs, client.execute_command("SENTINEL", kind, name))
+    return {normalize_endpoint(each["ip"], each["port"]): each["flags"].split(",") for each in found}
+
+
+def check_quorum(client: Client, name: str) -> str:
+    """Return the error of SENTINEL CKQUORUM, or "" if a failover is possible."""
+    try:
+        client.execute_command("SENTINEL", "CKQUORUM", name)
+        return ""
+    except RedisError as error:
+        return str(error)
+
+
+def map_other_endpoints(nodes: Iterable[Node]) -> dict[str, str]:
+    """Return {second endpoint: endpoint in the inventory} for each instance that has a plaintext and a TLS port."""
+    return {node.other: node.endpoint for node in nodes if node.other}
+
+
+def use_inventory_endpoints(view: View, deployment: Deployment) -> View:
+    """Return a deployment's state with each instance's port (TLS or plaintext) replaced by its inventory port."""
+    declared = map_other_endpoints(deployment.nodes)
+    if not declared:
+        return view
+
+    def convert(endpoint: str) -> str:
+        return declared.get(endpoint, endpoint)
+
+    nodes = {
+        endpoint: dataclasses.replace(
+            state, upstream=state.upstream and convert(state.upstream), replicas=[*map(convert, state.replicas)]
+        )
+        for endpoint, state in view.nodes.items()
+    }
+    sentinels = {
+        endpoint: dataclasses.replace(
+            state, primary=state.primary and convert(state.primary), replicas=[*map(convert, state.replicas)]
+        )
+        for endpoint, state in view.sentinels.items()
+    }
+    return View(nodes, sentinels)
 
 
 # -- Evaluation
@@ -143,289 +307,118 @@ def determine_primary(deployment: Deployment, seen: View) -> Decision:
 
     Only a new deployment uses the inventory's initial primary.
     """
-    monitoring = {endpoint: state for endpoint, state in seen["sentinels"].items() if state["primary"]}
-    if monitoring:
+    if monitoring := [state for state in seen.sentinels.values() if state.primary]:
         return _determine_primary_from_sentinels(deployment, seen, monitoring)
     return _determine_primary_from_instances(deployment, seen)
 
 
-def _determine_primary_from_sentinels(deployment: Deployment, seen: View, monitoring) -> Decision:
-    hosts = map_endpoints_to_hosts(deployment)
-    primaries = sorted({state["primary"] for state in monitoring.values()})
-    names_text = ", ".join(hosts.get(each, each) for each in primaries)
-    if any("failover_in_progress" in state["flags"] for state in monitoring.values()):
-        return Decision(
-            None, False, f"[SENTINEL_FAILOVER_IN_PROGRESS] a failover of {deployment['name']} is in progress"
-        )
+def _determine_primary_from_sentinels(deployment: Deployment, seen: View, monitoring: list[SentinelState]) -> Decision:
+    name, hosts = deployment.name, deployment.hosts
+    primaries = sorted({state.primary for state in monitoring if state.primary})
+    reported = ", ".join(hosts.get(each, each) for each in primaries)
+    if any("failover_in_progress" in state.flags for state in monitoring):
+        problem = f"a failover of {name} is in progress"
+        return Decision(None, False, Finding("SENTINEL_FAILOVER_IN_PROGRESS", problem).as_warning())
     if len(primaries) > 1:
-        return Decision(
-            None,
-            False,
-            f"[SENTINEL_PRIMARY_DISAGREEMENT] the Sentinels of {deployment['name']} do not agree on the "
-            f"primary: {names_text}",
-        )
+        problem = f"the Sentinels of {name} do not agree on the primary: {reported}"
+        return Decision(None, False, Finding("SENTINEL_PRIMARY_DISAGREEMENT", problem).as_warning())
     primary = primaries[0]
-    if primary not in seen["nodes"]:
-        return Decision(
-            None,
-            True,
-            f"[SENTINEL_PRIMARY_NOT_IN_INVENTORY] the Sentinels of {deployment['name']} report the primary {primary}, "
-            "which is not in the inventory",
-        )
-    state = seen["nodes"][primary]
-    if state["answers"] and state["role"] != "primary":
-        return Decision(
-            None,
-            False,
-            f"[SENTINEL_PROMOTION_PENDING] the Sentinels of {deployment['name']} report {names_text} as the primary, "
-            "but it is still a replica",
-        )
-    if not state["answers"]:
+    if primary not in seen.nodes:
+        problem = f"the Sentinels of {name} report the primary {primary}, which is not in the inventory"
+        return Decision(None, True, Finding("SENTINEL_PRIMARY_NOT_IN_INVENTORY", problem).as_warning())
+    state = seen.nodes[primary]
+    if state.is_reachable and not state.is_primary:
+        problem = f"the Sentinels of {name} report {reported} as the primary, but it is still a replica"
+        return Decision(None, False, Finding("SENTINEL_PROMOTION_PENDING", problem).as_warning())
+    if not state.is_reachable:
         # This also applies before the Sentinels have noticed the failure.
-        why = (
-            f"[SENTINEL_FAILOVER_PENDING] the primary {names_text} of {deployment['name']} is unreachable "
-            f"({state['why']}), and a failover is expected"
-        )
-        return Decision(None, False, why, primary)
-    return Decision(primary, True, NAMED_BY_SENTINELS, primary)
+        problem = f"the primary {reported} of {name} is unreachable ({state.error}), and a failover is expected"
+        return Decision(None, False, Finding("SENTINEL_FAILOVER_PENDING", problem).as_warning(), primary)
+    return Decision(primary, True, Reason.NAMED_BY_SENTINELS, primary)
 
 
 def _determine_primary_from_instances(deployment: Deployment, seen: View) -> Decision:
-    nodes = {endpoint: state for endpoint, state in seen["nodes"].items() if state["answers"]}
-    if any(state.get("is_recovery_source") for state in nodes.values()):
-        why = (
-            f"[REDIS_RECOVERY_IN_PROGRESS] the primary of {deployment['name']} is recovering its data from a replica "
-            "before it starts"
-        )
-        return Decision(None, False, why)
-    upstreams = {state["of"] for state in nodes.values() if state["role"] == "replica"}
-    primaries = [endpoint for endpoint, state in nodes.items() if state["role"] == "primary"]
-    followed = [endpoint for endpoint in primaries if endpoint in upstreams or nodes[endpoint]["replicas"]]
+    nodes = {endpoint: state for endpoint, state in seen.nodes.items() if state.is_reachable}
+    if any(state.is_recovery_source for state in nodes.values()):
+        problem = f"the primary of {deployment.name} is recovering its data from a replica before it starts"
+        return Decision(None, False, Finding("REDIS_RECOVERY_IN_PROGRESS", problem).as_warning())
+    upstreams = {state.upstream for state in nodes.values() if state.is_replica}
+    primaries = [endpoint for endpoint, state in nodes.items() if state.is_primary]
+    followed = [endpoint for endpoint in primaries if endpoint in upstreams or nodes[endpoint].replicas]
     if len(followed) > 1:
-        hosts = map_endpoints_to_hosts(deployment)
-        both = " and ".join(hosts[endpoint] for endpoint in sorted(followed))
-        why = (
-            f"[REDIS_MULTIPLE_PRIMARIES] {deployment['name']} has more than one primary, each with its own replicas: "
-            f"{both}. Make one primary a replica of the other"
+        hosts = [deployment.hosts[endpoint] for endpoint in sorted(followed)]
+        split_brain = Finding(
+            "REDIS_MULTIPLE_PRIMARIES",
+            f"{deployment.name} has more than one primary, each with its own replicas: {' and '.join(hosts)}",
+            "Make one primary a replica of the other",
+            values={"hosts": hosts},
         )
-        return Decision(None, False, why)
+        return Decision(None, False, split_brain)
     if followed:
-        return Decision(followed[0], True, HAS_REPLICAS)
+        return Decision(followed[0], True, Reason.HAS_REPLICAS)
     if upstreams:
         # The replicas' primary is unreachable. A primary that shares their replication ID was promoted in its place.
-        waiting = {each for state in nodes.values() if state["role"] == "replica" for each in state["history"][:1]}
-        promoted = [endpoint for endpoint in primaries if waiting & set(nodes[endpoint]["history"])]
+        waiting = {state.replication_id for state in nodes.values() if state.is_replica}
+        promoted = [each for each in primaries if waiting & {nodes[each].replication_id, nodes[each].previous_id}]
         if len(promoted) == 1:
-            return Decision(promoted[0], True, PROMOTED)
-        known = upstreams & set(seen["nodes"])
-        return Decision(known.pop() if len(known) == 1 else None, True, AWAITED_BY_REPLICAS)
-    with_keys = [endpoint for endpoint in primaries if nodes[endpoint]["keys"]]
+            return Decision(promoted[0], True, Reason.PROMOTED)
+        known = upstreams & set(seen.nodes)
+        return Decision(known.pop() if len(known) == 1 else None, True, Reason.AWAITED_BY_REPLICAS)
+    with_keys = [endpoint for endpoint in primaries if nodes[endpoint].keys]
     if len(with_keys) == 1:
-        return Decision(with_keys[0], True, ONLY_ONE_WITH_KEYS)
-    return Decision(deployment["initial"], True, NEW_DEPLOYMENT)
+        return Decision(with_keys[0], True, Reason.ONLY_ONE_WITH_KEYS)
+    return Decision(deployment.initial, True, Reason.NEW_DEPLOYMENT)
 
 
-def find_replication_problems(deployment: Deployment, seen: View, primary, behind=1 << 20) -> list[str]:
-    """Return the replication problems that make a restart or switchover unsafe, as coded messages.
+def find_replication_problems(
+    deployment: Deployment, seen: View, primary: str | None, behind: float = 1 << 20
+) -> list[Finding]:
+    """Return the replication problems that make a restart or switchover unsafe.
 
-    A replica is in sync if it has loaded its data, its link is up, and it lags by at most `behind` bytes.
+    A replica is in sync if it has loaded its data, its link is up, and it lags by at most `behind` bytes. The value
+    `host` of each finding is the affected instance.
     """
-    hosts, problems = map_endpoints_to_hosts(deployment), []
-    primary_state = seen["nodes"].get(primary, {"answers": False, "why": "the primary is unknown"})
-    if not primary_state["answers"] or primary_state["role"] != "primary":
-        return [
-            f"[REDIS_PRIMARY_UNAVAILABLE] the primary {hosts.get(primary, primary)} is unreachable or is no longer a "
-            "primary"
-        ]
-    for endpoint, state in seen["nodes"].items():
-        if endpoint == primary:
-            continue
-        if not state["answers"]:
-            problems.append(f"[REDIS_REPLICA_UNREACHABLE] {hosts[endpoint]} is unreachable ({state['why']})")
-        elif state["loading"] or state["syncs"]:
-            problems.append(f"[REDIS_REPLICA_LOADING] {hosts[endpoint]} is still loading its data")
-        elif state["role"] != "replica" or state["of"] != primary:
-            problems.append(f"[REDIS_REPLICA_DETACHED] {hosts[endpoint]} is not a replica of {hosts[primary]}")
-        elif not state["link"]:
-            problems.append(
-                f"[REDIS_REPLICA_LINK_DOWN] {hosts[endpoint]} is disconnected from its primary {hosts[primary]}"
-            )
-        elif primary_state["offset"] - state["offset"] > behind:
-            problems.append(
-                f"[REDIS_REPLICA_LAGGING] {hosts[endpoint]} is {primary_state['offset'] - state['offset']} bytes "
-                f"behind {hosts[primary]}"
-            )
-    return problems
+    hosts = deployment.hosts
+    if primary is None or primary not in seen.nodes or not seen.nodes[primary].is_primary:
+        host = primary and hosts.get(primary, primary)
+        problem = f"the primary {host} is unreachable or is no longer a primary"
+        return [Finding("REDIS_PRIMARY_UNAVAILABLE", problem, values={"host": host})]
+    return [
+        dataclasses.replace(found, severity=Severity.WARNING, values={"host": hosts[endpoint]})
+        for endpoint in seen.nodes
+        if endpoint != primary and (found := _check_replica(hosts, seen, endpoint, primary, behind))
+    ]
 
 
-def wait_for_primary(observe_view, deployment: Deployment, seconds=30) -> tuple[View, Decision]:
+def _check_replica(hosts: Mapping[str, str], seen: View, replica: str, primary: str, behind: float) -> Finding | None:
+    host, state = hosts[replica], seen.nodes[replica]
+    if not state.is_reachable:
+        return Finding("REDIS_REPLICA_UNREACHABLE", f"{host} is unreachable ({state.error})")
+    if state.is_loading or state.is_syncing:
+        return Finding("REDIS_REPLICA_LOADING", f"{host} is still loading its data")
+    if not state.is_replica or state.upstream != primary:
+        return Finding("REDIS_REPLICA_DETACHED", f"{host} is not a replica of {hosts[primary]}")
+    if not state.is_link_up:
+        return Finding("REDIS_REPLICA_LINK_DOWN", f"{host} is disconnected from its primary {hosts[primary]}")
+    if (lag := seen.nodes[primary].offset - state.offset) > behind:
+        return Finding("REDIS_REPLICA_LAGGING", f"{host} is {lag} bytes behind {hosts[primary]}")
+    return None
+
+
+def wait_for_primary(
+    observe_view: Callable[[], View], deployment: Deployment, seconds: float = 30
+) -> tuple[View, Decision]:
     """Poll `observe_view()` for up to `seconds` until no failover is pending. Return the last state and Decision."""
-    deadline = time.monotonic() + seconds
-    while True:
-        seen = observe_view()
-        decision = determine_primary(deployment, seen)
-        if decision.settled or time.monotonic() > deadline:
-            return seen, decision
-        time.sleep(0.5)
+    seen = wait.until(observe_view, seconds, 0.5, lambda view: determine_primary(deployment, view).settled)
+    return seen, determine_primary(deployment, seen)
 
 
-def wait_until_replicas_in_sync(observe_view, deployment: Deployment, primary, seconds):
+def wait_until_replicas_in_sync(
+    observe_view: Callable[[], View], deployment: Deployment, primary: str | None, seconds: float
+) -> None:
     """Poll `observe_view()` until all replicas are in sync. Raises TimeoutError with the remaining problems."""
-    deadline = time.monotonic() + seconds
-    while True:
-        problems = find_replication_problems(deployment, observe_view(), primary)
-        if not problems:
-            return
-        if time.monotonic() > deadline:
-            raise TimeoutError(
-                Finding("REDIS_SYNC_TIMEOUT", f"replication is not in sync after {seconds} s: {'; '.join(problems)}")
-            )
-        time.sleep(0.2)
-
-
-# -- Detect how far a Redis server has migrated to TLS, and map between its plaintext and TLS ports.
-
-
-def map_tls_and_plaintext_endpoints_to_inventory(nodes) -> dict[str, str]:
-    """Return {second endpoint: endpoint in the inventory} for each instance that has a plaintext and a TLS port.
-
-    For example, if the inventory uses TLS port 6380 and plaintext port 6379 is also open, the entry is {"10.0.0.1
-    6379": "10.0.0.1 6380"}.
-    """
-    return {
-        node["other"]: Endpoint(node["address"], node["port"]).format_for_comparison()
-        for node in nodes
-        if "other" in node
-    }
-
-
-def use_inventory_endpoints_in_deployment_state(view: View, deployment: Deployment) -> View:
-    """Return a deployment's state with each instance's port (TLS or plaintext) replaced by its inventory port."""
-    declared = map_tls_and_plaintext_endpoints_to_inventory(deployment["nodes"])
-    if not declared:
-        return view
-
-    def get_inventory_endpoint(endpoint):
-        return declared.get(endpoint, endpoint)
-
-    states: dict[str, NodeState] = {}
-    sentinels: dict[str, SentinelState] = {}
-    for endpoint, state in view["nodes"].items():
-        links = (
-            {"of": get_inventory_endpoint(state["of"]), "replicas": [*map(get_inventory_endpoint, state["replicas"])]}
-            if state["answers"]
-            else {}
-        )
-        states[endpoint] = typing.cast("NodeState", {**state, **links})
-    for endpoint, sentinel in view["sentinels"].items():
-        links = {
-            "primary": get_inventory_endpoint(sentinel["primary"]),
-            "replicas": [*map(get_inventory_endpoint, sentinel["replicas"])],
-        }
-        sentinels[endpoint] = typing.cast("SentinelState", {**sentinel, **links})
-    return {"nodes": states, "sentinels": sentinels}
-
-
-# -- Types for a deployment and for the state that its instances and Sentinels report.
-
-
-class _Node(typing.TypedDict):
-    host: str
-    address: str
-    port: int
-
-
-class Node(_Node, total=False):
-    # Its second endpoint (plaintext or TLS), which other members may still use during a TLS migration.
-    other: str
-
-
-class Deployment(typing.TypedDict, total=False):
-    """The members and mode of a replicated or clustered Redis deployment; empty for a standalone instance.
-
-    `me` and `initial` are endpoints in the form "address port".
-    """
-
-    name: str
-    mode: str
-    # The name under which Sentinels monitor it.
-    monitor: str
-    # one of LEVELS in redis/tls.py
-    tls: str
-    me: str | None
-    initial: str | None
-    nodes: list[Node]
-    sentinels: list[Node]
-    # replicas per primary, in a cluster
-    replicas: int
-
-
-class User(typing.TypedDict):
-    name: str
-    rules: str
-    # A local service has a password file in `path`. Other users have password hashes in `digests`.
-    path: str
-    digests: list[str]
-
-
-class _Answers(typing.TypedDict):
-    answers: bool
-
-
-class NodeState(_Answers, total=False):
-    """The role, replication state and key count that a Redis instance reports in INFO.
-
-    Offsets are bytes of the replication stream. An unreachable instance has only `answers` and `why`.
-    """
-
-    why: str
-    role: str
-    of: str | None
-    link: bool
-    syncs: bool
-    loading: bool
-    offset: int
-    keys: int
-    # the current and the previous replication ID; the latter is valid up to the offset `shared`
-    history: list[str | None]
-    shared: int
-    # see DataSet in data_sets.py
-    expired: int
-    age: int | None
-    uptime: int
-    restores_id: bool
-    # whether it is a primary only while a start guard downloads its data
-    is_recovery_source: bool
-    priority: int
-    replicas: list[str]
-    version: str
-    run_id: str
-    # only observed for a switchover
-    settings: dict[str, int]
-
-
-class SentinelReplica(typing.TypedDict):
-    priority: int
-    age: int
-    flags: list[str]
-
-
-class _MonitorState(_Answers):
-    primary: str | None
-    flags: list[str]
-    replicas: list[str]
-
-
-class SentinelState(_MonitorState, total=False):
-    why: str
-    # only observed for a switchover; `quorum` is the error of SENTINEL CKQUORUM, or "" on success
-    quorum: str
-    tilt: bool
-    knows: dict[str, SentinelReplica]
-
-
-class View(typing.TypedDict):
-    """The states of a deployment's instances and Sentinels, by endpoint."""
-
-    nodes: dict[str, NodeState]
-    sentinels: dict[str, SentinelState]
+    if problems := wait.until_empty(
+        lambda: find_replication_problems(deployment, observe_view(), primary), seconds, 0.2
+    ):
+        remaining = "; ".join(format_all(problems))
+        raise TimeoutError(Finding("REDIS_SYNC_TIMEOUT", f"replication is not in sync after {seconds} s: {remaining}"))
