@@ -233,8 +233,8 @@ def plan_acl_user_changes(wanted: Mapping[str, str], running: Mapping[str, str])
 
 # -- ACL files. With an ACL file, only that file defines the user `default`.
 #
-# Redis then silently ignores requirepass: a file without a line for `default` allows access without a password, although
-# CONFIG GET requirepass still returns one (seen with Redis 7.0 and 8.0; ACLLoadFromFile in src/acl.c).
+# Redis then silently ignores requirepass: a file without a line for `default` allows access without a password,
+# although CONFIG GET requirepass still returns one (seen with Redis 7.0 and 8.0; ACLLoadFromFile in src/acl.c).
 # The temporary server validates the rules of `default` under this name, so that `default` itself stays usable.
 DEFAULT_USER_ALIAS = "cistern-default"
 # ACL categories that contain no command required by a deployment.

@@ -175,6 +175,9 @@ class ClientEntry:
     port: int
     # None before Redis 6.2.
     local_port: int | None
+    name: str
+    flags: str
+    age_seconds: int
 
 
 def list_addresses_by_user(client: Client, port: int | None = None) -> dict[str, list[str]]:
@@ -242,7 +245,16 @@ def list_clients(client: Client) -> list[ClientEntry]:
         if not is_link and entry["cmd"] != "NULL" and entry["id"] != own_id:
             local_port = _parse_endpoint(entry["laddr"])[1] if "laddr" in entry else None
             entries.append(
-                ClientEntry(entry["id"], entry["user"], entry["cmd"], *_parse_endpoint(entry["addr"]), local_port)
+                ClientEntry(
+                    entry["id"],
+                    entry["user"],
+                    entry["cmd"],
+                    *_parse_endpoint(entry["addr"]),
+                    local_port,
+                    entry["name"],
+                    entry["flags"],
+                    int(entry["age"]),
+                )
             )
     return entries
 

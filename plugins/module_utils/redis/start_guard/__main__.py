@@ -6,15 +6,22 @@ systemd runs it around a replicated server: `check|started|stopped UNIT`.
 See docs/redis-start-guard.md.
 """
 
+from __future__ import annotations
+
 import contextlib
+import dataclasses
 import glob
 import json
+import math
 import os
 import signal
 import sys
 import time
+from collections.abc import Callable, Sequence
+from typing import IO
 
-from ...host import fs, sandbox
+from ...host import fs, records, sandbox, wait
+from ...host.findings import Finding
 from .. import configuration, data_files, data_sets, flavors, modes
 from ..connection import LibraryMissing
 from . import state
@@ -28,7 +35,7 @@ RECOVERY_RETRY_SECONDS = 6
 RECOVERY_ATTEMPTS = 3
 
 
-def read_settings(path):
+def read_settings(path: str) -> dict[str, str]:
     with fs.open(path, encoding="utf-8", errors="surrogateescape") as file:
         text = configuration.expand_includes(file.read())
     settings = {name: " ".join(words) for name, words, _line in configuration.parse_directives(text) if words}
@@ -41,47 +48,45 @@ def read_settings(path):
 
 
 class Guard:
-    def __init__(self, unit):
-        _comment, _newline, job = (state.read_state_file(unit, "json") or "").partition("\n")
-        self.unit, self.job = unit, json.loads(job)
-        self.settings = read_settings(self.job["conf"])
+    def __init__(self, unit: str) -> None:
+        self.unit, self.job = unit, state.read_job(unit)
+        self.settings = read_settings(self.job.conf)
         self.messages: list[str] = []
 
-    def log(self, message):
-        if message not in self.messages:
+    def log(self, finding: Finding) -> None:
+        if (message := str(finding)) not in self.messages:
             self.messages.append(message)
             sys.stderr.write(message + "\n")
 
-    def check_if_safe_to_start(self, request) -> bool:
+    def check_if_safe_to_start(self, request: str | None) -> bool:
         """Compare the local data with that of the other instances, and return whether the server may start.
 
         Where possible, first make the start safe by recovering newer data or joining as a replica.
         """
-        peers = Peers(self.job["host"], self.job["members"], self.settings)
+        peers = Peers(self.job.host, self.job.members, self.settings)
         files = data_files.inspect_rdb_and_aof_files(self.settings, count_keys=request != state.OVERRIDE)
         sandbox.give_up_root()
-        own = data_sets.build_from_data_files(
-            files, state.compare_data_files_with_last_shutdown(self.unit, self.settings)
-        )
-        kind = (
-            peers.is_replica,
-            files["persistent"],
-            modes.get_mode_by_name(self.job["mode"]).has_sentinels,
-            peers.is_cluster,
-        )
+        origin = state.compare_data_files_with_last_shutdown(self.unit, self.settings)
+        own = data_sets.build_from_data_files(files, origin)
+        has_sentinels = modes.get_mode_by_name(self.job.mode).has_sentinels
+        kind = (peers.is_replica, files.persistent, has_sentinels, peers.is_cluster)
         began, attempts, next_attempt = time.monotonic(), 0, 0.0
-        while request != state.OVERRIDE:
+        for waited in wait.poll(math.inf, POLL_SECONDS):
+            if waited and (new := state.consume_start_override_file(self.unit)) is not None:
+                request = new
+            if request == state.OVERRIDE:
+                break
             found, missing = peers.query_other_instances()
             elapsed = time.monotonic() - began
-            data = own._replace(age=files["age_seconds"] + int(elapsed))
-            situation = Situation(data, found, missing, *kind, request, elapsed >= self.job["timeout"])
+            data = dataclasses.replace(own, age=files.age_seconds + int(elapsed))
+            situation = Situation(data, found, missing, *kind, request, elapsed >= self.job.timeout)
             decision = decide_start_action(situation)
             if decision.action is Action.JOIN:
                 self.start_as_replica_of_peer(decision, situation, peers)
             if decision.action in (Action.START, Action.JOIN):
                 return True
             is_due = decision.action is Action.RECOVER and time.monotonic() >= next_attempt
-            has_given_up = elapsed > self.job["timeout"] + LOAD_TIMEOUT_SECONDS or (
+            has_given_up = elapsed > self.job.timeout + LOAD_TIMEOUT_SECONDS or (
                 is_due and attempts == RECOVERY_ATTEMPTS
             )
             if decision.action is Action.BLOCK or has_given_up:
@@ -94,36 +99,44 @@ class Guard:
                     return True
                 attempts, next_attempt = attempts + 1, time.monotonic() + RECOVERY_RETRY_SECONDS
             elif decision.action is not Action.RECOVER:
-                self.log(f"[REDIS_START_DELAYED] Waiting to start Redis. {decision.reason}")
-            time.sleep(POLL_SECONDS)
-            request = new if (new := state.consume_start_override_file(self.unit)) is not None else request
+                self.log(Finding("REDIS_START_DELAYED", f"Waiting to start Redis. {decision.reason}"))
         self.log(
-            f"[REDIS_START_OVERRIDDEN] Starting {self.unit} without comparing its data with that of the other Redis "
-            "instances in the deployment."
+            Finding(
+                "REDIS_START_OVERRIDDEN",
+                f"Starting {self.unit} without comparing its data with that of the other Redis instances in the "
+                "deployment.",
+            )
         )
         self.make_safety_copy(is_confirmed=True)
         return True
 
-    def report_blocked_start(self, reason, waits_for=()):
-        message = (
-            f"[REDIS_START_BLOCKED] {self.unit} was not started. {reason} See docs/redis-start-guard.md for safe "
-            "remedies. To force the start, which can overwrite newer data on the other members: "
-            f"runuser -u {flavors.LOCAL.name} -- touch {state.get_state_file_path(self.unit, 'override')}"
+    def report_blocked_start(self, reason: str, waits_for: Sequence[str] = ()) -> None:
+        finding = Finding(
+            "REDIS_START_BLOCKED",
+            f"{self.unit} was not started. {reason}",
+            "See docs/redis-start-guard.md for safe remedies. To force the start, which can overwrite newer data on "
+            f"the other members: runuser -u {flavors.LOCAL.name} -- touch "
+            f"{state.get_state_file_path(self.unit, 'override')}",
         )
-        if message not in self.messages:
+        if str(finding) not in self.messages:
             with contextlib.suppress(OSError):
-                state.write_state_file(self.unit, "blocked", json.dumps({"message": message, "waits_for": waits_for}))
-        self.log(message)
+                blocked = state.BlockedStart(str(finding), list(waits_for))
+                state.write_state_file(self.unit, "blocked", json.dumps(records.dump(blocked)))
+        self.log(finding)
 
-    def start_as_replica_of_peer(self, decision: Decision, situation: Situation, peers: Peers):
+    def start_as_replica_of_peer(self, decision: Decision, situation: Situation, peers: Peers) -> None:
         primary = next((peer.data for peer in situation.peers if peer.host == decision.peer), data_sets.DataSet())
         if not data_sets.source_has_all_writes_of_copy(primary, situation.data):
             self.make_safety_copy(is_confirmed=situation.request == state.CONFIRMED)
         # A cluster node learns its new role from the other nodes.
         if decision.peer and not situation.is_replica and not situation.is_cluster:
-            with fs.open(self.job["conf"], "a", encoding="utf-8") as file:
+            with fs.open(self.job.conf, "a", encoding="utf-8") as file:
                 file.write(f"\nreplicaof {peers.reached[decision.peer]}\n")
-            self.log(f"[REDIS_START_AS_REPLICA] Starting as a replica of {decision.peer}, which is now the primary.")
+            self.log(
+                Finding(
+                    "REDIS_START_AS_REPLICA", f"Starting as a replica of {decision.peer}, which is now the primary."
+                )
+            )
 
     def recover_data_from_replica(self, decision: Decision, situation: Situation, peers: Peers) -> bool:
         """Recover a replica's newer data: download it or, in a cluster, promote the replica.
@@ -132,7 +145,10 @@ class Guard:
         """
         action = "Promoting the replica" if situation.is_cluster else "Copying the replica's data"
         self.log(
-            f"[REDIS_START_RECOVERY] Recovering data from a replica before Redis starts. {decision.reason} {action}."
+            Finding(
+                "REDIS_START_RECOVERY",
+                f"Recovering data from a replica before Redis starts. {decision.reason} {action}.",
+            )
         )
         try:
             if situation.is_cluster:
@@ -143,11 +159,11 @@ class Guard:
                 lambda file: peers.download_rdb(decision.peer, file), situation.data.has_data
             )
         except ERRORS as error:
-            self.log(f"[REDIS_START_RECOVERY_FAILED] Cannot recover the data of {decision.peer}: {error}")
+            self.log(Finding("REDIS_START_RECOVERY_FAILED", f"Cannot recover the data of {decision.peer}: {error}"))
             return False
         return True
 
-    def replace_data_files_with_snapshot(self, download, has_data):
+    def replace_data_files_with_snapshot(self, download: Callable[[IO[bytes]], None], has_data: bool) -> None:
         """Replace the local data files with the RDB snapshot that `download(file)` writes.
 
         An RDB file is also a valid single-file AOF, which Redis 7 converts if there is no manifest.
@@ -163,7 +179,7 @@ class Guard:
         if not data_files.is_persistent(self.settings):
             state.write_state_file(self.unit, "temporary", path)
 
-    def make_safety_copy(self, is_confirmed=False):
+    def make_safety_copy(self, is_confirmed: bool = False) -> None:
         """Make a safety copy of the local RDB and AOF files before they are overwritten.
 
         The copy is labelled "confirmed" if the operator approved the overwrite (`is_confirmed`), otherwise "automatic".
@@ -174,16 +190,19 @@ class Guard:
             for directory in sorted(fs.glob(pattern), key=fs.measure_tree)[:-1]:
                 fs.rmtree(directory, ignore_errors=True)
         files = data_files.inspect_rdb_and_aof_files(self.settings)
-        if files["free_bytes"] < 2 * sum(files["files"].values()):
+        if files.free_bytes < 2 * sum(files.files.values()):
             self.log(
-                "[REDIS_DATA_NOT_KEPT] No copy of the previous data files is kept, because it would leave Redis no "
-                "disk space to save an RDB snapshot."
+                Finding(
+                    "REDIS_DATA_NOT_KEPT",
+                    "No copy of the previous data files is kept, because it would leave Redis no "
+                    "disk space to save an RDB snapshot.",
+                )
             )
         elif message := data_files.make_safety_copy(self.settings, "confirmed" if is_confirmed else "automatic"):
             self.log(message)
 
 
-def main(operation, unit) -> int:
+def main(operation: str, unit: str) -> int:
     if operation == "started":
         if path := state.read_state_file(unit, "temporary"):
             state.remove_state_file(unit, "temporary")

@@ -1,7 +1,11 @@
 """Decide whether a Redis server may start, must wait, or must first recover a replica's data (start guard). No I/O."""
 
+from __future__ import annotations
+
+import dataclasses
 import enum
-import typing
+from collections.abc import Mapping
+from dataclasses import dataclass
 
 from .. import data_sets
 from ..data_sets import DataSet, Newest
@@ -19,7 +23,8 @@ class Action(enum.Enum):
     BLOCK = enum.auto()
 
 
-class Peer(typing.NamedTuple):
+@dataclass(frozen=True)
+class Peer:
     """The state of another reachable Redis instance of the deployment or, in Redis Cluster, of the same shard."""
 
     host: str
@@ -31,7 +36,8 @@ class Peer(typing.NamedTuple):
     is_upstream: bool = False
 
 
-class Situation(typing.NamedTuple):
+@dataclass(frozen=True)
+class Situation:
     data: DataSet
     peers: list[Peer]
     # members that might replicate from the local server and did not respond
@@ -40,13 +46,14 @@ class Situation(typing.NamedTuple):
     is_persistent: bool = True
     has_sentinels: bool = False
     is_cluster: bool = False
-    request: typing.Optional[str] = None
+    request: str | None = None
     is_overdue: bool = False
 
 
-class Decision(typing.NamedTuple):
+@dataclass(frozen=True)
+class Decision:
     action: Action
-    peer: typing.Optional[str] = None
+    peer: str = ""
     reason: str = ""
 
 
@@ -130,7 +137,7 @@ def _decide_whether_primary_may_start(situation: Situation) -> Decision:
     return Decision(Action.RECOVER, newest, reason)
 
 
-def _decide_start_as_primary(situation: Situation, followers) -> Decision:
+def _decide_start_as_primary(situation: Situation, followers: Mapping[str, DataSet]) -> Decision:
     """Decide whether a stopped primary may start, given that no replica has newer data.
 
     If the Sentinels have promoted another instance meanwhile, this server will become a replica and its data will be
@@ -143,11 +150,11 @@ def _decide_start_as_primary(situation: Situation, followers) -> Decision:
     return (
         Decision(Action.JOIN)
         if followers or situation.request
-        else _decide_whether_to_replicate_primary(situation, rivals[0])._replace(peer=None)
+        else dataclasses.replace(_decide_whether_to_replicate_primary(situation, rivals[0]), peer="")
     )
 
 
-def _find_new_primary(situation: Situation, followers) -> typing.Optional[Peer]:
+def _find_new_primary(situation: Situation, followers: Mapping[str, DataSet]) -> Peer | None:
     """Return the peer that has replaced the local server as primary."""
     own = situation.data
     if situation.request and not situation.is_cluster and not situation.has_sentinels:
@@ -166,7 +173,7 @@ def _find_new_primary(situation: Situation, followers) -> typing.Optional[Peer]:
     return None
 
 
-def _decide_whether_to_wait_for_replicas(situation: Situation, followers) -> typing.Optional[Decision]:
+def _decide_whether_to_wait_for_replicas(situation: Situation, followers: Mapping[str, DataSet]) -> Decision | None:
     if not situation.missing or any(data.age is not None for data in followers.values()):
         return None
     if followers and situation.has_sentinels:
