@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import privileges
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import acl
 from messages import Message, extract_messages
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -78,8 +78,8 @@ def test_application_has_its_own_user_without_administrative_commands(environmen
     for path in ROOT.glob(f"inventories/{environment}/group_vars/*/*.yml"):
         variables |= yaml.safe_load(path.read_text(encoding="utf-8")) if path.name != "vault.yml" else {}
     [user] = [each for each in variables["redis_users"] if each["name"] == variables["app_env_redis_user"]]
-    assert not privileges.list_admin_commands(user["rules"])
-    assert not privileges.can_announce_primary(user["rules"], True)
+    assert not acl.list_admin_commands(user["rules"])
+    assert not acl.can_announce_primary(user["rules"], True)
 
 
 @pytest.mark.parametrize("environment", EACH_ENVIRONMENT)

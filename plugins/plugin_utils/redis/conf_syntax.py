@@ -1,6 +1,10 @@
 """redis.conf syntax: convert inventory values to arguments, and quote arguments for the server."""
 
+from __future__ import annotations
+
 import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 
 from ...module_utils.host.findings import Finding
 from ...module_utils.redis.configuration import SPACES, split_arguments
@@ -24,7 +28,29 @@ MULTI_ARGUMENT_TYPES = (
 ARGUMENTS_PER_GROUP = {"save": 2, "output_limits": 4}
 
 
-def parse_size(size: str | int) -> int:
+# {directive: value}, as in the inventory.
+Directives = Mapping[str, object]
+
+
+@dataclass(frozen=True)
+class Rule:
+    """What one version accepts for a directive. data/directives.yml explains the fields."""
+
+    type: str
+    # Words, or a string of letters.
+    values: Sequence[str] = ()
+    min: int = 0
+    max: int | None = None
+    count: int = 0
+    default: str | None = None
+    live: bool = False
+    many: bool = False
+    file_only: bool = False
+    secret: bool = False
+    package: str = ""
+
+
+def parse_size(size: object) -> int:
     """Convert a size to bytes as Redis does: 1k is 1000 and 1kb is 1024. Raises ValueError if it is invalid."""
     found = re.fullmatch(r"([0-9]{1,20})([a-z]{0,2})", str(size).lower(), re.ASCII)
     if isinstance(size, bool) or not found or found[2] not in UNITS:
@@ -69,13 +95,13 @@ def _parse_arguments(item: object) -> list[str]:
     return split_arguments(text) if text.strip(SPACES) else [text]
 
 
-def convert_value_to_conf_lines(value: object, spec: dict) -> list[list[str]]:
+def convert_value_to_conf_lines(value: object, spec: Rule) -> list[list[str]]:
     """Convert a directive's inventory value to redis.conf lines, each a list of arguments.
 
     Raises ValueError if the structure of the value is invalid.
     """
-    kind, many, listed = spec["type"], spec.get("many"), isinstance(value, (list, tuple))
-    items: list = list(value) if isinstance(value, (list, tuple)) else [value]
+    kind, many, listed = spec.type, spec.many, isinstance(value, (list, tuple))
+    items: list[object] = list(value) if isinstance(value, (list, tuple)) else [value]
     if kind not in MULTI_ARGUMENT_TYPES:
         if listed and not many:
             raise ValueError(Finding("REDIS_DIRECTIVE_NOT_REPEATABLE", "takes one value, not a list"))

@@ -1,5 +1,6 @@
 """Render the operator's own template for redis.conf, and verify that it contains the validated settings."""
 
+from ...module_utils.host.findings import Finding
 from pathlib import Path
 
 from ansible.errors import AnsibleError
@@ -28,7 +29,7 @@ def build_validated_conf(action, name: str, template_vars: dict, baseline) -> tu
     try:
         text = render_template(action, name, template_vars)
     except AnsibleError as error:
-        return "", [f"[REDIS_TEMPLATE_FAILED] redis_conf_template: Cannot render {name}: {error}"]
+        return "", [Finding("REDIS_TEMPLATE_FAILED", f"redis_conf_template: Cannot render {name}: {error}")]
     text = ("" if configuration.HEADER_MARKER in text else HEADER) + text.removesuffix("\n") + "\n"
     return text, find_rendered_conf_errors(text, template_vars["settings"], baseline)
 
@@ -65,16 +66,16 @@ def find_rendered_conf_errors(text: str, settings: dict, baseline) -> list[str]:
     for name in sorted(names):
         if not _is_directive_value_equal(name, expected.get(name, []), actual.get(name, [])):
             errors.append(
-                f"[REDIS_TEMPLATE_MISMATCH] redis_conf_template: {name} is {_format_directive(name, actual)} in the "
+                Finding("REDIS_TEMPLATE_MISMATCH", f"redis_conf_template: {name} is {_format_directive(name, actual)} in the "
                 f"rendered file, but must be {_format_directive(name, expected)}. Render this directive from the "
-                "template variable `settings` with the filter cistern.core.redis_lines."
+                "template variable `settings` with the filter cistern.core.redis_lines.")
             )
     for name in sorted(RESERVED & actual.keys() - names):
         default = directives.get_default(name, known, None) if name in known else None
         if default is None or any(row != [default] for row in actual[name]):
             errors.append(
-                f"[REDIS_TEMPLATE_RESERVED_DIRECTIVE] redis_conf_template: The template must not add {name}. Remove "
-                "the line, and set the directive with the role's variables."
+                Finding("REDIS_TEMPLATE_RESERVED_DIRECTIVE", f"redis_conf_template: The template must not add {name}. Remove "
+                "the line, and set the directive with the role's variables.")
             )
     return errors + _find_directive_order_errors(text, expected.keys() - {"include", "save"})
 
@@ -109,12 +110,12 @@ def _find_directive_order_errors(text, protected):
     errors = []
     if early := sorted(protected & {*names[: includes[-1]]}):
         errors.append(
-            f"[REDIS_TEMPLATE_ORDER] redis_conf_template: Included files could override {', '.join(early)}. "
-            "Write the include lines first."
+            Finding("REDIS_TEMPLATE_ORDER", f"redis_conf_template: Included files could override {', '.join(early)}. "
+            "Write the include lines first.")
         )
     if "save" in names[includes[0] :]:
         errors.append(
-            "[REDIS_TEMPLATE_ORDER] redis_conf_template: Redis 7 keeps only the last save line after an include. "
-            "Write the save lines before the include lines."
+            Finding("REDIS_TEMPLATE_ORDER", "redis_conf_template: Redis 7 keeps only the last save line after an include. "
+            "Write the save lines before the include lines.")
         )
     return errors

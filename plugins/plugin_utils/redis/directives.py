@@ -8,34 +8,24 @@ The schema does not list hidden directives, or anything that later versions add.
 that the installed server must decide.
 """
 
-import re
-from typing import NamedTuple
+from __future__ import annotations
 
-from ...module_utils.host import secrets
-from ...module_utils.host.codes import add_default_error_code, extract_error_code
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import NamedTuple, TypeVar
+
+from ...module_utils.host import secrets, versions
 from ...module_utils.host.findings import Finding
 from ...module_utils.host.formatting import format_spelling_hint, is_misspelling
 from .acl import validate_rename_command_lines, validate_user_lines
-from .conf_syntax import convert_value_to_conf_lines, format_scalar, parse_size, quote_argument
-from .rules import find_conflicting_directives
+from .conf_syntax import Directives, Rule, convert_value_to_conf_lines, format_scalar, quote_argument
+from .rules import Rows, find_conflicting_directives
 from .values import validate_directive_arguments, validate_yaml_type
-
-__all__ = [
-    "Problem",
-    "get_canonical_name",
-    "get_default",
-    "get_schema_entry",
-    "is_changeable_at_runtime",
-    "is_secret",
-    "find_invalid_settings",
-    "quote_argument",
-    "parse_size",
-    "format_config_lines",
-]
 
 SUPPORTED_VERSIONS = ("6.0", "6.2", "7.0", "7.2", "7.4", "valkey 8.0", "8.0")
 # The newest series of Redis and of Valkey that the schema describes.
-NEWEST_SERIES = [8, 0]
+NEWEST_SERIES = (8, 0)
 # The errors that a later version may not have.
 VERSION_DEPENDENT_CODES = (
     *("REDIS_DIRECTIVE_TOO_NEW", "REDIS_DIRECTIVE_VALKEY_ONLY", "VAR_INVALID_CHOICE", "VAR_OUT_OF_RANGE"),
@@ -45,15 +35,42 @@ VERSION_DEPENDENT_CODES = (
 OWN_BOUNDS = ("databases", "hz", "maxclients", "port", "tls-port")
 # Stands in for the entry of a directive that the schema lacks. Since Redis 7.0, the server splits a single argument
 # if the directive takes several.
-UNLISTED = {"type": "string", "many": True}
+UNLISTED = Rule("string", many=True)
+
+
+T = TypeVar("T")
+
+
+@dataclass(frozen=True)
+class Entry:
+    """A line of data/directives.yml, which explains the fields. A dictionary is {first version: value}."""
+
+    type: str = ""
+    values: list[str] | dict[str, list[str] | str] = field(default_factory=list)
+    min: int = 0
+    max: int | dict[str, int | None] | None = None
+    count: int = 0
+    default: str | dict[str, str] | None = None
+    live: bool | str | dict[str, bool] = False
+    since: str = ""
+    until: str = ""
+    valkey: bool | str = False
+    alias: str = ""
+    many: bool = False
+    file_only: bool | dict[str, bool] = False
+    secret: bool = False
+    package: str = ""
+
+
+Schema = Mapping[str, Entry]
 
 
 class Problem(NamedTuple):
-    """An invalid setting: the directive, its value (masked if secret) and the error message."""
+    """An invalid setting: the directive, its value (masked if secret) and the error."""
 
     key: str
     value: object
-    message: str
+    finding: Finding
 
 
 # Matches the major and minor number in a version string.
@@ -64,10 +81,10 @@ class Version(NamedTuple):
     """The parts of a version that affect validation: Valkey or Redis, and the release series."""
 
     valkey: bool
-    series: tuple[int, int]
+    series: versions.Version
 
     @classmethod
-    def parse(cls, text: str) -> "Version":
+    def parse(cls, text: str) -> Version:
         """Parse a version string, or raise ValueError. Valkey 8 counts as Redis 7.2, from which it was forked."""
         if "valkey" in text.lower():
             return cls(True, (7, 2))
@@ -85,107 +102,94 @@ class Version(NamedTuple):
         return "Valkey" if self.valkey else f"{self.series[0]}.{self.series[1]}"
 
 
-def _parse_major_minor_version(text: str) -> tuple[int, int]:
-    major, minor = text.split(".")
-    return int(major), int(minor)
-
-
-def _resolve_schema_value_for_version(value: object, version: Version) -> object:
-    """Return the value that one field of a directive's schema, such as its default, has in a Redis version.
-
-    `value` is either the same for all versions, or a dictionary {first Redis version: value from that version on}.
-    """
-    if not isinstance(value, dict):
+def _resolve_schema_value_for_version(value: T | Mapping[str, T], version: Version) -> T | None:
+    """Return the value that one field of an Entry, such as its default, has in a Redis version."""
+    if not isinstance(value, Mapping):
         return value
     if version.valkey and "valkey" in value:
         return value["valkey"]
-    fits = [series for series in value if series != "valkey" and _parse_major_minor_version(series) <= version.series]
-    return value[max(fits, key=_parse_major_minor_version)] if fits else None
+    fits = [series for series in value if series != "valkey" and versions.parse(series) <= version.series]
+    return value[max(fits, key=versions.parse)] if fits else None
 
 
 def _parse_version_or_use_newest(version: str | None) -> Version:
     return Version.parse(version or SUPPORTED_VERSIONS[-1])
 
 
-def get_canonical_name(name: str, schema: dict) -> str:
+def get_canonical_name(name: str, schema: Schema) -> str:
     """Return the canonical name of a directive, which may be an alias."""
-    return schema.get(name, {}).get("alias", name)
+    return (name in schema and schema[name].alias) or name
 
 
-def get_schema_entry(name: str, schema: dict, version: str | None) -> dict:
+def get_schema_entry(name: str, schema: Schema, version: str | None) -> Rule:
     """Return a directive's schema entry for one version, following an alias. Raises KeyError if it is unknown."""
-    line, target = schema[name], schema[get_canonical_name(name, schema)]
-    own = {key: line[key] for key in ("since", "until", "valkey") if key in line}
-    facts = {key: value for key, value in target.items() if line is target or key not in ("since", "until", "valkey")}
-    known = {**facts, "live": _get_config_set_support(target), **own}
-    newest = _parse_version_or_use_newest(version)
-    return {key: _resolve_schema_value_for_version(value, newest) for key, value in known.items()}
-
-
-def _get_config_set_support(line: dict) -> object:
-    """Return whether CONFIG SET can change a directive: a boolean, or {series: boolean} if it varies by version."""
-    live = line["live"]
-    return {"6.0": False, live: True} if isinstance(live, str) else live
-
-
-def is_changeable_at_runtime(name: str, schema: dict, version: str | None) -> bool:
-    """Whether CONFIG SET can change the directive while the server runs."""
-    return (
-        name in schema
-        and _resolve_schema_value_for_version(
-            _get_config_set_support(schema[get_canonical_name(name, schema)]), _parse_version_or_use_newest(version)
-        )
-        is True
+    entry, parsed = schema[get_canonical_name(name, schema)], _parse_version_or_use_newest(version)
+    live: bool | dict[str, bool] = {"6.0": False, entry.live: True} if isinstance(entry.live, str) else entry.live
+    values: Sequence[str] | None = _resolve_schema_value_for_version(entry.values, parsed)
+    return Rule(
+        type=entry.type,
+        values=values or (),
+        min=entry.min,
+        max=_resolve_schema_value_for_version(entry.max, parsed),
+        count=entry.count,
+        default=_resolve_schema_value_for_version(entry.default, parsed),
+        live=bool(_resolve_schema_value_for_version(live, parsed)),
+        many=entry.many,
+        file_only=bool(_resolve_schema_value_for_version(entry.file_only, parsed)),
+        secret=entry.secret,
+        package=entry.package,
     )
 
 
-def is_secret(name: str, schema: dict) -> bool:
+def is_changeable_at_runtime(name: str, schema: Schema, version: str | None) -> bool:
+    """Whether CONFIG SET can change the directive while the server runs."""
+    return name in schema and get_schema_entry(name, schema, version).live
+
+
+def is_secret(name: str, schema: Schema) -> bool:
     """Whether the value of the directive must not be shown."""
-    return bool(schema.get(get_canonical_name(name, schema), {}).get("secret"))
+    return name in schema and schema[get_canonical_name(name, schema)].secret
 
 
-def get_default(name: str, schema: dict, version: str | None) -> str | None:
+def get_default(name: str, schema: Schema, version: str | None) -> str | None:
     """Return a directive's default value in a Redis version, as CONFIG GET reports it, or None if there is none."""
-    return get_schema_entry(name, schema, version).get("default")
+    return get_schema_entry(name, schema, version).default
 
 
-def is_supported_by_version(name: str, schema: dict, version: str | None) -> bool:
+def is_supported_by_version(name: str, schema: Schema, version: str | None) -> bool:
     """Whether the Redis version `version` supports the directive `name`."""
     return name in schema and _check_version_support(name, schema, _parse_version_or_use_newest(version)) is None
 
 
-def _check_version_support(name: str, schema: dict, version: Version) -> str | None:
+def _check_version_support(name: str, schema: Schema, version: Version) -> Finding | None:
     """Return an error if the Redis version `version` does not support the directive `name`, or None."""
-    line = schema[name]
-    if line.get("valkey") == "only":
-        return None if version.valkey else "[REDIS_DIRECTIVE_VALKEY_ONLY] exists in Valkey, but not in Redis up to 8.0"
-    if version.valkey and line.get("valkey"):
+    entry = schema[name]
+    if entry.valkey == "only" and not version.valkey:
+        return Finding("REDIS_DIRECTIVE_VALKEY_ONLY", "exists in Valkey, but not in Redis up to 8.0")
+    if version.valkey and entry.valkey:
         return None
-    has = "but the host has " + str(version)
-    if "since" in line and version.series < _parse_major_minor_version(line["since"]):
+    has = f"but the host has {version}"
+    if entry.since and version.series < versions.parse(entry.since):
         old = [
-            other
-            for other, facts in schema.items()
-            if facts.get("alias") == name and facts.get("valkey") != "only" and "since" not in facts
+            other for other, each in schema.items() if each.alias == name and each.valkey != "only" and not each.since
         ]
-        return f"[REDIS_DIRECTIVE_TOO_NEW] this directive needs Redis {line['since']} or later, {has}" + (
-            f". Use {old[0]} in that version" if old else ""
-        )
-    if "until" in line and version.series > _parse_major_minor_version(line["until"]):
-        return f"[REDIS_DIRECTIVE_REMOVED] this directive is supported only up to Redis {line['until']}, {has}"
+        remedy = f"Use {old[0]} in that version" if old else ""
+        return Finding("REDIS_DIRECTIVE_TOO_NEW", f"this directive needs Redis {entry.since} or later, {has}", remedy)
+    if entry.until and version.series > versions.parse(entry.until):
+        return Finding("REDIS_DIRECTIVE_REMOVED", f"this directive is supported only up to Redis {entry.until}, {has}")
     return None
 
 
-def _check_unknown_directive(name: str, value: object, schema: dict) -> str:
+def _check_unknown_directive(name: str, value: object, schema: Schema) -> Finding:
     """Return the error for a directive that is not in the schema."""
     if name == "sentinel":
-        return "[REDIS_DIRECTIVE_SENTINEL_ONLY] is valid only in sentinel.conf"
+        return Finding("REDIS_DIRECTIVE_SENTINEL_ONLY", "is valid only in sentinel.conf")
     return _check_structure(value, UNLISTED) or (
-        f"[REDIS_DIRECTIVE_UNKNOWN] is not a known Redis directive{format_directive_hint(name, schema)}"
+        Finding("REDIS_DIRECTIVE_UNKNOWN", f"is not a known Redis directive{format_directive_hint(name, schema)}")
     )
 
 
-def format_directive_hint(name: str, schema: dict) -> str:
+def format_directive_hint(name: str, schema: Schema) -> str:
     """Return "; did you mean X?" for a name that is similar to a directive in the schema, or ""."""
     return "" if name in schema else format_spelling_hint(_normalize_name(name), schema, alike=0.7)
 
@@ -194,15 +198,15 @@ def _normalize_name(name: str) -> str:
     return name.lower().replace("_", "-")
 
 
-def is_certain(problem: Problem, schema: dict, version: str | None) -> bool:
+def is_certain(problem: Problem, schema: Schema, version: str | None) -> bool:
     """Whether a problem is an error, although the server may have features that the schema lacks."""
-    code, name = extract_error_code(problem.message), str(problem.key)
+    code, name = problem.finding.code, str(problem.key)
     if code == "REDIS_DIRECTIVE_UNKNOWN":
         return not re.fullmatch(r"[A-Za-z][A-Za-z0-9_.-]*", name) or is_misspelling(_normalize_name(name), schema)
     if code not in VERSION_DEPENDENT_CODES or name in OWN_BOUNDS:
         return True
     found = VERSION_PATTERN.search(version or "")
-    if not found or [int(found[1]), int(found[2])] > NEWEST_SERIES:
+    if not found or (int(found[1]), int(found[2])) > NEWEST_SERIES:
         return False
     parsed = Version.parse(found.string)
     # From Redis 8.0, the server's package may contain modules, which add commands and categories.
@@ -212,17 +216,17 @@ def is_certain(problem: Problem, schema: dict, version: str | None) -> bool:
     return not (code == "ACL_COMMAND_UNKNOWN" and parsed.valkey)
 
 
-def _check_structure(value: object, spec: dict) -> str | None:
+def _check_structure(value: object, spec: Rule) -> Finding | None:
     """Return the error for a value that cannot be written to redis.conf, or None."""
     try:
         if value is not None:
             convert_value_to_conf_lines(value, spec)
     except ValueError as error:
-        return add_default_error_code("[VAR_INVALID_FORMAT]", error)
+        return add_default_error_code(Finding("VAR_INVALID_FORMAT", ""), error)
     return None
 
 
-def _validate_directive(name: str, value: object, spec: dict) -> str | None:
+def _validate_directive(value: object, spec: Rule) -> Finding | None:
     """Return the error in one directive's value, ignoring other directives, or None."""
     items = value if isinstance(value, (list, tuple)) else [value]
     found = [validate_yaml_type(item, spec) for item in items] + [
@@ -232,63 +236,49 @@ def _validate_directive(name: str, value: object, spec: dict) -> str | None:
 
 
 def _find_invalid_settings_for_version(
-    config: dict, schema: dict, text: str, vendor: bool, together: bool
+    config: Directives, schema: Schema, text: str, vendor: bool, together: bool
 ) -> list[Problem]:
     """Return the redis.conf settings in `config` that are invalid in the Redis version `text`, such as "7.0"."""
     version = Version.parse(text)
-    found: list[tuple[str, str]] = []
-    valid: dict[str, list[list[str]]] = {}
+    found: list[tuple[str, Finding]] = []
+    valid: Rows = {}
     for name, value in config.items():
         if not isinstance(name, str) or name not in schema:
             found.append((name, _check_unknown_directive(str(name), value, schema)))
             continue
         if value is None:
             continue
-        spec = get_schema_entry(name, schema, text)
-        message = (
+        spec, canonical = get_schema_entry(name, schema, text), get_canonical_name(name, schema)
+        error = (
             _check_structure(value, spec)
             or _check_version_support(name, schema, version)
-            or _validate_directive(name, value, spec)
+            or _validate_directive(value, spec)
         )
-        if not message and spec.get("package") == "vendor" and not vendor and format_scalar(value).lower() == "yes":
-            message = (
-                "[REDIS_DIRECTIVE_NEEDS_JEMALLOC] is not supported by the distribution's package, "
-                "which is built without Redis's bundled jemalloc"
+        if not error and spec.package == "vendor" and not vendor and format_scalar(value).lower() == "yes":
+            error = Finding(
+                "REDIS_DIRECTIVE_NEEDS_JEMALLOC",
+                "is not supported by the distribution's package, which is built without Redis's bundled jemalloc",
             )
-        same = get_canonical_name(name, schema)
-        if not message and same in valid:
-            message = (
-                "[REDIS_DIRECTIVE_DUPLICATE] is the same directive as "
-                f"{next(other for other in config if get_canonical_name(other, schema) == same)}, which is also set. "
-                "Remove one of them"
+        if not error and canonical in valid:
+            other = next(other for other in config if get_canonical_name(other, schema) == canonical)
+            error = Finding(
+                "REDIS_DIRECTIVE_DUPLICATE",
+                f"is the same directive as {other}, which is also set",
+                "Remove one of them",
             )
-        if message:
-            found.append((name, message))
+        if error:
+            found.append((name, error))
         else:
-            valid[same] = convert_value_to_conf_lines(value, spec)
-    if "rename-command" in valid:
-        message = validate_rename_command_lines(valid["rename-command"], version.series)
-        found += [("rename-command", message)] if message else []
-    if "user" in valid:
-        pubsub = valid.get("acl-pubsub-default") or [
-            [str(get_schema_entry("acl-pubsub-default", schema, text).get("default"))]
-        ]
-        message = validate_user_lines(
-            valid["user"],
-            version.series,
-            str(pubsub[-1][0]).lower() == "allchannels",
-            bool(config.get("loadmodule") or config.get("include")),
-        )
-        found += [("user", message)] if message else []
+            valid[canonical] = convert_value_to_conf_lines(value, spec)
+    found += _validate_commands_and_users(valid, config, schema, text)
     found += find_conflicting_directives(valid, version.series) if together else []
     return [
-        Problem(name, secrets.HIDDEN if is_secret(name, schema) else config.get(name), message)
-        for name, message in found
+        Problem(name, secrets.HIDDEN if is_secret(name, schema) else config.get(name), error) for name, error in found
     ]
 
 
 def find_invalid_settings(
-    config: dict, schema: dict, version: str | None, vendor: bool = False, together: bool = True
+    config: Directives, schema: Schema, version: str | None, vendor: bool = False, together: bool = True
 ) -> list[Problem]:
     """Return the redis.conf settings that Redis would reject or silently misinterpret.
 
@@ -302,7 +292,7 @@ def find_invalid_settings(
     return [problem for problem in each[-1] if problem.key in always]
 
 
-def format_config_lines(config: dict, schema: dict) -> list[str]:
+def format_config_lines(config: Directives, schema: Schema) -> list[str]:
     """Format {directive: value} as redis.conf lines, sorted by directive name.
 
     `include` lines precede the other directives, so that included files cannot override them. Only `save` lines precede
@@ -310,7 +300,7 @@ def format_config_lines(config: dict, schema: dict) -> list[str]:
     Directives that the schema lacks come last, because one may be a new name for a directive of the baseline.
     """
 
-    def rank(name):
+    def rank(name: str) -> tuple[bool, bool, bool, str]:
         return name != "save" or not config.get("include"), name != "include", name not in schema, name
 
     out = []
@@ -322,3 +312,16 @@ def format_config_lines(config: dict, schema: dict) -> list[str]:
             " ".join([name, *map(quote_argument, line)]) for line in convert_value_to_conf_lines(config[name], spec)
         ]
     return out
+
+
+def _validate_commands_and_users(
+    valid: Rows, config: Directives, schema: Schema, text: str
+) -> Iterator[tuple[str, Finding]]:
+    series = Version.parse(text).series
+    if "rename-command" in valid and (error := validate_rename_command_lines(valid["rename-command"], series)):
+        yield "rename-command", error
+    if "user" in valid:
+        pubsub = valid.get("acl-pubsub-default") or [[str(get_default("acl-pubsub-default", schema, text))]]
+        has_modules = bool(config.get("loadmodule") or config.get("include"))
+        if error := validate_user_lines(valid["user"], series, pubsub[-1][0].lower() == "allchannels", has_modules):
+            yield "user", error

@@ -5,7 +5,7 @@ import socket
 import pytest
 import redis
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import privileges
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import acl
 from local_host import ModuleFailed
 from local_sentinel import SentinelDeployment
 from messages import extract_codes, raises
@@ -251,10 +251,10 @@ def test_validation_predicts_the_permissions_of_a_user(deployment, rules):
     def is_allowed(command):
         return call(server.client(), f"ACL DRYRUN app {command}") == "OK"
 
-    assert privileges.can_announce_primary(rules, False) == is_allowed(f"PUBLISH {HELLO} x")
+    assert acl.can_announce_primary(rules, False) == is_allowed(f"PUBLISH {HELLO} x")
     commands = ("CONFIG GET x", "CONFIG SET x y", "ACL SETUSER x", "DEBUG x", "MODULE LOAD x", "REPLICAOF x 1")
     allowed = [each for each in (*commands, "SLAVEOF x 1", "PSYNC x 1", "SYNC", "CLUSTER MEET x 1") if is_allowed(each)]
-    assert privileges.list_admin_commands(rules) == [each.partition(" x")[0] for each in allowed]
+    assert acl.list_admin_commands(rules) == [each.partition(" x")[0] for each in allowed]
     server.call("ACL", "DELUSER", "app")
 
 

@@ -2,7 +2,7 @@
 
 import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import acl_rules
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import privileges, schema, users
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import acl, schema, users
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
 from messages import Message
 
@@ -24,7 +24,7 @@ def test_warns_if_an_application_gets_an_administrative_login(user, expected):
 
 @pytest.mark.parametrize("rules", [acl_rules.build_application_rules({}, True), acl_rules.WARMING])
 def test_cache_users_cannot_become_administrators_on_any_version(rules):
-    assert not privileges.list_admin_commands(rules) and not privileges.can_announce_primary(rules, True)
+    assert not acl.list_admin_commands(rules) and not acl.can_announce_primary(rules, True)
 
 
 def test_deployments_that_share_sentinels_indirectly_have_one_sentinel_administrator():
