@@ -77,6 +77,9 @@ class PlainSource:
     def get_inventory_variables(self, name):
         return {**self._hosts[name], **self.get_registered_variables(name), **self._magic, "inventory_hostname": name}
 
+    def iter_inventory_definitions(self, names):
+        return iter(())
+
     def get_registered_variables(self, name):
         return self._registers.get(name, {})
 
@@ -92,7 +95,11 @@ class PlainSource:
             if not is_trusted_as_template(value):
                 return value
             function, names = _compile_template("redis", str(value))
-            return function({name: evaluate(variables[name]) for name in names if name in variables})
+            try:
+                result = function({name: evaluate(variables[name]) for name in names if name in variables})
+                return str(result) if isinstance(result, jinja2.Undefined) else result
+            except (jinja2.TemplateError, TypeError) as error:
+                raise AnsibleError(str(error)) from error
 
         return evaluate
 

@@ -1,4 +1,4 @@
-"""Validate `user` and `rename-command` directives as the server would, given the commands of its version."""
+"""ACL rules: validate `user` and `rename-command` lines as the server would, and find administrative permissions."""
 
 from __future__ import annotations
 

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from typing import NamedTuple, TypeVar
 
 from ...module_utils.host import secrets, versions
@@ -46,7 +46,7 @@ class Entry:
     """A line of data/directives.yml, which explains the fields. A dictionary is {first version: value}."""
 
     type: str = ""
-    values: list[str] | dict[str, list[str] | str] = field(default_factory=list)
+    values: str | list[str] | Mapping[str, str | list[str]] = ""
     min: int = 0
     max: int | dict[str, int | None] | None = None
     count: int = 0
@@ -222,7 +222,7 @@ def _check_structure(value: object, spec: Rule) -> Finding | None:
         if value is not None:
             convert_value_to_conf_lines(value, spec)
     except ValueError as error:
-        return add_default_error_code(Finding("VAR_INVALID_FORMAT", ""), error)
+        return Finding.from_error("VAR_INVALID_FORMAT", error)
     return None
 
 

@@ -413,9 +413,13 @@ class DeploymentSpec:
         return [each.name for each in self.instances]
 
     @property
+    def servers(self) -> list[Instance | Sentinel]:
+        return [*self.instances, *self.sentinels]
+
+    @property
     def hosts(self) -> list[str]:
         """The hosts of its instances and Sentinels."""
-        return list(dict.fromkeys(each.name for each in [*self.instances, *self.sentinels]))
+        return list(dict.fromkeys(each.name for each in self.servers))
 
 
 @dataclass(frozen=True)
@@ -453,6 +457,10 @@ class Spec:
     def sentinels(self) -> dict[str, Sentinel]:
         """The Sentinels that monitor a deployment, by host."""
         return {each.name: each for deployment in self.deployments.values() for each in deployment.sentinels}
+
+    @property
+    def servers(self) -> list[Instance | Sentinel]:
+        return [*self.instances.values(), *self.sentinels.values()]
 
     def list_assigned_deployments(self, sentinel: Sentinel) -> list[str]:
         return [name for name in sentinel.assigned_deployments if name not in self.removed_deployments]
