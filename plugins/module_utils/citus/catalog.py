@@ -9,10 +9,14 @@ Each node is handled separately, including its shards, because Citus does not pr
 
 from __future__ import annotations
 
-import contextlib
+from dataclasses import dataclass, field
+from typing import Literal
 
+from ..host.findings import Finding, Severity
+from ..host.records import Secret
 from . import client
-from .roles import password_matches_scram_hash
+from .scram import password_matches_scram_hash
+from .spec import Connection, Presence
 
 ACCESS_ROLES = {"read_only": "cistern-read-only", "read_write": "cistern-read-write"}
 # Citus hides shards in pg_class by default.
@@ -54,6 +58,64 @@ FROM pg_authid r
 """
 
 
+@dataclass(frozen=True)
+class User:
+    name: str
+    access: Literal["read_only", "read_write"]
+    state: Presence
+    password: Secret = ""
+
+
+@dataclass(frozen=True)
+class Extension:
+    name: str
+    # Empty for an extension that comes with PostgreSQL.
+    package: str = ""
+
+
+@dataclass(frozen=True)
+class _Owner:
+    # The role that owns the application's tables.
+    owner: str
+
+
+@dataclass(frozen=True)
+class CatalogSpec(Connection, _Owner):
+    users: list[User] = field(default_factory=list)
+    extensions: list[Extension] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class Role:
+    """A row of the query ROLES."""
+
+    name: str
+    hash: str | None
+    is_ordinary: bool
+    groups: list[str]
+
+
+@dataclass(frozen=True)
+class CatalogState:
+    roles: dict[str, Role]
+    # {available extension: whether it is installed}
+    extensions: dict[str, bool]
+    lacks_grants: bool
+
+
+@dataclass(frozen=True)
+class CatalogChanges:
+    """The changes that the role's tasks must make."""
+
+    # The names of the group roles to create, the users to create or update, the users to drop and the new extensions.
+    access_roles: list[str] = field(default_factory=list)
+    users: list[str] = field(default_factory=list)
+    dropped: list[str] = field(default_factory=list)
+    extensions: list[str] = field(default_factory=list)
+    # Whether privileges are missing.
+    grants: bool = False
+
+
 def build_grant_statements(owner: str) -> list[str]:
     """Return the SQL statements that grant all missing privileges.
 
@@ -68,86 +130,76 @@ def build_grant_statements(owner: str) -> list[str]:
     ]
 
 
-def read_catalog(connection, owner: str) -> dict:
-    """Read the database's roles and extensions, and whether any privileges still have to be granted.
-
-    Return {roles: {name: row of the ROLES query}, extensions: {name: whether it is installed}, lacks_grants}.
-    """
+def read_catalog(session: client.Session, owner: str) -> CatalogState:
+    """Read the database's roles and extensions, and whether any privileges still have to be granted."""
     *settings, count, _grant = build_grant_statements(owner)
     for statement in settings:
-        client.execute_statement(connection, statement)
-    extensions = client.fetch_rows(connection, "SELECT name, installed_version FROM pg_available_extensions")
-    return {
-        "roles": {row["name"]: row for row in client.fetch_rows(connection, ROLES)},
-        "extensions": {row["name"]: row["installed_version"] is not None for row in extensions},
-        "lacks_grants": client.fetch_value(connection, count) > 0,
-    }
-
-
-def plan_catalog_changes(users: list[dict], extensions: list[dict], have: dict) -> dict:
-    """Compare the database's users and extensions with the inventory, and return the changes needed. Does no I/O.
-
-    The result names the group roles to create (`access_roles`), the `users` to create or update, the users to drop
-    (`dropped`) and the `extensions` to create. `grants` is whether privileges are missing.
-    """
-    roles, present = have["roles"], [user for user in users if user["state"] == "present"]
-    return {
-        "access_roles": [name for name in ACCESS_ROLES.values() if present and name not in roles],
-        "users": [user["name"] for user in present if not _is_user_in_sync(user, roles.get(user["name"]))],
-        "dropped": [user["name"] for user in users if user["state"] == "absent" and user["name"] in roles],
-        "extensions": [each["name"] for each in extensions if not have["extensions"].get(each["name"])],
-        "grants": bool(present) and have["lacks_grants"],
-    }
-
-
-def _is_user_in_sync(user, role):
-    return bool(
-        role
-        and role["is_ordinary"]
-        and role["groups"] == [ACCESS_ROLES[user["access"]]]
-        and password_matches_scram_hash(user["password"], role["hash"])
+        session.execute(statement)
+    extensions = "SELECT name, installed_version IS NOT NULL FROM pg_available_extensions"
+    return CatalogState(
+        roles={role.name: role for role in session.fetch_rows(Role, ROLES)},
+        extensions=session.fetch_mapping(bool, extensions),
+        lacks_grants=session.fetch_value(int, count) > 0,
     )
 
 
-def describe_changes(changes: dict) -> list[str]:
+def plan_catalog_changes(spec: CatalogSpec, state: CatalogState | None) -> CatalogChanges:
+    """Compare users and extensions with the inventory. If `state` is unknown, everything differs. Does no I/O."""
+    found = state or CatalogState({}, {}, lacks_grants=True)
+    present = [user for user in spec.users if user.state == "present"]
+    return CatalogChanges(
+        access_roles=[name for name in ACCESS_ROLES.values() if present and name not in found.roles],
+        users=[user.name for user in present if not _is_user_in_sync(user, found.roles.get(user.name))],
+        dropped=[
+            user.name for user in spec.users if user.state == "absent" and (not state or user.name in state.roles)
+        ],
+        extensions=[each.name for each in spec.extensions if not found.extensions.get(each.name)],
+        grants=bool(present) and found.lacks_grants,
+    )
+
+
+def _is_user_in_sync(user: User, role: Role | None) -> bool:
+    return (
+        role is not None
+        and role.is_ordinary
+        and role.groups == [ACCESS_ROLES[user.access]]
+        and password_matches_scram_hash(user.password, role.hash)
+    )
+
+
+def describe_changes(changes: CatalogChanges) -> list[str]:
     """Describe the planned changes to database users, privileges and extensions for the operator."""
     return [
-        *(f"[CITUS_ROLE_CREATE] create role {name}" for name in changes["access_roles"]),
-        *(f"[CITUS_USER_SET] create or update user {name}" for name in changes["users"]),
-        *(f"[CITUS_USER_DROP] drop user {name} if it exists" for name in changes["dropped"]),
-        *(f"[CITUS_EXTENSION_CREATE] create extension {name}" for name in changes["extensions"]),
-        *(["[CITUS_PRIVILEGES_GRANT] grant access to the application's tables"] if changes["grants"] else []),
+        *(f"[CITUS_ROLE_CREATE] create role {name}" for name in changes.access_roles),
+        *(f"[CITUS_USER_SET] create or update user {name}" for name in changes.users),
+        *(f"[CITUS_USER_DROP] drop user {name} if it exists" for name in changes.dropped),
+        *(f"[CITUS_EXTENSION_CREATE] create extension {name}" for name in changes.extensions),
+        *(["[CITUS_PRIVILEGES_GRANT] grant access to the application's tables"] if changes.grants else []),
     ]
 
 
-def detect_catalog_drift(params):
-    """Check whether the local node's database users, privileges and extensions differ from the inventory.
+def find_undeclared_users(spec: CatalogSpec, state: CatalogState) -> list[Finding]:
+    declared = {user.name for user in spec.users}
+    return [
+        Finding(
+            "CITUS_USER_UNDECLARED",
+            f"user {name} is not in citus_users and was kept",
+            "To drop it, list it with `state: absent`",
+            severity=Severity.WARNING,
+        )
+        for name, role in sorted(state.roles.items())
+        if name not in declared and {*role.groups} & {*ACCESS_ROLES.values()}
+    ]
 
-    Return {differs, changes, notes, errors}, where `changes` is from plan_catalog_changes(). If the database cannot be
-    read, everything counts as differing; the separate check of the PostgreSQL server reports the reason.
-    """
-    users, extensions = params["users"], params["extensions"]
-    try:
-        with contextlib.closing(client.connect_to_local_server({**params, **client.OBSERVE_TIMEOUT})) as connection:
-            have = read_catalog(connection, params["owner"])
-    except (client.Absent, client.Error):
-        changes = plan_catalog_changes(users, extensions, {"roles": {}, "extensions": {}, "lacks_grants": True})
-        changes["dropped"] = [user["name"] for user in users if user["state"] == "absent"]
-        return {"differs": True, "changes": changes, "notes": [], "errors": []}
-    changes, declared = plan_catalog_changes(users, extensions, have), {user["name"] for user in users}
-    return {
-        "differs": any(changes.values()),
-        "changes": changes,
-        "notes": [
-            f"[CITUS_USER_UNDECLARED] user {name} is not in citus_users and was kept. To drop it, list it with "
-            "`state: absent`"
-            for name, role in sorted(have["roles"].items())
-            if name not in declared and {*role["groups"]} & {*ACCESS_ROLES.values()}
-        ],
-        "errors": [
-            f"[CITUS_EXTENSION_UNAVAILABLE] citus_extensions: no installed package provides {each['name']}. Correct "
-            "the name, or set `package`"
-            for each in extensions
-            if each["name"] not in have["extensions"] and not each["package"]
-        ],
-    }
+
+def find_unavailable_extensions(spec: CatalogSpec, state: CatalogState) -> list[Finding]:
+    return [
+        Finding(
+            "CITUS_EXTENSION_UNAVAILABLE",
+            f"no installed package provides {each.name}",
+            "Correct the name, or set `package`",
+            subject="citus_extensions",
+        )
+        for each in spec.extensions
+        if each.name not in state.extensions and not each.package
+    ]

@@ -1,13 +1,18 @@
 """Connect to a local PostgreSQL server over its Unix socket with peer authentication, and run queries."""
 
+from __future__ import annotations
+
 import contextlib
 import os
 import pwd
-import time
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from typing import Any, TypeVar
 
-from ..host import fs
-from ..host.codes import add_default_error_code
+from ..host import fs, records, wait
+from ..host.errors import Refused
 from ..host.findings import Finding
+from .spec import SUPERUSER, Connection
 
 try:
     import psycopg2
@@ -15,12 +20,18 @@ try:
 except ImportError:  # A new host in check mode has neither the driver nor a server.
     psycopg2 = None  # type: ignore[assignment]  # None marks the missing library
 
-Error = psycopg2.Error if psycopg2 else RuntimeError
+T = TypeVar("T")
+
+Error: type[Exception] = psycopg2.Error if psycopg2 else RuntimeError
 # This advisory lock keeps concurrent runs from invalidating each other's plans. A killed run holds it until the server
 # finishes its last statement.
 LOCK = "pg_catalog.hashtext('cistern')"
 # Session settings that give a deadline to observations, and to changes that wait for another session's lock.
-OBSERVE_TIMEOUT, LOCK_TIMEOUT = {"timeout": "statement_timeout=2min"}, {"timeout": "lock_timeout=5min"}
+OBSERVE_TIMEOUT, LOCK_TIMEOUT = "statement_timeout=2min", "lock_timeout=5min"
+_LOCK_HOLDERS = f"""
+SELECT a.pid, left(a.query, 200) AS query, date_trunc('second', now() - a.query_start)::text AS since
+FROM pg_catalog.pg_locks l JOIN pg_catalog.pg_stat_activity a USING (pid)
+WHERE l.locktype = 'advisory' AND l.granted AND l.objid::bigint = {LOCK} & 4294967295::bigint"""
 
 
 class Absent(Exception):
@@ -31,7 +42,65 @@ class Busy(Exception):
     """Another playbook run is changing this database and holds the PostgreSQL advisory lock."""
 
 
-def switch_os_user(name):
+class Session:
+    """A database connection whose queries return typed values. As a context manager, it closes the connection."""
+
+    def __init__(self, connection: Any) -> None:
+        self._connection = connection
+
+    def __enter__(self) -> Session:
+        return self
+
+    def __exit__(self, *_error: object) -> None:
+        self._connection.close()
+
+    def execute(self, statement: str, parameters: Sequence[object] | None = None) -> int:
+        """Execute a statement and return the number of rows that it affected."""
+        with self._connection.cursor() as cursor:
+            cursor.execute(statement, parameters)
+            return cursor.rowcount
+
+    def fetch_rows(self, row_type: type[T], query: str, parameters: Sequence[object] | None = None) -> list[T]:
+        """Return a query's rows as records whose fields are the columns."""
+        return [records.load(row_type, row) for row in self._fetch(query, parameters)]
+
+    def fetch_column(self, value_type: type[T], query: str, parameters: Sequence[object] | None = None) -> list[T]:
+        """Return the values in a query's first column that are not NULL. A JSON value can be loaded as a record."""
+        values = (next(iter(row.values())) for row in self._fetch(query, parameters))
+        return [records.load(value_type, value) for value in values if value is not None]
+
+    def fetch_mapping(
+        self, value_type: type[T], query: str, parameters: Sequence[object] | None = None
+    ) -> dict[str, T]:
+        """Return {first column: second column}."""
+        pairs = (row.values() for row in self._fetch(query, parameters))
+        return {key: records.load(value_type, value) for key, value in pairs}
+
+    def fetch_optional(self, value_type: type[T], query: str, parameters: Sequence[object] | None = None) -> T | None:
+        """Return a query's single value, or None if it is NULL or there is no row."""
+        return next(iter(self.fetch_column(value_type, query, parameters)), None)
+
+    def fetch_value(self, value_type: type[T], query: str, parameters: Sequence[object] | None = None) -> T:
+        """Return the value of a query that always has one."""
+        return records.load(value_type, self.fetch_optional(value_type, query, parameters))
+
+    def _fetch(self, query: str, parameters: Sequence[object] | None) -> list[dict[str, Any]]:
+        with self._connection.cursor() as cursor:
+            cursor.execute(query, parameters)
+            return cursor.fetchall()
+
+    def is_in_recovery(self) -> bool:
+        return self.fetch_value(bool, "SELECT pg_catalog.pg_is_in_recovery()")
+
+    def quote_identifier(self, name: str) -> str:
+        return psycopg2.extensions.quote_ident(name, self._connection)
+
+    def hash_password(self, role: str, password: str) -> str:
+        """Return the SCRAM hash of a password, so that no statement contains the plain text."""
+        return psycopg2.extensions.encrypt_password(password, role, scope=self._connection, algorithm="scram-sha-256")
+
+
+def switch_os_user(name: str) -> contextlib.AbstractContextManager[None]:
     """Return a context manager that switches to an OS user, for peer authentication."""
     try:
         uid = pwd.getpwnam(name).pw_uid
@@ -42,14 +111,6 @@ def switch_os_user(name):
             Finding("CITUS_BECOME_REQUIRED", f"this module must run as root or {name}; set become: true")
         )
     return fs.as_user(name)
-
-
-def build_session_options():
-    """Return the libpq options for a superuser session.
-
-    search_path is restricted because the database owner could define functions and operators that mask built-in ones.
-    """
-    return f"{os.environ.get('PGOPTIONS', '')} -c search_path=pg_catalog".strip()
 
 
 def restrict_remote_query(query: str) -> str:
@@ -66,130 +127,106 @@ def restrict_remote_query(query: str) -> str:
     )
 
 
-def strip_public_schema(name):
-    """Return a table name without the `public` schema."""
-    return name.removeprefix("public.")
+def _open_session(timeout: str = "", **parameters: Any) -> Session:
+    """Open an autocommit session with these libpq parameters.
+
+    search_path is restricted because the database owner could define functions and operators that mask built-in ones.
+    """
+    options = f"{os.environ.get('PGOPTIONS', '')} -c search_path=pg_catalog{f' -c {timeout}' if timeout else ''}"
+    connection = psycopg2.connect(
+        connect_timeout=10,
+        application_name="cistern",
+        options=options.strip(),
+        cursor_factory=psycopg2.extras.RealDictCursor,
+        **parameters,
+    )
+    connection.autocommit = True
+    return Session(connection)
 
 
-def connect_to_local_server(params):
-    """Open an autocommit connection to the local PostgreSQL server over its Unix socket.
+def connect(where: Connection, timeout: str = "") -> Session:
+    """Connect to the local PostgreSQL server. `timeout` is a setting for the session, such as LOCK_TIMEOUT.
 
-    `params` has socket_dir, port, database and user. It may also have `timeout`, a setting for the session such as
-    "lock_timeout=5min". Raises Absent if psycopg2 is not installed, the server is not running or the database does not
-    exist.
+    Raises Absent if psycopg2 is not installed, the server is not running or the database does not exist.
     """
     if psycopg2 is None:
         raise Absent(Finding("CITUS_DRIVER_MISSING", "python3-psycopg2 is not installed"))
-    socket = os.path.join(params["socket_dir"], f".s.PGSQL.{params['port']}")
+    socket = os.path.join(where.socket_dir, f".s.PGSQL.{where.port}")
     if not fs.exists(socket):
-        raise Absent(
-            Finding(
-                "CITUS_SERVER_NOT_RUNNING", f"no server is listening on port {params['port']}: {socket} does not exist"
-            )
-        )
+        problem = f"no server is listening on port {where.port}: {socket} does not exist"
+        raise Absent(Finding("CITUS_SERVER_NOT_RUNNING", problem))
     try:
-        with switch_os_user(params["user"]):
-            connection = psycopg2.connect(
-                host=params["socket_dir"],
-                port=params["port"],
-                dbname=params["database"],
-                user=params["user"],
-                connect_timeout=10,
-                application_name="cistern",
-                options=f"{build_session_options()} -c {params['timeout']}"
-                if "timeout" in params
-                else build_session_options(),
-                cursor_factory=psycopg2.extras.RealDictCursor,
+        with switch_os_user(where.user):
+            return _open_session(
+                timeout, host=where.socket_dir, port=where.port, dbname=where.database, user=where.user
             )
     except Error as error:
+        # libpq reports no SQLSTATE for a failed connection.
         text = format_error(error)
-        if f'database "{params["database"]}" does not exist' in text:
-            raise Absent(Finding("CITUS_DATABASE_MISSING", f"{text}")) from error
+        if f'database "{where.database}" does not exist' in text:
+            raise Absent(Finding("CITUS_DATABASE_MISSING", text)) from error
         raise
-    connection.autocommit = True
-    return connection
+
+
+def connect_to_node(local: Session, address: str, port: int | str, database: str, **options: str) -> Session:
+    """Connect to another node as Citus does, with this node's certificate. `options` are further libpq parameters."""
+    conninfo = local.fetch_value(str, "SELECT pg_catalog.current_setting('citus.node_conninfo')")
+    settings = {**psycopg2.extensions.parse_dsn(conninfo), **options}
+    return _open_session(host=address, port=port, dbname=database, user=SUPERUSER, **settings)
 
 
 @contextlib.contextmanager
-def connect_with_advisory_lock(module):
-    """Yield a PostgreSQL connection with an advisory lock that excludes other playbook runs (no lock in check mode)."""
-    connection = connect_to_local_server({**module.params, **LOCK_TIMEOUT})
-    try:
-        if not module.check_mode:
-            acquire_advisory_lock(connection)
-        yield connection
-    finally:
-        connection.close()
+def connect_with_advisory_lock(where: Connection, check_mode: bool) -> Iterator[Session]:
+    """Yield a session with an advisory lock that excludes other playbook runs (no lock in check mode)."""
+    with connect(where, LOCK_TIMEOUT) as session:
+        if not check_mode:
+            acquire_advisory_lock(session)
+        yield session
 
 
-def fetch_rows(connection, query, parameters=None):
-    """Run a query and return its rows as dictionaries."""
-    with connection.cursor() as cursor:
-        cursor.execute(query, parameters)
-        return [dict(row) for row in cursor.fetchall()]
+@dataclass(frozen=True)
+class _LockHolder:
+    pid: int
+    query: str | None
+    since: str | None
 
 
-def fetch_value(connection, query, parameters=None):
-    """Return the first column of a query's first row, or None if there are no rows."""
-    found = fetch_rows(connection, query, parameters)
-    return next(iter(found[0].values())) if found else None
-
-
-def execute_statement(connection, statement, parameters=None):
-    """Execute a statement and discard its result."""
-    with connection.cursor() as cursor:
-        cursor.execute(statement, parameters)
-
-
-def quote_identifier(connection, name):
-    """Quote an SQL identifier."""
-    return psycopg2.extensions.quote_ident(name, connection)
-
-
-def hash_password(connection, role, password):
-    """Return the SCRAM hash of a password, so that no statement contains the plain text."""
-    return psycopg2.extensions.encrypt_password(password, role, scope=connection, algorithm="scram-sha-256")
-
-
-def acquire_advisory_lock(connection, seconds=60):
+def acquire_advisory_lock(session: Session, seconds: float = 60) -> None:
     """Take the advisory lock that excludes other playbook runs. Raise Busy if it is still taken after `seconds`.
 
     The lock is held until the connection closes.
     """
-    until = time.monotonic() + seconds
-    while not fetch_value(connection, f"SELECT pg_catalog.pg_try_advisory_lock({LOCK})"):
-        if time.monotonic() > until:
-            other = fetch_rows(
-                connection,
-                "SELECT a.pid, left(a.query, 200) AS query, date_trunc('second', now() - a.query_start)::text AS since"
-                " FROM pg_catalog.pg_locks l JOIN pg_catalog.pg_stat_activity a USING (pid)"
-                f" WHERE l.locktype = 'advisory' AND l.granted AND l.objid::bigint = {LOCK} & 4294967295::bigint",
-            )
-            queries = "; ".join(f"process {each['pid']}, for {each['since']}: {each['query']}" for each in other)
-            raise Busy(
-                Finding(
-                    "CITUS_RUN_IN_PROGRESS",
-                    f"another Cistern run is changing this database ({queries}); retry when it has finished",
-                )
-            )
-        time.sleep(1)
+    if not wait.until(lambda: session.fetch_value(bool, f"SELECT pg_catalog.pg_try_advisory_lock({LOCK})"), seconds, 1):
+        holders = session.fetch_rows(_LockHolder, _LOCK_HOLDERS)
+        queries = "; ".join(f"process {each.pid}, for {each.since}: {each.query}" for each in holders)
+        problem = f"another Cistern run is changing this database ({queries}); retry when it has finished"
+        raise Busy(Finding("CITUS_RUN_IN_PROGRESS", problem))
 
 
-def format_error_with_code(error):
-    """Format an exception as one line that starts with an error code, such as [CITUS_SQL_ERROR]."""
-    return add_default_error_code(
-        "[CITUS_SQL_ERROR]" if isinstance(error, Error) else "[CITUS_OPERATION_FAILED]", format_error(error)
-    )
+def describe_error(error: BaseException) -> Finding:
+    """Return the finding that an exception carries, or else its message on one line with a general code."""
+    if error.args and isinstance(error.args[0], Finding):
+        return Finding.from_error("CITUS_OPERATION_FAILED", error)
+    if isinstance(error, Error):
+        return Finding("CITUS_SQL_ERROR", format_error(error))
+    return Finding("CITUS_OPERATION_FAILED", format_error(error))
 
 
-def format_error(error):
-    """Return a database error's message, detail and hint on one line."""
+def describe_refusal(refusal: Refused) -> Finding:
+    """Combine the reasons why a change was refused into one error that states that nothing was changed."""
+    if len(refusal.args) == 1:
+        return describe_error(refusal).about("Nothing was changed")
+    reasons = "".join(f"\n- {reason}" for reason in refusal.args)
+    return Finding("CITUS_CHANGE_REFUSED", f"Nothing was changed, for these reasons:{reasons}")
+
+
+def format_error(error: BaseException) -> str:
+    """Return an error without a code. A database error's message, detail and hint are on one line."""
+    if error.args and isinstance(error.args[0], Finding):
+        return describe_error(error).text
     diagnostics = getattr(error, "diag", None)
-    parts = (
-        [diagnostics.message_primary, diagnostics.message_detail, diagnostics.message_hint]
-        if diagnostics and diagnostics.message_primary
-        else []
-    )
-    return " ".join(" ".join(part.split()) for part in parts if part).rstrip(".") or " ".join(
-        str(error).split()
-    ).rstrip(".")
+    if diagnostics and diagnostics.message_primary:
+        parts = [diagnostics.message_primary, diagnostics.message_detail, diagnostics.message_hint]
+    else:
+        parts = [str(error)]
+    return " ".join(" ".join(filter(None, parts)).split()).rstrip(".")

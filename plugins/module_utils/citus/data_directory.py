@@ -1,6 +1,9 @@
 """Inspect a PostgreSQL data directory, whether its server is running or stopped. Read-only."""
 
-import typing
+from __future__ import annotations
+
+import time
+from dataclasses import dataclass
 
 from ..host import fs
 
@@ -8,7 +11,8 @@ from ..host import fs
 FIRST_USER_OID = 16384
 
 
-class DataDirectory(typing.TypedDict):
+@dataclass(frozen=True)
+class DataDirectory:
     # With symbolic links resolved.
     path: str
     has_files: bool
@@ -17,24 +21,35 @@ class DataDirectory(typing.TypedDict):
     has_databases: bool
 
 
-def inspect_data_directory(path) -> DataDirectory:
+def inspect_data_directory(path: str) -> DataDirectory:
+    names = _list_directory(path)
     oids = [
         int(name)
         for name in [*_list_directory(f"{path}/base"), *_list_directory(f"{path}/pg_tblspc")]
         if name.isdigit()
     ]
-    return {
-        "path": fs.realpath(path),
-        "has_files": bool(_list_directory(path)),
-        "is_initialized": bool(oids)
-        and "PG_VERSION" in _list_directory(path)
-        and "pg_control" in _list_directory(f"{path}/global"),
-        "has_databases": any(oid >= FIRST_USER_OID for oid in oids),
-    }
+    return DataDirectory(
+        path=fs.realpath(path),
+        has_files=bool(names),
+        is_initialized=bool(oids) and "PG_VERSION" in names and "pg_control" in _list_directory(f"{path}/global"),
+        has_databases=any(oid >= FIRST_USER_OID for oid in oids),
+    )
 
 
-def _list_directory(path):
+def _list_directory(path: str) -> list[str]:
     try:
         return fs.listdir(path)
     except (FileNotFoundError, NotADirectoryError):
         return []
+
+
+def read_postmaster_status(path: str) -> str:
+    """Return the running server's status from postmaster.pid (starting, stopping, ready or standby), or ""."""
+    lines = fs.read_text_or_empty(f"{path}/postmaster.pid").splitlines()
+    is_alive = len(lines) > 7 and fs.read_text_or_empty(f"/proc/{lines[0]}/comm").strip() == "postgres"
+    return lines[7].strip() if is_alive else ""
+
+
+def format_timestamp_suffix() -> str:
+    """Return the current time for the name of a directory that is set aside."""
+    return time.strftime("%Y%m%dT%H%M%SZ", time.gmtime())

@@ -1,23 +1,52 @@
 """Query and change the members of an etcd cluster through its gRPC gateway, which Patroni also uses.
 
-The endpoints are documented at https://etcd.io/docs/v3.5/dev-guide/api_grpc_gateway/.
+The endpoints are documented at https://etcd.io/docs/v3.5/dev-guide/api_grpc_gateway/. The records for its responses
+have etcd's field names.
 """
 
 from __future__ import annotations
 
 import contextlib
 import json
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Literal, TypeVar
 
+from ..host import records
+from ..host.certificate import Certificate
 from ..host.findings import Finding
+from .spec import EtcdSpec, Peer
+from .state import Member
 
 QUERY_SECONDS, CHANGE_SECONDS = 3, 15
+
+T = TypeVar("T")
 
 
 class ApiError(RuntimeError):
     """The member is unreachable or rejected the request."""
 
 
-def send_request(tls, url, path, body=None, seconds=QUERY_SECONDS) -> dict:
+@dataclass(frozen=True)
+class _Health:
+    health: str = ""
+
+
+@dataclass(frozen=True)
+class _MemberList:
+    members: list[object] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class _ListedMember:
+    ID: str
+    peerURLs: list[str]
+    # A member that has never started has neither of these.
+    name: str = ""
+    clientURLs: list[str] = field(default_factory=list)
+
+
+def send_request(tls: Certificate, url: str, path: str, body: object = None, seconds: float = QUERY_SECONDS) -> object:
     """Send a GET request, or a POST request with `body`, and return the decoded response. Raises ApiError."""
     # Imported late, because only etcd members need them.
     import http.client
@@ -25,8 +54,8 @@ def send_request(tls, url, path, body=None, seconds=QUERY_SECONDS) -> dict:
 
     try:
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        context.load_verify_locations(tls["ca"])
-        context.load_cert_chain(tls["certificate"], tls["key"])
+        context.load_verify_locations(tls.ca)
+        context.load_cert_chain(tls.certificate, tls.key)
         connection = http.client.HTTPSConnection(url.removeprefix("https://"), timeout=seconds, context=context)
         with contextlib.closing(connection):
             connection.request("GET" if body is None else "POST", path, None if body is None else json.dumps(body))
@@ -39,51 +68,51 @@ def send_request(tls, url, path, body=None, seconds=QUERY_SECONDS) -> dict:
     raise ApiError(Finding("ETCD_REQUEST_FAILED", f"{url}{path} returned {status}: {text[:300]}"))
 
 
-def is_healthy(tls, url) -> bool:
+def _load(record_type: type[T], response: object) -> T:
+    try:
+        return records.load(record_type, response, ignore_unknown=True)
+    except records.InvalidRecord as error:
+        raise ApiError(Finding("ETCD_REQUEST_FAILED", f"etcd returned an unexpected response: {error}")) from error
+
+
+def is_healthy(tls: Certificate, url: str) -> bool:
     """Whether the member at `url` is part of a quorum and has no alarm."""
     try:
-        return send_request(tls, url, "/health").get("health") == "true"
+        return _load(_Health, send_request(tls, url, "/health")).health == "true"
     except ApiError:
         return False
 
 
-def list_members(want) -> list[dict]:
-    """Return the cluster's members as [{id, name, peer_url, client_url, is_healthy}], or [] without a quorum.
-
-    A member that has never started has no name, so its hexadecimal ID is used.
-    """
+def list_members(tls: Certificate, peers: Sequence[Peer]) -> list[Member]:
+    """Return the cluster's members, or [] without a quorum. Uses only the paths in `tls`."""
     from concurrent.futures import ThreadPoolExecutor
 
-    tls, urls = want["tls"], {each["peer_url"]: each["client_url"] for each in want["members"]}
+    urls = {peer.peer_url: peer.client_url for peer in peers}
     with ThreadPoolExecutor(len(urls)) as pool:
         health = dict(zip(urls.values(), pool.map(lambda url: is_healthy(tls, url), urls.values())))
-    listed: list = []
+    listed: list[_ListedMember] = []
     for url in [url for url in health if health[url]]:
         with contextlib.suppress(ApiError):
-            listed = listed or send_request(tls, url, "/v3/cluster/member/list", {})["members"]
+            listed = listed or _read_member_list(tls, url)
     members = []
     for each in listed:
-        peer_url = each["peerURLs"][0]
-        url = urls.get(peer_url) or "".join(each.get("clientURLs", [])[:1])
-        members.append(
-            {
-                "id": each["ID"],
-                "name": each.get("name") or f"{int(each['ID']):x}",
-                "peer_url": peer_url,
-                "client_url": url,
-                "is_healthy": health[url] if url in health else bool(url) and is_healthy(tls, url),
-            }
-        )
+        url = urls.get(each.peerURLs[0]) or "".join(each.clientURLs[:1])
+        is_up = health[url] if url in health else bool(url) and is_healthy(tls, url)
+        members.append(Member(each.ID, each.name or f"{int(each.ID):x}", each.peerURLs[0], url, is_up))
     return members
 
 
-def change_members(want, members, operation, body):
-    """Add or remove an etcd member (`operation` is "add" or "remove"). Raises ApiError.
+def _read_member_list(tls: Certificate, url: str) -> list[_ListedMember]:
+    response = _load(_MemberList, send_request(tls, url, "/v3/cluster/member/list", {}))
+    return [_load(_ListedMember, each) for each in response.members]
 
-    The request is sent to a healthy member that is in the inventory.
-    """
-    own = {each["client_url"] for each in want["members"]}
-    urls = [each["client_url"] for each in members if each["is_healthy"] and each["client_url"] in own]
+
+def change_members(
+    spec: EtcdSpec, members: Sequence[Member], operation: Literal["add", "remove"], body: Mapping[str, object]
+) -> None:
+    """Add or remove an etcd member, through a healthy member that is in the inventory. Raises ApiError."""
+    own = {peer.client_url for peer in spec.members}
+    urls = [member.client_url for member in members if member.is_healthy and member.client_url in own]
     if not urls:
         raise ApiError(Finding("ETCD_NO_QUORUM", "no etcd member is healthy"))
-    send_request(want["tls"], urls[0], f"/v3/cluster/member/{operation}", body, CHANGE_SECONDS)
+    send_request(spec.tls, urls[0], f"/v3/cluster/member/{operation}", body, CHANGE_SECONDS)

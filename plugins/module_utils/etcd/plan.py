@@ -1,94 +1,56 @@
-"""Plan the changes to one etcd member, and evaluate the health of its cluster. Pure."""
+"""Plan the changes to one etcd member. Does no I/O."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
 
 from ..host import certificate, files
-from ..host.quoting import format_extra_variable
-from .contract import Have, Step, Want
-from .options import UNIT, UNIT_FILE
-
-# Each phase ends on all members before the next one starts.
-PHASES = ("prepare", "bootstrap", "restart", "certificate", "remove", "join", "verify")
+from .health import list_unknown_members
+from .spec import UNIT_FILE, EtcdSpec, Peer
+from .state import EtcdState, Member
+from .steps import Bootstrap, Enable, EtcdStep, InstallCertificate, Join, RemoveMember, Restart, Start, Stop, WriteFile
 
 
-def plan_member_changes(want: Want, have: Have) -> list[Step]:
+def plan_member_changes(spec: EtcdSpec, state: EtcdState) -> list[EtcdStep]:
     """Return the steps that make the local etcd member match the inventory. Each step names the phase that runs it."""
-    unit = have["unit"]
-    differing = [file for file in want["files"] if files.list_differences(file, have["files"][file["path"]])]
-    steps = [Step("prepare", "write", f"[ETCD_FILE_WRITE] write {file['path']}", file) for file in differing]
-    if unit["reload"] or unit["enabled"] != "enabled" or any(file["path"] == UNIT_FILE for file in differing):
-        steps.append(Step("prepare", "enable", f"[UNIT_ENABLE] load and enable {UNIT}"))
-    if have["why"]:
+    differing = {file.path: file for file in spec.files if files.list_differences(file, state.files[file.path])}
+    steps: list[EtcdStep] = [WriteFile("prepare", file) for file in differing.values()]
+    if state.unit.needs_daemon_reload or state.unit.enabled != "enabled" or UNIT_FILE in differing:
+        steps.append(Enable("prepare"))
+    if state.renewal:
         # Running peers accept a new CA only after their restart. etcd reads its own certificate for each connection.
-        phase = "certificate" if have["has_data"] and have["why"] == certificate.OTHER_CA else "prepare"
-        steps.append(Step(phase, "certificate", f"{have['why']}: install a new certificate"))
-    steps += _plan_member_start_or_restart(want, have, [file["path"] for file in differing])
-    steps += [
-        Step("remove", "remove", f"[ETCD_MEMBER_REMOVE] remove the etcd member {each['name']}", each["id"])
-        for each in select_members_to_remove(want, have["members"])
-    ]
-    return steps
+        has_old_ca = state.has_data and state.renewal == certificate.OTHER_CA
+        steps.append(InstallCertificate("certificate" if has_old_ca else "prepare", state.renewal))
+    steps += _plan_start_or_restart(spec, state, differing)
+    removed = select_members_to_remove(spec.members, state.members, spec.empty, spec.confirm)
+    return [*steps, *(RemoveMember("remove", member) for member in removed)]
 
 
-def _plan_member_start_or_restart(want, have, differing):
-    unit = have["unit"]
-    if not have["has_data"]:
-        if unit["pid"]:
-            yield Step("prepare", "stop", f"[UNIT_STOP] stop {UNIT}, which has lost its data")
-        if want["new_cluster_id"]:
-            yield Step("bootstrap", "bootstrap", "[ETCD_BOOTSTRAP] start as a member of a new cluster")
-        else:
-            yield Step("join", "join", "[ETCD_MEMBER_ADD] join the cluster")
-    elif not unit["pid"]:
-        yield Step("prepare", "start", f"[UNIT_START] start {UNIT}")
-    elif unit["replaced"] or any(
-        path in differing or have["files"][path]["mtime"] > unit["started"] for path in (UNIT_FILE, want["tls"]["ca"])
-    ):
-        yield Step("restart", "restart", f"[ETCD_RESTART] restart {UNIT}")
+def _plan_start_or_restart(spec: EtcdSpec, state: EtcdState, differing: Collection[str]) -> Iterator[EtcdStep]:
+    def is_outdated(path: str) -> bool:
+        found = state.files[path]
+        return path in differing or not found or found.mtime > state.unit.started
+
+    if not state.has_data:
+        if state.unit.pid:
+            yield Stop("prepare")
+        yield Bootstrap("bootstrap") if spec.new_cluster_id else Join("join")
+    elif not state.unit.pid:
+        yield Start("prepare")
+    elif state.unit.replaced or is_outdated(UNIT_FILE) or is_outdated(spec.tls.ca):
+        yield Restart("restart")
 
 
-def list_unknown_members(want, members):
-    """Return the cluster's members whose name and peer URL are both missing from the inventory."""
-    known = {each[key] for each in want["members"] for key in ("name", "peer_url")}
-    return [each for each in members if known.isdisjoint((each["name"], each["peer_url"]))]
+def select_members_to_remove(
+    peers: Sequence[Peer], members: Sequence[Member], empty: Collection[str], confirmed: Collection[str]
+) -> list[Member]:
+    """Return the members that have lost their data (the peers in `empty`), and the `confirmed` unknown members."""
+    identities = {value for peer in peers if peer.name in empty for value in (peer.name, peer.peer_url)}
+    lost = [member for member in members if not identities.isdisjoint((member.name, member.peer_url))]
+    return lost + [member for member in list_unknown_members(peers, members) if member.name in confirmed]
 
 
-def select_members_to_remove(want, members):
-    """Return the members that have lost their data, and the unknown members whose removal is confirmed."""
-    empty = {each[key] for each in want["members"] if each["name"] in want["empty"] for key in ("name", "peer_url")}
-    lost = [each for each in members if not empty.isdisjoint((each["name"], each["peer_url"]))]
-    return lost + [each for each in list_unknown_members(want, members) if each["name"] in want["confirm"]]
-
-
-def get_local_member(want):
-    """Return this member's {name, peer_url, client_url}."""
-    return next(each for each in want["members"] if each["name"] == want["name"])
-
-
-def is_restart_safe(want, members):
+def is_restart_safe(spec: EtcdSpec, members: Sequence[Member]) -> bool:
     """Whether the cluster keeps its quorum while this member restarts. An unhealthy member can always restart."""
-    healthy = [each["peer_url"] for each in members if each["is_healthy"]]
-    return get_local_member(want)["peer_url"] not in healthy or len(healthy) - 1 > len(members) // 2
-
-
-def find_health_problems(want, have):
-    """Return the etcd cluster's problems as the local member sees them, or None if that member has not joined yet."""
-    members = have["members"]
-    if not have["has_data"]:
-        return None
-    if not members:
-        return [
-            "[ETCD_NO_QUORUM] no etcd member is healthy, so Patroni cannot fail over. "
-            f"See journalctl -u {UNIT} on the members, and docs/citus-etcd.md"
-        ]
-    healthy = {each["peer_url"] for each in members if each["is_healthy"]}
-    return [
-        *(
-            f"[ETCD_MEMBER_DOWN] the etcd member {each['name']} is down or has not joined the cluster"
-            for each in want["members"]
-            if each["peer_url"] not in healthy
-        ),
-        *(
-            f"[ETCD_MEMBER_UNKNOWN] the etcd member {each['name']} is not in the inventory group citus_etcd. To "
-            f"remove it from the etcd cluster, rerun with {format_extra_variable('cistern_confirm', each['name'])}"
-            for each in list_unknown_members(want, members)
-        ),
-    ]
+    healthy = [member.peer_url for member in members if member.is_healthy]
+    return spec.local.peer_url not in healthy or len(healthy) - 1 > len(members) // 2

@@ -6,10 +6,12 @@ The endpoints are documented at https://patroni.readthedocs.io/en/latest/rest_ap
 from __future__ import annotations
 
 import json
+from collections.abc import Iterable
+from dataclasses import dataclass
 
-from ...host import sandbox
+from ...host import records, sandbox
 from ...host.findings import Finding
-from .contract import Group
+from .health import Group
 
 QUERY_SECONDS, PATRONICTL_SECONDS = 5, 90
 
@@ -17,63 +19,82 @@ QUERY_SECONDS, PATRONICTL_SECONDS = 5, 90
 class ApiError(RuntimeError):
     """Patroni or etcd is unreachable, or Patroni rejected the request."""
 
+    def __init__(self, finding: Finding, response: str = "") -> None:
+        super().__init__(finding)
+        self.finding, self.response = finding, response
 
-def send_request(want, method, path, body=None, seconds=QUERY_SECONDS) -> str:
-    """Send a request to this node's Patroni and return the response body. Raises ApiError unless the status is 2xx."""
-    # Imported late, because only nodes with Patroni need them.
-    import http.client
-    import ssl
 
-    try:
-        context = ssl.create_default_context(cafile=want["tls"]["ca"])
-        # Python 3.13 would reject CA certificates that PostgreSQL and Patroni accept.
-        context.verify_flags &= ~ssl.VERIFY_X509_STRICT
-        context.load_cert_chain(want["tls"]["certificate"], want["tls"]["key"])
-        connection = http.client.HTTPSConnection(
-            want["address"], want["patroni"]["port"], timeout=seconds, context=context
-        )
+@dataclass(frozen=True)
+class Api:
+    """The REST API of one node's Patroni, and the paths of the TLS files for it."""
+
+    address: str
+    port: int
+    ca: str
+    certificate: str
+    key: str
+
+    def send_request(self, method: str, path: str, body: object = None, seconds: float = QUERY_SECONDS) -> str:
+        """Send a request and return the response body. Raises ApiError unless the status is 2xx."""
+        # Imported late, because only nodes with Patroni need them.
+        import http.client
+        import ssl
+
         try:
-            connection.request(method, path, None if body is None else json.dumps(body))
-            response = connection.getresponse()
-            status, text = response.status, response.read().decode(errors="replace")
-        finally:
-            connection.close()
-    except (OSError, http.client.HTTPException) as error:
-        raise ApiError(
-            Finding("CITUS_PATRONI_UNAVAILABLE", f"Patroni did not answer {method} {path}: {error}")
-        ) from error
-    if status >= 300:
-        raise ApiError(
-            Finding("CITUS_PATRONI_REQUEST_FAILED", f"Patroni answered {method} {path} with {status}: {text[:300]}")
-        )
-    return text
+            context = ssl.create_default_context(cafile=self.ca)
+            # Python 3.13 would reject CA certificates that PostgreSQL and Patroni accept.
+            context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+            context.load_cert_chain(self.certificate, self.key)
+            connection = http.client.HTTPSConnection(self.address, self.port, timeout=seconds, context=context)
+            try:
+                connection.request(method, path, None if body is None else json.dumps(body))
+                response = connection.getresponse()
+                status, text = response.status, response.read().decode(errors="replace")
+            finally:
+                connection.close()
+        except (OSError, http.client.HTTPException) as error:
+            problem = f"Patroni did not answer {method} {path}: {error}"
+            raise ApiError(Finding("CITUS_PATRONI_UNAVAILABLE", problem)) from error
+        if status >= 300:
+            problem = f"Patroni answered {method} {path} with {status}: {text[:300]}"
+            raise ApiError(Finding("CITUS_PATRONI_REQUEST_FAILED", problem), text)
+        return text
+
+    def read_group(self, is_synchronous: bool) -> Group:
+        """Return the leader and standbys of the node's group. Raises ApiError if Patroni or etcd is unavailable."""
+        return parse_group(json.loads(self.send_request("GET", "/cluster")), is_synchronous)
 
 
-def read_group(want) -> Group:
-    """Query Patroni for the leader and standbys of this node's Citus group.
-
-    Raises ApiError if Patroni or etcd is unavailable.
-    """
-    cluster = json.loads(send_request(want, "GET", "/cluster"))
-    return parse_group(cluster, want["patroni"]["settings"]["synchronous_mode"])
+@dataclass(frozen=True)
+class _Cluster:
+    members: list[object]
+    pause: bool = False
 
 
-def parse_group(cluster, is_synchronous) -> Group:
+@dataclass(frozen=True)
+class _Member:
+    name: str
+    role: str
+    state: str = ""
+
+
+def parse_group(response: object, is_synchronous: bool) -> Group:
     """Extract the leader, standbys and pause state from Patroni's response to GET /cluster."""
-    members = cluster["members"]
-    streaming = [each for each in members if each["state"] == "streaming"]
+    cluster = records.load(_Cluster, response, ignore_unknown=True)
+    members = [records.load(_Member, each, ignore_unknown=True) for each in cluster.members]
+    streaming = [each for each in members if each.state == "streaming"]
     return Group(
-        leader=next((each["name"] for each in members if (each["role"], each["state"]) == ("leader", "running")), ""),
-        members=[each["name"] for each in members],
-        streaming=[each["name"] for each in streaming],
-        candidates=[each["name"] for each in streaming if each["role"] == "sync_standby" or not is_synchronous],
-        is_paused=bool(cluster.get("pause")),
+        leader=next((each.name for each in members if (each.role, each.state) == ("leader", "running")), ""),
+        members=[each.name for each in members],
+        streaming=[each.name for each in streaming],
+        candidates=[each.name for each in streaming if each.role == "sync_standby" or not is_synchronous],
+        is_paused=cluster.pause,
     )
 
 
-def run_patronictl(want, *words, answers=()) -> str:
+def run_patronictl(config: str, *words: str, answers: Iterable[str] = ()) -> str:
     """Run patronictl, which reads etcd directly and so works without a running Patroni. Raises ApiError."""
-    command = ["patronictl", "-c", want["patroni"]["config"], *words]
+    command = ["patronictl", "-c", config, *words]
     limits = sandbox.Limits(PATRONICTL_SECONDS, has_network=True, libraries=None)
     try:
         # Python runs code from the home directory of postgres, which the server can write.
@@ -93,6 +114,19 @@ def run_patronictl(want, *words, answers=()) -> str:
     return done.stdout
 
 
-def list_registered_members(want) -> list[dict]:
-    """Return {Member, Group, Host, Role, State} for each live member of any group in the Patroni scope."""
-    return json.loads(run_patronictl(want, "list", "--format", "json") or "[]")
+@dataclass(frozen=True)
+class RegisteredMember:
+    """A row of `patronictl list`, with the column names in lower case."""
+
+    member: str
+    group: int | None = None
+    host: str = ""
+
+
+def list_registered_members(config: str) -> list[RegisteredMember]:
+    """Return the live members of all groups in the Patroni scope."""
+    rows = json.loads(run_patronictl(config, "list", "--format", "json") or "[]")
+    return [
+        records.load(RegisteredMember, {name.lower(): value for name, value in row.items()}, ignore_unknown=True)
+        for row in rows
+    ]

@@ -1,54 +1,82 @@
 """The durable record of a restore's progress on a node."""
 
+from __future__ import annotations
+
 import json
 import os
 import re
+from dataclasses import dataclass, field
+from typing import Literal
 
-from ...host import fs
+from ...host import fs, records
 from ...host.errors import Refused
 from ...host.findings import Finding
-from .contract import Journal, are_client_connections_allowed
 
 NAME = "journal.json"
 # This marker file exists while clients are blocked, so that citus.yml does not admit them.
 CLOSED = "restoring"
 
 
-def read_journal(state) -> Journal:
-    """Return the saved progress of this node's restore, or {} if no restore was started."""
+@dataclass(frozen=True)
+class Journal:
+    # Empty if no restore was started. fetching: the download may be incomplete. fetched: the data is ready.
+    # closed: the server is stopped or accepts only nodes. replaced: the restored data is in place. done: clients are
+    # admitted. Clients are unaffected before `closed`.
+    state: Literal["", "fetching", "fetched", "closed", "replaced", "done"] = ""
+    point: str = ""
+    # Directories of the restored data and of the data that it replaces.
+    incoming: str = ""
+    former: str = ""
+    # Directory of the restored tablespaces.
+    tablespaces: str = ""
+    # {table: row count}
+    tables: dict[str, int] = field(default_factory=dict)
+    # The role that the application used before clients were blocked.
+    role: str = ""
+
+    @property
+    def admits_clients(self) -> bool:
+        """Whether applications may connect to the node: the restore has not locked them out yet, or has finished."""
+        return self.state not in ("closed", "replaced")
+
+
+def read_journal(directory: str) -> Journal:
+    """Return the saved progress of this node's restore. Raises Refused if the file is not a journal."""
+    path = os.path.join(directory, NAME)
     try:
-        with fs.open(os.path.join(state, NAME), encoding="utf-8") as file:
-            return json.load(file)
+        with fs.open(path, encoding="utf-8") as file:
+            return records.load(Journal, json.load(file))
     except FileNotFoundError:
-        return {}
+        return Journal()
+    except ValueError as error:
+        raise Refused(Finding("RESTORE_JOURNAL_INVALID", f"{path} is not a restore journal: {error}")) from error
 
 
-def validate_paths(journal: Journal, state: str, data_dir: str) -> None:
+def validate_paths(journal: Journal, directory: str, data_dir: str) -> None:
     """Raise Refused unless a restore of `data_dir` can have recorded the journal's paths.
 
     The user postgres can write the journal, and root renames, deletes and hands over the directories that it names.
     """
     pattern = re.escape(data_dir.rstrip("/")) + r"\.(restore|(before|tablespaces)-\w+)"
-    for path in filter(None, (journal.get("incoming"), journal.get("tablespaces"), journal.get("former"))):
-        if not re.fullmatch(pattern, str(path)):
+    for path in filter(None, (journal.incoming, journal.tablespaces, journal.former)):
+        if not re.fullmatch(pattern, path):
             raise Refused(
                 Finding(
                     "RESTORE_JOURNAL_INVALID",
-                    f"{os.path.join(state, NAME)} names {path!r}, which is not part of a restore "
-                    f"of {data_dir}. If citus_data_dir has changed since the last restore, delete that file",
+                    f"{os.path.join(directory, NAME)} names {path!r}, which is not part of a restore of {data_dir}",
+                    "If citus_data_dir has changed since the last restore, delete that file",
                 )
             )
 
 
-def write_journal(state, journal: Journal) -> Journal:
-    if not are_client_connections_allowed(journal):
-        fs.write_text(os.path.join(state, CLOSED), journal["point"], 0o600, durable=True)
-    fs.write_text(os.path.join(state, NAME), json.dumps(journal), 0o600, durable=True)
-    if are_client_connections_allowed(journal):
-        fs.unlink(os.path.join(state, CLOSED), missing_ok=True)
-    return journal
+def write_journal(directory: str, journal: Journal) -> None:
+    if not journal.admits_clients:
+        fs.write_text(os.path.join(directory, CLOSED), journal.point, 0o600, durable=True)
+    fs.write_text(os.path.join(directory, NAME), json.dumps(records.dump(journal)), 0o600, durable=True)
+    if journal.admits_clients:
+        fs.unlink(os.path.join(directory, CLOSED), missing_ok=True)
 
 
-def delete_journal(state):
+def delete_journal(directory: str) -> None:
     for name in (NAME, CLOSED):
-        fs.unlink(os.path.join(state, name), missing_ok=True)
+        fs.unlink(os.path.join(directory, name), missing_ok=True)

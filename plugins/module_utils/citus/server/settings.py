@@ -1,12 +1,12 @@
-"""Compute a Citus node's PostgreSQL settings from its hardware and the cluster's size. Does no I/O.
+"""Compute a Citus node's PostgreSQL settings from its hardware and the cluster's size. Does no I/O."""
 
-`machine` is {memory_mb, cores}.
-`cluster` is {version, citus, nodes, clients, address, addresses, port, archive_command, tls: {ca, certificate, key}}.
-`version` is that of the installed server, such as (15, 20). `nodes` is the node count, including the coordinator and
-excluding standbys. `cluster` may also have `patroni`, which is true with high availability.
-"""
+from __future__ import annotations
 
 import re
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+
+from .spec import ServerSpec
 
 # From these minor versions, Citus's output plugin for non-blocking splits must be listed in output_plugin_libraries
 # (CVE-2026-6471, August 2026). Older servers do not start with that setting.
@@ -39,53 +39,54 @@ FAILOVER_SETTINGS = {
 }
 
 
-def compute_settings(machine, cluster):
-    """Return the default and the mandatory PostgreSQL settings of a node, without inventory overrides."""
-    return {**compute_default_settings(machine, cluster), **compute_mandatory_settings(cluster)}
+@dataclass(frozen=True)
+class Machine:
+    memory_mb: int
+    cores: int
+    # (major, minor) of the installed server.
+    version: tuple[int, int]
 
 
-def compute_mandatory_settings(cluster):
+def compute_mandatory_settings(spec: ServerSpec, machine: Machine) -> dict[str, object]:
     """Return the PostgreSQL settings that a Citus node requires and that the inventory cannot override."""
-    tls = cluster["tls"]
+    tls = spec.tls
+    conninfo = f"sslmode=verify-full sslrootcert={tls.ca} sslcert={tls.certificate} sslkey={tls.key}"
     found = {
-        "listen_addresses": ", ".join(cluster["addresses"]),
-        "port": cluster["port"],
+        "listen_addresses": ", ".join(spec.addresses),
+        "port": spec.port,
         "ssl": True,
-        "ssl_ca_file": tls["ca"],
-        "ssl_cert_file": tls["certificate"],
-        "ssl_key_file": tls["key"],
+        "ssl_ca_file": tls.ca,
+        "ssl_cert_file": tls.certificate,
+        "ssl_key_file": tls.key,
         "password_encryption": "scram-sha-256",
         # Shard moves use logical replication.
         "wal_level": "logical",
-        "citus.node_conninfo": (
-            f"sslmode=verify-full sslrootcert={tls['ca']} sslcert={tls['certificate']} sslkey={tls['key']}"
-        ),
+        "citus.node_conninfo": f"{conninfo} {FAILOVER_CONNECTION_OPTIONS}" if spec.patroni else conninfo,
         # A node also verifies its certificate when it connects to itself, and the default, localhost, is not in it.
-        "citus.local_hostname": cluster["address"],
+        "citus.local_hostname": spec.address,
     }
-    if cluster.get("patroni"):
-        found["citus.node_conninfo"] += f" {FAILOVER_CONNECTION_OPTIONS}"
-    if cluster["archive_command"]:
-        found.update(archive_mode=True, archive_command=cluster["archive_command"])
-    if supports_output_plugin_libraries(cluster["version"]):
+    if spec.archive_command:
+        found.update(archive_mode=True, archive_command=spec.archive_command)
+    if supports_output_plugin_libraries(machine.version):
         found["output_plugin_libraries"] = "pgoutput, test_decoding, citus"
     return found
 
 
-def supports_output_plugin_libraries(version):
+def supports_output_plugin_libraries(version: tuple[int, int]) -> bool:
     """Whether a server of version (major, minor) supports output_plugin_libraries."""
     major, minor = version
     return minor >= PLUGIN_LIST_SINCE[major] if major in PLUGIN_LIST_SINCE else major > max(PLUGIN_LIST_SINCE)
 
 
-def compute_default_settings(machine, cluster):
+def compute_default_settings(spec: ServerSpec, machine: Machine) -> dict[str, object]:
     """Return Cistern's default PostgreSQL settings for a Citus node, which the inventory may override."""
+    limits = compute_connection_limits(spec.nodes, spec.clients)
     return {
         "shared_preload_libraries": "citus",
-        **_compute_memory_settings(machine["memory_mb"], compute_connection_limits(cluster)["max_connections"]),
-        **compute_connection_limits(cluster),
-        **_compute_background_worker_settings(machine["cores"], cluster["nodes"]),
-        **({**compute_patroni_parameters(cluster, []), **FAILOVER_SETTINGS} if cluster.get("patroni") else {}),
+        **_compute_memory_settings(machine.memory_mb, limits["max_connections"]),
+        **limits,
+        **_compute_background_worker_settings(machine.cores, spec.nodes),
+        **({**compute_patroni_parameters(spec.nodes, spec.clients, []), **FAILOVER_SETTINGS} if spec.patroni else {}),
         "checkpoint_completion_target": 0.9,
         "max_wal_size": "4GB",
         "min_wal_size": "512MB",
@@ -99,22 +100,22 @@ def compute_default_settings(machine, cluster):
     }
 
 
-def compute_patroni_parameters(cluster, layers):
+def compute_patroni_parameters(nodes: int, clients: int, layers: Iterable[Mapping[str, object]]) -> dict[str, str]:
     """Return the PostgreSQL settings that Patroni stores in etcd for all members, as {name: string}.
 
-    `cluster` needs only the keys `nodes` and `clients`. `layers` are the inventory's overrides.
+    `nodes` includes the coordinator and excludes standbys. `layers` are the inventory's overrides.
     """
-    found = {
+    found: dict[str, object] = {
         "shared_preload_libraries": "citus",
-        **compute_connection_limits(cluster),
-        **_compute_background_worker_settings(PATRONI_CORES, cluster["nodes"]),
+        **compute_connection_limits(nodes, clients),
+        **_compute_background_worker_settings(PATRONI_CORES, nodes),
     }
     for layer in layers:
         found.update(layer)
     return {name: format_value(found[name]) for name in PATRONI_PARAMETERS if name in found}
 
 
-def _compute_memory_settings(total, clients):
+def _compute_memory_settings(total: int, clients: int) -> dict[str, str]:
     """Compute the PostgreSQL memory settings from the host's memory (`total`, in MB) and the connection limit.
 
     shared_buffers gets 25% of the memory. Another 25% is divided up as work_mem, on the assumption that a quarter of
@@ -129,13 +130,13 @@ def _compute_memory_settings(total, clients):
     }
 
 
-def compute_connection_limits(cluster):
+def compute_connection_limits(nodes: int, clients: int) -> dict[str, int]:
     """Return max_connections and the related PostgreSQL settings for the number of nodes and clients.
 
     Every Citus node opens connections to every node, including itself. max_connections must cover these internal
     connections, the node's own clients and a reserve for superusers.
     """
-    nodes, clients = round_up_node_count(cluster["nodes"]), cluster["clients"]
+    nodes = round_up_node_count(nodes)
     pool = max(MIN_POOL_SIZE, min(clients, MAX_INTERNAL_CONNECTIONS // nodes))
     max_connections = clients + nodes * pool + RESERVED
     return {
@@ -150,7 +151,7 @@ def compute_connection_limits(cluster):
     }
 
 
-def round_up_node_count(nodes):
+def round_up_node_count(nodes: int) -> int:
     """Round the node count up to a power of two (at least 8), for sizing the connection and replication limits."""
     found = MIN_NODE_CAPACITY
     while found < nodes:
@@ -158,7 +159,7 @@ def round_up_node_count(nodes):
     return found
 
 
-def _compute_background_worker_settings(cores, nodes):
+def _compute_background_worker_settings(cores: int, nodes: int) -> dict[str, int]:
     """Return the background worker settings for parallel queries and shard moves."""
     slots = 10 + MOVES * round_up_node_count(nodes)
     return {
@@ -173,31 +174,31 @@ def _compute_background_worker_settings(cores, nodes):
     }
 
 
-def _format_megabytes(megabytes):
+def _format_megabytes(megabytes: int) -> str:
     return f"{megabytes}MB"
 
 
 # -- Inventory overrides and file syntax
 
 
-def merge_inventory_settings_over_defaults(machine, cluster, layers):
+def compute_settings(spec: ServerSpec, machine: Machine) -> dict[str, object]:
     """Merge the inventory's PostgreSQL settings over the defaults, and return the final settings.
 
     None removes a setting. The settings of compute_mandatory_settings() cannot be overridden.
     """
-    found = compute_default_settings(machine, cluster)
-    for layer in layers:
+    found = compute_default_settings(spec, machine)
+    for layer in spec.layers:
         found.update(layer)
-    found.update(compute_mandatory_settings(cluster))
+    found.update(compute_mandatory_settings(spec, machine))
     return {name: value for name, value in found.items() if value is not None}
 
 
-def render_settings(values):
+def render_settings(values: Mapping[str, object]) -> str:
     """Render settings in postgresql.conf syntax, sorted by name for stable diffs."""
     return "".join(f"{name} = {quote_value(value)}\n" for name, value in sorted(values.items()))
 
 
-def format_value(value):
+def format_value(value: object) -> str:
     """Convert an inventory value to PostgreSQL's syntax, without quotes."""
     if isinstance(value, bool):
         return "on" if value else "off"
@@ -206,7 +207,12 @@ def format_value(value):
     return str(value)
 
 
-def quote_value(value):
+def parse_settings(text: str) -> dict[str, str]:
+    """Return the settings in a file that render_settings() has written."""
+    return dict(re.findall(r"^(\S+) = '?(.*?)'?$", text, re.MULTILINE))
+
+
+def quote_value(value: object) -> str:
     """Format a value for postgresql.conf, in quotes unless it is a number or a single word."""
     text = format_value(value)
     if re.fullmatch(r"-?\d+(\.\d+)?|[a-z_]+", text):

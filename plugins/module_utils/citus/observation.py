@@ -1,0 +1,108 @@
+"""The options and the result of the module citus_observe, which documents them."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import Literal
+
+from ..etcd.spec import EtcdSpec
+from ..etcd.state import Member
+from ..host.certificate import CertificateState
+from ..host.findings import Finding
+from ..units.drift import Drift, HostObservation, HostRequest
+from .catalog import CatalogChanges, CatalogSpec
+from .nodes.spec import NodesSpec
+from .server.spec import ServerSpec
+from .server.state import DatabaseState
+from .spec import Connection
+from .state import Metadata
+from .tables.spec import TablesSpec
+
+
+@dataclass(frozen=True)
+class CitusRequest(HostRequest):
+    node: ServerSpec | None = None
+    cluster: NodesSpec | None = None
+    tables: TablesSpec | None = None
+    catalog: CatalogSpec | None = None
+    etcd: EtcdSpec | None = None
+    citus_health: Connection | None = None
+
+
+@dataclass(frozen=True)
+class GroupMember:
+    """A node's role and data, from which the controller determines the primary of its Patroni group."""
+
+    # None if the server is not running.
+    role: Literal["primary", "standby"] | None = None
+    # Whether Patroni runs the server.
+    is_managed: bool = False
+    has_standby_signal: bool = False
+    is_moving_shards: bool = False
+    # None without an initialized data directory.
+    system_id: str | None = None
+    has_files: bool = False
+    has_databases: bool = False
+
+
+@dataclass(frozen=True)
+class NodeDrift(Drift):
+    """A node's PostgreSQL server. With high availability, a primary reports its group's warnings in `health`."""
+
+    # The reasons why the changes cannot be made.
+    refused: list[Finding] = field(default_factory=list)
+    # The problems with the data directory's parents and with Python's libraries.
+    errors: list[Finding] = field(default_factory=list)
+    # None without high availability.
+    member: GroupMember | None = None
+    # None if a stopped server has databases.
+    metadata: Metadata | None = None
+    # Whether a run would create an empty database cluster in place of a lost one.
+    replaces_data: bool = False
+    # (major, minor) of the installed server.
+    version: tuple[int, int] | None = None
+    tls: CertificateState = field(default_factory=CertificateState)
+    database: DatabaseState = field(default_factory=DatabaseState)
+    free_bytes: int = 0
+
+
+@dataclass(frozen=True)
+class ClusterDrift(Drift):
+    """The coordinator's list of nodes."""
+
+    # The reasons why the changes would lose data.
+    refused: list[Finding] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class CatalogDrift(Drift):
+    changes: CatalogChanges = field(default_factory=CatalogChanges)
+    errors: list[Finding] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class EtcdDrift(Drift):
+    """An etcd member. `health` is the cluster as this member sees it, or None if it has not joined yet."""
+
+    # The reason to replace the certificate.
+    renewal: Finding | None = None
+    has_data: bool = False
+    is_running: bool = False
+    # Empty without a quorum.
+    members: list[Member] = field(default_factory=list)
+    # The installed package's version, or "".
+    version: str = ""
+    # Each port on which a stopped member could not listen, with the reason.
+    listen_errors: list[str] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class CitusObservation(HostObservation):
+    """A standby omits `cluster`, `tables` and `catalog`."""
+
+    node: NodeDrift | None = None
+    cluster: ClusterDrift | None = None
+    tables: Drift | None = None
+    catalog: CatalogDrift | None = None
+    etcd: EtcdDrift | None = None
+    citus_health: Drift | None = None

@@ -1,0 +1,59 @@
+"""The health rules of a Patroni group, for runs and the doctor. Does no I/O."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+from ...host.findings import Finding, Severity
+
+
+@dataclass(frozen=True)
+class Group:
+    """Patroni's view of a group. Members that are down disappear from it after Patroni's ttl."""
+
+    # Empty if no leader is running.
+    leader: str
+    members: list[str]
+    streaming: list[str]
+    # The standbys that Patroni may promote: the synchronous ones or, with asynchronous replication, all streaming ones.
+    candidates: list[str]
+    is_paused: bool
+
+
+def evaluate_group_health(group: Group, number: int, members: Iterable[str]) -> list[Finding]:
+    """Return a warning for each reason why a group has reduced redundancy or cannot fail over.
+
+    A finding about a standby has the value `host`. One about failover has the value `cause`: paused or no_candidate.
+    """
+    found = [
+        Finding(
+            "CITUS_STANDBY_NOT_STREAMING",
+            f"{name} does not replicate from the primary of group {number}",
+            severity=Severity.WARNING,
+            values={"host": name, "group": number},
+        )
+        for name in members
+        if name not in (group.leader, *group.streaming)
+    ]
+    if group.is_paused:
+        found.append(
+            _describe_no_failover(number, "paused", f"Patroni is paused; run patronictl resume --group {number}")
+        )
+    elif not group.candidates:
+        found.append(_describe_no_failover(number, "no_candidate", "it has no up-to-date standby"))
+    return found
+
+
+def describe_unavailable_group(number: int, error: str) -> Finding:
+    """Return the warning for a group whose state Patroni did not return. Its value `cause` is unavailable."""
+    return _describe_no_failover(number, "unavailable", f"Patroni or etcd is down: {error}")
+
+
+def _describe_no_failover(number: int, cause: str, reason: str) -> Finding:
+    return Finding(
+        "CITUS_FAILOVER_UNAVAILABLE",
+        f"Citus node group {number} cannot fail over, because {reason}",
+        severity=Severity.WARNING,
+        values={"group": number, "cause": cause},
+    )

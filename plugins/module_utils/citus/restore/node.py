@@ -1,0 +1,233 @@
+"""Restore one Citus node from a backup, phase by phase. Progress is saved in a file, so that a rerun can resume."""
+
+from __future__ import annotations
+
+import contextlib
+import glob
+from dataclasses import replace
+
+from ...host import files, fs, systemd, wait
+from ...host.errors import Failed, Refused
+from ...host.findings import Finding, Severity
+from ...host.programs import BackupJobRunner, JobResult
+from .. import client, cluster, membership
+from ..data_directory import format_timestamp_suffix
+from ..password.apply import set_password
+from ..server.spec import format_log_path, format_unit_name
+from ..spec import SUPERUSER, Connection
+from . import journal
+from .journal import Journal
+from .points import FetchRequest, FetchResult, StanzaRequest
+from .spec import FORMER, RestorePlan, RestoreSpec
+
+# Timeouts for a cleanly stopped server to start, and for all nodes to reach each other.
+READY_SECONDS, VERIFY_TIMEOUT_SECONDS = 300, 120
+
+
+class Restore:
+    """Runs the phases of a restore on one Citus node, and collects their notes and problems."""
+
+    def __init__(self, spec: RestoreSpec, programs: BackupJobRunner) -> None:
+        self.spec, self.programs, self.plan = spec, programs, spec.plan or RestorePlan()
+        self.journal = journal.read_journal(programs.state)
+        journal.validate_paths(self.journal, programs.state, spec.node.data_dir)
+        self.notes: list[Finding] = []
+        self.problems: list[Finding] = []
+        self._data = spec.node.data_dir.rstrip("/")
+        self._unit = format_unit_name(spec.node.version, spec.node.cluster)
+
+    def _save(self, progress: Journal) -> None:
+        journal.write_journal(self.programs.state, progress)
+        self.journal = progress
+
+    def _is_in_progress(self) -> bool:
+        """Whether this node has an unfinished restore whose target is the requested restore point.
+
+        A restore is unfinished until all nodes of the cluster have completed it.
+        """
+        # After a failover, data that an earlier run fetched has the addresses of nodes that are now standbys.
+        outdated = ("fetched", "done") if self.plan.has_ha else ("done",)
+        has_ended = self.journal.state in outdated and not self.plan.is_resumed
+        return not has_ended and self.journal.point == self.plan.point
+
+    # -- Phases, in order
+
+    def fetch(self) -> None:
+        """Restore the backup into a directory next to the live data directory, without affecting clients.
+
+        A new restore starts a new journal, because the old one names a data directory that it must not use.
+        """
+        plan = self.plan
+        if self._is_in_progress() and self.journal.state != "fetching":
+            return
+        if plan.point == FORMER:
+            former = self._find_previous_data_directory()
+            self._delete_unused_restored_directory()
+            self._save(Journal("fetched", FORMER, incoming=former))
+            return
+        if not self._is_in_progress():
+            self._delete_unused_restored_directory()
+            # Symbolic links in the restored data keep this path permanently.
+            tablespaces = f"{self._data}.tablespaces-{format_timestamp_suffix()}"
+            self._save(Journal("fetching", plan.point, incoming=f"{self._data}.restore", tablespaces=tablespaces))
+        request = FetchRequest(
+            directory=self.journal.incoming,
+            tablespaces=self.journal.tablespaces,
+            label=plan.label,
+            point=plan.point,
+            timeline=plan.timeline,
+            stanza=plan.stanza,
+            group=plan.group,
+            addresses=plan.addresses,
+            source=self.spec.source,
+        )
+        for path in (request.directory, request.tablespaces):
+            fs.makedirs(path)
+            fs.set_attributes(path, fs.get_owner(SUPERUSER), 0o700)
+        tables = self.programs.run_backup_operation("fetch", FetchResult, request).tables
+        with contextlib.suppress(OSError):  # It is not empty if the node has tablespaces.
+            fs.rmdir(request.tablespaces)
+        self._save(replace(self.journal, state="fetched", tables=tables))
+        summary = f"restored {len(tables)} tables with {sum(tables.values())} rows"
+        self.notes.append(Finding("RESTORE_ROW_COUNT", summary, severity=Severity.NOTE))
+
+    def _find_previous_data_directory(self) -> str:
+        """Return the path of the data directory that the last restore replaced. Raises Refused if it is gone."""
+        former = self.journal.former or max(fs.glob(f"{glob.escape(self._data)}.before-*"), default="")
+        if not fs.isdir(former):
+            problem = "the data directory from before the last restore does not exist"
+            raise Refused(Finding("RESTORE_PREVIOUS_DATA_MISSING", problem))
+        return former
+
+    def _delete_unused_restored_directory(self) -> None:
+        """Delete a data directory that was restored from a backup but never put into use, and its tablespaces."""
+        if self.journal.state in ("fetching", "fetched") and self.journal.point != FORMER:
+            for path in filter(None, (self.journal.incoming, self.journal.tablespaces)):
+                fs.rmtree(path, ignore_errors=True)
+
+    def close(self) -> None:
+        """Stop PostgreSQL, and install a pg_hba.conf that admits only other Citus nodes after the next start."""
+        if self.journal.state in ("replaced", "done"):
+            return
+        self._require_restored_directory()
+        # Record the current role: the restored data has older roles, and a rerun could no longer query it.
+        self._save(replace(self.journal, state="closed", role=self.plan.role or self.journal.role))
+        files.write_managed_file(self.spec.hba.closed)
+        systemd.run_systemctl("stop", self._unit)
+
+    def _require_restored_directory(self) -> str:
+        if not self.journal.incoming:
+            problem = f"{self.programs.state}/{journal.NAME} names no restored data directory"
+            raise Refused(Finding("RESTORE_JOURNAL_INVALID", problem, "Delete that file and rerun the restore"))
+        return self.journal.incoming
+
+    def replace_data(self) -> None:
+        """Swap in the restored data directory and start the server. The previous directory is kept."""
+        if self.journal.state == "closed":
+            incoming, former = self._require_restored_directory(), f"{self._data}.before-{format_timestamp_suffix()}"
+            # After an interruption between the two renames, the data directory does not exist.
+            if fs.isdir(self._data) and fs.isdir(incoming):
+                self._save(replace(self.journal, former=former))
+                fs.rename(self._data, former)
+            if fs.isdir(incoming):
+                fs.rename(incoming, self._data)
+            self._save(replace(self.journal, state="replaced"))
+        if self.journal.state != "done":
+            self._start_server()
+
+    def verify(self) -> None:
+        """Verify the restored cluster on its coordinator, and collect the problems that persist until the timeout."""
+        self.problems += wait.until_empty(self._try_to_verify, VERIFY_TIMEOUT_SECONDS, 1)
+
+    def _try_to_verify(self) -> list[Finding]:
+        try:
+            with self._connect(self.spec.node.database) as session:
+                return find_restored_cluster_problems(session)
+        except Failed as error:
+            return [Finding.from_error("RESTORE_QUERY_FAILED", error)]
+        except client.Error as error:
+            return [Finding("RESTORE_QUERY_FAILED", client.format_error(error))]
+
+    def finish(self) -> None:
+        """Complete a restore: set the application's password, let clients connect again and resume backups.
+
+        The password must be set because the restored data contains the old one.
+        """
+        with self._connect() as session:
+            set_password(session, self.spec.node.roles, self.plan.role or self.journal.role, self.spec.password)
+            if self.plan.has_ha:
+                # The fetch job suspended WAL archiving.
+                session.execute("ALTER SYSTEM RESET archive_command")
+        files.write_managed_file(self.spec.hba.open)
+        with self._connect() as session:
+            session.execute("SELECT pg_catalog.pg_reload_conf()")
+        self._save(replace(self.journal, state="done", role=""))
+        if self.journal.former:
+            text = f"the previous data is kept in {self.journal.former} until you delete it"
+            self.notes.append(Finding("RESTORE_PREVIOUS_DATA_KEPT", text, severity=Severity.NOTE))
+        try:
+            self.programs.run_backup_operation("stanza", JobResult, StanzaRequest(upgrade=True))
+        except Refused as error:
+            text = f"clients can connect, but backups could not be resumed: {error}"
+            self.notes.append(Finding("RESTORE_BACKUPS_NOT_RESUMED", text, severity=Severity.WARNING))
+
+    def roll_back(self) -> None:
+        """Undo the restore: put the original data directory back, admit clients and delete the restored data."""
+        if self.journal.state in ("", "done"):
+            return
+        incoming = self._require_restored_directory()
+        if not self.journal.admits_clients:
+            # If the rollback is interrupted, this state lets the next run continue the restore instead.
+            self._save(replace(self.journal, state="closed"))
+            former = self.journal.former
+            if former and fs.isdir(former):
+                systemd.run_systemctl("stop", self._unit)
+                if fs.isdir(self._data):
+                    fs.rename(self._data, incoming)
+                fs.rename(former, self._data)
+            files.write_managed_file(self.spec.hba.open)
+            self._start_server()
+            self._save(replace(self.journal, state="fetched"))
+        self._delete_unused_restored_directory()
+        journal.delete_journal(self.programs.state)
+
+    # -- Server control
+
+    def _start_server(self) -> None:
+        if systemd.read_unit_state(self._unit).active != "active":
+            log = format_log_path(self.spec.node.version, self.spec.node.cluster)
+            systemd.start_or_restart_unit("start", self._unit, log)
+        if reason := wait.until_empty(self._explain_why_not_ready, READY_SECONDS, 0.2):
+            raise Failed(
+                Finding("RESTORE_START_TIMEOUT", f"{self._unit} is not ready after {READY_SECONDS} s: {reason}")
+            )
+
+    def _explain_why_not_ready(self) -> str:
+        try:
+            with self._connect() as session:
+                return "it is in recovery" if session.is_in_recovery() else ""
+        except (client.Error, client.Absent) as error:
+            return client.format_error(error) or type(error).__name__
+
+    def _connect(self, database: str = "postgres") -> client.Session:
+        return client.connect(Connection(database, self.spec.node.port))
+
+
+def find_restored_cluster_problems(session: client.Session) -> list[Finding]:
+    """Test the connections between the nodes, resolve prepared transactions, and look for missing shards."""
+    if failed := cluster.find_failed_connections(session, {}):
+        return [Finding("RESTORE_NODES_DISCONNECTED", f"connections between nodes fail: {', '.join(failed)}")]
+    # Resolve the transactions that were prepared at the restore point, using the coordinator's records.
+    session.execute("SELECT pg_catalog.recover_prepared_transactions()")
+    replies = cluster.query_all_nodes(session, "SELECT count(*) FROM pg_prepared_xacts WHERE gid LIKE 'citus_%'")
+    if unresolved := [reply for reply in replies if not reply.success or reply.result != "0"]:
+        return [
+            Finding(
+                "RESTORE_PREPARED_TRANSACTIONS_REMAIN",
+                f"{reply.address} has unresolved prepared transactions: {reply.result}",
+            )
+            for reply in unresolved
+        ]
+    # Querying the tables instead would run the application's index expressions as the superuser.
+    damage = membership.find_damage(cluster.read_topology(session).metadata, {})
+    return [Finding(risk.code, risk.loss) for risk in damage.values()]

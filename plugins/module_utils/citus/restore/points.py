@@ -1,0 +1,101 @@
+"""The base backups of a Citus cluster's nodes, and the restore points to which all nodes can be recovered."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+
+from ...host.programs import JobResult
+
+
+@dataclass(frozen=True)
+class BaseBackup:
+    label: str
+    # full, diff or incr.
+    type: str
+    # The Unix time of its end.
+    at: float
+    # The WAL position at which the backup becomes consistent.
+    timeline: int
+    lsn: str
+    bytes: int
+    # Whether any page had an invalid checksum.
+    error: bool = False
+    annotations: dict[str, str] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class WalPosition:
+    """A position in one node's WAL that precedes a restore point."""
+
+    stanza: str
+    timeline: int
+    lsn: str
+    # (earlier timeline, LSN of the switch to the next timeline)
+    history: list[tuple[int, str]] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class NodeSize:
+    bytes: int
+    shards: int
+
+
+@dataclass(frozen=True)
+class RestorePoint:
+    name: str
+    at: float
+    # The coordinator's stanza, which identifies the cluster.
+    cluster: str
+    # By node group.
+    nodes: dict[str, WalPosition]
+    # By stanza.
+    sizes: dict[str, NodeSize] = field(default_factory=dict)
+    # Whether the operator has confirmed that its size is intended.
+    accepted: bool = False
+
+
+@dataclass(frozen=True)
+class ListRequest:
+    # The configuration files of another cluster's repository, as {file name: content}. They contain secrets.
+    source: dict[str, str] = field(default_factory=dict, repr=False)
+
+
+@dataclass(frozen=True)
+class Listing(JobResult):
+    """The result of the backup operation `list`."""
+
+    # Newest first.
+    points: list[RestorePoint]
+    # By stanza, oldest first.
+    backups: dict[str, list[BaseBackup]]
+
+
+@dataclass(frozen=True)
+class FetchRequest:
+    """The parameters of the backup operation `fetch`."""
+
+    directory: str
+    tablespaces: str
+    # The base backup.
+    label: str
+    # Without a restore point, recovery stops at the end of the backup.
+    point: str = ""
+    timeline: int = 0
+    # The stanza to restore from, by default the node's own.
+    stanza: str = ""
+    # The expected node group, and {group: (address, port)} of all nodes. A test restore has neither.
+    group: int | None = None
+    addresses: dict[str, tuple[str, int]] = field(default_factory=dict)
+    source: dict[str, str] = field(default_factory=dict, repr=False)
+
+
+@dataclass(frozen=True)
+class FetchResult(JobResult):
+    # {table: row count}
+    tables: dict[str, int]
+
+
+@dataclass(frozen=True)
+class StanzaRequest:
+    # Whether to let the stanza continue with a different database cluster.
+    upgrade: bool = False

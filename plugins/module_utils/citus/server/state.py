@@ -1,0 +1,119 @@
+"""The observed state of a Citus node's PostgreSQL server."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+
+from ...host.certificate import CertificateState
+from ...host.files import FileState
+from ...host.systemd import UnitState
+from ..data_directory import DataDirectory
+from ..password.spec import Rotation
+from ..state import Metadata
+
+
+@dataclass(frozen=True)
+class Setting:
+    """A row of pg_settings."""
+
+    name: str
+    setting: str
+    # The value with its unit.
+    shown: str | None = None
+    context: str = ""
+    pending_restart: bool = False
+    source: str = ""
+    sourcefile: str | None = None
+
+
+@dataclass(frozen=True)
+class RunningServer:
+    settings: dict[str, Setting]
+    version: str
+    is_standby: bool = False
+    # Unix time of the last configuration load.
+    loaded: float = 0
+
+
+@dataclass(frozen=True)
+class ExtensionState:
+    """A row of pg_available_extensions."""
+
+    name: str
+    installed_version: str | None = None
+    default_version: str | None = None
+
+
+@dataclass(frozen=True)
+class DatabaseState:
+    """The application's database. The defaults also describe the database of a stopped server."""
+
+    exists: bool = False
+    owner: str | None = None
+    # None if the owner's role does not exist.
+    role: Rotation | None = None
+    # Cistern's monitoring roles.
+    observers: list[str] = field(default_factory=list)
+    # citus and citus_columnar, if a package provides them.
+    extensions: dict[str, ExtensionState] = field(default_factory=dict)
+    # The result of citus_version(), or "" without the extension.
+    library: str = ""
+
+    @property
+    def has_citus(self) -> bool:
+        return "citus" in self.extensions and bool(self.extensions["citus"].installed_version)
+
+
+@dataclass(frozen=True)
+class ControlData:
+    """Values from pg_controldata."""
+
+    system_id: str
+    # {setting: its value on the primary}, for the settings that must not be lower on a standby.
+    limits: dict[str, int]
+
+
+@dataclass(frozen=True)
+class PatroniState:
+    # Whether the Patroni unit is enabled or running. Patroni then runs the server instead of the postgresql@ unit.
+    is_managed: bool = False
+    is_running: bool = False
+    # The dynamic configuration that this node has applied. It can have any of Patroni's settings.
+    settings: dict[str, object] = field(default_factory=dict)
+    # None without an initialized data directory.
+    control: ControlData | None = None
+    has_standby_signal: bool = False
+    # Whether postgresql.conf is the one that Patroni has written.
+    has_configuration: bool = False
+    is_moving_shards: bool = False
+
+
+@dataclass(frozen=True)
+class ServerState:
+    # The directories named by the inventory and by the server's configuration, if there is one.
+    data: DataDirectory
+    configured_data: DataDirectory | None
+    # Whether the cluster has both a configuration and a data directory.
+    exists: bool
+    files: dict[str, FileState | None]
+    unit: UnitState
+    tls: CertificateState
+    # (major, minor) of the installed server.
+    version: tuple[int, int] | None = None
+    patroni: PatroniState = field(default_factory=PatroniState)
+    # None if a stopped server has databases.
+    metadata: Metadata | None = field(default_factory=Metadata)
+    free_bytes: int = 0
+    # None if the server is not running.
+    running: RunningServer | None = None
+    # Whether a file changed after the last reload, because a run was interrupted.
+    needs_reload: bool = False
+    database: DatabaseState = field(default_factory=DatabaseState)
+    # New values, as parsed by the installed server, of changed settings that need a restart.
+    new_values: dict[str, str] = field(default_factory=dict)
+    # {component: (running version, installed version)}
+    versions: dict[str, tuple[str, str]] = field(default_factory=dict)
+    # Tablespace and WAL directories that are not in writable_paths.
+    data_outside: list[str] = field(default_factory=list)
+    # The writable_paths that are read-only for the running service.
+    blocked_paths: list[str] = field(default_factory=list)
