@@ -1,5 +1,9 @@
 """Run the module of the same name until the cluster matches the inventory, and print slot migration progress."""
 
+import dataclasses
+
+from ..module_utils.redis.cluster.spec import ClusterOptions, ClusterSpec
+from ..plugin_utils.ansible_compat import TaskData, Variables
 from ..plugin_utils.common.polling import PollingAction
 
 
@@ -9,9 +13,9 @@ class ActionModule(PollingAction):
     Takes the module's options; `cluster` is a deployment as redis_check returns it.
     """
 
-    DEFAULT_TIMEOUT_SECONDS = 86400
-    KEYS = ("name", "nodes", "replicas", "rebalance", "leaving")
+    DEFAULT_TIMEOUT_SECONDS = ClusterOptions.timeout
 
-    def execute(self, args, task_vars):
-        cluster = {key: value for key, value in args["cluster"].items() if key in self.KEYS}
+    def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
+        names = {field.name for field in dataclasses.fields(ClusterSpec)}
+        cluster = {key: value for key, value in args["cluster"].items() if key in names}
         return super().execute({**args, "cluster": cluster}, task_vars)

@@ -1,306 +1,212 @@
-"""Apply the steps that redis/cluster/plan.py has planned."""
+"""Plan and apply changes until a Redis Cluster matches the inventory."""
 
 from __future__ import annotations
 
-import contextlib
-import ipaddress
-import socket
 import time
-import typing
+from collections.abc import Sequence
+from dataclasses import dataclass
 
+from ...host import fs
+from ...host.errors import Failed
 from ...host.findings import Finding
-from ..connection import RedisError
-from . import atomic, failover, functions, tasks
-from . import slots as redis_slots
-from .contract import Member, Step
-from .migrate import SlotMigrator
-from .observe import ERRORS, Nodes
+from . import big_keys, functions, gate, rebalance
+from .observe import ERRORS, Nodes, predict_state_after_configuring_nodes, predict_state_after_starting_nodes
+from .plan import plan_cluster_changes, refuse_unconfirmed_risks
+from .run import Postponed, Run
+from .slots import convert_to_ranges, expand_ranges
+from .spec import ClusterOptions, NodeRef
+from .state import ClusterState
+from .steps import CloseSlots, ClusterStep, DetachReplica, FailOver, MoveSlots, Replicate
 
-# Timeouts in seconds for gossip and for a full synchronization. CLUSTER FORGET bans a node for one minute.
-GOSSIP_TIMEOUT_SECONDS, FULL_SYNC_TIMEOUT_SECONDS = 90, 3600
+# A concurrent change, such as a failover, can make a step fail. The plan is then computed again.
+MAX_ATTEMPTS = 8
+# A slot migration keeps a marker file in this directory, and stops if the file is removed.
+MARKER_DIRECTORY = "/run/cistern"
 
 
-class Run:
-    """Applies the planned steps to the nodes of a Redis Cluster.
+@dataclass(frozen=True)
+class Progress:
+    """An unfinished slot migration. See plugin_utils/common/polling.py."""
 
-    `ids` is {endpoint: node ID}. Migration pauses at the monotonic time `until`. Messages for the operator are appended
-    to `notes`. With `marks`, one slot per target is left in the importing state, so that a later run resumes the
-    migration.
-    """
+    message: str
+    # The module options that continue the migration.
+    follow: dict[str, int]
+    notes: list[str]
 
-    def __init__(self, nodes: Nodes, members: list[Member], ids: dict[str, str], until: float, notes, marks=True):
-        self.nodes, self.ids, self.until, self._notes, self._marks = nodes, dict(ids), until, notes, marks
-        self._members = {each["endpoint"]: each for each in members}
-        self._syncing: list[str] = []
 
-    def apply_steps(self, steps: list[Step]) -> bool:
-        """Apply the planned cluster changes in order. Return False if some steps were postponed."""
-        for number, step in enumerate(steps):
-            if step["do"] != "replicate":
-                self._wait_for_replicas()
-            if self._marks and step["do"] == "move" and (not number or steps[number - 1]["do"] != "move"):
-                self._mark_pending_migrations_on_targets(steps[number:])
-            if self.apply_step(step) is False:
-                return False
-        self._wait_for_replicas()
-        return True
+@dataclass(frozen=True)
+class ClusterResult:
+    """The result of the module redis_cluster, which documents it."""
 
-    def apply_step(self, step):
-        """Call the method that implements this kind of step, and return its result."""
-        handlers: dict = {
-            "number": self.set_config_epochs,
-            "assign": self.assign_slots,
-            "meet": self.join_nodes_to_cluster,
-            "detach": self.turn_replica_into_empty_primary,
-            "replicate": self.attach_replica_to_primary,
-            "fail over": self.fail_over,
-            "copy functions": self.copy_functions,
-            "move": self.migrate_slots,
-            "take back": self.move_keys_to_slot_owner,
-            "close": self.clear_slot_migration_state,
-            "forget": self.forget_node,
-        }
-        return handlers[step["do"]](step)
+    changed: bool
+    steps: list[str]
+    notes: list[str]
+    progress: Progress | None = None
 
-    def _mark_pending_migrations_on_targets(self, steps: list[Step]):
-        """Before migrating slots, set one slot to IMPORTING on each node that will receive slots.
 
-        If the playbook is interrupted, the next run sees that slot and resumes the migration.
+def apply_steps(steps: Sequence[ClusterStep], run: Run) -> None:
+    """Apply the planned cluster changes in order. Raises Postponed if a slot migration pauses."""
+    for number, step in enumerate(steps):
+        if not isinstance(step, Replicate):
+            run.wait_for_replicas()
+        if run.marks:
+            for move in select_migrations_to_mark(steps, number):
+                move.mark_as_pending(run)
+        step.apply(run)
+    run.wait_for_replicas()
+
+
+def select_migrations_to_mark(steps: Sequence[ClusterStep], number: int) -> list[MoveSlots]:
+    """If step `number` starts a series of migrations, return the last remaining migration to each node."""
+    if not isinstance(steps[number], MoveSlots) or (number and isinstance(steps[number - 1], MoveSlots)):
+        return []
+    # Skip nodes that are still replicas: they reject SETSLOT, and a failover would leave a marked slot without an
+    # owner.
+    replicas = {step.replica for step in steps[number:] if isinstance(step, (FailOver, DetachReplica))}
+    moves = [move for move in _select_moves(steps[number:]) if not {move.source, move.target} & replicas]
+    return list({move.target: move for move in moves}.values())
+
+
+def _select_moves(steps: Sequence[ClusterStep]) -> list[MoveSlots]:
+    return [step for step in steps if isinstance(step, MoveSlots)]
+
+
+def _count_moved_slots(steps: Sequence[ClusterStep]) -> int:
+    return sum(len(expand_ranges(move.slots)) for move in _select_moves(steps))
+
+
+class Convergence:
+    """Brings a Redis Cluster to its desired state during one module call. It stops early to report progress."""
+
+    def __init__(self, options: ClusterOptions, check_mode: bool) -> None:
+        self.options, self.spec, self.check_mode = options, options.cluster, check_mode
+        self.nodes = Nodes(self.spec.members, [options.password])
+        self.marker = f"{MARKER_DIRECTORY}/redis-cluster-{self.spec.name}"
+        self._steps: list[str] = []
+        self._notes: list[Finding] = []
+        self._progress: Progress | None = None
+        self._has_reported_moves = bool(options.total)
+
+    @property
+    def result(self) -> ClusterResult:
+        """What has happened so far, also after an error."""
+        return ClusterResult(bool(self._steps), self._steps, [*map(str, self._notes)], self._progress)
+
+    def converge(self) -> None:
+        """Plan and apply changes until the Redis Cluster matches the inventory.
+
+        During a long slot migration, return early with the progress. The action plugin then calls the module again.
         """
-        # Skip nodes that are still replicas: they reject SETSLOT, and a failover would leave a marked slot without an
-        # owner.
-        replicas = {step["at"] for step in steps if step["do"] in ("fail over", "detach")}
-        last = {step["to"]: step for step in steps if step["do"] == "move" and not {step["at"], step["to"]} & replicas}
-        for endpoint, step in last.items():
-            self._wait_until_ready_to_migrate(step["at"], endpoint)
-            task = tasks.find_active_slot_import(self.nodes.client(endpoint))
-            # A slot that is part of a running atomic migration cannot be marked.
-            slots = [slot for slot in redis_slots.expand_ranges(step["slots"]) if not task or slot not in task.slots]
-            if slots:
-                self.nodes.command(endpoint, "CLUSTER", "SETSLOT", slots[-1], "IMPORTING", self.ids[step["at"]])
-
-    # -- Creating a cluster and adding nodes
-
-    def set_config_epochs(self, step):
-        for epoch, endpoint in enumerate(step["nodes"], 1):
-            self.nodes.command(endpoint, "CLUSTER", "SET-CONFIG-EPOCH", epoch)
-
-    def assign_slots(self, step):
-        try:
-            self.nodes.command(step["at"], "CLUSTER", "ADDSLOTSRANGE", *redis_slots.list_range_bounds(step["slots"]))
-        except RedisError as error:
-            if "unknown" not in str(error).lower():
-                raise
-            # ADDSLOTSRANGE requires Redis 7.0.
-            self.nodes.command(step["at"], "CLUSTER", "ADDSLOTS", *redis_slots.expand_ranges(step["slots"]))
-
-    def join_nodes_to_cluster(self, step):
-        """Send CLUSTER MEET to one member, and wait until all nodes know each other."""
-        # A running node that the cluster has forgotten is not a member.
-        members = self.nodes.query_node_state(step["at"]).get("knows", {})
-        everyone = {step["at"], *step["nodes"], *(each for each, name in self.ids.items() if name in members)}
-        deadline, next_meet = time.monotonic() + GOSSIP_TIMEOUT_SECONDS, 0.0
-        while True:
-            if time.monotonic() > next_meet:
-                next_meet = time.monotonic() + 5
-                for endpoint in step["nodes"]:
-                    member = self._members[endpoint]
-                    arguments = [_resolve_address(member["address"]), member["port"], member["bus_port"]]
-                    self.nodes.command(step["at"], "CLUSTER", "MEET", *arguments)
-            missing = self._find_unconnected_node_pair(everyone)
-            if not missing:
-                return
-            if time.monotonic() > deadline:
-                raise TimeoutError(
-                    Finding(
-                        "CLUSTER_MEET_TIMEOUT",
-                        f"{missing[0]} has not connected to {missing[1]} after "
-                        f"{GOSSIP_TIMEOUT_SECONDS} s; check "
-                        f"that the cluster bus port {missing[2]} is open between them",
-                    )
-                )
-            time.sleep(0.1)
-
-    def _find_unconnected_node_pair(self, endpoints):
-        """Find two cluster nodes that are not connected yet. Return (host, other host, its bus port), or None."""
-        for endpoint in endpoints:
-            knows = self.nodes.query_node_state(endpoint).get("knows", {})
-            for other in endpoints:
-                known = knows.get(self.ids.get(other, ""))
-                if known is None or "handshake" in known["flags"] or not (known["linked"] or other == endpoint):
-                    hosts = self.nodes.hosts
-                    return hosts[endpoint], hosts[other], self._members[other]["bus_port"]
-        return None
-
-    def turn_replica_into_empty_primary(self, step):
-        """Turn a replica into an empty primary that is still a member of the cluster."""
-        # The reset flushes the data, which can take a long time.
-        client = self.nodes.connect(step["at"], FULL_SYNC_TIMEOUT_SECONDS)
-        client.execute_command("CLUSTER", "RESET", "SOFT")
-        client.close()
-        seed = next(endpoint for endpoint in self.ids if endpoint != step["at"])
-        self.join_nodes_to_cluster({"at": seed, "nodes": [step["at"]]})
-
-    def attach_replica_to_primary(self, step):
-        until = time.monotonic() + GOSSIP_TIMEOUT_SECONDS
-        while True:
-            try:
-                self.nodes.command(step["at"], "CLUSTER", "REPLICATE", self.ids[step["of"]])
-                break
-            except RedisError as error:
-                # Gossip about the new primary may not have arrived yet.
-                if "Unknown node" not in str(error) and "only replicate a master" not in str(error):
-                    raise
-                if time.monotonic() > until:
-                    raise
-                time.sleep(0.2)
-        self._syncing.append(step["at"])
-
-    def _wait_for_replicas(self):
-        """Wait until the new replicas have synchronized."""
-        began = time.monotonic()
-        until = began + GOSSIP_TIMEOUT_SECONDS
-        while self._syncing:
-            view = self.nodes.query_node_state(self._syncing[0])
-            if view.get("linked") and not view.get("syncs"):
-                self._syncing.pop(0)
-                continue
-            if view.get("syncs"):
-                until = min(time.monotonic() + GOSSIP_TIMEOUT_SECONDS, began + FULL_SYNC_TIMEOUT_SECONDS)
-            if time.monotonic() > until:
-                host = self.nodes.hosts[self._syncing[0]]
-                raise TimeoutError(
-                    Finding(
-                        "CLUSTER_REPLICA_LINK_DOWN",
-                        f"{host} has not synchronized with its primary after {until - began:.0f} s; see its log",
-                    )
-                )
-            time.sleep(0.1)
-
-    def fail_over(self, step):
-        failover.promote_replica(self.nodes, step["at"], step["of"])
-
-    # -- Slots
-
-    def _wait_until_ready_to_migrate(self, source, target):
-        """Wait until both nodes of a slot migration accept writes and know which slots the source node owns.
-
-        A new node needs a few seconds to learn the slot owners through gossip. It ignores gossip about IMPORTING slots,
-        so the migration must not start earlier.
-        """
-        until = time.monotonic() + GOSSIP_TIMEOUT_SECONDS
-        for endpoint in (source, target):
-            while not _is_node_ready_for_slot_migration(self.nodes.query_node_state(endpoint), self.ids[source]):
-                if time.monotonic() > until:
-                    raise TimeoutError(
-                        Finding(
-                            "CLUSTER_STATE_FAIL",
-                            f"{self.nodes.hosts[endpoint]} still reports cluster_state:fail or an "
-                            f"incomplete slot map after {GOSSIP_TIMEOUT_SECONDS} s",
-                        )
-                    )
-                time.sleep(0.1)
-
-    def copy_functions(self, step):
-        libraries = functions.read_libraries(self.nodes.client(step["at"]))
-        for name in step["libraries"]:
-            if name in libraries:
-                self.nodes.command(step["to"], "FUNCTION", "LOAD", libraries[name])
-
-    def _count_evictions(self, endpoint) -> int:
-        return self.nodes.client(endpoint).info("stats")["evicted_keys"]
-
-    def migrate_slots(self, step):
-        self._wait_until_ready_to_migrate(step["at"], step["to"])
-        if tasks.wait_for_slot_import(self.nodes.client(step["to"])):
-            # An earlier run's migration has just finished, so the plan is out of date.
-            return False
-        evicted = self._count_evictions(step["to"])
-        mover = atomic.create_slot_migrator(self.nodes, step["at"], step["to"], self.ids)
-        slots = redis_slots.expand_ranges(step["slots"])
-        try:
-            while slots:
-                if time.monotonic() > self.until:
-                    return False
-                chunk = slots[: mover.chunk]
-                mover.move(chunk)
-                if not evicted and self._count_evictions(step["to"]):
-                    # The guard's estimate may have been too low. Return, so that it assesses the remaining moves.
-                    self._notes.append(
-                        f"[CLUSTER_KEYS_EVICTED] {self.nodes.hosts[step['to']]} reached maxmemory and started to evict "
-                        "keys while it received slots"
-                    )
-                    return False
-                del slots[: len(chunk)]
-        except RedisError:
-            self._set_slot_importing_on_new_primary(step, slots[-1])
-            raise
-        finally:
-            self._notes += mover.notes
-            mover.close()
-        return True
-
-    def _set_slot_importing_on_new_primary(self, step, slot):
-        """If the node that was receiving slots has failed over, set a slot to IMPORTING on its new primary.
-
-        The next run then resumes the migration to that primary.
-        """
-        if not self._marks:
+        options = self.options
+        deadline = time.monotonic() + min(options.poll, options.timeout)
+        if options.total and not fs.exists(self.marker):
+            self._clear_slot_migration_states()
             return
-        # Let the failover that interrupted the migration finish.
-        time.sleep(1)
-        view = self.nodes.query_node_state(step["to"])
-        of = view["knows"][view["id"]]["of"] if view["answers"] else ""
-        for endpoint in [each for each, name in self.ids.items() if name == of]:
-            with contextlib.suppress(*ERRORS):
-                self.nodes.command(endpoint, "CLUSTER", "SETSLOT", slot, "IMPORTING", self.ids[step["at"]])
+        if options.total and not options.timeout:
+            raise Failed(Finding("CLUSTER_MIGRATION_TIMEOUT", "slot migration exceeded its time limit"))
+        if not self.check_mode:
+            fs.write_text(self.marker, "")
+        state = self._apply_plans(deadline)
+        if self._progress:
+            return
+        if not self.check_mode:
+            fs.unlink(self.marker, missing_ok=True)
+        if options.balance:
+            self._notes += rebalance.describe_load_per_primary(state, self.nodes.hosts)
 
-    def move_keys_to_slot_owner(self, step):
-        """Move stray keys from a node that does not own their slots to the node that does."""
-        mover = SlotMigrator(self.nodes, step["at"], step["to"], self.ids)
-        try:
-            for slot in redis_slots.expand_ranges(step["slots"]):
-                mover.move_keys_to_slot_owner(slot)
-        finally:
-            self._notes += mover.notes
-            mover.close()
+    def request_slot_migration_stop(self) -> None:
+        """Ask a running slot migration to stop."""
+        if fs.exists(self.marker):
+            self._steps.append(str(Finding("CLUSTER_STOP_MIGRATION", f"stop the slot migration of {self.spec.name}")))
+            if not self.check_mode:
+                fs.unlink(self.marker)
 
-    def clear_slot_migration_state(self, step):
-        tasks.cancel_slot_import(self.nodes.client(step["at"]))
-        for slot in redis_slots.expand_ranges(step["slots"]):
-            if step.get("to"):
-                # A node ignores ownership updates for an importing slot, so after a failover it sees the slot as
-                # unassigned.
-                self.nodes.command(step["at"], "CLUSTER", "SETSLOT", slot, "NODE", self.ids[step["to"]])
-            self.nodes.command(step["at"], "CLUSTER", "SETSLOT", slot, "STABLE")
-
-    # -- Removing nodes
-
-    def forget_node(self, step):
-        """Remove a node by sending CLUSTER FORGET to all members.
-
-        All members must get the command within one minute. After that, gossip can add the node again.
-        """
-        for endpoint in self.ids:
-            if endpoint == step["at"] and self.ids[endpoint] == step["id"]:
-                continue
+    def _apply_plans(self, deadline: float) -> ClusterState:
+        """Plan and apply until no step remains or a migration pauses. Return the state that the last plan used."""
+        for attempt in range(MAX_ATTEMPTS):
+            state = self.nodes.query_all_nodes()
+            steps = self._plan(state)
+            self._report(steps)
+            if not steps or self.check_mode:
+                return state
             try:
-                self.nodes.command(endpoint, "CLUSTER", "FORGET", step["id"])
+                apply_steps(steps, self._create_run(state, deadline))
+            except Postponed:
+                self._report_progress(max(self.options.total, _count_moved_slots(steps)))
+                return state
             except ERRORS as error:
-                if "Unknown node" not in str(error):
+                if attempt == MAX_ATTEMPTS - 1 or isinstance(error, TimeoutError):
                     raise
+                time.sleep(1)
+                continue
+            gate.wait_until_healthy(self.nodes, self.spec.replicas, [each.endpoint for each in self.spec.leaving])
+        raise Failed(
+            Finding(
+                "CLUSTER_NOT_CONVERGING",
+                "changes are still pending after repeated attempts; check whether another run is changing the same "
+                "cluster",
+            )
+        )
 
+    def _plan(self, state: ClusterState) -> list[ClusterStep]:
+        """Return the next steps. Raises Refused if they are impossible, or risk a loss that is not confirmed."""
+        steps, hosts = plan_cluster_changes(self.spec, self._predict(state)), self.nodes.hosts
+        if not steps and self.options.balance:
+            weight = rebalance.measure_slot_weights(self.nodes, state, self.options.balance)
+            moves = rebalance.plan_rebalance(rebalance.map_primaries_to_slots(state), weight, hosts)
+            steps = functions.add_library_copy_steps(moves, state, hosts)
+        if _count_moved_slots(steps):
+            state = self.nodes.add_acl_users_and_slot_key_counts(state)
+        confirmed = refuse_unconfirmed_risks(steps, self.spec, self._predict(state), self.options.confirm)
+        if not self.options.total and not self._steps:
+            self._notes += [Finding(risk.code, f"{risk.loss} Confirmed. {risk.alternative}") for risk in confirmed]
+        return steps
 
-def _is_node_ready_for_slot_migration(view, source_id: str) -> bool:
-    source = view.get("knows", {}).get(source_id, {})
-    # A source that has become a replica makes the move fail, which causes a new plan.
-    return bool(view.get("ok") and (source.get("slots") or source.get("of")))
+    def _predict(self, state: ClusterState) -> ClusterState:
+        """In check mode, return the state that the earlier tasks of a real run would have left."""
+        if not self.check_mode or self.options.balance:
+            return state
+        if self.spec.leaving:
+            # A removal changes no settings, so the running limits apply.
+            return predict_state_after_starting_nodes(state)
+        return predict_state_after_configuring_nodes(self.spec, state)
 
+    def _report(self, steps: list[ClusterStep]) -> None:
+        new = [str(step) for step in steps if not (isinstance(step, MoveSlots) and self._has_reported_moves)]
+        # Do not report a step twice when it is planned again after an error.
+        self._steps += [text for text in new if text not in self._steps]
+        if _count_moved_slots(steps) and not self._has_reported_moves:
+            self._notes += big_keys.find_large_keys(self.nodes, _select_moves(steps))
+            self._has_reported_moves = True
 
-def _resolve_address(name: str) -> str:
-    """Resolve a host name. CLUSTER MEET accepts only IP addresses."""
-    try:
-        return str(ipaddress.ip_address(name))
-    except ValueError:
-        found: typing.Any = socket.getaddrinfo(name, None, type=socket.SOCK_STREAM)
-        return found[0][4][0]
+    def _create_run(self, state: ClusterState, until: float) -> Run:
+        ids = {endpoint: view.id for endpoint, view in state.reachable.items()}
+        # An interrupted rebalance does not have to be resumed.
+        return Run(self.nodes, ids, until, self._notes, marks=not self.options.balance)
+
+    def _report_progress(self, total: int) -> None:
+        left = _count_moved_slots(self._plan(self.nodes.query_all_nodes()))
+        message = Finding("CLUSTER_MIGRATION_PROGRESS", f"{max(0, total - left)} of {total} slots have moved")
+        self._progress = Progress(str(message), {"total": total}, self.result.notes)
+
+    def _clear_slot_migration_states(self) -> None:
+        """Clear the MIGRATING and IMPORTING state of slots after the operator stops a rebalance.
+
+        Slots whose keys are already partly migrated keep their state.
+        """
+        state = self.nodes.query_all_nodes()
+        partial = {
+            mark.slot
+            for view in state.reachable.values()
+            for mark in view.open_slots
+            if mark.state == "importing" and view.count_keys_in_open_slot(mark.slot)
+        }
+        for endpoint, view in state.reachable.items():
+            slots = convert_to_ranges({mark.slot for mark in view.open_slots} - partial)
+            CloseSlots(NodeRef.find(endpoint, self.nodes.hosts), None, slots).apply(self._create_run(state, 0))
+        self._notes.append(
+            Finding(
+                "CLUSTER_MIGRATION_STOPPED",
+                "stopped by redis_rebalance_stop; slots that were already migrated stay on their new nodes",
+            )
+        )

@@ -7,16 +7,18 @@ state to mark unfinished migrations for a later run, so it clears the state only
 from __future__ import annotations
 
 import contextlib
+import math
 import time
+from collections.abc import Mapping
 
+from ...host import wait
 from ...host.findings import Finding
-from ..connection import RedisError
-from . import slots as redis_slots
+from ..connection import Client, RedisError
 from . import tasks
-from .contract import OpenSlot
 from .migrate import SlotMigrator
-from .nodes import parse_cluster_nodes
+from .nodes import OpenSlot, parse_cluster_nodes
 from .observe import Nodes
+from .slots import convert_to_ranges, format_ranges, list_range_bounds
 
 # Target duration of a task in seconds. Each task forks the source, and no progress is reported while it runs.
 TARGET_TASK_SECONDS = 3
@@ -24,7 +26,7 @@ TARGET_TASK_SECONDS = 3
 START_TIMEOUT_SECONDS = 60
 
 
-def create_slot_migrator(nodes: Nodes, source: str, target: str, ids) -> SlotMigrator:
+def create_slot_migrator(nodes: Nodes, source: str, target: str, ids: Mapping[str, str]) -> SlotMigrator:
     """Return an AtomicMigrator if both primaries support atomic migration, otherwise a SlotMigrator."""
     is_supported = all(tasks.supports_atomic_slot_migration(nodes.client(each)) for each in (source, target))
     return (AtomicMigrator if is_supported else SlotMigrator)(nodes, source, target, ids)
@@ -33,14 +35,14 @@ def create_slot_migrator(nodes: Nodes, source: str, target: str, ids) -> SlotMig
 class AtomicMigrator(SlotMigrator):
     """Migrates slots with CLUSTER MIGRATION IMPORT on the target."""
 
-    def __init__(self, nodes: Nodes, source: str, target: str, ids):
+    def __init__(self, nodes: Nodes, source: str, target: str, ids: Mapping[str, str]) -> None:
         super().__init__(nodes, source, target, ids)
         self._hosts = nodes.hosts[source], nodes.hosts[target]
 
     def move(self, slots: list[int]) -> None:
         """Migrate slots to the target node, and adjust the batch size (`chunk`) to the measured speed."""
         marks = _read_open_slots(self.target)
-        if _read_open_slots(self.source) or any(mark["state"] != "importing" for mark in marks):
+        if _read_open_slots(self.source) or any(mark.state != "importing" for mark in marks):
             # Another migration has open slots here, which prevents an atomic migration.
             super().move(slots)
             return
@@ -48,7 +50,7 @@ class AtomicMigrator(SlotMigrator):
         if partial:
             super().move(partial)
         remaining = [slot for slot in slots if slot not in partial]
-        marks = [mark for mark in marks if mark["slot"] not in partial]
+        marks = [mark for mark in marks if mark.slot not in partial]
         if not remaining:
             return
         began = time.monotonic()
@@ -66,20 +68,20 @@ class AtomicMigrator(SlotMigrator):
         Redis reports these keys only for IMPORTING slots. They must be found first, because an atomic slot migration
         would delete them.
         """
-        self._set_slots_importing([OpenSlot(slot=slot, state="importing", node=self._ids["source"]) for slot in slots])
+        self._set_slots_importing([OpenSlot(slot=slot, state="importing", node=self._source_id) for slot in slots])
         counts = self.target.execute_pipeline([("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in slots])
         return [slot for slot, count in zip(slots, counts) if int(count)]
 
-    def _import_slots(self, slots: list[int], marks: list[OpenSlot]):
-        words = redis_slots.list_range_bounds(redis_slots.convert_to_ranges(slots))
+    def _import_slots(self, slots: list[int], marks: list[OpenSlot]) -> None:
+        words = list_range_bounds(convert_to_ranges(slots))
         close_commands = [
-            ("CLUSTER", "SETSLOT", slot, "STABLE") for slot in {*slots, *(mark["slot"] for mark in marks)}
+            ("CLUSTER", "SETSLOT", slot, "STABLE") for slot in {*slots, *(mark.slot for mark in marks)}
         ]
         self.target.execute_transaction(*close_commands, ("CLUSTER", "MIGRATION", "IMPORT", *words))
-        marks_to_restore = [mark for mark in marks if mark["slot"] not in slots]
+        marks_to_restore = [mark for mark in marks if mark.slot not in slots]
         began = time.monotonic()
         deadline = began + START_TIMEOUT_SECONDS
-        while True:
+        for _ in wait.poll(math.inf, 0.02):
             task = tasks.read_latest_migration_task(self.target)
             if (
                 not task
@@ -93,7 +95,7 @@ class AtomicMigrator(SlotMigrator):
                     Finding(
                         "CLUSTER_MIGRATION_FAILED",
                         f"{target} could not import "
-                        f"{redis_slots.format_ranges(redis_slots.convert_to_ranges(slots))} from {source}: {why}",
+                        f"{format_ranges(convert_to_ranges(slots))} from {source}: {why}",
                     )
                 )
             if task.state != "none":
@@ -102,21 +104,19 @@ class AtomicMigrator(SlotMigrator):
             if task.state == "completed":
                 break
             tasks.raise_if_migration_timed_out(task, began)
-            time.sleep(0.02)
         # The source accepts no new task until it has seen this one finish.
-        while (task := tasks.read_latest_migration_task(self.source)) and task.state not in (
-            *tasks.FINAL_STATES,
-            "failed",
-        ):
+        for _ in wait.poll(math.inf, 0.02):
+            task = tasks.read_latest_migration_task(self.source)
+            if not task or task.state in (*tasks.FINAL_STATES, "failed"):
+                break
             tasks.raise_if_migration_timed_out(task, began)
-            time.sleep(0.02)
 
-    def _set_slots_importing(self, marks: list[OpenSlot]):
+    def _set_slots_importing(self, marks: list[OpenSlot]) -> None:
         if marks:
             self.target.execute_pipeline(
-                [("CLUSTER", "SETSLOT", mark["slot"], "IMPORTING", mark["node"]) for mark in marks]
+                [("CLUSTER", "SETSLOT", mark.slot, "IMPORTING", mark.node) for mark in marks]
             )
 
 
-def _read_open_slots(client) -> list[OpenSlot]:
-    return parse_cluster_nodes(client.execute_command("CLUSTER", "NODES").splitlines())[2]
+def _read_open_slots(client: Client) -> list[OpenSlot]:
+    return parse_cluster_nodes(client.execute_command("CLUSTER", "NODES").splitlines()).open_slots

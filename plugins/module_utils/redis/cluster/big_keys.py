@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import time
 
+from ...host.findings import Finding
 from ..connection import RedisError
-from . import slots as redis_slots
-from .contract import Step
 from .observe import Nodes
+from .slots import expand_ranges
+from .steps import MoveSlots
 
 # The size threshold in bytes, and the approximate bytes per second at which a key is migrated.
 LARGE_KEY_BYTES, BYTES_PER_SECOND = 32 << 20, 100 << 20
@@ -16,14 +17,13 @@ SEARCH_SECONDS, MAX_KEYS_PER_SLOT = 5, 1000
 MAX_WARNINGS = 5
 
 
-def find_large_keys(nodes: Nodes, steps: list[Step]) -> list[str]:
+def find_large_keys(nodes: Nodes, moves: list[MoveSlots]) -> list[Finding]:
     """Return warnings about the largest keys that the steps would migrate. The search is limited to a few seconds."""
     until, slots = time.monotonic() + SEARCH_SECONDS, 0
     found: list[tuple[int, str]] = []
-    moves = [step for step in steps if step["do"] == "move"]
     for step in moves:
-        client = nodes.client(step["at"])
-        for slot in redis_slots.expand_ranges(step["slots"]):
+        client = nodes.client(step.source.endpoint)
+        for slot in expand_ranges(step.slots):
             if time.monotonic() > until:
                 return _format_large_key_warnings(found, f" (in the first {slots} slots; there may be more)")
             slots += 1
@@ -42,9 +42,12 @@ def find_large_keys(nodes: Nodes, steps: list[Step]) -> list[str]:
     return _format_large_key_warnings(found)
 
 
-def _format_large_key_warnings(found, caveat="") -> list[str]:
+def _format_large_key_warnings(found: list[tuple[int, str]], caveat: str = "") -> list[Finding]:
     return [
-        f"[CLUSTER_LARGE_KEY] the key {key!r} uses {size >> 20} MiB{caveat}: migrating it blocks the source and the "
-        f"target node for about {size / BYTES_PER_SECOND:.1f} s"
+        Finding(
+            "CLUSTER_LARGE_KEY",
+            f"the key {key!r} uses {size >> 20} MiB{caveat}: migrating it blocks the source and the target node for "
+            f"about {size / BYTES_PER_SECOND:.1f} s",
+        )
         for size, key in sorted(found, reverse=True)[:MAX_WARNINGS]
     ]

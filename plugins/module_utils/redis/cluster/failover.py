@@ -2,115 +2,139 @@
 
 from __future__ import annotations
 
-import time
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Literal
 
+from ...host import wait
 from ...host.errors import Failed, Refused
-from ...host.findings import Finding
-from ...host.safety import Effect, Hazard, Risk
-from . import gate, hazards
-from .cluster_state import compute_slot_owners, select_reachable_nodes
-from .contract import Have, Member
+from ...host.findings import Finding, Severity
+from ...host.safety import Effect, Hazard, Risk, Step
+from ..topology import Deployment
+from . import gate, risks
 from .observe import ERRORS, Nodes
+from .spec import Member, NodeRef
+from .state import ClusterState, compute_slot_owners
 
 # Seconds per attempt, and their number. Redis aborts a manual failover and resumes writes after 5 s (src/cluster.h).
 ATTEMPT_SECONDS, ATTEMPTS = 7, 4
 
 
-def find_primary(have: Have, replica: str, hosts) -> str:
+# The option of CLUSTER FAILOVER, or "" if the primary is reachable.
+Mode = Literal["", "FORCE", "TAKEOVER"]
+
+
+@dataclass(frozen=True)
+class Takeover(Step[object, ClusterState, Nodes]):
+    """Promotes a replica on the operator's request."""
+
+    code, hazard = "CLUSTER_FAILOVER", Hazard(Effect.DESTROYS_DATA)
+    replica: NodeRef
+    primary: NodeRef
+    mode: Mode
+    cluster: str
+
+    def describe(self) -> str:
+        return f"fail over from {self.primary} to its replica {self.replica}"
+
+    def find_risks(self, spec: object, state: ClusterState) -> Iterator[Risk]:
+        yield from risks.find_risk_of_promoting_incomplete_replica(self.replica, self.primary, state)
+        if self.mode:
+            primary = self.primary.host if self.primary.endpoint in state.nodes else None
+            yield Risk(
+                "CLUSTER_PRIMARY_UNREACHABLE",
+                f"the primary of {self.replica} ({primary or 'address unknown'}) does not respond. A forced failover "
+                f"loses the writes that have not reached {self.replica}.",
+                "Bring the primary back, or wait for the automatic failover, which requires a majority of the "
+                "primaries.",
+                primary or self.cluster,
+            )
+
+    def apply(self, nodes: Nodes) -> None:
+        promote_replica(nodes, self.replica.endpoint, self.primary.endpoint, self.mode)
+
+
+def find_primary(state: ClusterState, replica: str, hosts: Mapping[str, str]) -> str:
     """Return the endpoint of the primary that a cluster replica follows, or "" if the node is itself a primary.
 
     Raises Refused if the replica is unreachable. While the primary is reachable, any health problem in the cluster also
     raises Refused.
     """
-    view = have["nodes"][replica]
-    if not view["answers"]:
-        raise Refused(Finding("CLUSTER_NODE_UNREACHABLE", f"{hosts[replica]} is unreachable ({view['why']})"))
-    primary_id = view["knows"][view["id"]]["of"]
+    view = state.nodes[replica]
+    if not view.reachable:
+        raise Refused(Finding("CLUSTER_NODE_UNREACHABLE", f"{hosts[replica]} is unreachable ({view.error})"))
+    primary_id = view.myself.primary_id
     if not primary_id:
         return ""
     # Match by node ID: nodes report IP addresses even if the inventory uses host names.
-    endpoints = {each["id"]: endpoint for endpoint, each in select_reachable_nodes(have).items()}
+    endpoints = {each.id: endpoint for endpoint, each in state.reachable.items()}
     is_reachable = primary_id in endpoints
     primary = endpoints.get(primary_id) or (
-        view["knows"][primary_id]["endpoint"] if primary_id in view["knows"] else ""
+        view.entries[primary_id].endpoint if primary_id in view.entries else ""
     )
-    problems = gate.find_health_problems(have, hosts) if is_reachable else []
+    problems = gate.find_health_problems(state, hosts) if is_reachable else []
     if problems:
-        raise Refused("; ".join(problems))
+        raise Refused(*problems)
     return primary
 
 
-def plan_takeover(have: Have, replica: str, primary: str) -> list[dict]:
-    """Return a list with the CLUSTER FAILOVER step that promotes `replica`.
+def plan_takeover(state: ClusterState, replica: str, primary: str, hosts: Mapping[str, str], cluster: str) -> list[Takeover]:
+    """Return a list with the step that promotes `replica`.
 
     `primary` is the endpoint of its current primary. If it is "", the node is already a primary and the list is empty.
-    In the step, `how` is FORCE or TAKEOVER if the primary is unreachable, otherwise "".
     """
-    view = have["nodes"][replica]
-    responds = view["knows"][view["id"]]["of"] in {each["id"] for each in select_reachable_nodes(have).values()}
-    return (
-        [{"do": "fail over", "at": replica, "of": primary, "how": "" if responds else choose_force_or_takeover(have)}]
-        if primary
-        else []
-    )
+    if not primary:
+        return []
+    responds = state.nodes[replica].myself.primary_id in {each.id for each in state.reachable.values()}
+    mode = "" if responds else choose_force_or_takeover(state)
+    return [Takeover(NodeRef.find(replica, hosts), NodeRef.find(primary, hosts), mode, cluster)]
 
 
-def _find_risks_of_failover(step, want, have):
-    replica, primary = want["hosts"][step["at"]], want["hosts"].get(step["of"])
-    yield from hazards.find_risk_of_promoting_incomplete_replica(step, have, replica)
-    if step["how"]:
-        yield Risk(
-            f"[CLUSTER_PRIMARY_UNREACHABLE] the primary of {replica} ({primary or 'address unknown'}) does not "
-            f"respond. A forced failover loses the writes that have not reached {replica}.",
-            "Bring the primary back, or wait for the automatic failover, which requires a majority of the primaries.",
-            primary or want["name"],
-        )
 
 
-STEP_HAZARDS = {"fail over": Hazard(Effect.DESTROYS_DATA, _find_risks_of_failover)}
 
 
-def warn_if_primaries_share_machine(have: Have, members: list[Member], replica: str, primary: str) -> list[str]:
+def warn_if_primaries_share_machine(state: ClusterState, members: Sequence[Member], replica: str, primary: str) -> list[Finding]:
     """Return a warning if, after the failover, one machine would run at least half of the cluster's primaries."""
-    serving = {name for name in compute_slot_owners(select_reachable_nodes(have).values()) if name}
-    primaries = {endpoint for endpoint, view in select_reachable_nodes(have).items() if view["id"] in serving} - {
-        primary
-    } | {replica}
-    machines = {each["endpoint"]: each["machine"] for each in members}
+    serving = {*state.compute_slot_owners()}
+    primaries = {endpoint for endpoint, view in state.reachable.items() if view.id in serving} - {primary} | {replica}
+    machines = {each.endpoint: each.machine for each in members}
     colocated = [endpoint for endpoint in primaries if machines.get(endpoint) == machines[replica]]
     if 2 * len(colocated) < len(primaries):
         return []
     return [
-        f"[CLUSTER_PRIMARIES_COLOCATED] {machines[replica].split()[0]} now hosts {len(colocated)} of {len(primaries)} "
-        "primaries. If that machine fails, the remaining primaries have no majority to authorize a failover. The next "
-        "run of playbooks/redis.yml moves a primary to another machine"
+        Finding(
+            "CLUSTER_PRIMARIES_COLOCATED",
+            f"{machines[replica].split()[0]} now hosts {len(colocated)} of {len(primaries)} primaries. If that machine "
+            "fails, the remaining primaries have no majority to authorize a failover",
+            "The next run of playbooks/redis.yml moves a primary to another machine",
+            severity=Severity.WARNING,
+        )
     ]
 
 
-def choose_force_or_takeover(have: Have) -> str:
+def choose_force_or_takeover(state: ClusterState) -> Mode:
     """Return FORCE if a majority of the primaries can vote on a failover, otherwise TAKEOVER.
 
     https://redis.io/docs/latest/commands/cluster-failover/
     """
-    views = select_reachable_nodes(have)
+    views = state.reachable
     primaries = {name for name in compute_slot_owners(views.values()) if name}
-    return "FORCE" if 2 * len(primaries & {view["id"] for view in views.values()}) > len(primaries) else "TAKEOVER"
+    return "FORCE" if 2 * len(primaries & {view.id for view in views.values()}) > len(primaries) else "TAKEOVER"
 
 
-def promote_replica(nodes: Nodes, replica: str, primary: str, how="") -> None:
+def promote_replica(nodes: Nodes, replica: str, primary: str, mode: Mode = "") -> None:
     """Promote a replica and wait until the roles have changed. Raises Failed.
 
-    If the primary is down, `how` is from choose_force_or_takeover(). CLUSTER FAILOVER returns OK as soon as it has
+    If the primary is down, `mode` is from choose_force_or_takeover(). CLUSTER FAILOVER returns OK as soon as it has
     started, so the roles are polled.
     """
     for _attempt in range(ATTEMPTS):
         if _read_role(nodes, replica) != "master":
-            nodes.command(replica, "CLUSTER", "FAILOVER", *filter(None, [how]))
-        until = time.monotonic() + ATTEMPT_SECONDS
-        while time.monotonic() < until:
-            if _read_role(nodes, replica) == "master" and (how or _read_role(nodes, primary) != "master"):
+            nodes.command(replica, "CLUSTER", "FAILOVER", *filter(None, [mode]))
+        for _ in wait.poll(ATTEMPT_SECONDS, 0.02):
+            if _read_role(nodes, replica) == "master" and (mode or _read_role(nodes, primary) != "master"):
                 return
-            time.sleep(0.02)
     raise Failed(
         Finding(
             "CLUSTER_FAILOVER_FAILED",
@@ -120,19 +144,19 @@ def promote_replica(nodes: Nodes, replica: str, primary: str, how="") -> None:
     )
 
 
-def fail_over_to_best_replica(deployment, passwords) -> None:
-    """Fail over from the local primary (`deployment["me"]`) to its most up-to-date replica. Raises Failed."""
-    nodes = Nodes(deployment["nodes"], passwords)
-    views = {endpoint: view for endpoint, view in nodes.query_all_nodes()["nodes"].items() if view["answers"]}
-    me = deployment["me"]
+def fail_over_to_best_replica(deployment: Deployment, passwords: Sequence[str]) -> None:
+    """Fail over from the local primary (`deployment.me`) to its most up-to-date replica. Raises Failed."""
+    nodes = Nodes(deployment.nodes, passwords)
+    views = nodes.query_all_nodes().reachable
+    me = deployment.me or ""
     replicas = [
         endpoint
         for endpoint, view in views.items()
-        if view["knows"][view["id"]]["of"] == views[me]["id"]
-        and view["linked"]
-        and not view["syncs"]
-        and not hazards.lacks_keys_of_primary(view, views[me])
-        and not hazards.would_exceed_maxmemory_if_promoted(view, views[me])
+        if view.myself.primary_id == views[me].id
+        and view.link_up
+        and not view.syncing
+        and not risks.lacks_keys_of_primary(view, views[me])
+        and not risks.would_exceed_maxmemory_if_promoted(view, views[me])
     ]
     if not replicas:
         raise Failed(
@@ -142,7 +166,7 @@ def fail_over_to_best_replica(deployment, passwords) -> None:
                 "has its keys and enough maxmemory for them",
             )
         )
-    promote_replica(nodes, max(replicas, key=lambda endpoint: views[endpoint]["offset"]), me)
+    promote_replica(nodes, max(replicas, key=lambda endpoint: views[endpoint].offset), me)
 
 
 def _read_role(nodes: Nodes, endpoint: str) -> str:

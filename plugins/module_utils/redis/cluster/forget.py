@@ -5,66 +5,66 @@ A node in the inventory is expected to return. An unknown node may also return, 
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from ...host.errors import Refused
 from ...host.findings import Finding
-from . import slots as redis_slots
-from .cluster_state import Topology, has_no_address
-from .contract import Have, Step, Want
+from .slots import convert_to_ranges, format_ranges
+from .spec import ClusterSpec, NodeRef
+from .state import ClusterState, NodeView
+from .steps import ClusterStep, ForgetNode
+from .topology import Topology, has_no_address
 
 
-def _find_replicas_of_lost_primaries(want: Want, now: Topology) -> dict[str, list[str]]:
+def _find_replicas_of_lost_primaries(spec: ClusterSpec, now: Topology) -> dict[str, list[str]]:
     """Return {primary ID: IDs of replicas that could replace it} for each primary that is permanently lost.
 
     Such a primary still owns slots, but is unreachable and no longer in the inventory.
     """
-    declared = {now.ids.get(each["endpoint"]) for each in want["nodes"]}
+    declared = {now.ids.get(each.endpoint) for each in spec.nodes}
     return {
-        name: [each for each, of in now.of.items() if of == name and (each in declared or each not in now.unreachable)]
+        name: [each for each, of in now.primary_of.items() if of == name and (each in declared or each not in now.unreachable)]
         for name in now.list_primaries()
         if name not in declared and name in now.unreachable
     }
 
 
-def plan_forgetting_lost_shards(want: Want, now: Topology) -> list[Step]:
+def plan_forgetting_lost_shards(spec: ClusterSpec, now: Topology) -> list[ForgetNode]:
     """Return CLUSTER FORGET steps for permanently lost primaries without a replica. The operator must confirm."""
     return [
-        {
-            **_build_forget_step(name, now.endpoints.get(name) or now.unknown_nodes[name]),
-            "slots": redis_slots.convert_to_ranges(now.list_owned_slots(name)),
-        }
-        for name, successors in _find_replicas_of_lost_primaries(want, now).items()
+        ForgetNode(_refer_to_departed(name, now), name, convert_to_ranges(now.list_owned_slots(name)))
+        for name, successors in _find_replicas_of_lost_primaries(spec, now).items()
         if not successors
     ]
 
 
-def predict_state_after_forget(have: Have, ids: list[str]) -> Have:
-    """Return a copy of the observed cluster state as it will be after CLUSTER FORGET of the nodes in `ids`."""
-    views = {endpoint: view.copy() for endpoint, view in have["nodes"].items()}
-    for view in views.values():
-        if view["answers"]:
-            view["knows"] = {
-                name: each for name, each in view["knows"].items() if name not in ids or name == view["id"]
-            }
-    return {"nodes": views}
+def predict_state_after_forget(state: ClusterState, ids: list[str]) -> ClusterState:
+    """Return the cluster state as it will be after CLUSTER FORGET of the nodes in `ids`."""
+
+    def forget(view: NodeView) -> NodeView:
+        kept = {name: each for name, each in view.entries.items() if name not in ids or name == view.id}
+        return replace(view, entries=kept)
+
+    return ClusterState({endpoint: forget(view) for endpoint, view in state.nodes.items()})
 
 
-def refuse_if_lost_primary_awaits_failover(want: Want, now: Topology) -> None:
+def refuse_if_lost_primary_awaits_failover(spec: ClusterSpec, now: Topology) -> None:
     """Raise Refused if a failed primary cannot be removed yet, because none of its replicas has taken over."""
-    hosts = {each["endpoint"]: each["host"] for each in [*want["nodes"], *want["leaving"]]}
-    departing = _find_nodes_to_forget(want, now)
-    for name, successors in _find_replicas_of_lost_primaries(want, now).items():
+    hosts = spec.hosts
+    departing = _find_nodes_to_forget(spec, now)
+    for name, successors in _find_replicas_of_lost_primaries(spec, now).items():
         if successors and name in departing:
             host = (
                 hosts[departing[name]]
                 if name in now.endpoints
                 else f"a node that was at {_format_endpoint(departing[name])}"
             )
-            slots = redis_slots.format_ranges(redis_slots.convert_to_ranges(now.list_owned_slots(name)))
+            slots = format_ranges(convert_to_ranges(now.list_owned_slots(name)))
             successor = now.endpoints.get(successors[0]) or now.unknown_nodes[successors[0]]
             raise Refused(
                 Finding(
                     "CLUSTER_FAILOVER_PENDING",
-                    f"{host} is no longer available, but still owns {slots} of {want['name']}. Its replica "
+                    f"{host} is no longer available, but still owns {slots} of {spec.name}. Its replica "
                     f"{hosts.get(successor, _format_endpoint(successor))} takes over after cluster-node-timeout; "
                     "rerun the playbook once it has. If the replica does not take over, promote it with "
                     "playbooks/redis_failover.yml",
@@ -72,29 +72,30 @@ def refuse_if_lost_primary_awaits_failover(want: Want, now: Topology) -> None:
             )
 
 
-def _build_forget_step(name: str, endpoint: str) -> Step:
-    return {"do": "forget", "id": name, "at": "a node without an address" if has_no_address(endpoint) else endpoint}
+def _refer_to_departed(name: str, now: Topology) -> NodeRef:
+    node = now.refer_to(name)
+    return node._replace(host="a node without an address") if has_no_address(node.endpoint) else node
 
 
-def plan_forgetting_removed_nodes(want: Want, now: Topology) -> list[Step]:
+def plan_forgetting_removed_nodes(spec: ClusterSpec, now: Topology) -> list[ClusterStep]:
     """Return the CLUSTER FORGET steps for nodes that were permanently removed."""
-    followed = {now.of[name] for name in now.ids.values() if name not in now.unreachable and now.of.get(name)}
+    followed = {now.primary_of[name] for name in now.ids.values() if name not in now.unreachable and now.primary_of.get(name)}
     return [
-        _build_forget_step(name, endpoint)
-        for name, endpoint in _find_nodes_to_forget(want, now).items()
+        ForgetNode(_refer_to_departed(name, now), name, [])
+        for name in _find_nodes_to_forget(spec, now)
         # A replica cannot forget its own primary. Such a replica is also leaving, and is removed first.
         if name not in followed
     ]
 
 
-def _find_nodes_to_forget(want: Want, now: Topology) -> dict[str, str]:
+def _find_nodes_to_forget(spec: ClusterSpec, now: Topology) -> dict[str, str]:
     """Return the nodes to forget: stopped nodes that are being removed, and the old IDs of rebuilt nodes.
 
     The result is {node ID: endpoint}.
     """
-    leaving = {now.ids[each["endpoint"]]: each["endpoint"] for each in want["leaving"] if each["endpoint"] in now.ids}
+    leaving = {now.ids[each.endpoint]: each.endpoint for each in spec.leaving if each.endpoint in now.ids}
     return {
-        **{name: endpoint for name, endpoint in leaving.items() if name in now.of and name in now.unreachable},
+        **{name: endpoint for name, endpoint in leaving.items() if name in now.primary_of and name in now.unreachable},
         **{
             name: endpoint
             for name, endpoint in now.unknown_nodes.items()

@@ -6,67 +6,40 @@ https://redis.io/docs/latest/develop/programmability/functions-intro/#functions-
 
 from __future__ import annotations
 
-import hashlib
+from collections.abc import Iterable, Mapping
 
-from ..connection import RedisError, parse_pairs
-from .cluster_state import get_cluster_state_seen_by_primary, select_primaries_with_slots
-from .contract import Have, Step
-
-
-def read_libraries(client) -> dict[str, str]:
-    """Return the source code of each function library on a server, keyed by library name."""
-    libraries = map(parse_pairs, client.execute_command("FUNCTION", "LIST", "WITHCODE"))
-    return {each["library_name"]: each["library_code"] for each in libraries}
+from .spec import NodeRef
+from .state import ClusterState
+from .steps import AssignSlots, ClusterStep, CopyFunctions, DetachReplica, MoveSlots
 
 
-def read_library_hashes(client, info) -> dict[str, str] | None:
-    """Return a hash of each function library on a primary, by name; None if the server refuses to list them."""
-    if info["role"] != "master" or not info.get("number_of_libraries"):
-        return {}
-    try:
-        libraries = read_libraries(client)
-    except RedisError:
-        return None
-    return {
-        name: hashlib.sha256(code.strip().encode(errors="surrogateescape")).hexdigest()
-        for name, code in libraries.items()
-    }
-
-
-def add_library_copy_steps(steps: list[Step], have: Have) -> list[Step]:
+def add_library_copy_steps(steps: list[ClusterStep], state: ClusterState, hosts: Mapping[str, str]) -> list[ClusterStep]:
     """Return the plan with steps that copy missing function libraries to each node before it receives slots."""
-    loaded = {
-        endpoint: dict(get_cluster_state_seen_by_primary(have, endpoint).get("libraries") or {})
-        for endpoint in have["nodes"]
-    }
-    result: list[Step] = []
+    loaded = {endpoint: dict(state.get_view_of_primary(endpoint).libraries or {}) for endpoint in state.nodes}
+    result: list[ClusterStep] = []
 
-    def plan_library_copy(source, target, names):
-        if names:
-            conflicts = [name for name in names if name in loaded[target]]
-            result.append(
-                {"do": "copy functions", "at": source, "to": target, "libraries": names, "conflicts": conflicts}
-            )
-            loaded[target].update({name: loaded[source][name] for name in names})
+    def plan_library_copy(source: NodeRef, target: NodeRef, names: Iterable[str]) -> None:
+        if libraries := sorted(names):
+            conflicts = [name for name in libraries if name in loaded[target.endpoint]]
+            result.append(CopyFunctions(source, target, libraries, conflicts))
+            loaded[target.endpoint].update({name: loaded[source.endpoint][name] for name in libraries})
 
     for step in steps:
-        if step["do"] == "detach":
+        if isinstance(step, DetachReplica):
             # CLUSTER RESET deletes a replica's libraries together with its keys.
-            loaded[step["at"]] = {}
-        elif step["do"] == "move":
-            plan_library_copy(
-                step["at"], step["to"], sorted(dict(loaded[step["at"]].items() - loaded[step["to"]].items()))
-            )
-        elif step["do"] == "assign":
-            for source in select_primaries_with_slots(have):
-                plan_library_copy(source, step["at"], sorted(loaded[source].keys() - loaded[step["at"]].keys()))
+            loaded[step.replica.endpoint] = {}
+        elif isinstance(step, MoveSlots):
+            different = loaded[step.source.endpoint].items() - loaded[step.target.endpoint].items()
+            plan_library_copy(step.source, step.target, dict(different))
+        elif isinstance(step, AssignSlots):
+            for source in state.primaries:
+                missing = loaded[source].keys() - loaded[step.node.endpoint].keys()
+                plan_library_copy(NodeRef.find(source, hosts), step.node, missing)
         result.append(step)
     return result
 
 
-def find_inconsistent_libraries(have: Have) -> list[str]:
+def find_inconsistent_libraries(state: ClusterState) -> list[str]:
     """Return the names of libraries that are missing or different on some primaries."""
-    loaded = [
-        each for view in select_primaries_with_slots(have).values() if (each := view.get("libraries")) is not None
-    ]
+    loaded = [view.libraries for view in state.primaries.values() if view.libraries is not None]
     return sorted({name for one in loaded for other in loaded for name in one if one[name] != other.get(name)})

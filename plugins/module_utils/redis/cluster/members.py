@@ -3,16 +3,29 @@
 from __future__ import annotations
 
 import collections
-import typing
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
 
 from ...host.errors import LosesData, Refused
 from ...host.findings import Finding
-from . import slots as redis_slots
-from .contract import NodeView
+from .slots import convert_to_ranges, format_ranges
+from .state import NodeView
 
 # CLUSTER NODES flags of a node that is down, and of one that is not a member yet.
 DOWN_FLAGS = ("fail", "noaddr")
 JOINING_FLAGS = ("handshake",)
+
+
+@dataclass(frozen=True)
+class MergedEntry:
+    """A member as the majority of the nodes lists it."""
+
+    endpoint: str
+    primary_id: str
+    # Whether it is marked as down.
+    lost: bool
+    epoch: int
+    has_slots: bool
 
 
 def find_cluster_members(views: dict[str, NodeView]) -> list[str]:
@@ -27,53 +40,48 @@ def find_cluster_members(views: dict[str, NodeView]) -> list[str]:
     if not groups:
         return []
     # Prefer the group that serves slots, even if a group of empty nodes is larger.
-    main = max(groups, key=lambda group: (sum(len(_list_own_slots(views[endpoint])) for endpoint in group), len(group)))
-    ids = {endpoint: views[endpoint]["id"] for endpoint in main}
+    main = max(groups, key=lambda group: (sum(len(views[endpoint].list_own_slots()) for endpoint in group), len(group)))
+    ids = {endpoint: views[endpoint].id for endpoint in main}
     found = [
         endpoint
         for endpoint in main
-        if 2 * sum(ids[endpoint] in views[each]["knows"] for each in main) >= len(main)
-        and 2 * sum(ids[each] in views[endpoint]["knows"] for each in main) >= len(main)
+        if 2 * sum(ids[endpoint] in views[each].entries for each in main) >= len(main)
+        and 2 * sum(ids[each] in views[endpoint].entries for each in main) >= len(main)
     ]
     # If cluster creation was interrupted, continue from the node that knows the most peers.
     return found or [
-        max(main, key=lambda endpoint: (bool(_list_own_slots(views[endpoint])), len(views[endpoint]["knows"])))
+        max(main, key=lambda endpoint: (bool(views[endpoint].list_own_slots()), len(views[endpoint].entries)))
     ]
 
 
-def merge_cluster_nodes_output(views: typing.Iterable[NodeView]) -> dict[str, dict]:
-    """Merge the CLUSTER NODES tables of several nodes into one, resolving disagreements by majority.
-
-    For each node ID, the result has the `endpoint`, config `epoch` and primary (`of`), and whether the node is down
-    (`lost`), is connected (`linked`) and owns slots (`serves`).
-    """
+def merge_cluster_nodes_output(views: Iterable[NodeView]) -> dict[str, MergedEntry]:
+    """Merge the CLUSTER NODES tables of several nodes into one, by node ID, resolving disagreements by majority."""
     reported = collections.defaultdict(list)
     for view in views:
-        for name, known in view["knows"].items():
-            if not set(JOINING_FLAGS) & set(known["flags"]):
+        for name, known in view.entries.items():
+            if not set(JOINING_FLAGS) & set(known.flags):
                 reported[name].append(known)
     return {
-        name: {
-            "endpoint": _find_most_common(known["endpoint"] for known in each),
-            "of": _find_most_common(known["of"] for known in each),
-            "lost": 2 * sum(bool(set(DOWN_FLAGS) & set(known["flags"])) for known in each) >= len(each),
-            "linked": 2 * sum(known["linked"] for known in each) > len(each),
-            "epoch": max(known["epoch"] for known in each),
-            "serves": any(known["slots"] for known in each),
-        }
+        name: MergedEntry(
+            endpoint=_find_most_common(known.endpoint for known in each),
+            primary_id=_find_most_common(known.primary_id for known in each),
+            lost=2 * sum(bool(set(DOWN_FLAGS) & set(known.flags)) for known in each) >= len(each),
+            epoch=max(known.epoch for known in each),
+            has_slots=any(known.slots for known in each),
+        )
         for name, each in reported.items()
     }
 
 
-def _find_most_common(values):
+def _find_most_common(values: Iterable[str]) -> str:
     return collections.Counter(values).most_common(1)[0][0]
 
 
-def validate_unique_node_ids(views: dict[str, NodeView], hosts):
+def validate_unique_node_ids(views: dict[str, NodeView], hosts: Mapping[str, str]) -> None:
     """Raise Refused if two nodes have the same ID, which happens when nodes.conf is copied."""
     by_id = collections.defaultdict(list)
     for endpoint, view in views.items():
-        by_id[view["id"]].append(hosts[endpoint])
+        by_id[view.id].append(hosts[endpoint])
     for name, duplicates in by_id.items():
         if len(duplicates) > 1:
             raise Refused(
@@ -86,7 +94,7 @@ def validate_unique_node_ids(views: dict[str, NodeView], hosts):
             )
 
 
-def validate_joining_nodes(cluster: str, views: dict[str, NodeView], member_endpoints: list[str], hosts, owner, served):
+def validate_joining_nodes(cluster: str, views: dict[str, NodeView], member_endpoints: list[str], hosts: Mapping[str, str], owner: list[str | None], served: list[str | None]) -> None:
     """Raise Refused if a joining node belongs to another cluster, or LosesData if adding it could lose keys.
 
     A primary with keys may join only if it keeps all its slots. Unless it was a member before, these slots must also be
@@ -95,35 +103,35 @@ def validate_joining_nodes(cluster: str, views: dict[str, NodeView], member_endp
     Two lists give the ID of the node that owns each slot: `served` before the join, and `owner` after it.
     """
     # Match by ID, because a new node does not know its own address.
-    member_ids = {name for endpoint in member_endpoints for name in views[endpoint]["knows"]} | {
-        view["id"] for view in views.values()
+    member_ids = {name for endpoint in member_endpoints for name in views[endpoint].entries} | {
+        view.id for view in views.values()
     }
     for endpoint, view in views.items():
-        slots = _list_own_slots(view)
-        if endpoint in member_endpoints and (slots or len(view["knows"]) > 1):
+        slots = view.list_own_slots()
+        if endpoint in member_endpoints and (slots or len(view.entries) > 1):
             continue
-        contested = [slot for slot in slots if owner[slot] == view["id"] and served[slot] not in (None, view["id"])]
+        contested = [slot for slot in slots if owner[slot] == view.id and served[slot] not in (None, view.id)]
         if contested:
             raise LosesData(
                 Finding(
                     "CLUSTER_SLOT_OWNERSHIP_CONFLICT",
                     f"{hosts[endpoint]} is not a member of {cluster}, but claims "
-                    f"{redis_slots.format_ranges(redis_slots.convert_to_ranges(contested))} with a higher config "
+                    f"{format_ranges(convert_to_ranges(contested))} with a higher config "
                     "epoch than their current owners. If it joined, these owners would delete their keys in these "
                     "slots. Reset the node (FLUSHALL, then CLUSTER RESET HARD), or remove it from the inventory group",
                 )
             )
-        was_member = any(views[each]["id"] in view["knows"] for each in member_endpoints)
-        serves = bool(slots) and all(owner[slot] == view["id"] for slot in slots)
+        was_member = any(views[each].id in view.entries for each in member_endpoints)
+        serves = bool(slots) and all(owner[slot] == view.id for slot in slots)
         is_uncontested = was_member or all(served[slot] is None for slot in slots)
         if _is_primary_with_keys(view) and not (is_uncontested and serves):
-            raise LosesData(format_joining_node_has_keys_error(hosts[endpoint], view["keys"], cluster))
+            raise LosesData(explain_joining_node_has_keys(hosts[endpoint], view.keys, cluster))
         foreign = [
-            each["endpoint"]
-            for name, each in view["knows"].items()
+            each.endpoint
+            for name, each in view.entries.items()
             if name not in member_ids
-            and each["endpoint"] not in hosts
-            and not {*DOWN_FLAGS, *JOINING_FLAGS} & set(each["flags"])
+            and each.endpoint not in hosts
+            and not {*DOWN_FLAGS, *JOINING_FLAGS} & set(each.flags)
         ]
         if foreign:
             raise Refused(
@@ -136,31 +144,30 @@ def validate_joining_nodes(cluster: str, views: dict[str, NodeView], member_endp
             )
 
 
-def format_joining_node_has_keys_error(host: str, keys: int, cluster: str) -> str:
-    return (
-        f"[CLUSTER_JOINING_NODE_HAS_KEYS] {host} holds {keys} keys and is not a member of {cluster}: joining would "
-        "delete these keys. Remove the host from the inventory group, or stop its Redis server and move its data "
-        "files and nodes.conf to another directory. If the keys are not needed, delete them with FLUSHALL"
+def explain_joining_node_has_keys(host: str, keys: int, cluster: str) -> Finding:
+    return Finding(
+        "CLUSTER_JOINING_NODE_HAS_KEYS",
+        f"{host} holds {keys} keys and is not a member of {cluster}: joining would delete these keys",
+        "Remove the host from the inventory group, or stop its Redis server and move its data files and nodes.conf to "
+        "another directory. If the keys are not needed, delete them with FLUSHALL",
     )
 
 
-def _list_own_slots(view: NodeView) -> list[int]:
-    return redis_slots.expand_ranges(view["knows"][view["id"]]["slots"])
 
 
 def _is_primary_with_keys(view: NodeView) -> bool:
     """Whether a node is a primary with keys."""
-    return bool(view["keys"]) and not view["knows"][view["id"]]["of"]
+    return bool(view.keys) and not view.myself.primary_id
 
 
 def _group_nodes_by_gossip_connection(views: dict[str, NodeView]) -> list[list[str]]:
     """Return the groups of endpoints that are connected by gossip, in inventory order."""
-    by_id = {view["id"]: endpoint for endpoint, view in views.items()}
+    by_id = {view.id: endpoint for endpoint, view in views.items()}
     neighbors: dict[str, set[str]] = {endpoint: set() for endpoint in views}
     for endpoint, view in views.items():
-        for name, known in view["knows"].items():
+        for name, known in view.entries.items():
             other = by_id.get(name)
-            if other and not set(JOINING_FLAGS) & set(known["flags"]):
+            if other and not set(JOINING_FLAGS) & set(known.flags):
                 neighbors[endpoint].add(other)
                 neighbors[other].add(endpoint)
     groups, seen = [], set()

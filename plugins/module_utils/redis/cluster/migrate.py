@@ -11,10 +11,12 @@ import base64
 import json
 import os
 import time
+from collections.abc import Mapping
 
 from ...host import fs
+from ...host.findings import Finding
 from .. import runtime
-from ..connection import RedisError
+from ..connection import Client, RedisError, Reply
 from .observe import Nodes
 
 # Target duration of a batch in seconds, and the maximum fraction of time for which the servers are blocked.
@@ -29,9 +31,9 @@ CONFLICTS_FILE = "/var/lib/cistern/redis-cluster-replaced.jsonl"
 class SlotMigrator:
     """Migrates slots between two primaries over dedicated connections with a long timeout."""
 
-    def __init__(self, nodes: Nodes, source: str, target: str, ids):
+    def __init__(self, nodes: Nodes, source: str, target: str, ids: Mapping[str, str]) -> None:
         self.source, self.target = (nodes.connect(each, 2 * MIGRATE_TIMEOUT_MS / 1000) for each in (source, target))
-        self._ids = {"source": ids[source], "target": ids[target]}
+        self._source_id, self._target_id = ids[source], ids[target]
         address, port = target.rsplit(" ", 1)
         password = next((each for each in nodes.passwords if each), "")
         self._target_arguments = [address, port, "", 0, MIGRATE_TIMEOUT_MS]
@@ -42,9 +44,9 @@ class SlotMigrator:
         # The number of slots to migrate between deadline checks.
         self.chunk = 64
         # Messages for the operator.
-        self.notes: list[str] = []
+        self.notes: list[Finding] = []
 
-    def close(self):
+    def close(self) -> None:
         self.source.close()
         self.target.close()
 
@@ -61,8 +63,8 @@ class SlotMigrator:
             keys += count
         self._migrate_slot_group(group)
 
-    def _migrate_slot_group(self, slots):
-        source, target = self._ids["source"], self._ids["target"]
+    def _migrate_slot_group(self, slots: list[int]) -> None:
+        source, target = self._source_id, self._target_id
         # Open the target first, or it would reject the clients that the source redirects.
         self.target.execute_pipeline([("CLUSTER", "SETSLOT", slot, "IMPORTING", source) for slot in slots])
         self.source.execute_pipeline([("CLUSTER", "SETSLOT", slot, "MIGRATING", target) for slot in slots])
@@ -105,7 +107,7 @@ class SlotMigrator:
         """Move keys from a node that does not own their slot to the owner. If both have a key, keep the owner's."""
         self.target.execute_command("CLUSTER", "SETSLOT", slot, "STABLE")
         # A node accepts commands for a slot that it does not own only while the slot is open.
-        self.source.execute_command("CLUSTER", "SETSLOT", slot, "IMPORTING", self._ids["target"])
+        self.source.execute_command("CLUSTER", "SETSLOT", slot, "IMPORTING", self._target_id)
         while True:
             keys = self.source.execute_command("CLUSTER", "GETKEYSINSLOT", slot, MAX_BATCH_KEYS)
             if not keys:
@@ -119,14 +121,14 @@ class SlotMigrator:
                     self._delete_source_key_if_on_target(key)
         self.source.execute_command("CLUSTER", "SETSLOT", slot, "STABLE")
 
-    def _delete_source_key_if_on_target(self, key):
+    def _delete_source_key_if_on_target(self, key: str) -> None:
         """Delete a key from the migration's source node if the key also exists on the target node."""
-        if not self._execute_with_asking_command(self.target, "EXISTS", key):
+        if not _execute_with_asking_command(self.target, "EXISTS", key):
             return
         self._back_up_value_if_nodes_differ(key, self.source)
-        self._execute_with_asking_command(self.source, "DEL", key)
+        _execute_with_asking_command(self.source, "DEL", key)
 
-    def _overwrite_target_keys(self, keys):
+    def _overwrite_target_keys(self, keys: list[str]) -> None:
         """Migrate keys that exist on both nodes, overwriting the target node's values (MIGRATE REPLACE).
 
         Clients read these keys from the source node, which still owns the slot, so its values are the ones to keep.
@@ -137,7 +139,7 @@ class SlotMigrator:
             self._back_up_value_if_nodes_differ(key, self.target)
             self.source.execute_command("MIGRATE", *self._target_arguments, "REPLACE", *self._login, "KEYS", key)
 
-    def _exists_on_source(self, key) -> bool:
+    def _exists_on_source(self, key: str) -> bool:
         """Whether a key exists on the migration's source node. An ASK redirect means that it does not."""
         try:
             return bool(self.source.execute_command("EXISTS", key))
@@ -146,18 +148,18 @@ class SlotMigrator:
                 raise
             return False
 
-    def _back_up_value_if_nodes_differ(self, key, losing_client):
+    def _back_up_value_if_nodes_differ(self, key: str, losing_client: Client) -> None:
         """Before one of two copies of a key is discarded, save it to a recovery file unless the values are equal."""
         one, other = (self._hash_value(each, key) for each in (self.source, self.target))
         if one != other or not one:
             self._append_value_to_conflicts_file(losing_client, key)
 
-    def _append_value_to_conflicts_file(self, client, key):
+    def _append_value_to_conflicts_file(self, client: Client, key: str) -> None:
         """Append a duplicate key's value to a recovery file (the conflicts file) before the value is discarded.
 
         A failover during a migration can leave a key on both nodes.
         """
-        value = self._execute_with_asking_command(client, "DUMP", key)
+        value = _execute_with_asking_command(client, "DUMP", key)
         if value is None:
             return
         encoded = {
@@ -168,15 +170,18 @@ class SlotMigrator:
         with fs.open(CONFLICTS_FILE, "a", permissions=0o600, encoding="ascii") as file:
             file.write(json.dumps({name: each.decode() for name, each in encoded.items()}) + "\n")
         self.notes.append(
-            f"[CLUSTER_KEY_CONFLICT] the key {key!r} had different values on two nodes; the value that clients saw "
-            f"was kept, and the other one was saved in {CONFLICTS_FILE}"
+            Finding(
+                "CLUSTER_KEY_CONFLICT",
+                f"the key {key!r} had different values on two nodes; the value that clients saw was kept, and the "
+                f"other one was saved in {CONFLICTS_FILE}",
+            )
         )
 
-    def _hash_value(self, client, key):
-        return runtime.hash_value(lambda *words: self._execute_with_asking_command(client, *words), key)
+    def _hash_value(self, client: Client, key: str) -> str:
+        return runtime.hash_value(lambda *words: _execute_with_asking_command(client, *words), key)
 
-    @staticmethod
-    def _execute_with_asking_command(client, *words):
-        """Run a command after ASKING, which an importing node requires and the slot's owner ignores."""
-        client.execute_command("ASKING")
-        return client.execute_command(*words)
+
+def _execute_with_asking_command(client: Client, *words: object) -> Reply:
+    """Run a command after ASKING, which an importing node requires and the slot's owner ignores."""
+    client.execute_command("ASKING")
+    return client.execute_command(*words)

@@ -3,22 +3,25 @@
 from __future__ import annotations
 
 import typing
+from collections.abc import Callable, Mapping
 
-from . import slots as redis_slots
-from .cluster_state import Topology, select_reachable_nodes
-from .contract import Have, Step, Want
+from .slots import COUNT, convert_to_ranges
+from .spec import ClusterSpec
+from .state import ClusterState
+from .steps import ClusterStep, MoveSlots
+from .topology import Topology
 
 # A primary that is less than this fraction below its share is not rebalanced. redis-cli uses the same threshold.
 TOLERANCE = 0.02
 
 
 class Move(typing.NamedTuple):
-    of: str
-    to: str
+    source: str
+    target: str
     slots: list[int]
 
 
-def plan_slot_migrations(want: Want, have: Have, now: Topology, chosen: list[str], settled: set[int]) -> list[Step]:
+def plan_slot_migrations(spec: ClusterSpec, state: ClusterState, now: Topology, chosen: list[str], settled: set[int]) -> list[ClusterStep]:
     """Return the slot migrations that give slots to new primaries and drain the primaries that are no longer needed.
 
     An interrupted rebalance is also completed. Any other uneven distribution is kept, because the operator may have
@@ -32,45 +35,40 @@ def plan_slot_migrations(want: Want, have: Have, now: Topology, chosen: list[str
     # A primary that is not in the inventory keeps its slots.
     surplus = [name for name in serving if name not in chosen and name in now.endpoints]
     importing = [
-        view["id"]
-        for view in select_reachable_nodes(have).values()
-        if view["id"] in chosen and any(mark["state"] == "importing" for mark in view["open"])
+        view.id
+        for view in state.reachable.values()
+        if view.id in chosen and any(mark.state == "importing" for mark in view.open_slots)
     ]
-    if not (surplus or (want["rebalance"] and (is_empty or importing))):
+    if not (surplus or (spec.rebalance and (is_empty or importing))):
         return []
-    owned: dict[str, list[int]] = {name: [] for name in [*chosen, *surplus]}
-    for slot, owner in enumerate(now.owner):
-        if owner in owned:
-            owned[owner].append(slot)
+    owned = {name: now.list_owned_slots(name) for name in [*chosen, *surplus]}
     wanted = divide_slots_by_weight(dict.fromkeys(chosen, 1))
     is_unfinished = any(is_unbalanced({name: owned[name]}, {name: wanted[name]}) for name in importing)
     for name in chosen:
         wanted[name] -= len(settled.intersection(owned[name]))
         owned[name] = [slot for slot in owned[name] if slot not in settled]
-    found: list[Step] = []
+    found: list[ClusterStep] = []
     for move in compute_slot_moves(owned, wanted):
-        if move.of in surplus or (want["rebalance"] and (is_empty or is_unfinished)):
-            ends = {"at": now.endpoints[move.of], "to": now.endpoints[move.to]}
-            # mypy cannot check the keys of **ends against Step.
-            found.append({"do": "move", "slots": redis_slots.convert_to_ranges(move.slots), **ends})  # type: ignore[typeddict-item]
+        if move.source in surplus or (spec.rebalance and (is_empty or is_unfinished)):
+            found.append(MoveSlots(now.refer_to(move.source), now.refer_to(move.target), convert_to_ranges(move.slots)))
             for slot in move.slots:
-                now.owner[slot] = move.to
+                now.owner[slot] = move.target
     return found
 
 
-def divide_slots_by_weight(weights: typing.Mapping[str, float]) -> dict[str, int]:
+def divide_slots_by_weight(weights: Mapping[str, float]) -> dict[str, int]:
     """Divide the 16384 hash slots among primaries in proportion to their weights. Return {name: slot count}."""
     total = sum(weights.values())
-    exact = {name: redis_slots.COUNT * weight / total for name, weight in weights.items()}
+    exact = {name: COUNT * weight / total for name, weight in weights.items()}
     found = {name: int(share) for name, share in exact.items()}
-    left = redis_slots.COUNT - sum(found.values())
+    left = COUNT - sum(found.values())
     for name in sorted(exact, key=lambda each: found[each] - exact[each])[:left]:
         found[name] += 1
     return found
 
 
 def compute_slot_moves(
-    owned: typing.Mapping[str, list[int]], wanted: typing.Mapping[str, float], weigh=None
+    owned: Mapping[str, list[int]], wanted: Mapping[str, float], weigh: Callable[[int], float] | None = None
 ) -> list[Move]:
     """Return the slot moves that balance the primaries, moving slots from the most overloaded to the most underloaded.
 
@@ -106,12 +104,12 @@ def _make_slot_ranges_contiguous(moves: list[Move]) -> list[Move]:
     """Rearrange slot moves so that each one transfers adjacent slots. Fewer slot ranges mean less cluster gossip."""
     given: dict[str, list[int]] = {}
     for move in moves:
-        given.setdefault(move.of, []).extend(move.slots)
+        given.setdefault(move.source, []).extend(move.slots)
     left = {name: iter(sorted(each)) for name, each in given.items()}
     return [Move(of, to, [next(left[of]) for _slot in moved]) for of, to, moved in moves]
 
 
-def is_unbalanced(owned: typing.Mapping[str, list[int]], wanted: typing.Mapping[str, int]) -> bool:
+def is_unbalanced(owned: Mapping[str, list[int]], wanted: Mapping[str, int]) -> bool:
     """Whether any primary is short of its target slot count by more than TOLERANCE, or owns slots but should not."""
     return any(want - len(owned.get(name, [])) > want * TOLERANCE for name, want in wanted.items()) or any(
         each and not wanted.get(name) for name, each in owned.items()

@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-import typing
+import hashlib
+from collections.abc import Iterable, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
 
 from .. import acl, connection, topology
-from ..connection import RedisError, WrongPassword
-from ..topology import Node, map_tls_and_plaintext_endpoints_to_inventory
-from . import functions, tasks
-from . import slots as redis_slots
-from .cluster_state import list_own_slots, list_unassigned_slots, select_primaries_with_slots, select_reachable_nodes
-from .contract import Have, NodeEntry, NodeView, Want
-from .nodes import parse_cluster_nodes
+from ..connection import Client, Info, RedisError, Reply, WrongPassword, parse_pairs
+from . import slots, tasks
+from .nodes import NodeEntry, parse_cluster_nodes
+from .spec import ClusterSpec, Member
+from .state import ClusterState, NodeView
 
 ERRORS = (RedisError, WrongPassword, OSError)
 # Fields of INFO for memory that does not move with the keys.
@@ -22,157 +22,154 @@ OVERHEAD = (
 )
 
 
-def query_cluster_state_from_node(client, info=None) -> NodeView:
+def query_cluster_state_from_node(client: Client, info: Info | None = None) -> NodeView:
     """Return the state of the Redis Cluster as one node reports it. Pass `info` to reuse an earlier INFO reply."""
     info = info or client.info()
-    lines = client.execute_command("CLUSTER", "NODES").splitlines()
-    cluster = dict(line.split(":", 1) for line in client.execute_command("CLUSTER", "INFO").splitlines() if ":" in line)
+    table = parse_cluster_nodes(client.execute_command("CLUSTER", "NODES").splitlines())
+    cluster = connection.parse_info(client.execute_command("CLUSTER", "INFO"))
     state = topology.parse_node_state(info)
-    knows, own, marks = parse_cluster_nodes(lines)
-    if cluster.get("cluster_slot_migration_active_tasks", "0") != "0":
-        marks += tasks.list_open_slots(client)
+    imports = tasks.list_open_slots(client) if cluster.get("cluster_slot_migration_active_tasks") else []
     overhead = sum(info.get(name, 0) for name in OVERHEAD)
+    return NodeView(
+        reachable=True,
+        id=table.own_id,
+        ok=cluster["cluster_state"] == "ok",
+        epoch=cluster["cluster_current_epoch"],
+        entries=table.entries,
+        open_slots=table.open_slots + imports,
+        keys=state.keys,
+        link_up=state.link_up,
+        syncing=state.syncing or state.loading,
+        offset=state.offset,
+        version=state.version,
+        memory=max(0, info["used_memory"] - overhead),
+        overhead=overhead - info["mem_not_counted_for_evict"],
+        backlog_room=max(0, info["repl_backlog_size"] - info["mem_replication_backlog"]) * info["repl_backlog_active"],
+        maxmemory=info["maxmemory"],
+        evicted=info["evicted_keys"],
+        libraries=_read_library_hashes(client, info),
+    )
+
+
+def read_libraries(client: Client) -> dict[str, str]:
+    """Return the source code of each function library on a server, keyed by library name."""
+    libraries = map(parse_pairs, client.execute_command("FUNCTION", "LIST", "WITHCODE"))
+    return {each["library_name"]: each["library_code"] for each in libraries}
+
+
+def _read_library_hashes(client: Client, info: Info) -> dict[str, str] | None:
+    """Return a hash of each function library on a primary, by name; None if the server refuses to list them."""
+    if info["role"] != "master" or not info.get("number_of_libraries"):
+        return {}
+    try:
+        libraries = read_libraries(client)
+    except RedisError:
+        return None
     return {
-        "answers": True,
-        "id": own,
-        "ok": cluster["cluster_state"] == "ok",
-        "epoch": int(cluster["cluster_current_epoch"]),
-        "knows": knows,
-        "open": marks,
-        "keys": state["keys"],
-        "linked": state["link"],
-        "syncs": state["syncs"] or state["loading"],
-        "offset": state["offset"],
-        "version": state["version"],
-        "memory": max(0, info["used_memory"] - overhead),
-        "overhead": overhead - info["mem_not_counted_for_evict"],
-        "backlog_room": max(0, info["repl_backlog_size"] - info["mem_replication_backlog"])
-        * info["repl_backlog_active"],
-        "maxmemory": info["maxmemory"],
-        "evicted": info["evicted_keys"],
-        "libraries": functions.read_library_hashes(client, info),
+        name: hashlib.sha256(code.strip().encode(errors="surrogateescape")).hexdigest()
+        for name, code in libraries.items()
     }
+
+
+def use_inventory_endpoints_in_cluster_state(view: NodeView, nodes: Sequence[Member]) -> NodeView:
+    """Return a node's CLUSTER NODES view with each peer's port (TLS or plaintext) replaced by its inventory port."""
+    declared = topology.map_tls_and_plaintext_endpoints_to_inventory(nodes)
+    if not declared:
+        return view
+    entries = {
+        name: replace(peer, endpoint=declared.get(peer.endpoint, peer.endpoint)) for name, peer in view.entries.items()
+    }
+    return replace(view, entries=entries)
 
 
 class Nodes:
     """Connections to the nodes of a cluster, by endpoint. A failed connection is reopened on the next use."""
 
-    def __init__(self, members: typing.Iterable[Node], passwords):
+    def __init__(self, members: Iterable[Member], passwords: Sequence[str]) -> None:
         self.members = list(members)
-        self.hosts = {topology.get_endpoint(each): each["host"] for each in self.members}
+        self.hosts = {each.endpoint: each.host for each in self.members}
         self.passwords = passwords
-        self._clients: dict[str, typing.Any] = {}
+        self._clients: dict[str, Client] = {}
 
-    def client(self, endpoint):
+    def client(self, endpoint: str) -> Client:
         """Return the shared connection to a node. Raises one of ERRORS if it is unreachable."""
         if endpoint not in self._clients:
             self._clients[endpoint] = self.connect(endpoint, topology.TIMEOUT)
         return self._clients[endpoint]
 
-    def connect(self, endpoint, seconds):
+    def connect(self, endpoint: str, seconds: float) -> Client:
         """Return a new connection with a timeout of `seconds`."""
         address, port = endpoint.rsplit(" ", 1)
-        return connection.connect_remote(address, port, self.passwords, seconds)
+        return connection.connect_remote(address, int(port), self.passwords, seconds)
 
-    def command(self, endpoint, *words):
+    def command(self, endpoint: str, *words: object) -> Reply:
         return self.client(endpoint).execute_command(*words)
 
-    def query_node_state(self, endpoint) -> NodeView:
+    def query_node_state(self, endpoint: str) -> NodeView:
         try:
-            return use_inventory_endpoints_in_cluster_state(
-                query_cluster_state_from_node(self.client(endpoint)), self.members
-            )
+            view = query_cluster_state_from_node(self.client(endpoint))
         except ERRORS as error:
             self._clients.pop(endpoint, None)
-            return {"answers": False, "why": str(error)}
+            return NodeView(reachable=False, error=str(error))
+        return use_inventory_endpoints_in_cluster_state(view, self.members)
 
-    def query_all_nodes(self) -> Have:
+    def query_all_nodes(self) -> ClusterState:
         """Query all Redis Cluster nodes in parallel, and return the cluster state that each one reports."""
         with ThreadPoolExecutor(max_workers=16) as pool:
-            have: Have = {"nodes": dict(zip(self.hosts, pool.map(self.query_node_state, self.hosts)))}
-        self._count_keys_in_open_slots(have)
-        return have
+            state = ClusterState(dict(zip(self.hosts, pool.map(self.query_node_state, self.hosts))))
+        return self._add_key_counts_of_open_slots(state)
 
-    def add_acl_users_and_slot_key_counts(self, have: Have) -> None:
-        """Add each node's ACL users and per-slot key counts to `have`, for the safety check before a slot migration."""
-        for endpoint, each in select_reachable_nodes(have).items():
-            client, slots = self.client(endpoint), list_own_slots(each)
-            users = acl.read_users(client)
-            each["users"] = [
-                name for name, rules in users.items() if "on" in rules.split() and not name.startswith(acl.PREFIX)
-            ]
-            counts = client.execute_pipeline([("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in slots])
-            each["slot_keys"] = dict(zip(slots, map(int, counts)))
+    def count_keys_by_slot(self, endpoint: str, numbers: list[int]) -> dict[int, int]:
+        counts = self.client(endpoint).execute_pipeline([("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in numbers])
+        return dict(zip(numbers, map(int, counts)))
 
-    def _count_keys_in_open_slots(self, have: Have):
-        """Count each node's keys in migrating, importing and unassigned slots.
+    def add_acl_users_and_slot_key_counts(self, state: ClusterState) -> ClusterState:
+        """Return the state with each node's ACL users and key count per slot, for the guard of a slot migration."""
+        views = dict(state.nodes)
+        for endpoint, view in state.reachable.items():
+            users = acl.read_users(self.client(endpoint))
+            enabled = [name for name, rules in users.items() if "on" in rules.split()]
+            views[endpoint] = replace(
+                view,
+                users=[name for name in enabled if not name.startswith(acl.PREFIX)],
+                slot_keys=self.count_keys_by_slot(endpoint, view.list_own_slots()),
+            )
+        return ClusterState(views)
 
-        The counts are stored as {slot: count} in have["nodes"][endpoint]["held"].
-        """
-        views = {endpoint: each for endpoint, each in have["nodes"].items() if each["answers"]}
-        missing = list_unassigned_slots(have)
+    def _add_key_counts_of_open_slots(self, state: ClusterState) -> ClusterState:
+        """Return the state with each node's key counts in migrating, importing and unassigned slots."""
+        views, missing = dict(state.nodes), state.list_unassigned_slots()
         # If no slot is assigned, the cluster is new and has no keys.
-        slots = sorted(
-            {mark["slot"] for each in views.values() for mark in each["open"]}
-            | {*(missing if len(missing) < redis_slots.COUNT else [])}
+        numbers = sorted(
+            {mark.slot for view in state.reachable.values() for mark in view.open_slots}
+            | {*(missing if len(missing) < slots.COUNT else [])}
         )
-        for endpoint, each in views.items():
+        for endpoint, view in state.reachable.items():
             try:
-                counts = self.client(endpoint).execute_pipeline(
-                    [("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in slots]
-                )
+                counts = self.count_keys_by_slot(endpoint, numbers)
             except ERRORS as error:
-                have["nodes"][endpoint] = {"answers": False, "why": str(error)}
-                continue
-            each["held"] = {slot: int(count) for slot, count in zip(slots, counts) if int(count)}
+                views[endpoint] = NodeView(reachable=False, error=str(error))
+            else:
+                views[endpoint] = replace(view, open_slot_keys={slot: keys for slot, keys in counts.items() if keys})
+        return ClusterState(views)
 
 
-def predict_state_after_starting_nodes(have: Have) -> Have:
+def predict_state_after_starting_nodes(state: ClusterState) -> ClusterState:
     """Predict the cluster state after the playbook has started the stopped nodes that have yet to join the cluster."""
-    known = {each["endpoint"] for view in have["nodes"].values() for each in view.get("knows", {}).values()}
-    views = dict(have["nodes"])
-    for endpoint, each in have["nodes"].items():
-        if not each["answers"] and not each.get("is_member", endpoint in known):
+    known = {each.endpoint for view in state.nodes.values() for each in view.entries.values()}
+    views = dict(state.nodes)
+    for endpoint, view in state.nodes.items():
+        if not view.reachable and not (endpoint in known if view.is_member is None else view.is_member):
             # A node claims the slots of the keys that it loads. It can keep them in a new cluster or in its own shard.
-            keys = each.get("keys", 0) if select_primaries_with_slots(have) and endpoint not in known else 0
-            views[endpoint] = {**build_state_of_empty_node(endpoint), "keys": keys}
-    return {"nodes": views}
+            keys = view.keys if state.primaries and endpoint not in known else 0
+            # The endpoint serves as the ID of the new node.
+            entries = {endpoint: NodeEntry(endpoint, ["master"])}
+            views[endpoint] = NodeView(reachable=True, id=endpoint, entries=entries, keys=keys)
+    return ClusterState(views)
 
 
-def predict_state_after_configuring_nodes(want: Want, have: Have) -> Have:
+def predict_state_after_configuring_nodes(spec: ClusterSpec, state: ClusterState) -> ClusterState:
     """Return the cluster state expected after the playbook has started new nodes and applied their maxmemory."""
-    views = {endpoint: each.copy() for endpoint, each in predict_state_after_starting_nodes(have)["nodes"].items()}
-    for member in want["nodes"]:
-        if "maxmemory" in member:
-            views[member["endpoint"]]["maxmemory"] = member["maxmemory"]
-    return {"nodes": views}
-
-
-def build_state_of_empty_node(endpoint: str) -> NodeView:
-    """Return the cluster view that a newly started, empty node would report. Its endpoint serves as its node ID."""
-    entry: NodeEntry = {"endpoint": endpoint, "flags": ["master"], "of": "", "epoch": 0, "linked": True, "slots": []}
-    return {
-        "answers": True,
-        "id": endpoint,
-        "ok": False,
-        "epoch": 0,
-        "knows": {endpoint: entry},
-        "open": [],
-        "keys": 0,
-        "linked": False,
-        "syncs": False,
-        "memory": 0,
-        "maxmemory": 0,
-    }
-
-
-def use_inventory_endpoints_in_cluster_state(view: NodeView, nodes) -> NodeView:
-    """Return a node's CLUSTER NODES view with each peer's port (TLS or plaintext) replaced by its inventory port."""
-    declared = map_tls_and_plaintext_endpoints_to_inventory(nodes)
-    if not declared or "knows" not in view:
-        return view
-    known = {
-        name: {**peer, "endpoint": declared.get(peer["endpoint"], peer["endpoint"])}
-        for name, peer in view["knows"].items()
-    }
-    return typing.cast("NodeView", {**view, "knows": known})
+    views = predict_state_after_starting_nodes(state).nodes
+    limits = {each.endpoint: each.maxmemory for each in spec.nodes if each.maxmemory is not None}
+    return ClusterState({each: replace(view, maxmemory=limits.get(each, view.maxmemory)) for each, view in views.items()})

@@ -3,25 +3,28 @@
 from __future__ import annotations
 
 import typing
+from collections.abc import Iterable, Mapping, Sequence
 
-from .contract import Member
+from .spec import Member
 
 # The cost of a replica that shares its primary's machine, shares its zone, exceeds the replica count, or is reassigned.
 SAME_MACHINE_COST, SAME_ZONE_COST, EXTRA_REPLICA_COST, CHANGE_COST = 100000, 1000, 30000, 1
 
+Domain = typing.Literal["machine", "zone"]
 
-def compute_primary_count(nodes, replicas: int) -> int:
+
+def compute_primary_count(nodes: int, replicas: int) -> int:
     """Return how many primaries a cluster of `nodes` nodes has if each primary needs `replicas` replicas."""
     return nodes // (replicas + 1)
 
 
-def select_primaries(nodes: list[Member], wanted: int, present: typing.Sequence[str] = ()) -> list[str]:
+def select_primaries(nodes: Sequence[Member], wanted: int, present: Sequence[str] = ()) -> list[str]:
     """Choose which cluster nodes should be primaries, and return their endpoints. `wanted` is how many to choose.
 
     The current primaries (`present`) are chosen first. Further ones are spread over different machines and, as a second
     priority, over different zones.
     """
-    chosen = [each for each in nodes if each["endpoint"] in present][:wanted]
+    chosen = [each for each in nodes if each.endpoint in present][:wanted]
     while len(chosen) < min(wanted, len(nodes)):
         left = [each for each in nodes if each not in chosen]
         chosen.append(
@@ -33,15 +36,15 @@ def select_primaries(nodes: list[Member], wanted: int, present: typing.Sequence[
                 ),
             )
         )
-    return [each["endpoint"] for each in chosen]
+    return [each.endpoint for each in chosen]
 
 
-def _count_nodes_in_same_failure_domain(node, others, domain):
-    return sum(bool(node[domain]) and node[domain] == other[domain] for other in others)
+def _count_nodes_in_same_failure_domain(node: Member, others: Iterable[Member], domain: Domain) -> int:
+    return sum(_share_failure_domain(node, other, domain) for other in others)
 
 
 def assign_replicas(
-    nodes: list[Member], of: typing.Sequence[str], wanted: int, present: typing.Mapping[str, str]
+    nodes: Sequence[Member], of: Sequence[str], wanted: int, present: Mapping[str, str]
 ) -> dict[str, str]:
     """Choose a primary for each cluster node that should be a replica. Return {replica endpoint: primary endpoint}.
 
@@ -51,8 +54,8 @@ def assign_replicas(
 
     Where possible, a replica is on another machine and in another zone than its primary, and keeps its current primary.
     """
-    by_endpoint = {each["endpoint"]: each for each in nodes}
-    free = [each for each in nodes if each["endpoint"] not in of]
+    by_endpoint = {each.endpoint: each for each in nodes}
+    free = [each for each in nodes if each.endpoint not in of]
     if not free or not of:
         return {}
     spare = -(-max(0, len(free) - wanted * len(of)) // len(of))
@@ -61,7 +64,7 @@ def assign_replicas(
         [
             _compute_placement_cost(each, by_endpoint[endpoint])
             + EXTRA_REPLICA_COST * is_extra
-            + CHANGE_COST * (present.get(each["endpoint"]) != endpoint)
+            + CHANGE_COST * (present.get(each.endpoint) != endpoint)
             for endpoint, is_extra in positions
         ]
         for each in free
@@ -69,29 +72,27 @@ def assign_replicas(
     if len(free) > len(positions):
         raise ValueError("more replicas than positions")
     return {
-        each["endpoint"]: positions[position][0] for each, position in zip(free, _solve_minimum_cost_assignment(costs))
+        each.endpoint: positions[position][0] for each, position in zip(free, _solve_minimum_cost_assignment(costs))
     }
 
 
 def _compute_placement_cost(replica: Member, primary: Member) -> int:
-    if replica["machine"] == primary["machine"]:
+    if replica.machine == primary.machine:
         return SAME_MACHINE_COST
-    return SAME_ZONE_COST if replica["zone"] and replica["zone"] == primary["zone"] else 0
+    return SAME_ZONE_COST if replica.zone and replica.zone == primary.zone else 0
 
 
 def find_replicas_in_failure_domain_of_primary(
-    nodes: list[Member], assignment: typing.Mapping[str, str], domain: str
+    nodes: Sequence[Member], assignment: Mapping[str, str], domain: Domain
 ) -> list[tuple[str, str]]:
     """Return the (replica, primary) endpoint pairs that share a failure domain, "machine" or "zone"."""
-    by_endpoint = {each["endpoint"]: each for each in nodes}
+    by_endpoint = {each.endpoint: each for each in nodes}
     return [
         (replica, primary)
         for replica, primary in assignment.items()
         if primary in by_endpoint
         and replica in by_endpoint
-        # mypy accepts only literal keys for a TypedDict, and `domain` is a variable.
-        and by_endpoint[replica][domain]  # type: ignore[literal-required]
-        and by_endpoint[replica][domain] == by_endpoint[primary][domain]  # type: ignore[literal-required]
+        and _share_failure_domain(by_endpoint[replica], by_endpoint[primary], domain)
     ]
 
 
@@ -130,3 +131,8 @@ def _solve_minimum_cost_assignment(costs: list[list[int]]) -> list[int]:
         if assigned_row[column]:
             found[assigned_row[column] - 1] = column - 1
     return found
+
+
+def _share_failure_domain(one: Member, other: Member, domain: Domain) -> bool:
+    mine, theirs = (each.machine if domain == "machine" else each.zone for each in (one, other))
+    return bool(mine) and mine == theirs

@@ -1,0 +1,110 @@
+"""Assess what promoting a replica or migrating slots would do to the data of a Redis Cluster. Does no I/O."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from ...host.formatting import format_size
+from ...host.safety import Risk
+from .. import data_sets
+from .spec import ClusterSpec, NodeRef
+from .state import ClusterState, NodeView
+
+# Slot counts of balanced shards differ slightly, so their memory limits per slot do too.
+CAPACITY_TOLERANCE = 0.05
+RAISE_MAXMEMORY = "Raise maxmemory with playbooks/redis.yml"
+
+
+class Transfer(NamedTuple):
+    """The slots that a node receives from the shard whose primary has the view `source`."""
+
+    source: NodeView
+    slots: list[int]
+
+    def estimate_bytes(self) -> float:
+        """Estimate the size from the key count or, if that is unknown, the slot count."""
+        source = self.source
+        if source.slot_keys is not None:
+            share = sum(source.slot_keys.get(slot, 0) for slot in self.slots) / max(1, source.keys)
+        else:
+            share = len(self.slots) / max(1, len(source.list_own_slots())) if source.keys else 0
+        return source.memory * min(1, share)
+
+
+def would_exceed_maxmemory_if_promoted(replica: NodeView, primary: NodeView) -> bool:
+    """Whether a replica's maxmemory is too low to hold its primary's data after a failover."""
+    is_lower = 0 < replica.maxmemory < (primary.maxmemory or math.inf)
+    return is_lower and replica.memory + replica.overhead > replica.maxmemory
+
+
+def lacks_keys_of_primary(replica: NodeView, primary: NodeView) -> bool:
+    """Whether `replica` has a working link to `primary`, but lacks most of its keys."""
+    is_linked = replica.link_up and primary.reachable and replica.myself.primary_id == primary.id
+    return is_linked and data_sets.lacks_most_keys_of(replica, primary)
+
+
+def find_risk_of_promoting_incomplete_replica(replica: NodeRef, primary: NodeRef, state: ClusterState) -> Iterator[Risk]:
+    view, primary_view = state.nodes[replica.endpoint], state.nodes.get(primary.endpoint)
+    if primary_view and lacks_keys_of_primary(view, primary_view):
+        yield data_sets.describe_missing_keys(replica.host, view, primary_view)
+
+
+def find_risk_of_promoting_small_replica(replica: NodeRef, primary: NodeRef, state: ClusterState) -> Iterator[Risk]:
+    view = state.nodes[replica.endpoint]
+    if would_exceed_maxmemory_if_promoted(view, state.nodes.get(primary.endpoint, view)):
+        yield Risk(
+            "CLUSTER_INSUFFICIENT_MEMORY",
+            f"{replica} uses {format_size(view.memory + view.overhead)}, but its maxmemory is "
+            f"{format_size(view.maxmemory)}. As a primary it would evict keys or reject writes.",
+            f"{RAISE_MAXMEMORY}. Only a backup can restore evicted keys.",
+            replica.host,
+        )
+
+
+def find_risk_of_exceeding_maxmemory(
+    source: NodeView, target: NodeRef, incoming: Sequence[Transfer], spec: ClusterSpec, state: ClusterState
+) -> Iterator[Risk]:
+    """Assess a migration from `source`. `incoming` are all planned transfers to `target`, including that one."""
+    view, shard = state.nodes[target.endpoint], state.get_view_of_primary(target.endpoint)
+    added, received = sum(each.estimate_bytes() for each in incoming), sum(len(each.slots) for each in incoming)
+    # A replica keeps its keys only if it takes over from a primary that leaves. Otherwise it is reset first.
+    keeps_keys = shard is view or any(state.nodes.get(each.endpoint) is shard for each in spec.leaving)
+    memory, slots = (view.memory, len(shard.list_own_slots())) if keeps_keys else (0, 0)
+    needed = memory + view.overhead + added + min(added, view.backlog_room)
+    if not added or not 0 < view.maxmemory < needed:
+        return
+    # A cache that already evicts keys loses nothing if the slots have as much memory after the move as before.
+    before = source.maxmemory / max(1, len(source.list_own_slots()))
+    if source.evicted and 0 < before * (1 - CAPACITY_TOLERANCE) <= view.maxmemory / (slots + received):
+        return
+    yield Risk(
+        "CLUSTER_INSUFFICIENT_MEMORY",
+        f"{target} would need about {format_size(needed)} after receiving {received} slots, but its maxmemory is "
+        f"{format_size(view.maxmemory)}. It would evict keys or reject writes.",
+        f"{RAISE_MAXMEMORY}, or use more shards. Only a backup can restore evicted keys.",
+        target.host,
+    )
+
+
+def find_risks_to_clients_of_moved_slots(
+    source: NodeRef, target: NodeRef, cluster: str, state: ClusterState
+) -> Iterator[Risk]:
+    """Yield the function libraries and ACL users that clients would miss on the new owner of their slots."""
+    view, target_users = state.get_view_of_primary(source.endpoint), state.nodes[target.endpoint].users
+    if view.libraries is None:
+        yield Risk(
+            "CLUSTER_FUNCTIONS_UNREADABLE",
+            f"FUNCTION LIST fails on {source}, so its function libraries cannot be copied to {target}.",
+            "Wait until the server has loaded its data, and do not rename or deny the FUNCTION command.",
+            cluster,
+        )
+    if target_users is not None and (missing := sorted({*(view.users or ())} - {*target_users})):
+        yield Risk(
+            "CLUSTER_USERS_MISSING",
+            f"{target} lacks the ACL users {', '.join(missing)}. Clients that log in as these users would lose access "
+            "to the slots that move to this node.",
+            f"Declare them in redis_users, or create them on {target} and its replicas.",
+            cluster,
+        )
