@@ -9,10 +9,9 @@ from ..module_utils.host.errors import Failed, Refused
 from ..module_utils.host.findings import Finding
 from ..module_utils.host.module import AnsibleModule, run_main
 from ..module_utils.redis.cluster.apply import ClusterResult, Convergence
-from ..module_utils.redis.cluster.observe import ERRORS
 from ..module_utils.redis.cluster.spec import ClusterOptions
-from ..module_utils.redis.connection import UNINSPECTED, LibraryMissing
-from ..module_utils.redis.runtime import is_redis_installed
+from ..module_utils.redis.connection import ERRORS, LibraryMissing, explain_uninspected
+from ..module_utils.redis.flavors import is_redis_installed
 
 DOCUMENTATION = r"""
 module: redis_cluster
@@ -39,7 +38,7 @@ options:
       name: {description: Name of the deployment., type: str, required: true}
       nodes:
         description:
-          - Its instances, each with C(host), C(address), C(port), C(endpoint), C(bus_port), C(machine) and C(zone).
+          - Its instances, each with C(host), C(address), C(port), C(bus_port), C(machine) and C(zone).
         type: list
         elements: dict
         required: true
@@ -88,7 +87,9 @@ def main() -> None:
     module = AnsibleModule(OPTIONS, supports_check_mode=True)
     convergence = Convergence(module.options, module.check_mode)
     # The module of a killed run may still be moving slots.
-    held = contextlib.nullcontext() if module.check_mode else lock.hold_machine_lock(os.path.basename(convergence.marker))
+    held = (
+        contextlib.nullcontext() if module.check_mode else lock.hold_machine_lock(os.path.basename(convergence.marker))
+    )
     try:
         if module.options.stop:
             convergence.request_slot_migration_stop()
@@ -98,7 +99,7 @@ def main() -> None:
     except LibraryMissing as error:
         # In check mode, a new host does not have its packages yet.
         if module.check_mode and not is_redis_installed():
-            module.exit_json(ClusterResult(True, [], [UNINSPECTED.format("the other cluster nodes")]))
+            module.exit_json(ClusterResult(True, [], [str(explain_uninspected("the other cluster nodes"))]))
         module.fail_json(error, convergence.result)
     except Refused as error:
         result = convergence.result

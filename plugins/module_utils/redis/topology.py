@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 import enum
+import functools
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
@@ -40,7 +41,7 @@ class Node:
     # Its second endpoint (plaintext or TLS), which other members may still use during a TLS migration.
     other: str | None = None
 
-    @property
+    @functools.cached_property
     def endpoint(self) -> str:
         return normalize_endpoint(self.address, self.port)
 

@@ -9,8 +9,9 @@ from dataclasses import dataclass
 from ...host import fs
 from ...host.errors import Failed
 from ...host.findings import Finding
+from ..connection import ERRORS
 from . import big_keys, functions, gate, rebalance
-from .observe import ERRORS, Nodes, predict_state_after_configuring_nodes, predict_state_after_starting_nodes
+from .observe import Nodes, predict_state_after_configuring_nodes, predict_state_after_starting_nodes
 from .plan import plan_cluster_changes, refuse_unconfirmed_risks
 from .run import Postponed, Run
 from .slots import convert_to_ranges, expand_ranges
@@ -182,7 +183,7 @@ class Convergence:
     def _create_run(self, state: ClusterState, until: float) -> Run:
         ids = {endpoint: view.id for endpoint, view in state.reachable.items()}
         # An interrupted rebalance does not have to be resumed.
-        return Run(self.nodes, ids, until, self._notes, marks=not self.options.balance)
+        return Run(self.nodes, self.spec.members, ids, until, self._notes, marks=not self.options.balance)
 
     def _report_progress(self, total: int) -> None:
         left = _count_moved_slots(self._plan(self.nodes.query_all_nodes()))

@@ -74,9 +74,7 @@ class AtomicMigrator(SlotMigrator):
 
     def _import_slots(self, slots: list[int], marks: list[OpenSlot]) -> None:
         words = list_range_bounds(convert_to_ranges(slots))
-        close_commands = [
-            ("CLUSTER", "SETSLOT", slot, "STABLE") for slot in {*slots, *(mark.slot for mark in marks)}
-        ]
+        close_commands = [("CLUSTER", "SETSLOT", slot, "STABLE") for slot in {*slots, *(mark.slot for mark in marks)}]
         self.target.execute_transaction(*close_commands, ("CLUSTER", "MIGRATION", "IMPORT", *words))
         marks_to_restore = [mark for mark in marks if mark.slot not in slots]
         began = time.monotonic()
@@ -94,8 +92,7 @@ class AtomicMigrator(SlotMigrator):
                 raise RedisError(
                     Finding(
                         "CLUSTER_MIGRATION_FAILED",
-                        f"{target} could not import "
-                        f"{format_ranges(convert_to_ranges(slots))} from {source}: {why}",
+                        f"{target} could not import {format_ranges(convert_to_ranges(slots))} from {source}: {why}",
                     )
                 )
             if task.state != "none":
@@ -113,9 +110,7 @@ class AtomicMigrator(SlotMigrator):
 
     def _set_slots_importing(self, marks: list[OpenSlot]) -> None:
         if marks:
-            self.target.execute_pipeline(
-                [("CLUSTER", "SETSLOT", mark.slot, "IMPORTING", mark.node) for mark in marks]
-            )
+            self.target.execute_pipeline([("CLUSTER", "SETSLOT", mark.slot, "IMPORTING", mark.node) for mark in marks])
 
 
 def _read_open_slots(client: Client) -> list[OpenSlot]:

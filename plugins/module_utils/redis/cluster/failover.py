@@ -10,9 +10,10 @@ from ...host import wait
 from ...host.errors import Failed, Refused
 from ...host.findings import Finding, Severity
 from ...host.safety import Effect, Hazard, Risk, Step
+from ..connection import ERRORS
 from ..topology import Deployment
 from . import gate, risks
-from .observe import ERRORS, Nodes
+from .observe import Nodes
 from .spec import Member, NodeRef
 from .state import ClusterState, compute_slot_owners
 
@@ -69,16 +70,16 @@ def find_primary(state: ClusterState, replica: str, hosts: Mapping[str, str]) ->
     # Match by node ID: nodes report IP addresses even if the inventory uses host names.
     endpoints = {each.id: endpoint for endpoint, each in state.reachable.items()}
     is_reachable = primary_id in endpoints
-    primary = endpoints.get(primary_id) or (
-        view.entries[primary_id].endpoint if primary_id in view.entries else ""
-    )
+    primary = endpoints.get(primary_id) or (view.entries[primary_id].endpoint if primary_id in view.entries else "")
     problems = gate.find_health_problems(state, hosts) if is_reachable else []
     if problems:
         raise Refused(*problems)
     return primary
 
 
-def plan_takeover(state: ClusterState, replica: str, primary: str, hosts: Mapping[str, str], cluster: str) -> list[Takeover]:
+def plan_takeover(
+    state: ClusterState, replica: str, primary: str, hosts: Mapping[str, str], cluster: str
+) -> list[Takeover]:
     """Return a list with the step that promotes `replica`.
 
     `primary` is the endpoint of its current primary. If it is "", the node is already a primary and the list is empty.
@@ -90,11 +91,9 @@ def plan_takeover(state: ClusterState, replica: str, primary: str, hosts: Mappin
     return [Takeover(NodeRef.find(replica, hosts), NodeRef.find(primary, hosts), mode, cluster)]
 
 
-
-
-
-
-def warn_if_primaries_share_machine(state: ClusterState, members: Sequence[Member], replica: str, primary: str) -> list[Finding]:
+def warn_if_primaries_share_machine(
+    state: ClusterState, members: Sequence[Member], replica: str, primary: str
+) -> list[Finding]:
     """Return a warning if, after the failover, one machine would run at least half of the cluster's primaries."""
     serving = {*state.compute_slot_owners()}
     primaries = {endpoint for endpoint, view in state.reachable.items() if view.id in serving} - {primary} | {replica}

@@ -23,7 +23,11 @@ def _find_replicas_of_lost_primaries(spec: ClusterSpec, now: Topology) -> dict[s
     """
     declared = {now.ids.get(each.endpoint) for each in spec.nodes}
     return {
-        name: [each for each, of in now.primary_of.items() if of == name and (each in declared or each not in now.unreachable)]
+        name: [
+            each
+            for each, of in now.primary_of.items()
+            if of == name and (each in declared or each not in now.unreachable)
+        ]
         for name in now.list_primaries()
         if name not in declared and name in now.unreachable
     }
@@ -79,7 +83,9 @@ def _refer_to_departed(name: str, now: Topology) -> NodeRef:
 
 def plan_forgetting_removed_nodes(spec: ClusterSpec, now: Topology) -> list[ClusterStep]:
     """Return the CLUSTER FORGET steps for nodes that were permanently removed."""
-    followed = {now.primary_of[name] for name in now.ids.values() if name not in now.unreachable and now.primary_of.get(name)}
+    followed = {
+        now.primary_of[name] for name in now.ids.values() if name not in now.unreachable and now.primary_of.get(name)
+    }
     return [
         ForgetNode(_refer_to_departed(name, now), name, [])
         for name in _find_nodes_to_forget(spec, now)

@@ -13,7 +13,9 @@ from .state import ClusterState
 from .steps import AssignSlots, ClusterStep, CopyFunctions, DetachReplica, MoveSlots
 
 
-def add_library_copy_steps(steps: list[ClusterStep], state: ClusterState, hosts: Mapping[str, str]) -> list[ClusterStep]:
+def add_library_copy_steps(
+    steps: list[ClusterStep], state: ClusterState, hosts: Mapping[str, str]
+) -> list[ClusterStep]:
     """Return the plan with steps that copy missing function libraries to each node before it receives slots."""
     loaded = {endpoint: dict(state.get_view_of_primary(endpoint).libraries or {}) for endpoint in state.nodes}
     result: list[ClusterStep] = []

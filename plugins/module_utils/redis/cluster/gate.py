@@ -24,7 +24,11 @@ def find_health_problems(state: ClusterState, hosts: Mapping[str, str], replicas
     `hosts` is {endpoint: inventory host}. `replicas` is the minimum number of replicas per primary.
     """
     found = [
-        Finding("CLUSTER_NODE_UNREACHABLE", f"{hosts[endpoint]} is unreachable ({view.error})", values={"host": hosts[endpoint]}).as_warning()
+        Finding(
+            "CLUSTER_NODE_UNREACHABLE",
+            f"{hosts[endpoint]} is unreachable ({view.error})",
+            values={"host": hosts[endpoint]},
+        ).as_warning()
         for endpoint, view in state.nodes.items()
         if not view.reachable
     ]
@@ -43,7 +47,9 @@ def find_health_problems(state: ClusterState, hosts: Mapping[str, str], replicas
 def _check_availability(host: str, view: NodeView, serving: list[str | None]) -> Iterator[Finding]:
     missing = convert_to_ranges(slot for slot, owner in enumerate(serving) if owner is None)
     if missing:
-        yield Finding("CLUSTER_SLOTS_UNCOVERED", f"no primary serves {format_ranges(missing)}", values={"slots": missing})
+        yield Finding(
+            "CLUSTER_SLOTS_UNCOVERED", f"no primary serves {format_ranges(missing)}", values={"slots": missing}
+        )
     elif not view.ok:
         yield Finding("CLUSTER_STATE_FAIL", f"{host} reports cluster_state:fail", values={"host": host})
 
@@ -100,4 +106,6 @@ def wait_until_healthy(
         if elapsed >= limit:
             break
     problems = "; ".join(map(str, found))
-    raise TimeoutError(Finding("CLUSTER_HEALTH_TIMEOUT", f"the cluster is still degraded after {limit:.0f} s: {problems}"))
+    raise TimeoutError(
+        Finding("CLUSTER_HEALTH_TIMEOUT", f"the cluster is still degraded after {limit:.0f} s: {problems}")
+    )

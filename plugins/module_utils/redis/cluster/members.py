@@ -94,7 +94,14 @@ def validate_unique_node_ids(views: dict[str, NodeView], hosts: Mapping[str, str
             )
 
 
-def validate_joining_nodes(cluster: str, views: dict[str, NodeView], member_endpoints: list[str], hosts: Mapping[str, str], owner: list[str | None], served: list[str | None]) -> None:
+def validate_joining_nodes(
+    cluster: str,
+    views: dict[str, NodeView],
+    member_endpoints: list[str],
+    hosts: Mapping[str, str],
+    owner: list[str | None],
+    served: list[str | None],
+) -> None:
     """Raise Refused if a joining node belongs to another cluster, or LosesData if adding it could lose keys.
 
     A primary with keys may join only if it keeps all its slots. Unless it was a member before, these slots must also be
@@ -151,8 +158,6 @@ def explain_joining_node_has_keys(host: str, keys: int, cluster: str) -> Finding
         "Remove the host from the inventory group, or stop its Redis server and move its data files and nodes.conf to "
         "another directory. If the keys are not needed, delete them with FLUSHALL",
     )
-
-
 
 
 def _is_primary_with_keys(view: NodeView) -> bool:

@@ -21,7 +21,9 @@ class Move(typing.NamedTuple):
     slots: list[int]
 
 
-def plan_slot_migrations(spec: ClusterSpec, state: ClusterState, now: Topology, chosen: list[str], settled: set[int]) -> list[ClusterStep]:
+def plan_slot_migrations(
+    spec: ClusterSpec, state: ClusterState, now: Topology, chosen: list[str], settled: set[int]
+) -> list[ClusterStep]:
     """Return the slot migrations that give slots to new primaries and drain the primaries that are no longer needed.
 
     An interrupted rebalance is also completed. Any other uneven distribution is kept, because the operator may have

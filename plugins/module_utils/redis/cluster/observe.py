@@ -8,13 +8,14 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 
 from .. import acl, connection, topology
-from ..connection import Client, Info, RedisError, Reply, WrongPassword, parse_pairs
+from ..connection import ERRORS, Client, RedisError, Reply, parse_pairs
+from ..info import Info
+from ..topology import Node
 from . import slots, tasks
 from .nodes import NodeEntry, parse_cluster_nodes
-from .spec import ClusterSpec, Member
+from .spec import ClusterSpec
 from .state import ClusterState, NodeView
 
-ERRORS = (RedisError, WrongPassword, OSError)
 # Fields of INFO for memory that does not move with the keys.
 OVERHEAD = (
     *("used_memory_startup", "mem_replication_backlog", "mem_clients_slaves", "mem_clients_normal"),
@@ -26,27 +27,28 @@ def query_cluster_state_from_node(client: Client, info: Info | None = None) -> N
     """Return the state of the Redis Cluster as one node reports it. Pass `info` to reuse an earlier INFO reply."""
     info = info or client.info()
     table = parse_cluster_nodes(client.execute_command("CLUSTER", "NODES").splitlines())
-    cluster = connection.parse_info(client.execute_command("CLUSTER", "INFO"))
+    cluster = Info.parse(client.execute_command("CLUSTER", "INFO"))
     state = topology.parse_node_state(info)
-    imports = tasks.list_open_slots(client) if cluster.get("cluster_slot_migration_active_tasks") else []
-    overhead = sum(info.get(name, 0) for name in OVERHEAD)
+    imports = tasks.list_open_slots(client) if cluster.is_set("cluster_slot_migration_active_tasks") else []
+    overhead = sum(info.get_int(name, 0) for name in OVERHEAD)
     return NodeView(
         reachable=True,
         id=table.own_id,
-        ok=cluster["cluster_state"] == "ok",
-        epoch=cluster["cluster_current_epoch"],
+        ok=cluster.get_text("cluster_state") == "ok",
+        epoch=cluster.get_int("cluster_current_epoch"),
         entries=table.entries,
         open_slots=table.open_slots + imports,
         keys=state.keys,
-        link_up=state.link_up,
-        syncing=state.syncing or state.loading,
+        link_up=state.is_link_up,
+        syncing=state.is_syncing or state.is_loading,
         offset=state.offset,
         version=state.version,
-        memory=max(0, info["used_memory"] - overhead),
-        overhead=overhead - info["mem_not_counted_for_evict"],
-        backlog_room=max(0, info["repl_backlog_size"] - info["mem_replication_backlog"]) * info["repl_backlog_active"],
-        maxmemory=info["maxmemory"],
-        evicted=info["evicted_keys"],
+        memory=max(0, info.get_int("used_memory") - overhead),
+        overhead=overhead - info.get_int("mem_not_counted_for_evict"),
+        backlog_room=max(0, info.get_int("repl_backlog_size") - info.get_int("mem_replication_backlog"))
+        * info.get_int("repl_backlog_active"),
+        maxmemory=info.get_int("maxmemory"),
+        evicted=info.get_int("evicted_keys"),
         libraries=_read_library_hashes(client, info),
     )
 
@@ -59,7 +61,7 @@ def read_libraries(client: Client) -> dict[str, str]:
 
 def _read_library_hashes(client: Client, info: Info) -> dict[str, str] | None:
     """Return a hash of each function library on a primary, by name; None if the server refuses to list them."""
-    if info["role"] != "master" or not info.get("number_of_libraries"):
+    if not info.is_primary or not info.is_set("number_of_libraries"):
         return {}
     try:
         libraries = read_libraries(client)
@@ -71,9 +73,9 @@ def _read_library_hashes(client: Client, info: Info) -> dict[str, str] | None:
     }
 
 
-def use_inventory_endpoints_in_cluster_state(view: NodeView, nodes: Sequence[Member]) -> NodeView:
+def use_inventory_endpoints_in_cluster_state(view: NodeView, nodes: Sequence[Node]) -> NodeView:
     """Return a node's CLUSTER NODES view with each peer's port (TLS or plaintext) replaced by its inventory port."""
-    declared = topology.map_tls_and_plaintext_endpoints_to_inventory(nodes)
+    declared = topology.map_other_endpoints(nodes)
     if not declared:
         return view
     entries = {
@@ -85,7 +87,7 @@ def use_inventory_endpoints_in_cluster_state(view: NodeView, nodes: Sequence[Mem
 class Nodes:
     """Connections to the nodes of a cluster, by endpoint. A failed connection is reopened on the next use."""
 
-    def __init__(self, members: Iterable[Member], passwords: Sequence[str]) -> None:
+    def __init__(self, members: Iterable[Node], passwords: Sequence[str]) -> None:
         self.members = list(members)
         self.hosts = {each.endpoint: each.host for each in self.members}
         self.passwords = passwords
@@ -172,4 +174,6 @@ def predict_state_after_configuring_nodes(spec: ClusterSpec, state: ClusterState
     """Return the cluster state expected after the playbook has started new nodes and applied their maxmemory."""
     views = predict_state_after_starting_nodes(state).nodes
     limits = {each.endpoint: each.maxmemory for each in spec.nodes if each.maxmemory is not None}
-    return ClusterState({each: replace(view, maxmemory=limits.get(each, view.maxmemory)) for each, view in views.items()})
+    return ClusterState(
+        {each: replace(view, maxmemory=limits.get(each, view.maxmemory)) for each, view in views.items()}
+    )

@@ -25,7 +25,9 @@ class _Phase(enum.IntEnum):
     MOVE = enum.auto()
 
 
-def plan_open_slot_repairs(spec: ClusterSpec, state: ClusterState, now: Topology, chosen: list[str]) -> list[ClusterStep]:
+def plan_open_slot_repairs(
+    spec: ClusterSpec, state: ClusterState, now: Topology, chosen: list[str]
+) -> list[ClusterStep]:
     """Return the steps that complete or roll back each interrupted slot migration.
 
     `chosen` lists the nodes that should be primaries. A migration to any other node is always rolled back.

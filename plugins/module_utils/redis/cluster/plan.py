@@ -102,9 +102,7 @@ def _list_managed_nodes(spec: ClusterSpec, now: Topology) -> list[Member]:
     """Return the cluster nodes in the inventory, excluding those that replicate a primary outside the inventory."""
     serving = {*now.owner}
     unmanaged = {name for name, of in now.primary_of.items() if of in now.unknown_nodes and of in serving}
-    return [
-        each for each in spec.nodes if each.endpoint in now.ids and now.ids[each.endpoint] not in unmanaged
-    ]
+    return [each for each in spec.nodes if each.endpoint in now.ids and now.ids[each.endpoint] not in unmanaged]
 
 
 def _select_primaries(spec: ClusterSpec, state: ClusterState, now: Topology, nodes: list[Member]) -> list[str]:
@@ -174,9 +172,7 @@ def _plan_slot_assignment(state: ClusterState, now: Topology, chosen: list[str])
         for slot in slots:
             now.owner[slot] = name
     return steps + [
-        AssignSlots(now.refer_to(name), convert_to_ranges(slots))
-        for name, slots in assigned.items()
-        if slots
+        AssignSlots(now.refer_to(name), convert_to_ranges(slots)) for name, slots in assigned.items() if slots
     ]
 
 
@@ -224,7 +220,9 @@ def _plan_promotions(state: ClusterState, now: Topology, chosen: list[str]) -> l
     return steps
 
 
-def _plan_replica_assignment(spec: ClusterSpec, now: Topology, nodes: list[Member], chosen: list[str]) -> list[ClusterStep]:
+def _plan_replica_assignment(
+    spec: ClusterSpec, now: Topology, nodes: list[Member], chosen: list[str]
+) -> list[ClusterStep]:
     """Return the steps that attach replicas to each primary, if possible from other machines than the primary's."""
     # A primary that is being drained keeps its replicas until it has no slots.
     draining = {name for name in now.list_primaries() if name not in chosen}
@@ -247,7 +245,9 @@ def _plan_replica_assignment(spec: ClusterSpec, now: Topology, nodes: list[Membe
     return steps
 
 
-def _is_replica_placement_valid(spec: ClusterSpec, nodes: list[Member], primaries: list[str], present: dict[str, str]) -> bool:
+def _is_replica_placement_valid(
+    spec: ClusterSpec, nodes: list[Member], primaries: list[str], present: dict[str, str]
+) -> bool:
     """Whether each primary already has enough replicas, and no replica shares a machine or zone with its primary."""
     replica_counts = [sum(of == primary for of in present.values()) for primary in primaries]
     return (
@@ -258,7 +258,9 @@ def _is_replica_placement_valid(spec: ClusterSpec, nodes: list[Member], primarie
     )
 
 
-def _plan_failovers_to_spread_primaries(state: ClusterState, now: Topology, nodes: list[Member], chosen: list[str]) -> list[ClusterStep]:
+def _plan_failovers_to_spread_primaries(
+    state: ClusterState, now: Topology, nodes: list[Member], chosen: list[str]
+) -> list[ClusterStep]:
     """Return the failovers that leave every machine with fewer than half of the cluster's primaries.
 
     Redis Cluster cannot fail over if half of the primaries fail at once. If there are no suitable

@@ -44,7 +44,9 @@ def measure_slot_weights(nodes: Nodes, state: ClusterState, by: Metric) -> dict[
     return found
 
 
-def plan_rebalance(owned: Mapping[str, list[int]], weight: Mapping[int, float], hosts: Mapping[str, str]) -> list[ClusterStep]:
+def plan_rebalance(
+    owned: Mapping[str, list[int]], weight: Mapping[int, float], hosts: Mapping[str, str]
+) -> list[ClusterStep]:
     """Return the slot migrations that equalize the load of the primaries, or [] if it is within TOLERANCE."""
     total = {endpoint: sum(weight[slot] for slot in slots) for endpoint, slots in owned.items()}
     share = sum(total.values()) / len(total)

@@ -45,10 +45,12 @@ def lacks_keys_of_primary(replica: NodeView, primary: NodeView) -> bool:
     return is_linked and data_sets.lacks_most_keys_of(replica, primary)
 
 
-def find_risk_of_promoting_incomplete_replica(replica: NodeRef, primary: NodeRef, state: ClusterState) -> Iterator[Risk]:
+def find_risk_of_promoting_incomplete_replica(
+    replica: NodeRef, primary: NodeRef, state: ClusterState
+) -> Iterator[Risk]:
     view, primary_view = state.nodes[replica.endpoint], state.nodes.get(primary.endpoint)
     if primary_view and lacks_keys_of_primary(view, primary_view):
-        yield data_sets.describe_missing_keys(replica.host, view, primary_view)
+        yield data_sets.build_missing_keys_risk(replica.host, view, primary_view)
 
 
 def find_risk_of_promoting_small_replica(replica: NodeRef, primary: NodeRef, state: ClusterState) -> Iterator[Risk]:

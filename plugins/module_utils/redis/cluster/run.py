@@ -5,11 +5,12 @@ from __future__ import annotations
 import ipaddress
 import math
 import socket
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
 
 from ...host import wait
 from ...host.findings import Finding
 from .observe import Nodes
+from .spec import Member
 from .state import NodeView
 
 # Timeouts in seconds for gossip and for a full synchronization. CLUSTER FORGET bans a node for one minute.
@@ -30,10 +31,16 @@ class Run:
     """
 
     def __init__(
-        self, nodes: Nodes, ids: Mapping[str, str], until: float, notes: list[Finding], marks: bool = True
+        self,
+        nodes: Nodes,
+        members: Sequence[Member],
+        ids: Mapping[str, str],
+        until: float,
+        notes: list[Finding],
+        marks: bool = True,
     ) -> None:
         self.nodes, self.ids, self.until, self.notes, self.marks = nodes, dict(ids), until, notes, marks
-        self._members = {each.endpoint: each for each in nodes.members}
+        self._members = {each.endpoint: each for each in members}
         # The endpoints of new replicas that may not have synchronized yet.
         self.syncing: list[str] = []
 
@@ -94,7 +101,9 @@ class Run:
 
         def find_unready_node() -> str | None:
             ends = (source, target)
-            return next((each for each in ends if not _is_ready(self.nodes.query_node_state(each), self.ids[source])), None)
+            return next(
+                (each for each in ends if not _is_ready(self.nodes.query_node_state(each), self.ids[source])), None
+            )
 
         if unready := wait.until_empty(find_unready_node, GOSSIP_TIMEOUT_SECONDS, 0.1):
             raise TimeoutError(

@@ -7,9 +7,20 @@ from dataclasses import dataclass, field
 from typing import Annotated, Literal, NamedTuple
 
 from ...host.records import OPAQUE, Secret
-from ..topology import Node as Member
+from ..topology import Node
 
 Metric = Literal["", "slots", "keys", "memory"]
+
+
+@dataclass(frozen=True)
+class Member(Node):
+    """A cluster node in the inventory. `machine` and `zone` are its failure domains."""
+
+    bus_port: int = 0
+    machine: str = ""
+    zone: str = ""
+    # As declared, in bytes. None if unknown.
+    maxmemory: int | None = None
 
 
 class NodeRef(NamedTuple):

@@ -10,10 +10,10 @@ from dataclasses import dataclass, field
 from ...host import wait
 from ...host.findings import Finding
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
-from ..connection import RedisError
+from ..connection import ERRORS, RedisError
 from . import atomic, failover, risks, tasks
 from .migrate import SlotMigrator
-from .observe import ERRORS, read_libraries
+from .observe import read_libraries
 from .run import FULL_SYNC_TIMEOUT_SECONDS, GOSSIP_TIMEOUT_SECONDS, Postponed, Run
 from .slots import expand_ranges, format_ranges, list_range_bounds
 from .spec import ClusterSpec, NodeRef
@@ -288,7 +288,7 @@ class MoveSlots(ClusterStep):
             run.nodes.command(target, "CLUSTER", "SETSLOT", slots[-1], "IMPORTING", run.ids[source])
 
     def _count_evictions(self, run: Run) -> int:
-        return run.nodes.client(self.target.endpoint).info("stats")["evicted_keys"]
+        return run.nodes.client(self.target.endpoint).info("stats").get_int("evicted_keys")
 
     def _set_slot_importing_on_new_primary(self, run: Run, slot: int) -> None:
         """If the node that was receiving slots has failed over, set a slot to IMPORTING on its new primary.

@@ -71,18 +71,6 @@ class UnknownNode(typing.NamedTuple):
     slots: list[str]
 
 
-
-
-
-
-
-
-
-
-
-
-
-
 def build_topology(spec: ClusterSpec, state: ClusterState, check_joining: bool = True) -> Topology:
     """Merge the CLUSTER NODES views of all nodes into one Topology of members, slot owners and replicas.
 
@@ -130,9 +118,7 @@ def find_nodes_not_in_inventory(spec: ClusterSpec, state: ClusterState) -> list[
     """Return the cluster members that are not in the inventory. The plan does not change them. Never raises Refused."""
     views = state.reachable
     expected = spec.hosts
-    known = merge_cluster_nodes_output(
-        views[endpoint] for endpoint in find_cluster_members(views)
-    )
+    known = merge_cluster_nodes_output(views[endpoint] for endpoint in find_cluster_members(views))
     serving = compute_slot_owners(views.values())
     reachable_ids = {view.id for view in views.values()}
     return [
