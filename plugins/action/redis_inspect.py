@@ -2,14 +2,16 @@
 
 import base64
 
-from ..module_utils.host.codes import add_default_error_code
-from ..plugin_utils.ansible_compat import get_vault
+from ..module_utils.host import records
+from ..module_utils.host.findings import Finding
+from ..plugin_utils.ansible_compat import TaskData, Variables, get_vault
 from ..plugin_utils.common.action import Action
 
 
 class ActionModule(Action):
-    def execute(self, args, task_vars):
+    def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
         result = self._execute_module(task_vars=task_vars)
         if result.get("failed"):
-            return {"changed": False, "error": add_default_error_code("[ADOPT_INSPECTION_FAILED]", result.get("msg"))}
+            error = result.get("error") or records.dump(Finding("ADOPT_INSPECTION_FAILED", str(result.get("msg"))))
+            return {"changed": False, "error": error}
         return {"changed": False, "state": get_vault(self._loader).encrypt(base64.b64decode(result["state"])).decode()}

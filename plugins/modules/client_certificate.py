@@ -1,11 +1,13 @@
 #!/usr/bin/python
 """Check whether a client certificate needs renewal, or install a new one."""
 
-import os
-import typing
+from dataclasses import dataclass
+from typing import Annotated
 
 from ..module_utils.host import certificate
+from ..module_utils.host.records import NOT_SECRET, PATH, FilePath
 from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.host.findings import Finding
 
 DOCUMENTATION = r"""
 module: client_certificate
@@ -39,31 +41,40 @@ RETURN = r"""
 renewal_reason: {description: The reason for renewal. Empty if the certificate is valid., type: str, returned: always}
 """
 
-SPEC = {
-    "certificate": {"type": "path", "required": True},
-    "key": {"type": "path", "required": True, "no_log": False},
-    "authority": {"type": "str", "default": ""},
-    "common_name": {"type": "str", "default": ""},
-    "days_left": {"type": "int", "default": 30},
-    "rotate": {"type": "bool", "default": False},
-    "content": {"type": "str", "default": ""},
-    "owner": {"type": "str", "default": "root"},
-}
+
+@dataclass(frozen=True)
+class Options:
+    certificate: FilePath
+    key: Annotated[str, PATH, NOT_SECRET]
+    authority: str = ""
+    common_name: str = ""
+    days_left: int = 30
+    rotate: bool = False
+    content: str = ""
+    owner: str = "root"
 
 
-def main():
-    os.umask(0o022)  # a stricter inherited umask could make new files unreadable for the client
-    module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
-    params = typing.cast("certificate.Certificate", module.params)
-    if not module.params["content"]:
-        why = certificate.find_client_certificate_renewal_reason(
-            {**params, "client": params}, module.params["common_name"]
-        )
-        module.exit_json(changed=False, renewal_reason=why)
+OPTIONS = Options
+
+
+def main() -> None:
+    module = AnsibleModule(OPTIONS, supports_check_mode=True)
+    options = module.options
+    tls = certificate.Certificate(
+        certificate=options.certificate,
+        key=options.key,
+        ca="",
+        authority=options.authority,
+        days_left=options.days_left,
+        rotate=options.rotate,
+        certificate_content=options.content,
+        client=certificate.Pair(options.certificate, options.key),
+    )
+    if not options.content:
+        reason = certificate.find_client_certificate_renewal_reason(tls, options.common_name)
+        module.exit_json(changed=False, renewal_reason=str(reason or ""))
     if not module.check_mode:
-        certificate.install_certificate_and_key(
-            {**params, "certificate_content": module.params["content"]}, module.params["owner"]
-        )
+        certificate.install_certificate_and_key(tls, options.owner)
     module.exit_json(changed=True, renewal_reason="")
 
 

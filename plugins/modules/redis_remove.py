@@ -1,21 +1,12 @@
 #!/usr/bin/python
 """Remove a Redis instance or a Sentinel from this host."""
 
-import functools
-import os
-
-from ..module_utils.host import fs, safety
-from ..module_utils.host.codes import add_default_error_code
-from ..module_utils.host.converge import apply_and_verify_steps, make_step_runner
 from ..module_utils.host.errors import Refused
+from ..module_utils.redis.connection import LibraryMissing
+from ..module_utils.redis.removal.apply import remove_server
+from ..module_utils.redis.removal.spec import RemovalSpec
 from ..module_utils.host.module import AnsibleModule, run_main
-from ..module_utils.redis import flavors
-from ..module_utils.redis.connection import LibraryMissing, RedisError
-from ..module_utils.redis.removal.apply import apply_removal_step
-from ..module_utils.redis.removal.contract import Want
-from ..module_utils.redis.removal.hazards import STEP_HAZARDS
-from ..module_utils.redis.removal.observe import read_state_before_removal, wait_for_aof_rewrite_before_stop
-from ..module_utils.redis.removal.plan import describe_step, plan_server_removal
+from ..module_utils.host.findings import Finding
 
 DOCUMENTATION = r"""
 module: redis_remove
@@ -49,9 +40,13 @@ options:
   validate_only: {description: Only check whether the removal would be refused., type: bool, default: false}
   data_dir: {description: The data directory., type: path, default: ''}
   deployment:
-    description: The deployment without this instance, and C(me), its endpoint. Empty if all members are removed.
+    description: The deployment without this instance, and C(me), its endpoint. Omit it if all members are removed.
     type: dict
-    default: {}
+  leaving:
+    description: All nodes that leave a cluster, each with C(host), C(address) and C(port).
+    type: list
+    elements: dict
+    default: []
   password: {description: Password of the instances., type: str, default: ''}
   sentinel_passwords:
     description: Passwords to try on the Sentinels, first for C(cistern-admin) and then for C(default).
@@ -70,57 +65,15 @@ steps: {description: "The steps that were applied, or would be in check mode.", 
 notes: {description: Where the kept data files are., type: list, returned: always}
 """
 
-SPEC = {
-    **safety.CONFIRM_OPTION,
-    "host": {"type": "str", "default": ""},
-    "unit": {"type": "str", "required": True},
-    "conf": {"type": "path", "required": True},
-    "files": {"type": "list", "elements": "path", "default": []},
-    "monitors": {"type": "list", "elements": "str", "default": []},
-    "validate_only": {"type": "bool", "default": False},
-    "data": {"type": "bool", "default": False},
-    "delete_conf": {"type": "bool", "default": False},
-    "data_dir": {"type": "path", "default": ""},
-    "deployment": {"type": "dict", "default": {}},
-    "password": {"type": "str", "default": "", "no_log": True},
-    "sentinel_passwords": {"type": "list", "elements": "str", "default": [], "no_log": True},
-}
+OPTIONS = RemovalSpec
 
 
-def main():
-    os.umask(0o022)  # A stricter umask could make new files unreadable for services.
-    module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
-    want: Want = module.params
+def main() -> None:
+    module = AnsibleModule(OPTIONS, supports_check_mode=True)
     try:
-        have = read_state_before_removal(want)
-        if module.check_mode:
-            # A real run would have migrated the slots by now.
-            have["serves"] = []
-        steps = plan_server_removal(want, have)
-        safety.refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
-        if module.params["validate_only"]:
-            module.exit_json(changed=False, steps=[], notes=[])
-        if steps and not module.check_mode:
-            wait_for_aof_rewrite_before_stop(want)
-        local_only: Want = {**want, "deployment": {}}
-        apply_and_verify_steps(
-            module,
-            steps,
-            make_step_runner(functools.partial(apply_removal_step, want), describe_step),
-            lambda: plan_server_removal(local_only, read_state_before_removal(local_only)),
-            describe_step,
-            {"steps": []},
-        )
-    except LibraryMissing as error:
-        module.fail_json(msg=str(error))
-    except (Refused, RedisError, OSError, RuntimeError) as error:
-        module.fail_json(msg=add_default_error_code("[REDIS_REMOVAL_FAILED]", error))
-    actions = {step["what"]: step["do"] for step in steps}
-    kept = [path + ".removed" if path in actions else path for path in have["data"] if actions.get(path) != "delete"]
-    kept = [path for path in kept if module.check_mode or fs.exists(path)]
-    recovery = f"To recover the keys, start {flavors.BINARY} on a copy of these files with their original names."
-    notes = [f"[REDIS_DATA_KEPT] The data remains in {', '.join(kept)}. {recovery}"] if kept else []
-    module.exit_json(changed=bool(steps), steps=[describe_step(step) for step in steps], notes=notes)
+        module.exit_json(remove_server(module.options, module.check_mode, module.begin_changes))
+    except (LibraryMissing, Refused, OSError, RuntimeError) as error:
+        module.fail_json(Finding.from_error("REDIS_REMOVAL_FAILED", error))
 
 
 if __name__ == "__main__":

@@ -1,6 +1,15 @@
 """Inspect a Redis server and a Sentinel that Cistern does not manage yet. Read-only. The results contain secrets."""
 
 from __future__ import annotations
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+import dataclasses
+from dataclasses import dataclass, field
+from ...host import packages
+from ...host.records import FilePath, Secret
+from ..sentinel import conf
+from ..connection import Client
+from .state import HostInspection, InspectedCluster, InspectedInstance, InspectedMonitor, InspectedSentinel, InspectedUser
+
 
 import contextlib
 import os
@@ -12,23 +21,40 @@ from .. import acl, configuration, connection, flavors, modules, runtime, tempor
 from ..cluster.nodes import parse_cluster_nodes
 from ..connection import Link, WrongPassword, parse_pairs
 from ..instance import required_commands
-from ..sentinel import conf
-from ..sentinel.observe import list_replicas_or_sentinels
 
 
-def inspect_instance(unit, path, password):
-    """Return the state of the server of a systemd unit, or None if the unit is not in use.
+@dataclass(frozen=True)
+class InspectionSpec:
+    """The options of the redis_inspect module."""
 
-    `path` is its redis.conf, and `password` may be "". Raises Refused. The result has:
+    instance: str = ""
+    directory: FilePath = "/etc/redis"
+    password: Secret = ""
+    sentinel_password: Secret = ""
 
-    * settings, defaults: {directive: string} of the running server and of the installed Redis.
-    * lines: {directive: [arguments]} for the directives that only the configuration file shows.
-    * packaged_modules: the paths of the modules in the server's package.
-    * foreign_paths: those of dir, logfile and aclfile that the server's user does not own.
-    * password: the password of `default`, or "".
-    * users: {name: {rules, is_saved, passwords}}. `passwords` are the plaintext passwords in the files.
-    * state: a topology.NodeState. cluster: {nodes, own} from CLUSTER NODES, or None.
-    * sentinels: the number of Sentinels that monitor the server.
+
+def inspect_host(spec: InspectionSpec) -> HostInspection:
+    """Raises Refused, also if the host runs neither a server nor a Sentinel."""
+    unit = flavors.REDIS.format_unit_name(spec.instance)
+    path = f"{spec.directory}/{flavors.REDIS.format_instance_name(spec.instance)}.conf"
+    instance = inspect_instance(unit, path, spec.password)
+    sentinel = inspect_sentinel(flavors.REDIS.sentinel_unit, f"{spec.directory}/sentinel.conf", spec.sentinel_password)
+    if not instance and (spec.instance or not sentinel):
+        raise Refused(
+            Finding(
+                "ADOPT_SERVICE_UNSUPPORTED",
+                f"{unit} is not running",
+                "Set redis_instance for a redis-server@ unit. For other installations, see docs/migrating.md",
+            )
+        )
+    installed = packages.query_installed_packages(["redis-server", "redis-sentinel", "redis-tools"])
+    return HostInspection(instance, sentinel, any(each.hold for each in installed.values()))
+
+
+def inspect_instance(unit: str, path: str, password: str) -> InspectedInstance | None:
+    """Return the state of the server of a systemd unit, or None if the unit is not in use. Raises Refused.
+
+    `path` is its redis.conf, and `password` may be "".
     """
     pid = _read_pid(unit)
     if not pid:
@@ -43,10 +69,11 @@ def inspect_instance(unit, path, password):
     passwords = [password, *_list_plaintext_passwords(saved.get(acl.DEFAULT, []))]
     link = Link()
     with required_commands.fail_on_renamed_commands(unit, renamed, link):
-        link.client, password = _connect(unit, pid, path, text, passwords, sentinel=False)
-        settings = runtime.read_running_settings(link.client, configuration.list_directive_names(text))
-    client, info = link.client, link.client.info()
-    declared = [args for name, args, _line in configuration.parse_directives(text) if name == "loadmodule" and args]
+        client, password = _connect(unit, pid, path, text, passwords, sentinel=False)
+        link.client = client
+        settings = runtime.read_running_settings(client, configuration.list_directive_names(text))
+    info = client.info()
+    declared = configuration.list_arguments(text, "loadmodule")
     # The service user can write the file, so the temporary server gets only packaged modules, without arguments.
     packaged = [path for path in modules.list_packaged() if path in [args[0] for args in declared]]
     module_lines = "".join(f"loadmodule {path}\n" for path in packaged)
@@ -59,31 +86,31 @@ def inspect_instance(unit, path, password):
         if _are_modules_loaded(declared, settings["loadmodule"]):
             defaults["loadmodule"] = settings["loadmodule"]
     cluster = None
-    if info["cluster_enabled"]:
-        nodes, own, _open_slots = parse_cluster_nodes(client.execute_command("CLUSTER", "NODES").splitlines())
-        cluster = {"nodes": nodes, "own": own}
-    return {
-        "settings": settings,
-        "defaults": defaults,
-        "lines": {
-            directive: [args for name, args, _line in configuration.parse_directives(text) if name == directive]
-            for directive in ("include", "loadmodule", "rename-command", "cluster-config-file")
+    if info.is_set("cluster_enabled"):
+        table = parse_cluster_nodes(client.execute_command("CLUSTER", "NODES").splitlines())
+        cluster = InspectedCluster(table.entries, table.own_id)
+    return InspectedInstance(
+        settings=settings,
+        defaults=defaults,
+        state=topology.parse_node_state(info),
+        lines={
+            name: configuration.list_arguments(text, name)
+            for name in ("include", "loadmodule", "rename-command", "cluster-config-file")
         },
-        "packaged_modules": modules.list_packaged(),
-        "foreign_paths": _list_foreign_paths(settings["dir"], settings["logfile"], settings["aclfile"]),
-        "password": password,
-        "users": {
-            name: {
-                "rules": rules,
-                "is_saved": on_disk.get(acl.KEY + name) == running[name] or saved.get(name) == rules,
-                "passwords": _list_plaintext_passwords(saved.get(name, [])),
-            }
+        packaged_modules=modules.list_packaged(),
+        foreign_paths=_list_foreign_paths(settings["dir"], settings["logfile"], settings["aclfile"]),
+        password=password,
+        users={
+            name: InspectedUser(
+                rules=rules,
+                is_saved=on_disk.get(acl.KEY + name) == running[name] or saved.get(name) == rules,
+                passwords=_list_plaintext_passwords(saved.get(name, [])),
+            )
             for _user, name, *rules in (line.split(" ") for line in client.execute_command("ACL", "LIST"))
         },
-        "state": topology.parse_node_state(info),
-        "cluster": cluster,
-        "sentinels": client.execute_command("PUBSUB", "NUMSUB", "__sentinel__:hello")[1],
-    }
+        cluster=cluster,
+        sentinels=client.execute_command("PUBSUB", "NUMSUB", acl.HELLO_CHANNEL)[1],
+    )
 
 
 def _are_modules_loaded(declared: list[list[str]], reported: str) -> bool:
@@ -92,43 +119,40 @@ def _are_modules_loaded(declared: list[list[str]], reported: str) -> bool:
     return sorted(loaded) == sorted(declared) or loaded == [[""]] * len(declared)
 
 
-def inspect_sentinel(unit, path, password):
-    """Return the state of the Sentinel of a systemd unit, or None if the unit is not in use. Raises Refused.
-
-    The result is sentinel.conf.parse_config() with `password`, `version`, `run_id` and `foreign_paths`. Each monitor
-    also has the fields of SENTINEL MASTER, and the endpoints of the other Sentinels in `peers`.
-    """
+def inspect_sentinel(unit: str, path: str, password: str) -> InspectedSentinel | None:
+    """Return the state of the Sentinel of a systemd unit, or None if the unit is not in use. Raises Refused."""
     pid = _read_pid(unit)
     if not pid:
         return None
     with _read_as_server():
         text = _read_text(path)
     client, password = _connect(unit, pid, path, text, [password], sentinel=True)
-    found, info = conf.parse_config(text), client.info("server")
+    config, info = conf.parse_config(text), client.info("server")
     monitors = {
-        each["name"]: {
-            **found["monitors"].get(each["name"], conf.DEFAULTS),
-            **each,
-            "peers": list(list_replicas_or_sentinels(client, "SENTINELS", each["name"])),
-        }
+        each["name"]: InspectedMonitor(
+            options={**config.monitors.get(each["name"], conf.DEFAULTS), **each},
+            primary=topology.normalize_endpoint(each["ip"], each["port"]),
+            peers=list(topology.list_replicas_or_sentinels(client, "SENTINELS", each["name"])),
+        )
         for each in map(parse_pairs, client.execute_command("SENTINEL", "MASTERS"))
     }
-    return {
-        **found,
-        "monitors": monitors,
-        "foreign_paths": _list_foreign_paths(log="".join(found["settings"].get("logfile", []))),
-        "password": password,
-        "version": flavors.get_server_version(info),
-        "run_id": info["run_id"],
-    }
+    return InspectedSentinel(
+        settings=config.settings,
+        options=config.options,
+        monitors=monitors,
+        version=info.version,
+        run_id=info.get_text("run_id"),
+        foreign_paths=_list_foreign_paths(log="".join(config.settings.get("logfile", []))),
+        password=password,
+    )
 
 
-def _read_pid(unit):
+def _read_pid(unit: str) -> int:
     """Return the process ID of a unit, or 0 if it is neither running nor enabled."""
     state = systemd.read_unit_state(unit)
-    if state["active"] == "active":
-        return state["pid"]
-    if state["enabled"] == "enabled":
+    if state.active == "active":
+        return state.pid
+    if state.enabled == "enabled":
         raise Refused(
             Finding("ADOPT_SERVER_STOPPED", f"{unit} is enabled but not running", "Start it or disable it, and rerun")
         )
@@ -136,7 +160,7 @@ def _read_pid(unit):
 
 
 @contextlib.contextmanager
-def _read_as_server():
+def _read_as_server() -> Iterator[None]:
     """Access files with the permissions of the server's user, who can name any file in `include` and `aclfile`."""
     try:
         with fs.as_user(flavors.USER):
@@ -151,30 +175,31 @@ def _read_as_server():
         ) from error
 
 
-def _list_foreign_paths(data="", log="", acl=""):
+def _list_foreign_paths(data: str = "", log: str = "", acl_file: str = "") -> list[str]:
     """Return those of the data directory, log file and ACL file that the first run would open to the server's user.
 
     That user must already own the data directory, the directory of the log, and the ACL file or its directory.
     """
 
-    def is_owned(path):
+    def is_owned(path: str) -> bool:
         with contextlib.suppress(OSError):
             return fs.stat(path).st_uid == fs.get_owner(flavors.USER)[0]
         return False
 
-    owners = ((data, [data]), (log, [os.path.dirname(log)]), (acl, [acl, acl and os.path.dirname(fs.realpath(acl))]))
+    owners = ((data, [data]), (log, [os.path.dirname(log)]), (acl_file, [acl_file, acl_file and os.path.dirname(fs.realpath(acl_file))]))
     return [path for path, candidates in owners if path and not any(map(is_owned, candidates))]
 
 
-def _read_text(path):
-    return (files.read_file_states([path])[path] or {}).get("text") or ""
+def _read_text(path: str) -> str:
+    found = files.read_file_state(path)
+    return (found.text or "") if found else ""
 
 
-def _list_plaintext_passwords(rules):
+def _list_plaintext_passwords(rules: Iterable[str]) -> list[str]:
     return [rule[1:] for rule in rules if rule.startswith(">")]
 
 
-def _connect(unit, pid, path, text, passwords, sentinel):
+def _connect(unit: str, pid: int, path: str, text: str, passwords: Iterable[str], sentinel: bool) -> tuple[Client, str]:
     """Return (client, accepted password) for the server that the configuration `text` describes."""
     port = configuration.get_directive_value(text, "port", "26379" if sentinel else "6379")
     uses_tls = [
@@ -196,7 +221,7 @@ def _connect(unit, pid, path, text, passwords, sentinel):
         except WrongPassword:
             continue
         info = client.info("server")
-        if info["process_id"] != pid or fs.realpath(info["config_file"]) != fs.realpath(path):
+        if info.get_int("process_id") != pid or fs.realpath(info.get_text("config_file")) != fs.realpath(path):
             raise Refused(
                 Finding(
                     "ADOPT_SERVICE_UNSUPPORTED",

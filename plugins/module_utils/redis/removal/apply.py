@@ -1,36 +1,44 @@
-"""Apply the steps that remove a Redis instance or Sentinel from its host."""
+"""Remove a Redis instance or Sentinel from its host, and report where its data remains."""
+
+from __future__ import annotations
 
 import contextlib
-import os
-import time
+import dataclasses
+from collections.abc import Callable, Sequence
 
-from ...host import fs, systemd
-from .. import flavors, runtime
-from .contract import Step, Want
-from .observe import connect_to_local_instance
-
-
-def apply_removal_step(want: Want, step: Step) -> None:
-    """Apply one step of a server's removal. Missing files are ignored: an empty server may have no snapshot."""
-    if step["do"] == "save":
-        runtime.save_snapshot(connect_to_local_instance(want))
-        return
-    # The server chooses the names of its data files, and must not be able to have root's files deleted.
-    is_data = want["data_dir"] and os.path.dirname(step["what"]) == want["data_dir"].rstrip("/")
-    is_data = is_data and not step["what"].startswith(want["conf"])
-    with contextlib.suppress(FileNotFoundError), fs.as_user(flavors.USER if is_data else None):
-        _apply_step(step)
+from ...host import fs, safety
+from ...host.findings import Finding
+from ...host.steps import apply_steps, require_convergence
+from .. import connection, flavors, runtime
+from .observe import connect_to_local_instance, read_state_before_removal
+from .plan import plan_server_removal
+from .spec import SUFFIX, RemovalResult, RemovalSpec, RemovalState
+from .steps import Delete, RemovalStep, SetAside
 
 
-def _apply_step(step: Step) -> None:
-    do, target = step["do"], step["what"]
-    if do in ("stop", "disable"):
-        systemd.run_systemctl(do, target)
-    elif do == "reload units":
-        systemd.run_systemctl("daemon-reload")
-    elif do == "set aside":
-        if fs.lexists(target) and fs.lexists(target + ".removed"):
-            fs.rename(target + ".removed", f"{target}.removed-before-{time.time_ns()}")
-        fs.rename(target, target + ".removed")
-    else:
-        fs.rmtree(target)
+def remove_server(spec: RemovalSpec, check_mode: bool, begin_changes: Callable[[], None]) -> RemovalResult:
+    """Raises Refused, RuntimeError and OSError."""
+    state = read_state_before_removal(spec)
+    if check_mode:
+        # A real run would have migrated the slots by now.
+        state = dataclasses.replace(state, slots=[])
+    steps = plan_server_removal(spec, state)
+    safety.refuse_unconfirmed_risks(steps, spec, state, spec.confirm)
+    if spec.validate_only:
+        return RemovalResult()
+    if steps and not check_mode:
+        if spec.deployment:
+            with contextlib.suppress(*connection.ERRORS):
+                runtime.wait_for_aof_rewrite_before_stop(connect_to_local_instance(spec))
+        begin_changes()
+        apply_steps(steps, spec)
+        local_only = dataclasses.replace(spec, deployment=None)
+        require_convergence(plan_server_removal(local_only, read_state_before_removal(local_only)))
+    return RemovalResult(bool(steps), [str(step) for step in steps], _describe_kept_data(state, steps, check_mode))
+
+
+def _describe_kept_data(state: RemovalState, steps: Sequence[RemovalStep], check_mode: bool) -> list[str]:
+    kept = [path + SUFFIX if SetAside(path) in steps else path for path in state.data if Delete(path) not in steps]
+    kept = [path for path in kept if check_mode or fs.exists(path)]
+    recovery = f"To recover the keys, start {flavors.BINARY} on a copy of these files with their original names."
+    return [str(Finding("REDIS_DATA_KEPT", f"The data remains in {', '.join(kept)}", recovery))] if kept else []

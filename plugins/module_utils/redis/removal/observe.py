@@ -1,6 +1,14 @@
 """Observe a server that is to be removed, and the primary of its deployment. Read-only."""
 
 from __future__ import annotations
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+import dataclasses
+from dataclasses import dataclass, field
+from ..cluster.observe import Nodes
+from ..connection import Client
+from ..sentinel.conf import parse_config
+from .spec import SUFFIX, RemovalSpec, RemovalState
+
 
 import contextlib
 import glob
@@ -10,12 +18,8 @@ from ...host import files, fs, systemd
 from ...host.errors import Refused
 from ...host.findings import Finding
 from .. import configuration, connection, data_files, flavors, modes, runtime, tls, topology
-from ..cluster.cluster_state import select_reachable_nodes
-from ..cluster.observe import ERRORS, Nodes
 from ..connection import parse_pairs
-from ..sentinel import conf as sentinel_conf
 from ..topology import Deployment, Node, NodeState
-from .contract import Have, Want
 
 FILE_NAMES = {
     "dbfilename": "dump.rdb",
@@ -23,66 +27,77 @@ FILE_NAMES = {
     "appendfilename": "appendonly.aof",
     "cluster-config-file": "nodes.conf",
 }
-NO_PRIMARY: NodeState = {"answers": False, "why": "no primary responds"}
+NO_PRIMARY = NodeState.unreachable("no primary responds")
 
 
-def read_state_before_removal(want: Want) -> Have:
+def read_state_before_removal(spec: RemovalSpec) -> RemovalState:
     """Return the server's unit, files and data, and the state of its primary."""
-    _refuse_other_flavor(want["unit"])
-    conf = _read_conf(want)
-    unit = systemd.read_unit_state(want["unit"])
-    if want["deployment"] and unit["active"] == "active":
-        _refuse_during_tls_migration(want["deployment"], conf)
-    state = _query_local_instance_state(want) if want["data_dir"] and unit["active"] == "active" else None
-    archives = [*fs.glob(glob.escape(want["conf"]) + ".removed-before-*"), want["conf"] + ".removed"]
-    confs = [want["conf"], *archives] if want["delete_conf"] else [want["conf"]]
+    _refuse_other_flavor(spec.unit)
+    conf = _read_conf(spec)
+    unit = systemd.read_unit_state(spec.unit)
+    is_running = unit.active == "active"
+    if spec.deployment and is_running:
+        _refuse_during_tls_migration(spec.deployment, conf)
+    archives = [*fs.glob(f"{glob.escape(spec.conf)}{SUFFIX}-before-*"), spec.conf + SUFFIX]
+    confs = [spec.conf, *archives] if spec.delete_conf else [spec.conf]
     # The configuration is deleted after the data. Without it, files with the default names belong to another server.
-    has_data = want["data_dir"] and (conf or not want["delete_conf"])
-    have: Have = {
-        "unit": unit,
-        "files": [path for path in [*confs, *want["files"]] if fs.lexists(path)],
-        "data": list_data_files(want["data_dir"], conf, unit["active"] == "active") if has_data else [],
-        "decision": None,
-        "serves": [],
-        "membership": [],
-        "monitors": list(sentinel_conf.parse_config(conf)["monitors"]),
-        "state": state,
-        "stored": None,
-        "primary": None,
-        "required_replicas": 0,
-        "remaining_replicas": 0,
-    }
-    if want["deployment"] and want["data_dir"] and not state:
-        settings = {
-            name: configuration.get_directive_value(conf, name) for name in (*data_files.DEFAULTS, "appendonly")
-        }
-        have["stored"] = data_files.inspect_rdb_and_aof_files({**settings, "dir": want["data_dir"]}, count_keys=True)
-    passwords = [want["password"], configuration.get_directive_value(conf, "requirepass")]
-    if want["deployment"] and modes.get_deployment_mode(want["deployment"]).has_slots:
-        view = Nodes([_build_local_instance_entry(want["deployment"])], passwords).query_node_state(
-            want["deployment"]["me"]
-        )
-        have["serves"] = view["knows"][view["id"]]["slots"] if view["answers"] else None
-        path = os.path.join(want["data_dir"], _get_file_names(conf)["cluster-config-file"])
-        have["membership"] = [path] if fs.exists(path) else []
-        have["data"] = [each for each in have["data"] if each != path]
-        have["primary"] = _query_shard_primary(want["deployment"], passwords, view.get("id"))
-    elif want["deployment"]:
-        seen, decision = topology.wait_for_primary(
-            lambda: _query_instances_and_sentinels(want["deployment"], passwords, want["sentinel_passwords"]),
-            want["deployment"],
-        )
-        have["decision"] = decision
-        primary = seen["nodes"].get(decision.primary or "", NO_PRIMARY)
-        have["primary"] = primary if primary.get("role") == "primary" else NO_PRIMARY
-        if primary.get("role") == "primary":
-            others = [each for endpoint, each in seen["nodes"].items() if endpoint != want["deployment"]["me"]]
-            have["remaining_replicas"] = sum(each.get("of") == decision.primary and each["link"] for each in others)
-            have["required_replicas"] = _query_min_replicas_to_write(str(decision.primary), passwords)
-    return have
+    has_data = spec.data_dir and (conf or not spec.delete_conf)
+    state = RemovalState(
+        unit=unit,
+        server=_query_local_instance_state(spec) if spec.data_dir and is_running else None,
+        files=[path for path in [*confs, *spec.files] if fs.lexists(path)],
+        data=list_data_files(spec.data_dir, conf, is_running) if has_data else [],
+        monitors=list(parse_config(conf).monitors),
+    )
+    if not spec.deployment:
+        return state
+    if spec.data_dir and not state.server:
+        settings = {name: configuration.get_directive_value(conf, name, "") for name in (*data_files.DEFAULTS, "appendonly")}
+        stored = data_files.inspect_rdb_and_aof_files({**settings, "dir": spec.data_dir}, count_keys=True)
+        state = dataclasses.replace(state, stored=stored)
+    if spec.deployment.traits.has_slots:
+        return _add_cluster_state(spec, spec.deployment, state, conf)
+    return _add_replication_state(spec, spec.deployment, state, conf)
 
 
-def _query_min_replicas_to_write(endpoint: str, passwords) -> int:
+def _add_cluster_state(spec: RemovalSpec, deployment: Deployment, state: RemovalState, conf: str) -> RemovalState:
+    local, passwords = _build_local_node(deployment), _list_passwords(spec, conf)
+    view = Nodes([local], passwords).query_node_state(local.endpoint)
+    path = os.path.join(spec.data_dir, _get_file_names(conf)["cluster-config-file"])
+    return dataclasses.replace(
+        state,
+        slots=view.myself.slots if view.reachable else None,
+        membership=[path] if fs.exists(path) else [],
+        data=[each for each in state.data if each != path],
+        primary=_query_shard_primary(Nodes([*deployment.nodes, *spec.leaving], passwords), view.id, local.endpoint),
+    )
+
+
+def _add_replication_state(spec: RemovalSpec, deployment: Deployment, state: RemovalState, conf: str) -> RemovalState:
+    passwords = _list_passwords(spec, conf)
+    # The instance being removed may still be the primary.
+    whole = dataclasses.replace(deployment, me=None, nodes=[*deployment.nodes, _build_local_node(deployment)])
+    seen, decision = topology.wait_for_primary(
+        lambda: topology.query_deployment_state(whole, passwords, spec.sentinel_passwords), whole
+    )
+    endpoint = decision.primary or ""
+    if not seen.nodes.get(endpoint, NO_PRIMARY).is_primary:
+        return dataclasses.replace(state, decision=decision, primary=NO_PRIMARY)
+    others = [each for at, each in seen.nodes.items() if at != deployment.me]
+    return dataclasses.replace(
+        state,
+        decision=decision,
+        primary=seen.nodes[endpoint],
+        remaining_replicas=sum(each.upstream == endpoint and each.is_link_up for each in others),
+        required_replicas=_query_min_replicas_to_write(endpoint, passwords),
+    )
+
+
+def _list_passwords(spec: RemovalSpec, conf: str) -> list[str]:
+    return [spec.password, configuration.get_directive_value(conf, "requirepass", "")]
+
+
+def _query_min_replicas_to_write(endpoint: str, passwords: Sequence[str]) -> int:
     """Return the setting, or 0 if min-replicas-max-lag is 0, which disables it (redis.conf)."""
     address, port = endpoint.rsplit(" ", 1)
     client = connection.connect_remote(address, port, passwords, topology.TIMEOUT)
@@ -90,69 +105,60 @@ def _query_min_replicas_to_write(endpoint: str, passwords) -> int:
     return int(settings["min-replicas-to-write"]) if int(settings["min-replicas-max-lag"]) else 0
 
 
-def _refuse_other_flavor(unit):
+def _refuse_other_flavor(unit: str) -> None:
     """Raise Refused if the unit belongs to a flavor that is not the installed one, which would keep running."""
     wanted, installed = flavors.get_flavor_by_name(unit.partition("-")[0]), flavors.find_installed_flavor()
     if installed and installed != wanted:
         raise Refused(flavors.describe_flavor_mismatch(wanted, installed))
 
 
-def _read_conf(want: Want) -> str:
+def _read_conf(spec: RemovalSpec) -> str:
     """Return the text of the configuration file, which an earlier removal may have renamed."""
-    found = files.read_file_states([want["conf"], want["conf"] + ".removed"])
-    return next((each["text"] for each in found.values() if each), "")
+    found = files.read_file_states([spec.conf, spec.conf + SUFFIX])
+    return next((each.text or "" for each in found.values() if each), "")
 
 
-def connect_to_local_instance(want: Want):
-    """Return a client of the local instance. Raises ERRORS."""
-    conf = _read_conf(want)
-    addresses = [
-        address.lstrip("-") for address in configuration.get_directive_value(conf, "bind", "127.0.0.1").split()
-    ]
-    ports = runtime.list_ports(
-        {
-            "port": configuration.get_directive_value(conf, "port", "6379"),
-            "tls-port": configuration.get_directive_value(conf, "tls-port", "0"),
-        }
-    )
-    return connection.connect_to_server(
-        addresses, ports, [want["password"], configuration.get_directive_value(conf, "requirepass")], 0
-    )
+def connect_to_local_instance(spec: RemovalSpec) -> Client:
+    """Return a client of the local instance. Raises connection.ERRORS."""
+    conf = _read_conf(spec)
+    addresses = configuration.get_directive_value(conf, "bind", "127.0.0.1").split()
+    defaults = {"port": "6379", "tls-port": "0"}
+    ports = {name: configuration.get_directive_value(conf, name, default) for name, default in defaults.items()}
+    return connection.connect_to_server(addresses, runtime.list_ports(ports), _list_passwords(spec, conf), 0)
 
 
-def _query_local_instance_state(want: Want) -> NodeState | None:
+def _query_local_instance_state(spec: RemovalSpec) -> NodeState | None:
     try:
-        return topology.parse_node_state(connect_to_local_instance(want).info())
-    except ERRORS:
+        return topology.parse_node_state(connect_to_local_instance(spec).info())
+    except connection.ERRORS:
         return None
 
 
-def _query_shard_primary(deployment, passwords, own_id) -> NodeState | None:
+def _query_shard_primary(nodes: Nodes, own_id: str, own_endpoint: str) -> NodeState | None:
     """Return the state of the primary of this node's shard, or None if the node belongs to no shard with slots."""
-    nodes = Nodes([*deployment["nodes"], *deployment.get("leaving", [])], passwords)
-    views = select_reachable_nodes(nodes.query_all_nodes())
+    views = nodes.query_all_nodes().reachable
     if not views:
         return NO_PRIMARY
-    knows = max((view["knows"] for view in views.values()), key=len)
-    own = [name for name, each in knows.items() if name == own_id or each["endpoint"] == deployment["me"]]
-    primaries = {knows[name]["of"] or name for name in own} & {name for name, each in knows.items() if each["slots"]}
+    entries = max((view.entries for view in views.values()), key=len)
+    own = [name for name, each in entries.items() if name == own_id or each.endpoint == own_endpoint]
+    primaries = {entries[name].primary_id or name for name in own} & {name for name in entries if entries[name].slots}
     for endpoint, view in views.items():
-        if view["id"] in primaries:
+        if view.id in primaries:
             return topology.parse_node_state(nodes.client(endpoint).info())
     return NO_PRIMARY if primaries else None
 
 
-def _refuse_during_tls_migration(deployment: Deployment, conf):
+def _refuse_during_tls_migration(deployment: Deployment, conf: str) -> None:
     """Raise Refused if the deployment is switching TLS on or off, because its ports may differ from the inventory."""
     names = ("port", "tls-port", "tls-cert-file", "tls-replication", "tls-cluster")
     present = tls.detect_tls_migration_level(
         {name: configuration.get_directive_value(conf, name, "0") for name in names} if conf else {}
     )
-    if present and present != deployment.get("tls", present):
+    if present and present != deployment.tls:
         raise Refused(
             Finding(
                 "TLS_MIGRATION_IN_PROGRESS",
-                f"{deployment['name']} is migrating from the TLS mode {present} to {deployment['tls']}. Nothing was "
+                f"{deployment.name} is migrating from the TLS mode {present} to {deployment.tls}. Nothing was "
                 "removed",
                 "Run playbooks/redis.yml until the migration is complete, then rerun the removal.",
                 subject="redis_tls",
@@ -160,40 +166,24 @@ def _refuse_during_tls_migration(deployment: Deployment, conf):
         )
 
 
-def _query_instances_and_sentinels(deployment: Deployment, passwords, sentinel_passwords):
-    """Query the deployment's members, including the instance being removed, which may still be the primary."""
-    whole: Deployment = {
-        **deployment,
-        "me": None,
-        "nodes": [*deployment["nodes"], _build_local_instance_entry(deployment)],
-    }
-    return topology.query_deployment_state(whole, passwords, sentinel_passwords)
 
 
-def wait_for_aof_rewrite_before_stop(want: Want) -> None:
-    """Wait for any AOF rewrite that would prevent the instance from stopping.
-
-    Does nothing if the instance is unreachable or its whole deployment is being removed.
-    """
-    if want["deployment"]:
-        with contextlib.suppress(*ERRORS):
-            runtime.wait_for_aof_rewrite_before_stop(connect_to_local_instance(want))
 
 
-def _build_local_instance_entry(deployment: Deployment) -> Node:
-    address, port = str(deployment["me"]).split(" ")
-    return {"host": "this instance", "address": address, "port": int(port)}
+def _build_local_node(deployment: Deployment) -> Node:
+    address, port = str(deployment.me).split(" ")
+    return Node("this instance", address, int(port))
 
 
-def list_data_files(directory, text, runs):
+def list_data_files(directory: str, text: str, is_running: bool) -> list[str]:
     """Return the paths of an instance's RDB file, AOF files and nodes.conf. `text` is its redis.conf.
 
-    Nothing else in `directory` is listed, because it may belong to other instances. If the server is running (`runs`),
+    Nothing else in `directory` is listed, because it may belong to other instances. If the server is running (`is_running`),
     the RDB file is listed even if it does not exist yet, because the server may write it before it stops.
     """
     names = _get_file_names(text)
     found = {name for name in names.values() if fs.lexists(os.path.join(directory, name))}
-    if runs:
+    if is_running:
         found.add(names["dbfilename"])
     return sorted(os.path.join(directory, name) for name in found)
 

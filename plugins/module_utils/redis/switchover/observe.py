@@ -1,143 +1,125 @@
 """Query a deployment's servers and Sentinels for a switchover. Connections are reused to keep write downtime short."""
 
-import time
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from typing import TypeVar
 
 from .. import connection, topology
-from ..connection import RedisError, WrongPassword, parse_pairs
-from ..topology import Deployment, View
-from .contract import Have, Step
-from .hazards import plan_and_check_data_safety
-from .plan import LAG, PING, REPLICAS, SentinelsNotReady
+from ..connection import Client, RedisError, Reply, parse_pairs
+from ..topology import Deployment, NodeState, View
+from .spec import LAG, PING, REPLICAS, KnownReplica, MonitorState, SwitchoverState
 
-ERRORS = (RedisError, WrongPassword, OSError)
+T = TypeVar("T")
+
+
+@dataclass(frozen=True)
+class FailoverStatus:
+    """A Sentinel's flags for the primary, and its failover-timeout."""
+
+    flags: list[str]
+    timeout_seconds: float
 
 
 class Servers:
     """Network connections to the instances and Sentinels of a deployment, by endpoint."""
 
-    def __init__(self, deployment: Deployment, passwords, sentinel_passwords):
-        self.deployment: Deployment = {**deployment, "me": None}
-        self.hosts = topology.map_endpoints_to_hosts(deployment)
-        self.sentinels = {topology.get_endpoint(each): each["host"] for each in deployment["sentinels"]}
+    def __init__(self, deployment: Deployment, passwords: Sequence[str], sentinel_passwords: Sequence[str]) -> None:
+        self.deployment = dataclasses.replace(deployment, me=None)
+        self.hosts = deployment.hosts
         self._passwords = passwords
         self._sentinel_passwords = sentinel_passwords
-        self._clients: dict = {}
-
-    def wait_until_ready_and_plan_switchover(self, target, seconds=20) -> tuple[Have, list[Step]]:
-        """Return the deployment's state and the switchover steps, waiting up to `seconds` for a Sentinel to be ready.
-
-        After a restart, the Sentinels must first discover the replicas.
-        """
-        until = time.monotonic() + seconds
-        while True:
-            have = self.query_state_after_pending_failover()
-            try:
-                return have, plan_and_check_data_safety({"deployment": self.deployment, "target": target}, have)
-            except SentinelsNotReady:
-                if time.monotonic() > until:
-                    raise
-                time.sleep(0.5)
+        self._clients: dict[str, Client] = {}
 
     # -- Single servers
 
-    def _get_client(self, endpoint, sentinel=False):
+    def _get_client(self, endpoint: str, sentinel: bool) -> Client:
         if endpoint not in self._clients:
             self._clients[endpoint] = self.connect(endpoint, topology.TIMEOUT, sentinel)
         return self._clients[endpoint]
 
-    def connect(self, endpoint, seconds, sentinel=False):
+    def connect(self, endpoint: str, seconds: float, sentinel: bool = False) -> Client:
         """Return a new connection with a timeout of `seconds`."""
         passwords = self._sentinel_passwords if sentinel else self._passwords
         address, port = endpoint.rsplit(" ", 1)
         client = connection.connect_remote(address, port, passwords, seconds, sentinel)
         return connection.require_sentinel_admin(client) if sentinel else client
 
-    def _call_with_retry(self, endpoint, sentinel, command):
+    def _call_with_retry(self, endpoint: str, sentinel: bool, command: Callable[[Client], T]) -> T:
         """Call `command(client)`, and retry once on a new connection. A role change closes client connections."""
         try:
             return command(self._get_client(endpoint, sentinel))
         except RedisError:
             raise
-        except ERRORS:
+        except connection.ERRORS:
             self._clients.pop(endpoint, None)
             return command(self._get_client(endpoint, sentinel))
 
-    def command(self, endpoint, *words):
+    def command(self, endpoint: str, *words: object) -> Reply:
         return self._call_with_retry(endpoint, False, lambda client: client.execute_command(*words))
 
-    def query_instance_state(self, endpoint):
+    def query_instance_state(self, endpoint: str) -> NodeState:
         return topology.parse_node_state(self._call_with_retry(endpoint, False, lambda client: client.info()))
 
-    def execute_transaction(self, endpoint, *commands):
+    def execute_transaction(self, endpoint: str, *commands: Sequence[object]) -> None:
         """Run commands in one transaction, so that a killed run applies all or none. Raises the first error reply."""
         self._call_with_retry(endpoint, False, lambda client: client.execute_transaction(*commands))
 
-    def read_setting(self, endpoint, name):
-        answer = parse_pairs(self.command(endpoint, "CONFIG", "GET", name))
-        return int(answer[name])
+    def read_setting(self, endpoint: str, name: str) -> int:
+        return int(parse_pairs(self.command(endpoint, "CONFIG", "GET", name))[name])
 
-    def run_sentinel_command(self, endpoint, *words):
+    def run_sentinel_command(self, endpoint: str, *words: object) -> Reply:
         return self._call_with_retry(endpoint, True, lambda client: client.execute_command("SENTINEL", *words))
 
-    def query_reported_primary(self, endpoint):
+    def query_reported_primary(self, endpoint: str) -> str | None:
         """Return the primary's endpoint as this Sentinel reports it to clients (SENTINEL GET-MASTER-ADDR-BY-NAME).
 
         During a failover, the reply changes as soon as the Sentinel sees that a replica was promoted.
         """
-        address = self.run_sentinel_command(
-            endpoint, "GET-MASTER-ADDR-BY-NAME", topology.get_monitor_name(self.deployment)
-        )
+        address = self.run_sentinel_command(endpoint, "GET-MASTER-ADDR-BY-NAME", self.deployment.monitor_name)
         return topology.normalize_endpoint(*address) if address else None
 
-    def query_sentinel_master(self, endpoint):
-        state = parse_pairs(self.run_sentinel_command(endpoint, "MASTER", topology.get_monitor_name(self.deployment)))
-        return {"flags": state["flags"], "failover_timeout": int(state["failover-timeout"]) / 1000}
+    def query_failover_status(self, endpoint: str) -> FailoverStatus:
+        state = parse_pairs(self.run_sentinel_command(endpoint, "MASTER", self.deployment.monitor_name))
+        return FailoverStatus(state["flags"].split(","), int(state["failover-timeout"]) / 1000)
 
-    def list_known_replicas(self, endpoint):
-        """Return the replicas that a Sentinel knows, with their priority, flags and the age of their last INFO reply.
-
-        The result is {endpoint: {priority, age, flags}}. `age` is in milliseconds.
-        """
-        known = [
-            parse_pairs(each)
-            for each in self.run_sentinel_command(endpoint, "REPLICAS", topology.get_monitor_name(self.deployment))
-        ]
+    def list_known_replicas(self, endpoint: str) -> dict[str, KnownReplica]:
+        """Return the replicas that a Sentinel knows, by endpoint."""
+        known = map(parse_pairs, self.run_sentinel_command(endpoint, "REPLICAS", self.deployment.monitor_name))
         return {
-            topology.normalize_endpoint(each["ip"], each["port"]): {
-                "priority": int(each["slave-priority"]),
-                "age": int(each["info-refresh"]),
-                "flags": each["flags"].split(","),
-            }
+            topology.normalize_endpoint(each["ip"], each["port"]): KnownReplica(
+                int(each["slave-priority"]), int(each["info-refresh"]), each["flags"].split(",")
+            )
             for each in known
         }
+
+    def _check_quorum(self, endpoint: str) -> str:
+        name = self.deployment.monitor_name
+        return self._call_with_retry(endpoint, True, lambda client: topology.check_quorum(client, name))
+
+    def _query_monitor(self, endpoint: str) -> MonitorState:
+        info = self._call_with_retry(endpoint, True, lambda client: client.info("sentinel"))
+        return MonitorState(info.is_set("sentinel_tilt"), self.list_known_replicas(endpoint))
 
     # -- The whole deployment
 
     def query_deployment_state(self) -> View:
         return topology.query_deployment_state(self.deployment, self._passwords, self._sentinel_passwords)
 
-    def query_state_after_pending_failover(self, seconds=30) -> Have:
+    def query_state_after_pending_failover(self, seconds: float = 30) -> SwitchoverState:
         """Return the state of all instances and Sentinels, after waiting up to `seconds` for any failover to finish."""
         seen, decision = topology.wait_for_primary(self.query_deployment_state, self.deployment, seconds)
-        for endpoint, state in seen["nodes"].items():
-            if state["answers"]:
+        found = SwitchoverState(dict(seen.nodes), dict(seen.sentinels), decision)
+        for endpoint, state in seen.nodes.items():
+            if state.is_reachable:
                 # INFO reports the priority only for replicas.
-                state["priority"] = self.read_setting(endpoint, "replica-priority")
-                state["settings"] = {name: self.read_setting(endpoint, name) for name in (REPLICAS, LAG, PING)}
-        for endpoint, sentinel in seen["sentinels"].items():
-            if sentinel["answers"] and sentinel["primary"]:
-                sentinel.update(self._query_sentinel_failover_readiness(endpoint))
-        return {**seen, "primary": decision.primary, "settled": decision.settled, "why": decision.why}
-
-    def _query_sentinel_failover_readiness(self, endpoint):
-        """Return whether a Sentinel is ready for a failover: its quorum check, TILT mode and known replicas.
-
-        The result is {quorum, tilt, knows}. `quorum` is an error message, or "".
-        """
-        try:
-            self.run_sentinel_command(endpoint, "CKQUORUM", topology.get_monitor_name(self.deployment))
-            quorum = ""
-        except RedisError as error:
-            quorum = str(error)
-        info = self._call_with_retry(endpoint, True, lambda client: client.info("sentinel"))
-        return {"quorum": quorum, "tilt": bool(int(info["sentinel_tilt"])), "knows": self.list_known_replicas(endpoint)}
+                priority = self.read_setting(endpoint, "replica-priority")
+                found.nodes[endpoint] = dataclasses.replace(state, priority=priority)
+                found.settings[endpoint] = {name: self.read_setting(endpoint, name) for name in (REPLICAS, LAG, PING)}
+        for endpoint, sentinel in seen.sentinels.items():
+            if sentinel.primary:
+                found.sentinels[endpoint] = dataclasses.replace(sentinel, quorum_error=self._check_quorum(endpoint))
+                found.monitors[endpoint] = self._query_monitor(endpoint)
+        return found

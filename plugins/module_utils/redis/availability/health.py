@@ -1,0 +1,93 @@
+"""Decide whether a whole Redis deployment accepts writes and can fail over. Does no I/O. All findings are critical."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+
+from ...host.findings import Finding
+from .. import health
+from ..cluster import slots
+from ..cluster.state import ClusterState, NodeView
+from ..info import Info
+from ..topology import Deployment, View
+
+
+@dataclass(frozen=True)
+class PrimaryState:
+    """The input of health.check_writes()."""
+
+    info: Info
+    settings: dict[str, str]
+
+
+@dataclass(frozen=True)
+class AvailabilityState(View):
+    """The state of all members, by endpoint. An instance that is loading its data counts as unreachable."""
+
+    primaries: dict[str, PrimaryState] = field(default_factory=dict)
+    # The reachable nodes of a cluster.
+    cluster: dict[str, NodeView] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class Member:
+    """Both fields are None for an instance that is down."""
+
+    role: str | None = None
+    version: str | None = None
+
+
+@dataclass(frozen=True)
+class HealthResult:
+    """The result of the redis_health module."""
+
+    # The deployment or standalone host that was checked.
+    scope: str
+    health: list[Finding] = field(default_factory=list)
+    members: dict[str, Member] = field(default_factory=dict)
+    # The primaries and the connected replicas.
+    synchronized: list[str] = field(default_factory=list)
+    changed: bool = False
+
+
+def find_problems(deployment: Deployment, state: AvailabilityState) -> list[Finding]:
+    """Return the problems that prevent the deployment from accepting writes or failing over."""
+    if deployment.traits.has_slots:
+        return list(check_cluster(deployment, state))
+    problems = health.check_primary(deployment, state) or [
+        problem for endpoint in state.primaries for problem in _check_writes(deployment, state, endpoint)
+    ]
+    return problems + health.check_sentinels(deployment, state)
+
+
+def _check_writes(deployment: Deployment, state: AvailabilityState, endpoint: str) -> Iterator[Finding]:
+    if primary := state.primaries.get(endpoint):
+        yield from health.check_writes(deployment.hosts[endpoint], primary.info, primary.settings)
+
+
+def check_cluster(deployment: Deployment, state: AvailabilityState) -> Iterator[Finding]:
+    hosts, running = deployment.hosts, {view.id: endpoint for endpoint, view in state.cluster.items()}
+    owners = ClusterState(state.cluster).compute_slot_owners()
+    # A node that is not in the inventory counts as available until its peers suspect it.
+    lost = {
+        node_id
+        for view in state.cluster.values()
+        for node_id, peer in view.entries.items()
+        if node_id not in running and (peer.endpoint in hosts or {"fail", "fail?", "noaddr"} & set(peer.flags))
+    }
+    uncovered = slots.convert_to_ranges(slot for slot, owner in enumerate(owners) if owner is None or owner in lost)
+    if uncovered:
+        down = {hosts[endpoint]: each.error for endpoint, each in state.nodes.items() if endpoint not in state.cluster}
+        reasons = "".join(f"; {host}: {error}" for host, error in down.items())
+        yield Finding(
+            "CLUSTER_SLOTS_UNCOVERED",
+            f"no available primary serves {slots.format_ranges(uncovered)}{reasons}",
+            values={"slots": uncovered, "hosts": list(down)},
+        )
+    for node_id, endpoint in running.items():
+        host, view = hosts[endpoint], state.cluster[endpoint]
+        if not uncovered and not view.ok and len(view.entries) > 1:
+            yield Finding("CLUSTER_STATE_FAIL", f"{host} rejects all clients (CLUSTERDOWN)", values={"host": host})
+        if node_id in owners:
+            yield from _check_writes(deployment, state, endpoint)

@@ -1,0 +1,78 @@
+"""The request, the observed state and the result of a switchover."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import Annotated
+
+from ...host import versions
+from ...host.records import OPAQUE, Secret
+from ..topology import Decision, Deployment, Reason, View
+
+# A switchover adds this offset to settings, so that a later run can recognize them and recover the original values. It
+# makes a replica the last choice (replica-priority), blocks writes (REPLICAS) and disables pings (PING).
+TEMPORARY_OFFSET = 1000000
+REPLICAS, LAG, PING = "min-replicas-to-write", "min-replicas-max-lag", "repl-ping-replica-period"
+
+
+@dataclass(frozen=True)
+class SwitchoverSpec:
+    """The options of the redis_failover module."""
+
+    deployment: Annotated[Deployment, OPAQUE]
+    password: Secret
+    # The host to promote, or "" for the best replica.
+    to: str = ""
+    confirm: list[str] = field(default_factory=list)
+    sentinel_passwords: list[Secret] = field(default_factory=list)
+    # The machine of each cluster node, by host.
+    machines: dict[str, str] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class KnownReplica:
+    """A replica as a Sentinel reports it."""
+
+    priority: int
+    # Milliseconds since its last INFO reply.
+    age: int
+    flags: list[str]
+
+    @property
+    def is_healthy(self) -> bool:
+        return not {"s_down", "o_down", "disconnected"} & set(self.flags)
+
+
+@dataclass(frozen=True)
+class MonitorState:
+    """The parts of a Sentinel's state that decide whether it can run a failover."""
+
+    is_tilted: bool = False
+    replicas: dict[str, KnownReplica] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class SwitchoverState(View):
+    decision: Decision = Decision(None, True, Reason.NEW_DEPLOYMENT)
+    # REPLICAS, LAG and PING of each reachable instance, by endpoint.
+    settings: dict[str, dict[str, int]] = field(default_factory=dict)
+    # The Sentinels that monitor the deployment, by endpoint.
+    monitors: dict[str, MonitorState] = field(default_factory=dict)
+
+    @property
+    def primary(self) -> str:
+        """The primary's endpoint, or "" if it is unknown."""
+        return self.decision.primary or ""
+
+    def can_pause_writes(self, endpoint: str) -> bool:
+        """Whether an instance has CLIENT PAUSE WRITE and CLIENT UNPAUSE, which were added in Redis 6.2."""
+        return versions.parse(self.nodes[endpoint].version) >= (6, 2)
+
+
+@dataclass(frozen=True)
+class SwitchoverResult:
+    changed: bool
+    steps: list[str]
+    # The host that is primary at the end.
+    primary: str
+    notes: list[str] = field(default_factory=list)
