@@ -5,9 +5,8 @@ from dataclasses import dataclass
 from typing import Annotated
 
 from ..module_utils.host import certificate
-from ..module_utils.host.records import NOT_SECRET, PATH, FilePath
 from ..module_utils.host.module import AnsibleModule, run_main
-from ..module_utils.host.findings import Finding
+from ..module_utils.host.records import NOT_SECRET, PATH, FilePath
 
 DOCUMENTATION = r"""
 module: client_certificate

@@ -1,10 +1,9 @@
 #!/usr/bin/python
 """Check whether a Redis deployment accepts writes and can fail over."""
 
+from ..module_utils.host.module import AnsibleModule, run_main
 from ..module_utils.redis.availability.observe import HealthSpec, check_availability
 from ..module_utils.redis.connection import LibraryMissing
-from ..module_utils.host.module import AnsibleModule, run_main
-from ..module_utils.host.findings import Finding
 
 DOCUMENTATION = r"""
 module: redis_health

@@ -1,11 +1,11 @@
 #!/usr/bin/python
 """Rotate the passwords of a Redis instance while clients still use the old ones."""
 
+from ..module_utils.host.findings import Finding
+from ..module_utils.host.module import AnsibleModule, run_main
 from ..module_utils.redis import connection
 from ..module_utils.redis.rotation.apply import rotate
 from ..module_utils.redis.rotation.spec import RotationSpec
-from ..module_utils.host.module import AnsibleModule, run_main
-from ..module_utils.host.findings import Finding
 
 DOCUMENTATION = r"""
 module: redis_password

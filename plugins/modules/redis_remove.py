@@ -2,11 +2,11 @@
 """Remove a Redis instance or a Sentinel from this host."""
 
 from ..module_utils.host.errors import Refused
+from ..module_utils.host.findings import Finding
+from ..module_utils.host.module import AnsibleModule, run_main
 from ..module_utils.redis.connection import LibraryMissing
 from ..module_utils.redis.removal.apply import remove_server
 from ..module_utils.redis.removal.spec import RemovalSpec
-from ..module_utils.host.module import AnsibleModule, run_main
-from ..module_utils.host.findings import Finding
 
 DOCUMENTATION = r"""
 module: redis_remove

@@ -1,26 +1,29 @@
 """Inspect a Redis server and a Sentinel that Cistern does not manage yet. Read-only. The results contain secrets."""
 
 from __future__ import annotations
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-import dataclasses
-from dataclasses import dataclass, field
-from ...host import packages
-from ...host.records import FilePath, Secret
-from ..sentinel import conf
-from ..connection import Client
-from .state import HostInspection, InspectedCluster, InspectedInstance, InspectedMonitor, InspectedSentinel, InspectedUser
-
 
 import contextlib
 import os
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
 
-from ...host import files, fs, systemd
+from ...host import files, fs, packages, systemd
 from ...host.errors import Refused
 from ...host.findings import Finding
+from ...host.records import FilePath, Secret
 from .. import acl, configuration, connection, flavors, modules, runtime, temporary_server, topology
 from ..cluster.nodes import parse_cluster_nodes
-from ..connection import Link, WrongPassword, parse_pairs
+from ..connection import Client, Link, WrongPassword, parse_pairs
 from ..instance import required_commands
+from ..sentinel import conf
+from .state import (
+    HostInspection,
+    InspectedCluster,
+    InspectedInstance,
+    InspectedMonitor,
+    InspectedSentinel,
+    InspectedUser,
+)
 
 
 @dataclass(frozen=True)
@@ -186,7 +189,11 @@ def _list_foreign_paths(data: str = "", log: str = "", acl_file: str = "") -> li
             return fs.stat(path).st_uid == fs.get_owner(flavors.USER)[0]
         return False
 
-    owners = ((data, [data]), (log, [os.path.dirname(log)]), (acl_file, [acl_file, acl_file and os.path.dirname(fs.realpath(acl_file))]))
+    owners = (
+        (data, [data]),
+        (log, [os.path.dirname(log)]),
+        (acl_file, [acl_file, acl_file and os.path.dirname(fs.realpath(acl_file))]),
+    )
     return [path for path, candidates in owners if path and not any(map(is_owned, candidates))]
 
 

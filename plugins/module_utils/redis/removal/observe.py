@@ -1,25 +1,21 @@
 """Observe a server that is to be removed, and the primary of its deployment. Read-only."""
 
 from __future__ import annotations
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+
 import dataclasses
-from dataclasses import dataclass, field
-from ..cluster.observe import Nodes
-from ..connection import Client
-from ..sentinel.conf import parse_config
-from .spec import SUFFIX, RemovalSpec, RemovalState
-
-
-import contextlib
 import glob
 import os
+from collections.abc import Sequence
 
 from ...host import files, fs, systemd
 from ...host.errors import Refused
 from ...host.findings import Finding
-from .. import configuration, connection, data_files, flavors, modes, runtime, tls, topology
-from ..connection import parse_pairs
+from .. import configuration, connection, data_files, flavors, runtime, tls, topology
+from ..cluster.observe import Nodes
+from ..connection import Client, parse_pairs
+from ..sentinel.conf import parse_config
 from ..topology import Deployment, Node, NodeState
+from .spec import SUFFIX, RemovalSpec, RemovalState
 
 FILE_NAMES = {
     "dbfilename": "dump.rdb",
@@ -52,7 +48,9 @@ def read_state_before_removal(spec: RemovalSpec) -> RemovalState:
     if not spec.deployment:
         return state
     if spec.data_dir and not state.server:
-        settings = {name: configuration.get_directive_value(conf, name, "") for name in (*data_files.DEFAULTS, "appendonly")}
+        settings = {
+            name: configuration.get_directive_value(conf, name, "") for name in (*data_files.DEFAULTS, "appendonly")
+        }
         stored = data_files.inspect_rdb_and_aof_files({**settings, "dir": spec.data_dir}, count_keys=True)
         state = dataclasses.replace(state, stored=stored)
     if spec.deployment.traits.has_slots:
@@ -158,16 +156,11 @@ def _refuse_during_tls_migration(deployment: Deployment, conf: str) -> None:
         raise Refused(
             Finding(
                 "TLS_MIGRATION_IN_PROGRESS",
-                f"{deployment.name} is migrating from the TLS mode {present} to {deployment.tls}. Nothing was "
-                "removed",
+                f"{deployment.name} is migrating from the TLS mode {present} to {deployment.tls}. Nothing was removed",
                 "Run playbooks/redis.yml until the migration is complete, then rerun the removal.",
                 subject="redis_tls",
             )
         )
-
-
-
-
 
 
 def _build_local_node(deployment: Deployment) -> Node:

@@ -37,7 +37,9 @@ def plan_switchover(deployment: Deployment, target: str | None, state: Switchove
         raise Refused(explain_unknown_target(deployment, target))
     if state.primary not in nodes or not state.decision.settled:
         cause = state.decision.finding
-        raise Refused(cause if state.decision.settled else Finding(cause.code, f"{cause.text}; rerun once this is resolved"))
+        raise Refused(
+            cause if state.decision.settled else Finding(cause.code, f"{cause.text}; rerun once this is resolved")
+        )
     primary = nodes[state.primary]
     cleanup = list(_plan_cleanup_after_interruption(nodes, state))
     # An instance that was left paused or detached must resynchronize first.
@@ -65,7 +67,9 @@ def plan_switchover(deployment: Deployment, target: str | None, state: Switchove
 
 def explain_unknown_target(deployment: Deployment, target: str) -> Finding:
     hosts = ", ".join(deployment.hosts.values())
-    return Finding("SWITCHOVER_UNKNOWN_TARGET", f"{target} is not an instance of {deployment.name}; choose one of: {hosts}")
+    return Finding(
+        "SWITCHOVER_UNKNOWN_TARGET", f"{target} is not an instance of {deployment.name}; choose one of: {hosts}"
+    )
 
 
 def _plan_cleanup_after_interruption(nodes: dict[str, Node], state: SwitchoverState) -> Iterator[SwitchoverStep]:
@@ -150,7 +154,9 @@ def _select_coordinator(deployment: Deployment, state: SwitchoverState, needed: 
             return sentinel
         problems.append(problem)
     reasons = "; ".join(format_all(problems))
-    raise SentinelsNotReady(Finding("SWITCHOVER_NO_USABLE_SENTINEL", f"no Sentinel can perform the switchover: {reasons}"))
+    raise SentinelsNotReady(
+        Finding("SWITCHOVER_NO_USABLE_SENTINEL", f"no Sentinel can perform the switchover: {reasons}")
+    )
 
 
 def _check_coordinator(

@@ -156,7 +156,9 @@ class Run:
                     break
             except ERRORS:
                 # The coordinating Sentinel may be down. Ask the others whether there is a new primary.
-                reported = next((each for each in self.query_reported_primaries() if each not in (None, self.old)), None)
+                reported = next(
+                    (each for each in self.query_reported_primaries() if each not in (None, self.old)), None
+                )
                 if not reported and time.monotonic() - last_reply > AGREEMENT_TIMEOUT_SECONDS:
                     break
             if reported and reported != self.old and self.is_primary(reported):
