@@ -1,10 +1,14 @@
 """Validate a switchover request, then run the module of the same name."""
 
-from ..module_utils.redis import modes
-from ..plugin_utils.common.action import ReportingAction
-from ..plugin_utils.redis import deployments as redis_deployments
+from collections.abc import Iterator
 
-KEYS = ("name", "monitor", "mode", "initial", "nodes", "sentinels")
+from ..module_utils.host import records
+from ..module_utils.host.findings import Finding
+from ..module_utils.redis import modes
+from ..plugin_utils.ansible_compat import TaskData, Variables
+from ..plugin_utils.common.action import ReportingAction
+from ..plugin_utils.redis.deployments import Deployment, Deployments
+from ..plugin_utils.redis.target_checks import validate_target_deployment
 
 
 class ActionModule(ReportingAction):
@@ -15,28 +19,33 @@ class ActionModule(ReportingAction):
 
     _requires_connection = False
 
-    def execute(self, args, task_vars):
-        deployments, name, to = args.pop("deployments"), args["deployment"], args["to"]
-        for text in validate_switchover_request(deployments, name, to):
-            return {"failed": True, "msg": f"{text}. No host was touched."}
-        args["deployment"] = {key: deployments[name][key] for key in KEYS}
+    def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
+        deployments = records.load(dict[str, Deployment], args.pop("deployments"))
+        for error in validate_switchover_request(deployments, args["deployment"], args["to"]):
+            return {"failed": True, "msg": f"{error}. No host was touched."}
+        deployment = deployments[args["deployment"]]
+        args["deployment"] = records.dump(deployment.for_module())
+        args["machines"] = {node.host: node.machine for node in deployment.cluster_nodes}
         return self._execute_module(module_args=args, task_vars=task_vars)
 
 
-def validate_switchover_request(deployments, name, to):
-    """Yield the errors in a switchover request."""
-    errors = list(redis_deployments.validate_target_deployment(name, deployments, modes=modes.LINKED))
+def validate_switchover_request(deployments: Deployments, name: str, to: str) -> Iterator[Finding]:
+    errors = list(validate_target_deployment(name, deployments, modes=modes.LINKED))
     yield from errors
     if errors:
         return
-    hosts = [node["host"] for node in deployments[name]["nodes"]]
-    if not to and modes.get_deployment_mode(deployments[name]).has_slots:
-        yield (
-            f"[VAR_MISSING] redis_failover_to: is required, because {name} has one primary per shard. Set it to the "
-            "replica to promote"
+    hosts = deployments[name].instance_hosts
+    if not to and deployments[name].traits.has_slots:
+        yield Finding(
+            "VAR_MISSING",
+            f"is required, because {name} has one primary per shard",
+            "Set it to the replica to promote",
+            subject="redis_failover_to",
         )
     if to and to not in hosts:
-        yield (
-            f"[SWITCHOVER_UNKNOWN_TARGET] redis_failover_to: {to} is not a host of {name}. Use one of "
-            f"{', '.join(hosts)}, or omit it to promote the best replica"
+        yield Finding(
+            "SWITCHOVER_UNKNOWN_TARGET",
+            f"{to} is not a host of {name}",
+            f"Use one of {', '.join(hosts)}, or omit it to promote the best replica",
+            subject="redis_failover_to",
         )

@@ -57,6 +57,7 @@
     confirm: "{{ cistern_confirm | default([]) }}"
     data_dir: "{{ redis_data_dir }}"
     deployment: "{{ __redis_removal.instance.deployment }}"
+    leaving: "{{ __redis_removal.instance.leaving }}"
     password: "{{ redis_password }}"
     sentinel_passwords: "{{ __redis_removal.instance.sentinel_passwords }}"
   register: __redis_removed

@@ -14,7 +14,7 @@ from ..connection import ERRORS
 from ..topology import Deployment
 from . import gate, risks
 from .observe import Nodes
-from .spec import Member, NodeRef
+from .spec import NodeRef
 from .state import ClusterState, compute_slot_owners
 
 # Seconds per attempt, and their number. Redis aborts a manual failover and resumes writes after 5 s (src/cluster.h).
@@ -92,12 +92,14 @@ def plan_takeover(
 
 
 def warn_if_primaries_share_machine(
-    state: ClusterState, members: Sequence[Member], replica: str, primary: str
+    state: ClusterState, machines: Mapping[str, str], replica: str, primary: str
 ) -> list[Finding]:
-    """Return a warning if, after the failover, one machine would run at least half of the cluster's primaries."""
+    """Return a warning if, after the failover, one machine would run at least half of the cluster's primaries.
+
+    `machines` has the machine of each node, by endpoint.
+    """
     serving = {*state.compute_slot_owners()}
     primaries = {endpoint for endpoint, view in state.reachable.items() if view.id in serving} - {primary} | {replica}
-    machines = {each.endpoint: each.machine for each in members}
     colocated = [endpoint for endpoint in primaries if machines.get(endpoint) == machines[replica]]
     if 2 * len(colocated) < len(primaries):
         return []

@@ -59,7 +59,7 @@ def read_state_before_removal(spec: RemovalSpec) -> RemovalState:
 
 
 def _add_cluster_state(spec: RemovalSpec, deployment: Deployment, state: RemovalState, conf: str) -> RemovalState:
-    local, passwords = _build_local_node(deployment), _list_passwords(spec, conf)
+    local, passwords = _build_local_node(spec, deployment), _list_passwords(spec, conf)
     view = Nodes([local], passwords).query_node_state(local.endpoint)
     path = os.path.join(spec.data_dir, _get_file_names(conf)["cluster-config-file"])
     return dataclasses.replace(
@@ -74,7 +74,7 @@ def _add_cluster_state(spec: RemovalSpec, deployment: Deployment, state: Removal
 def _add_replication_state(spec: RemovalSpec, deployment: Deployment, state: RemovalState, conf: str) -> RemovalState:
     passwords = _list_passwords(spec, conf)
     # The instance being removed may still be the primary.
-    whole = dataclasses.replace(deployment, me=None, nodes=[*deployment.nodes, _build_local_node(deployment)])
+    whole = dataclasses.replace(deployment, me=None, nodes=[*deployment.nodes, _build_local_node(spec, deployment)])
     seen, decision = topology.wait_for_primary(
         lambda: topology.query_deployment_state(whole, passwords, spec.sentinel_passwords), whole
     )
@@ -163,15 +163,15 @@ def _refuse_during_tls_migration(deployment: Deployment, conf: str) -> None:
         )
 
 
-def _build_local_node(deployment: Deployment) -> Node:
+def _build_local_node(spec: RemovalSpec, deployment: Deployment) -> Node:
     address, port = str(deployment.me).split(" ")
-    return Node("this instance", address, int(port))
+    return Node(spec.host or "this instance", address, int(port))
 
 
 def list_data_files(directory: str, text: str, is_running: bool) -> list[str]:
     """Return the paths of an instance's RDB file, AOF files and nodes.conf. `text` is its redis.conf.
 
-    Nothing else in `directory` is listed, because it may belong to other instances. If the server is running (`is_running`),
+    Nothing else in `directory` is listed, because it may belong to other instances. If the server is running,
     the RDB file is listed even if it does not exist yet, because the server may write it before it stops.
     """
     names = _get_file_names(text)
