@@ -13,9 +13,9 @@ from local_services import find_program
 LIBRARY_DIRECTORY = str(Path(redis.__file__).parents[1])
 LAUNCHER = """
 import runpy, sys
-from cistern_start_guard.host import libraries, sandbox
-from cistern_start_guard.redis import client
-module, client.BINARY, client.USER, libraries.PACKAGED = (sys.argv.pop(1) for _ in range(4))
+from cistern_start_guard.host import packages, sandbox
+from cistern_start_guard.redis import flavors
+module, flavors.BINARY, flavors.USER, packages.PACKAGED = (sys.argv.pop(1) for _ in range(4))
 sandbox.USES_SYSTEMD = False
 runpy.run_module(module, run_name="__main__")
 """

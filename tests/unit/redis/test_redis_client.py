@@ -14,6 +14,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.connection impo
     RedisError,
     pack_command,
 )
+from ansible_collections.cistern.core.plugins.module_utils.redis.info import Database
 
 INFO = (
     "# Server\r\nredis_version:7.0.15\r\nprocess_id:7\r\nrun_id:abc\r\n\r\n# Replication\r\nrole:master\r\n"
@@ -59,8 +60,8 @@ def test_replication_role_key_count_and_replica_list_are_parsed_from_the_info_re
     thread.start()
     info = Client("127.0.0.1", port).info()
     state = topology.parse_node_state(info)
-    assert (info["process_id"], info["db0"]["keys"]) == (7, 3)
-    assert (state["role"], state["keys"], state["replicas"]) == ("primary", 3, ["10.0.0.2 6379"])
+    assert (info.get_int("process_id"), info.keyspace) == (7, {0: Database(keys=3, expires=1)})
+    assert (state.role, state.keys, state.replicas) == ("primary", 3, ["10.0.0.2 6379"])
 
 
 def test_client_authenticates_and_raises_on_error_replies(server):

@@ -4,13 +4,13 @@ import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.claims import processes
 from ansible_collections.cistern.core.plugins.module_utils.redis import runtime
 
-OWN = "id=1 addr=10.0.0.1:5001 laddr=10.0.0.1:6379 name= flags=N user=default cmd=client|list"
-REPLICA = "id=2 addr=10.0.0.2:5002 laddr=10.0.0.1:6379 name= flags=S user=default cmd=replconf"
-SENTINEL = "id=3 addr=10.0.0.3:5003 laddr=10.0.0.1:6379 name=sentinel-1a-cmd flags=N user=default cmd=ping"
-SILENT = "id=4 addr=10.0.0.4:5004 laddr=10.0.0.1:6379 name= flags=N user=default cmd=NULL"
-WORKS = "id=5 addr=10.0.0.5:5005 laddr=10.0.0.1:6379 name= flags=N user=default cmd=get"
-IDLE = "id=6 addr=10.0.0.6:5006 laddr=10.0.0.1:6380 name= flags=N user=default cmd=ping"
-CART = "id=7 addr=[fd00::7]:5007 laddr=[fd00::1]:6379 name= flags=N user=cart cmd=get"
+OWN = "id=1 addr=10.0.0.1:5001 laddr=10.0.0.1:6379 name= age=1 flags=N user=default cmd=client|list"
+REPLICA = "id=2 addr=10.0.0.2:5002 laddr=10.0.0.1:6379 name= age=1 flags=S user=default cmd=replconf"
+SENTINEL = "id=3 addr=10.0.0.3:5003 laddr=10.0.0.1:6379 name=sentinel-1a-cmd age=1 flags=N user=default cmd=ping"
+SILENT = "id=4 addr=10.0.0.4:5004 laddr=10.0.0.1:6379 name= age=1 flags=N user=default cmd=NULL"
+WORKS = "id=5 addr=10.0.0.5:5005 laddr=10.0.0.1:6379 name= age=1 flags=N user=default cmd=get"
+IDLE = "id=6 addr=10.0.0.6:5006 laddr=10.0.0.1:6380 name= age=1 flags=N user=default cmd=ping"
+CART = "id=7 addr=[fd00::7]:5007 laddr=[fd00::1]:6379 name= age=1 flags=N user=cart cmd=get"
 
 
 class Server:

@@ -1,6 +1,6 @@
 """Switchover planning and rollback. Each file in cases/redis/switchover is one planning case.
 
-`want` and `have` override usual(): the primary redis1, two synchronized replicas and three Sentinels. `steps` and
+`spec` and `state` override usual(): the primary redis1, two synchronized replicas and three Sentinels. `steps` and
 `refused` contain the expected message codes and values. r1 is the endpoint of redis1, and s1 that of its Sentinel.
 """
 
@@ -10,15 +10,20 @@ from unittest import mock
 
 import pytest
 from ansible_collections.cistern.core.plugins.action.redis_failover import ActionModule
+from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover import apply, pause
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.hazards import plan_and_check_data_safety
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import describe_step, plan_switchover
-from ansible_collections.cistern.core.plugins.module_utils.redis.topology import map_endpoints_to_hosts
+from ansible_collections.cistern.core.plugins.module_utils.redis.switchover import apply, run, steps
+from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.observe import FailoverStatus
+from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.plan import (
+    plan_and_check_data_safety,
+    plan_switchover,
+)
+from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.spec import KnownReplica, SwitchoverState
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Deployment, Node, Reason
 from case_files import Cases
 from messages import Message, extract_messages, parse_expected_messages, raises
 
-CASES = Cases("redis/switchover", "want", "have", "steps", "refused")
+CASES = Cases("redis/switchover", "spec", "state", "steps", "refused")
 R1, R2, R3 = (f"192.0.2.1{number} 6379" for number in (1, 2, 3))
 SHORT = {
     **{f"r{endpoint[9]}": endpoint for endpoint in (R1, R2, R3)},
@@ -38,34 +43,40 @@ def usual():
         "sentinels": [{**node, "port": 26379} for node in nodes],
     }
     node_state = {
-        "answers": True,
         "role": "replica",
-        "of": R1,
-        "link": True,
-        "syncs": False,
-        "loading": False,
+        "upstream": R1,
+        "is_link_up": True,
         "keys": 1000,
         "offset": 100,
-        "shared": 101,
-        "history": ["a", "0" * 40],
-        "priority": 100,
-        "settings": {"min-replicas-to-write": 1, "min-replicas-max-lag": 10, "repl-ping-replica-period": 10},
+        "fork_offset": 101,
+        "replication_id": "a",
+        "previous_id": "0" * 40,
         "version": "7.0.15",
     }
-    seen = {"priority": 100, "age": 0, "flags": ["slave"]}
-    sentinel = {"answers": True, "primary": R1, "flags": ["master"], "quorum": "", "tilt": False}
-    have = {
-        "primary": R1,
-        "settled": True,
-        "why": "the Sentinels say so",
+    settings = {"min-replicas-to-write": 1, "min-replicas-max-lag": 10, "repl-ping-replica-period": 10}
+    seen, sentinels = {"priority": 100, "age": 0, "flags": ["slave"]}, [SHORT[f"s{n}"] for n in (1, 2, 3)]
+    state = {
+        "decision": {"primary": R1, "settled": True, "reason": Reason.NAMED_BY_SENTINELS},
         "nodes": {
-            R1: {**node_state, "role": "primary", "of": None, "run_id": "a"},
+            R1: {**node_state, "role": "primary", "upstream": None, "run_id": "a"},
             R2: {**node_state, "run_id": "b"},
             R3: {**node_state, "run_id": "c"},
         },
-        "sentinels": {SHORT[f"s{n}"]: {**sentinel, "knows": {R2: dict(seen), R3: dict(seen)}} for n in (1, 2, 3)},
+        "settings": dict.fromkeys((R1, R2, R3), settings),
+        "sentinels": {endpoint: {"primary": R1, "flags": ["master"]} for endpoint in sentinels},
+        "monitors": {endpoint: {"replicas": {R2: seen, R3: seen}} for endpoint in sentinels},
     }
-    return {"deployment": deployment, "target": None}, have
+    return {"deployment": deployment, "target": None}, state
+
+
+def load(spec, state):
+    """Return the planner's arguments. A Sentinel's replica that is None is left out."""
+    monitors = {
+        endpoint: {**monitor, "replicas": {at: each for at, each in monitor["replicas"].items() if each}}
+        for endpoint, monitor in state["monitors"].items()
+    }
+    deployment = records.load(Deployment, spec["deployment"])
+    return deployment, spec["target"], records.load(SwitchoverState, {**state, "monitors": monitors})
 
 
 def deep_merge(base, change):
@@ -83,20 +94,19 @@ def test_yaml_test_cases_for_switchover_exist():
 @CASES.each
 def test_switchover_plan_has_the_expected_steps_or_refusals(path):
     case = CASES.read(path)
-    want, have = usual()
-    want, have = deep_merge(want, case.get("want", {})), deep_merge(have, case.get("have", {}))
-    untouched = copy.deepcopy((want, have))
+    spec, state = usual()
+    arguments = load(deep_merge(spec, case.get("spec", {})), deep_merge(state, case.get("state", {})))
+    untouched = copy.deepcopy(arguments)
     if "refused" in case:
         with pytest.raises(Refused) as refusal:
-            plan_and_check_data_safety(want, have)
+            plan_and_check_data_safety(*arguments)
         assert extract_messages(refusal.value) == parse_expected_messages(case["refused"])
     else:
-        hosts = map_endpoints_to_hosts(want["deployment"])
-        steps = [describe_step(step, hosts) for step in plan_and_check_data_safety(want, have)]
-        assert steps == parse_expected_messages(case["steps"])
+        planned = [str(step) for step in plan_and_check_data_safety(*arguments)]
+        assert planned == parse_expected_messages(case["steps"])
         # The steps must not involve any other host.
-        assert sorted(re.findall(r"redis\d", str(steps))) == sorted(re.findall(r"redis\d", str(case["steps"])))
-    assert (want, have) == untouched
+        assert sorted(re.findall(r"redis\d", str(planned))) == sorted(re.findall(r"redis\d", str(case["steps"])))
+    assert arguments == untouched
 
 
 @pytest.mark.parametrize(
@@ -105,27 +115,29 @@ def test_switchover_plan_has_the_expected_steps_or_refusals(path):
     ids=["half_of_the_keys", "explained_by_the_offset", "not_a_candidate"],
 )
 def test_switchover_accepts_a_replica_with_fewer_keys(target, replica):
-    want, have = usual()
-    have["nodes"][R3].update(replica)
-    assert plan_and_check_data_safety({**want, "target": target}, have)
+    spec, state = usual()
+    state["nodes"][R3].update(replica)
+    assert plan_and_check_data_safety(*load({**spec, "target": target}, state))
 
 
 def test_switchover_waits_until_sentinel_knows_the_priorities_of_all_candidates():
     r4 = "192.0.2.14 6379"
-    want, have = usual()
-    want["deployment"]["nodes"].append({"host": "redis4", "address": "192.0.2.14", "port": 6379})
-    have["nodes"][r4] = {**have["nodes"][R3], "priority": 101, "run_id": "d"}
-    for sentinel in have["sentinels"].values():
-        sentinel["knows"][r4] = dict(sentinel["knows"][R3])
-    [waits] = [step for step in plan_switchover({**want, "target": R2}, have) if step["do"] == "wait_priorities"]
-    assert waits["priorities"] == {R2: 100, R3: 1000100, r4: 101} and waits["by"] == SHORT["s3"]
+    spec, state = usual()
+    spec["deployment"]["nodes"].append({"host": "redis4", "address": "192.0.2.14", "port": 6379})
+    state["nodes"][r4] = {**state["nodes"][R3], "priority": 101, "run_id": "d"}
+    state["settings"][r4] = state["settings"][R3]
+    for monitor in state["monitors"].values():
+        monitor["replicas"][r4] = monitor["replicas"][R3]
+    planned = plan_switchover(*load({**spec, "target": R2}, state))
+    [waits] = [step for step in planned if isinstance(step, steps.WaitForPriorities)]
+    assert waits.priorities == {R2: 100, R3: 1000100, r4: 101} and waits.sentinel.endpoint == SHORT["s3"]
 
 
 def test_switchover_reports_how_long_writes_were_paused():
-    step = {"do": "resume", "endpoint": R1}
-    assert not re.search(r"\d", describe_step(step, {}))
-    assert describe_step(step, {}, 0) == Message("SWITCHOVER_RESUME_WRITES", "0.0")
-    assert describe_step(step, {}, 1.26) == Message("SWITCHOVER_RESUME_WRITES", "1.3")
+    node = Node("redis", "192.0.2.11", 6379)
+    assert not re.search(r"\d", str(steps.ResumeWrites(node)))
+    assert steps.ResumeWrites(node, 0) == Message("SWITCHOVER_RESUME_WRITES", "0.0")
+    assert steps.ResumeWrites(node, 1.26) == Message("SWITCHOVER_RESUME_WRITES", "1.3")
 
 
 # -- Request validation
@@ -143,7 +155,7 @@ def test_switchover_reports_how_long_writes_were_paused():
     ],
 )
 def test_rejects_invalid_switchover_request_before_contacting_hosts(name, to, errors):
-    deployment = usual()[0]["deployment"]
+    deployment = {**usual()[0]["deployment"], "initial_primary": "redis1"}
     deployments = {"cache": deployment, "single": {**deployment, "name": "single", "mode": "standalone"}}
     task = mock.Mock(args={"deployments": deployments, "deployment": name, "to": to}, async_val=0, check_mode=False)
     action = ActionModule(task, mock.Mock(), None, None, None)
@@ -160,11 +172,9 @@ def test_rejects_invalid_switchover_request_before_contacting_hosts(name, to, er
 class Servers:
     """Fake servers that record commands. `fails` is {(endpoint, command prefix): error to raise}."""
 
-    def __init__(self, have, fails):
-        want, _have = usual()
-        self.deployment, self.hosts = want["deployment"], map_endpoints_to_hosts(want["deployment"])
-        self.sentinels = {SHORT[f"s{n}"]: f"redis{n}" for n in (1, 2, 3)}
-        self.have, self.fails, self.done, self.failed_over = have, fails, [], False
+    def __init__(self, state, fails):
+        self.deployment, _target, self.state = load(usual()[0], state)
+        self.hosts, self.fails, self.done = self.deployment.hosts, fails, []
 
     def _do(self, endpoint, words):
         text = " ".join(map(str, words))
@@ -184,20 +194,17 @@ class Servers:
         self._do(endpoint, words)
 
     def query_instance_state(self, endpoint):
-        return self.have["nodes"][endpoint]
+        return self.state.nodes[endpoint]
 
     def query_reported_primary(self, _endpoint):
         return R1
 
-    def query_sentinel_master(self, _endpoint):
-        return {"flags": "master", "failover_timeout": 1}
+    def query_failover_status(self, _endpoint):
+        return FailoverStatus(["master"], 1)
 
     def list_known_replicas(self, _endpoint):
         done = [endpoint for endpoint, text in self.done if text.startswith("CONFIG SET replica-priority 1000")]
-        return {
-            endpoint: {"priority": 1000100 if endpoint in done else 100, "age": 650, "flags": []}
-            for endpoint in (R2, R3)
-        }
+        return {endpoint: KnownReplica(1000100 if endpoint in done else 100, 650, []) for endpoint in (R2, R3)}
 
 
 BEHIND = {"nodes": {"r3": {"offset": 90}}}
@@ -215,17 +222,18 @@ GONE = {(R1, "CONFIG SET min-replicas-to-write 1"): ConnectionError("gone")}
             Message("SWITCHOVER_FAILED", "NOGOODSLAVE"),
         ),
         ({}, {}, {}, Message("SWITCHOVER_ABORTED_BY_SENTINEL")),
-        ({"nodes": {"r1": {"settings": {"min-replicas-to-write": 0}}}}, {}, GONE, Message("SWITCHOVER_FAILED", "gone")),
+        ({"settings": {"r1": {"min-replicas-to-write": 0}}}, {}, GONE, Message("SWITCHOVER_FAILED", "gone")),
     ],
     ids=["replica lags", "failover refused", "failover aborted", "lost connection"],
 )
 def test_failed_switchover_restores_settings_and_resumes_writes(monkeypatch, change, now, fails, error):
-    monkeypatch.setattr(pause, "CATCH_UP_TIMEOUT_SECONDS", 0.05 if not now else 1)
-    want, have = usual()
-    have = deep_merge(have, change)
-    servers = Servers(deep_merge(have, now), fails)
+    monkeypatch.setattr(steps, "CATCH_UP_TIMEOUT_SECONDS", 0.05 if not now else 1)
+    spec, state = usual()
+    state = deep_merge(state, change)
+    servers = Servers(deep_merge(state, now), fails)
+    arguments = load({**spec, "target": R2}, state)
     with pytest.raises(Failed) as failure:
-        apply.apply_steps(servers, plan_switchover({**want, "target": R2}, have), have, lambda _text: None)
+        apply.apply_steps(servers, plan_switchover(*arguments), arguments[-1], lambda _text: None)
     assert extract_messages(failure.value) == [error, Message("SWITCHOVER_PRIMARY_UNCHANGED")]
     assert (R1, "CLIENT PAUSE 3000 WRITE") in servers.done
     assert (R1, "CLIENT UNPAUSE") in servers.done
@@ -239,13 +247,10 @@ def test_failed_switchover_restores_settings_and_resumes_writes(monkeypatch, cha
 
 
 def test_switchover_keeps_writes_paused_if_it_times_out_while_a_failover_is_running(monkeypatch):
-    monkeypatch.setattr(apply, "FAILOVER_TIMEOUT_SECONDS", 0)
-    want, have = usual()
-    servers = Servers(have, {})
-    servers.query_sentinel_master = lambda _endpoint: {
-        "flags": "master,failover_in_progress",
-        "failover_timeout": 86400,
-    }
+    monkeypatch.setattr(run, "FAILOVER_TIMEOUT_SECONDS", 0)
+    spec, state = usual()
+    servers = Servers(state, {})
+    servers.query_failover_status = lambda _endpoint: FailoverStatus(["master", "failover_in_progress"], 86400)
     with raises(Failed, "SWITCHOVER_FAILOVER_TIMEOUT", "redis3"):
-        apply.apply_steps(servers, plan_switchover(want, have), have, lambda _text: None)
+        apply.apply_steps(servers, plan_switchover(*load(spec, state)), servers.state, lambda _text: None)
     assert (R1, "CLIENT UNPAUSE") not in servers.done

@@ -4,6 +4,7 @@ import functools
 import types
 
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host.packages import Package
 from ansible_collections.cistern.core.plugins.module_utils.redis import flavors
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import persistence
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import packages
@@ -88,5 +89,5 @@ def test_refuses_a_custom_data_directory_of_another_flavor(owner, content, is_re
 
 @pytest.mark.parametrize(("pinned", "missing"), [("8.1", []), ("8.1.1", []), ("8.1.10", ["valkey-server"])])
 def test_compares_the_valkey_package_with_the_pinned_version(pinned, missing):
-    installed = {"valkey-server": {"version": "8.1.1+dfsg1-3", "hold": False}}
+    installed = {"valkey-server": Package("8.1.1+dfsg1-3")}
     assert packages.list_packages_to_install(["valkey-server"], installed, pinned) == missing

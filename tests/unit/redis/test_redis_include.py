@@ -110,7 +110,7 @@ def test_accepts_default_user_with_password_and_required_permissions():
     ):
         state = acl.parse_default_user(f"user a on >b\n{line}\n", channels=False)
         acl.validate_default_user("users.acl", state, "sentinel")
-        assert state["digests"] == {SHA}
+        assert state.digests == {SHA}
     # Only Sentinel needs a channel.
     acl.validate_default_user("users.acl", acl.parse_default_user(f"user default on #{SHA} +@all", channels=False))
 

@@ -13,7 +13,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import connecti
 from messages import Message, raises
 
 ROOT = Path(__file__).resolve().parents[3]
-MISSING = {"failed": True, "msg": connection.LIBRARY_MISSING_MESSAGE, "needs_redis_py": True}
+MISSING = {"failed": True, "msg": str(connection.LIBRARY_MISSING), "needs_redis_py": True}
 OBSERVED = {"changed": False, "notes": []}
 APT_FAILED = {"failed": True, "msg": "No package matching 'python3-redis' is available"}
 
@@ -31,11 +31,11 @@ def test_listening_server_is_not_reported_as_down_if_redis_py_is_missing(monkeyp
 def test_redis_py_is_imported_lazily_from_system_packages_outside_sys_path():
     script = """
 import sys
-from plugins.module_utils.host import libraries
-from plugins.module_utils.redis import client, connection
-libraries.PACKAGED = sys.argv[1]
+from plugins.module_utils.host import packages
+from plugins.module_utils.redis import connection, runtime
+packages.PACKAGED = sys.argv[1]
 assert "redis" not in sys.modules
-assert connection.import_redis().Redis and libraries.PACKAGED not in sys.path
+assert connection.import_redis().Redis and packages.PACKAGED not in sys.path
 """
     subprocess.run([sys.executable, "-ESBc", script, Path(redis.__file__).parents[1]], cwd=ROOT, check=True)
 

@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Deployment
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 
 PLUGINS = Path(__file__).resolve().parents[3] / "plugins"
@@ -63,7 +64,7 @@ def test_unknown_redis_mode_has_all_feature_flags_off(name):
 
 
 def test_redis_mode_of_a_deployment_is_looked_up_by_name():
-    assert [modes.get_deployment_mode({"mode": name}).name for name in modes.NAMES] == list(modes.NAMES)
+    assert [Deployment("cache", name, []).traits.name for name in modes.NAMES] == list(modes.NAMES)
 
 
 def test_default_redis_settings_match_the_redis_setup_guide():

@@ -1,15 +1,20 @@
 """Password rotation: accepting the old and new passwords together, and waiting for clients to switch."""
 
+import dataclasses
 import types
+from unittest import mock
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.redis.acl import hash_password
-from ansible_collections.cistern.core.plugins.modules import redis_password
+from ansible_collections.cistern.core.plugins.module_utils.host import wait
+from ansible_collections.cistern.core.plugins.module_utils.redis import configuration, connection
+from ansible_collections.cistern.core.plugins.module_utils.redis.acl import User, hash_password
+from ansible_collections.cistern.core.plugins.module_utils.redis.rotation import apply
+from ansible_collections.cistern.core.plugins.module_utils.redis.rotation.spec import RotationSpec
 from messages import Message
 
 OLD, NEW, OTHER = map(hash_password, ("the old one", "the new one", "another one"))
-CHAT = {"name": "chat", "rules": "+get", "path": "", "digests": [NEW]}
-EXPORTER = {"name": "cistern-exporter", "rules": "+info", "path": "/nowhere", "digests": []}
+CHAT = User("chat", "+get", digests=[NEW])
+EXPORTER = User("cistern-exporter", "+info", "/nowhere")
 CLIENT = "id={id} addr=10.0.0.9:{id} name={name} age={age} flags=N cmd=get user={user}"
 
 
@@ -18,11 +23,14 @@ class Server:
 
     def __init__(self, clients=(), **users):
         self.users, self.clients, self.settings = users, clients, {"masterauth": "the old one", "aclfile": ""}
+        self.disabled, self.commands = (), []
 
     def execute_command(self, *words):
+        self.commands.append(words)
         if words == ("ACL", "LIST"):
             return [
-                f"user {name} on {' '.join('#' + each for each in digests)} +@all"
+                f"user {name} {'off' if name in self.disabled else 'on'} +@all"
+                + "".join(f" #{each}" for each in digests)
                 for name, digests in self.users.items()
             ]
         if words[:2] == ("ACL", "SETUSER"):
@@ -34,91 +42,81 @@ class Server:
         return {("CLIENT", "ID"): 1, ("CLIENT", "LIST"): "\n".join(self.clients)}.get(words)
 
 
-def params(**more):
-    first = {"password": "the new one", "link_password": None, "default_user": True, "users": [CHAT, EXPORTER]}
-    return {**first, "phase": "accept", "elapsed_seconds": 0, "grace_seconds": 60, "restarted": False, **more}
+@pytest.fixture
+def rotate(tmp_path, monkeypatch):
+    """Return a function that runs one phase against a fake server. `rotate.connect` has the attempts to connect."""
+    conf = tmp_path / "redis.conf"
+    conf.write_text(f"# {configuration.HEADER_MARKER}\nport 0\ntls-port 7379\nrequirepass former\nmasterauth links\n")
+    spec = RotationSpec(
+        str(conf), ["10.0.0.1", "10.0.0.2"], 6379, "the new one", users=[CHAT, EXPORTER], grace_seconds=60
+    )
+
+    def run(server, **options):
+        run.connect.return_value = server
+        return apply.rotate(dataclasses.replace(spec, **options), False, lambda: None)
+
+    run.connect = mock.Mock()
+    monkeypatch.setattr(connection, "connect_to_server", run.connect)
+    return run
 
 
-def test_rotation_adds_the_new_password_to_managed_users_and_is_idempotent():
+def test_rotation_adds_the_new_password_to_managed_users_and_is_idempotent(rotate):
     server = Server(default=[OLD], chat=[OTHER], theirs=[OTHER], **{"cistern-exporter": [OTHER]})
-    steps = redis_password.plan_password_rotation_steps(server, params())
-    assert list(map(redis_password.describe_rotation_step, steps)) == [
-        Message("ACL_ADD_PASSWORD", "default"),
-        Message("ACL_ADD_PASSWORD", "chat"),
-    ]
-    redis_password.apply_rotation_steps(server, steps)
+    result = rotate(server)
+    assert result.steps == [Message("ACL_ADD_PASSWORD", "default"), Message("ACL_ADD_PASSWORD", "chat")]
     # masterauth changes later: a primary that failed to add the new password would reject its replicas.
-    assert server.settings["masterauth"] == "the old one"
-    steps = redis_password.plan_password_rotation_steps(server, params(phase="use"))
-    assert list(map(redis_password.describe_rotation_step, steps)) == [Message("REDIS_SET_REPLICATION_PASSWORD")]
-    redis_password.apply_rotation_steps(server, steps)
-    assert redis_password.plan_password_rotation_steps(server, params(phase="use")) == []
+    assert server.settings["masterauth"] == "the old one" and result.phases == ["use"]
+    assert rotate(server, phase="use").steps == [Message("REDIS_SET_REPLICATION_PASSWORD")]
+    assert rotate(server, phase="use").steps == []
     assert server.users == {"default": [OLD, NEW], "chat": [OTHER, NEW], "theirs": [OTHER], "cistern-exporter": [OTHER]}
-    assert redis_password.plan_password_rotation_steps(server, params()) == []
-    assert redis_password.list_users_with_old_passwords(server, params()) == ["default", "chat"]
+    result = rotate(server)
+    assert (result.steps, result.phases, result.users_with_old_password) == ([], [], ["default", "chat"])
 
 
-def test_password_rotation_creates_missing_acl_users_and_keeps_certificate_users_passwordless():
-    by_certificate = {**CHAT, "name": "feed", "digests": []}
+def test_password_rotation_creates_missing_acl_users_and_keeps_certificate_users_passwordless(rotate):
     server = Server(default=[NEW], feed=[OLD])
     server.settings["masterauth"] = "of the links"
-    module_params = params(users=[CHAT, by_certificate], link_password="of the links")
-    assert redis_password.plan_password_rotation_steps(server, {**module_params, "phase": "use"}) == []
-    assert [
-        (redis_password.describe_rotation_step(step), step["command"])
-        for step in redis_password.plan_password_rotation_steps(server, module_params)
-    ] == [(Message("ACL_CREATE_USER", "chat"), ["ACL", "SETUSER", "chat", "on", f"#{NEW}", "+get"])]
-    assert redis_password.list_users_with_old_passwords(server, module_params) == ["feed"]
+    options = {"users": [CHAT, User("feed", "+get")], "link_password": "of the links"}
+    assert rotate(server, phase="use", **options).steps == []
+    result = rotate(server, **options)
+    assert result.steps == [Message("ACL_CREATE_USER", "chat")]
+    assert [words for words in server.commands if "SETUSER" in words] == [
+        ("ACL", "SETUSER", "chat", "on", f"#{NEW}", "+get")
+    ]
+    assert result.users_with_old_password == ["feed"]
 
 
-def test_password_rotation_ignores_the_old_password_of_a_disabled_default_user():
+def test_password_rotation_ignores_the_old_password_of_a_disabled_default_user(rotate):
     server = Server(default=[OLD], chat=[OLD, NEW])
-    assert redis_password.list_users_with_old_passwords(server, params(default_user=False)) == ["chat"]
+    server.disabled = ["default"]
+    assert rotate(server, default_user=False).users_with_old_password == ["chat"]
 
 
-def test_password_rotation_tries_old_and_new_passwords_on_the_tls_and_plaintext_ports(monkeypatch):
-    tried = []
-    monkeypatch.setattr(redis_password.redis_server, "connect_to_server", lambda *where: tried.append(where))
-    text = "port 0\ntls-port 7379\nrequirepass former\nmasterauth links\n"
-    redis_password.connect_with_old_or_new_password(
-        {"addresses": ["10.0.0.1", "10.0.0.2"], "port": 6379, "password": "new"}, text
-    )
-    assert tried == [(["10.0.0.1"], [7379, 6379], ["new", "former", "links"])]
-
-
-class ModuleExit(Exception):
-    """Raised by the fake exit_json."""
+def test_password_rotation_tries_old_and_new_passwords_on_the_tls_and_plaintext_ports(rotate):
+    rotate(Server(default=[NEW], chat=[NEW]))
+    rotate.connect.assert_called_once_with(["10.0.0.1"], [7379, 6379], ["the new one", "former", "links"])
 
 
 @pytest.mark.parametrize(
     "clients, restarted, seconds, left",
     [
         # A client that connects per request is not listed, and uses the old password until it reloads its .env.
-        ([], False, 61, 0),
+        ([], False, 60, 0),
         ([], True, 0, 0),
-        ([{"age": 500}], True, 61, 1),
+        ([{"age": 500}], True, 60, 1),
         ([{"age": 5}], True, 0, 0),
         ([{"age": 500, "user": "theirs"}, {"age": 500, "name": "sentinel-1-cmd"}], True, 0, 0),
-        ([{"age": 500}], False, 61, 1),
+        ([{"age": 500}], False, 60, 1),
     ],
 )
 def test_old_password_is_revoked_early_only_if_all_applications_were_restarted(
-    monkeypatch, clients, restarted, seconds, left
+    rotate, monkeypatch, clients, restarted, seconds, left
 ):
     lines = [CLIENT.format(**{"id": 7 + n, "name": "", "user": "chat", **each}) for n, each in enumerate(clients)]
-    server, clock, result = Server(lines, default=[NEW], chat=[OLD, NEW]), [0], {}
+    server, clock = Server(lines, default=[NEW], chat=[OLD, NEW]), [0]
     times = types.SimpleNamespace(
         monotonic=lambda: clock[0], sleep=lambda spent: clock.__setitem__(0, clock[0] + spent)
     )
-    monkeypatch.setattr(redis_password, "time", times)
-
-    def exit_json(**found):
-        result.update(found)
-        raise ModuleExit
-
-    module_params = params(restarted=restarted, elapsed_seconds=10)
-    with pytest.raises(ModuleExit):
-        redis_password.wait_for_old_connections_to_close(
-            types.SimpleNamespace(params=module_params, check_mode=False, exit_json=exit_json), server
-        )
-    assert (clock[0], len(result["old_connections"])) == (seconds, left)
+    monkeypatch.setattr(wait, "time", times)
+    result = rotate(server, phase="wait", restarted=restarted, elapsed_seconds=10)
+    assert (clock[0], len(result.old_connections)) == (seconds, left)

@@ -1,45 +1,36 @@
 """Planning the removal of a server from its machine."""
 
-import types
-
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal import observe
-from ansible_collections.cistern.core.plugins.module_utils.redis.removal.plan import describe_step, plan_server_removal
+from ansible_collections.cistern.core.plugins.module_utils.redis.removal.plan import plan_server_removal
+from ansible_collections.cistern.core.plugins.module_utils.redis.removal.spec import RemovalSpec, RemovalState
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Decision, Deployment
 from messages import Message, raises
 
 DROP_IN = "/etc/systemd/system/redis-server.service.d/cistern.conf"
-WANT = {
-    "unit": "redis-server.service",
-    "conf": "/etc/redis/redis.conf",
-    "files": [DROP_IN],
-    "data": False,
-    "deployment": {},
-}
-DEPLOYMENT = {"name": "cache", "me": "192.0.2.1 6379"}
+SPEC = {"unit": "redis-server.service", "conf": "/etc/redis/redis.conf", "files": [DROP_IN]}
+DEPLOYMENT = Deployment("cache", "sentinel", [], me="192.0.2.1 6379")
 
 
-def have(**more):
+def build_state(**more):
     return {
         "unit": {"active": "active", "enabled": "enabled"},
         "files": ["/etc/redis/redis.conf", DROP_IN],
         "data": ["/var/lib/redis/dump.rdb"],
-        "decision": None,
-        "serves": [],
-        "membership": [],
-        "state": None,
-        "stored": None,
-        "primary": None,
         **more,
     }
 
 
 def decision(primary, settled=True):
-    return types.SimpleNamespace(primary=primary, settled=settled, why="[SENTINEL_FAILOVER_IN_PROGRESS] cache")
+    return Decision(primary, settled, Finding("SENTINEL_FAILOVER_IN_PROGRESS", "cache"))
 
 
-def steps(want=None, **more):
-    return [describe_step(step) for step in plan_server_removal({**WANT, **(want or {})}, have(**more))]
+def steps(spec=None, **more):
+    state = records.load(RemovalState, build_state(**more))
+    return plan_server_removal(RemovalSpec(**SPEC | (spec or {})), state)
 
 
 STOPPED = [
@@ -94,7 +85,7 @@ def test_removes_a_replica_or_an_already_stopped_primary(active):
 
 def test_refuses_to_remove_a_node_that_owns_slots():
     with raises(Refused, "CLUSTER_NODE_HAS_SLOTS", 5461, "0-5460", "cache"):
-        steps({"deployment": DEPLOYMENT}, serves=["0-5460"])
+        steps({"deployment": DEPLOYMENT}, slots=["0-5460"])
 
 
 def test_removal_renames_nodes_conf_and_data_of_a_cluster_node():
@@ -117,4 +108,4 @@ def test_deleting_instance_data_includes_the_snapshot_written_at_shutdown(tmp_pa
 
 def test_deleting_instance_data_includes_nodes_conf(tmp_path):
     (tmp_path / "nodes.conf").touch()
-    assert observe.list_data_files(str(tmp_path), "", runs=False) == [str(tmp_path / "nodes.conf")]
+    assert observe.list_data_files(str(tmp_path), "", is_running=False) == [str(tmp_path / "nodes.conf")]

@@ -1,5 +1,7 @@
 """Decisions of the start guard, and the controller's comparison of stopped members."""
 
+from dataclasses import replace
+
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis.data_sets import DataSet
 from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard import state
@@ -15,7 +17,7 @@ from messages import extract_codes
 EMPTY = DataSet(age=0)
 RDB = DataSet(500, True, replication_id="x", offset=100, age=60)
 AOF = DataSet(500, True, age=60, is_aof=True)
-NEWER = RDB._replace(offset=200, age=1)
+NEWER = replace(RDB, offset=200, age=1)
 RESTARTED = DataSet(400, True, replication_id="y", offset=900)
 
 
@@ -34,18 +36,18 @@ def case(data, *peers, missing=(), **options):
 CASES = {
     "current files": (case(NEWER, follower(RDB)), "START"),
     "newest of two replicas": (case(EMPTY, follower(RDB), follower(NEWER, "c")), "RECOVER c"),
-    "deletions are newer data": (case(RDB, follower(NEWER._replace(keys=1))), "RECOVER b"),
-    "Redis 6 forgot its ID": (case(RDB, follower(NEWER._replace(replication_id="y", offset=5))), "RECOVER b"),
-    "AOF after a crash": (case(AOF._replace(origin="complete"), follower(NEWER)), "START"),
+    "deletions are newer data": (case(RDB, follower(replace(NEWER, keys=1))), "RECOVER b"),
+    "Redis 6 forgot its ID": (case(RDB, follower(replace(NEWER, replication_id="y", offset=5))), "RECOVER b"),
+    "AOF after a crash": (case(replace(AOF, origin="complete"), follower(NEWER)), "START"),
     "AOF after a power loss": (case(AOF, follower(NEWER)), "RECOVER b"),
     "all members after a power loss": (case(AOF, follower(RESTARTED)), "START"),
-    "replaced files": (case(AOF._replace(origin="replaced"), follower(AOF._replace(age=None))), "BLOCK"),
+    "replaced files": (case(replace(AOF, origin="replaced"), follower(replace(AOF, age=None))), "BLOCK"),
     "loss of the files confirmed": (case(AOF, follower(RESTARTED), request=state.RECOVER), "RECOVER b"),
-    "replica disconnected long ago": (case(AOF, follower(NEWER._replace(age=900, keys=600))), "START"),
+    "replica disconnected long ago": (case(AOF, follower(replace(NEWER, age=900, keys=600))), "START"),
     "loading replica": (case(RDB, follower(EMPTY, is_loading=True), is_overdue=True), "WAIT_FOR_LOAD"),
     "missing replica": (case(RDB, missing="b"), "WAIT"),
     "replica stays down": (case(RDB, missing="b", is_overdue=True), "START"),
-    "clean shutdown": (case(RDB._replace(origin="complete"), missing="b"), "START"),
+    "clean shutdown": (case(replace(RDB, origin="complete"), missing="b"), "START"),
     "no data and no replica": (case(EMPTY, missing="b", is_overdue=True), "BLOCK"),
     "cache without persistence": (case(EMPTY, missing="b", is_overdue=True, is_persistent=False), "START"),
     "first run": (case(EMPTY, missing="b", request=state.START), "START"),
@@ -77,9 +79,9 @@ def test_startup_check_decides_from_local_data_and_peer_state_whether_redis_may_
         (AOF, AOF, "a", False, []),
         (RDB, NEWER, "a", False, ["REDIS_STOPPED_REPLICA_NEWER"]),
         (RDB, NEWER, "a", True, []),
-        (AOF, AOF._replace(keys=400), "a", False, ["REDIS_STOPPED_REPLICA_NEWER"]),
-        (AOF, AOF._replace(keys=400, expired=100), "a", False, []),
-        (AOF._replace(origin="complete"), AOF._replace(keys=400), "a", False, []),
+        (AOF, replace(AOF, keys=400), "a", False, ["REDIS_STOPPED_REPLICA_NEWER"]),
+        (AOF, replace(AOF, keys=400, expired=100), "a", False, []),
+        (replace(AOF, origin="complete"), replace(AOF, keys=400), "a", False, []),
         (EMPTY, EMPTY, "b", False, []),
         (EMPTY, RDB, "b", True, ["REDIS_STOPPED_PRIMARIES"]),
     ],

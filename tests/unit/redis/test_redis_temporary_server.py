@@ -3,6 +3,7 @@
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis import flavors, runtime, temporary_server
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import RedisError
+from ansible_collections.cistern.core.plugins.module_utils.redis.info import Info
 
 
 class Server:
@@ -12,7 +13,7 @@ class Server:
     def info(self, _section):
         if isinstance(self.answer, Exception):
             raise self.answer
-        return self.answer
+        return Info(self.answer)
 
 
 @pytest.mark.parametrize(

@@ -1,14 +1,25 @@
 """Observing the members and Sentinels of a deployment, and determining its primary."""
 
+import dataclasses
 import types
 from unittest.mock import ANY
 
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host import wait
 from ansible_collections.cistern.core.plugins.module_utils.redis import connection, topology
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import RedisError
+from ansible_collections.cistern.core.plugins.module_utils.redis.info import Info
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import (
+    Deployment,
+    Node,
+    NodeState,
+    Reason,
+    SentinelState,
+    View,
+)
 from messages import Message, raises
 
-NODE = {"address": "10.0.0.1", "port": 26379}
+NODE = Node("a", "10.0.0.1", 26379)
 
 
 def monitor(flags):
@@ -36,15 +47,14 @@ def test_parses_the_sentinel_view_of_a_deployment(monkeypatch):
     sentinel = Sentinel({"MASTER": flat(monitor("o_down,master")), "REPLICAS": [flat(monitor("slave"))]})
     monkeypatch.setattr(connection, "connect_remote", lambda *_words, **_more: sentinel)
     state = topology.query_sentinel_state(NODE, "cache", [])
-    assert sorted(state.pop("flags")) == ["master", "o_down"]
-    assert state == {"answers": True, "primary": "10.0.0.2 6379", "replicas": ["10.0.0.2 6379"]}
+    assert state == SentinelState(primary="10.0.0.2 6379", flags=["o_down", "master"], replicas=["10.0.0.2 6379"])
 
 
 def test_sentinel_that_does_not_monitor_the_deployment_still_counts_as_reachable(monkeypatch):
     sentinel = Sentinel({"MASTER": RedisError("No such master")})
     monkeypatch.setattr(connection, "connect_remote", lambda *_words, **_more: sentinel)
     state = topology.query_sentinel_state(NODE, "cache", [])
-    assert state == {"answers": True, "primary": None, "flags": [], "replicas": []}
+    assert state == SentinelState(is_reachable=True, primary=None)
 
 
 def test_unreachable_sentinel_reports_the_connection_error(monkeypatch):
@@ -53,26 +63,21 @@ def test_unreachable_sentinel_reports_the_connection_error(monkeypatch):
 
     monkeypatch.setattr(connection, "connect_remote", reach)
     state = topology.query_sentinel_state(NODE, "cache", [])
-    assert not state["answers"] and state["why"] == "No route to host" and state["primary"] is None
+    assert state == SentinelState(is_reachable=False, error="No route to host", primary=None)
 
 
 def test_topology_discovery_queries_peers_but_not_the_local_instance(monkeypatch):
     addresses = ["10.0.0.1", "10.0.0.2", "10.0.0.3"]
-    nodes = [{"host": address, "address": address, "port": 6379} for address in addresses]
-    deployment = {"name": "cache", "me": "10.0.0.1 6379", "nodes": nodes, "sentinels": []}
-    monkeypatch.setattr(
-        topology, "query_instance_state", lambda node, _passwords: {"answers": True, "why": node["address"]}
-    )
-    unreachable = {"answers": False, "why": ANY}
-    others = {
-        "10.0.0.2 6379": {"answers": True, "why": "10.0.0.2"},
-        "10.0.0.3 6379": {"answers": True, "why": "10.0.0.3"},
-    }
-    assert topology.query_deployment_state(deployment, [], "")["nodes"] == {"10.0.0.1 6379": unreachable, **others}
+    nodes = [Node(address, address, 6379) for address in addresses]
+    deployment = Deployment("cache", "replication", nodes, me="10.0.0.1 6379")
+    monkeypatch.setattr(topology, "query_instance_state", lambda node, _passwords: NodeState(run_id=node.address))
+    unreachable = NodeState(is_reachable=False, error=ANY)
+    others = {"10.0.0.2 6379": NodeState(run_id="10.0.0.2"), "10.0.0.3 6379": NodeState(run_id="10.0.0.3")}
+    assert topology.query_deployment_state(deployment, [], "").nodes == {"10.0.0.1 6379": unreachable, **others}
 
 
 def test_redis_instance_state_is_parsed_from_the_info_command(monkeypatch):
-    info = {"role": "master", "master_repl_offset": 9, "redis_version": "7.0.15", "run_id": "abc"}
+    info = Info({"role": "master", "master_repl_offset": "9", "redis_version": "7.0.15", "run_id": "abc"})
     client = types.SimpleNamespace(info=lambda: info)
     monkeypatch.setattr(connection, "connect_remote", lambda *_words: client)
     assert topology.query_instance_state(NODE, []) == topology.parse_node_state(info)
@@ -83,48 +88,49 @@ def test_unreachable_instance_reports_the_connection_error(monkeypatch):
         raise OSError("No route to host")
 
     monkeypatch.setattr(connection, "connect_remote", reach)
-    assert topology.query_instance_state(NODE, []) == {"answers": False, "why": "No route to host"}
+    assert topology.query_instance_state(NODE, []) == NodeState(is_reachable=False, error="No route to host")
 
 
 def test_topology_discovery_reuses_the_known_state_of_the_local_instance(monkeypatch):
-    nodes = [{"host": "a", "address": "10.0.0.1", "port": 6379}]
-    deployment = {"name": "cache", "me": "10.0.0.1 6379", "nodes": nodes, "sentinels": []}
-    own = {"answers": True, "role": "primary"}
-    assert topology.query_deployment_state(deployment, [], "", own)["nodes"] == {"10.0.0.1 6379": own}
+    nodes = [Node("a", "10.0.0.1", 6379)]
+    deployment = Deployment("cache", "replication", nodes, me="10.0.0.1 6379")
+    own = NodeState(role="primary")
+    assert topology.query_deployment_state(deployment, [], "", own).nodes == {"10.0.0.1 6379": own}
 
 
 def test_topology_discovery_from_a_non_member_host_queries_every_redis_server_and_sentinel(monkeypatch):
-    node = {"host": "a", "address": "10.0.0.1", "port": 6379}
-    deployment = {"name": "cache", "me": None, "nodes": [node], "sentinels": [{**node, "port": 26379}]}
+    deployment = Deployment("cache", "sentinel", [Node("a", "10.0.0.1", 6379)], [NODE])
     monkeypatch.setattr(topology, "query_instance_state", lambda _node, passwords: {"asked with": passwords})
     monkeypatch.setattr(topology, "query_sentinel_state", lambda _each, name, passwords: {name: passwords})
-    assert topology.query_deployment_state(deployment, ["one", "other"], ["new"]) == {
-        "nodes": {"10.0.0.1 6379": {"asked with": ["one", "other"]}},
-        "sentinels": {"10.0.0.1 26379": {"cache": ["new", "one", "other"]}},
-    }
+    assert topology.query_deployment_state(deployment, ["one", "other"], ["new"]) == View(
+        nodes={"10.0.0.1 6379": {"asked with": ["one", "other"]}},
+        sentinels={"10.0.0.1 26379": {"cache": ["new", "one", "other"]}},
+    )
 
 
 # -- Parsing INFO
 
 
 def test_node_state_has_defaults_for_missing_info_fields():
-    info = {"role": "master", "master_repl_offset": 9, "redis_version": "7.0.15", "run_id": "abc"}
-    assert topology.parse_node_state(info) == {
+    info = Info({"role": "master", "master_repl_offset": "9", "redis_version": "7.0.15", "run_id": "abc"})
+    assert dataclasses.asdict(topology.parse_node_state(info)) == {
         "age": 0,
         "expired": 0,
         "uptime": 0,
         "restores_id": True,
         "is_recovery_source": False,
-        "answers": True,
+        "is_reachable": True,
+        "error": "",
         "role": "primary",
-        "of": None,
-        "link": False,
-        "syncs": False,
-        "loading": False,
+        "upstream": None,
+        "is_link_up": False,
+        "is_syncing": False,
+        "is_loading": False,
         "offset": 9,
         "keys": 0,
-        "history": [None, None],
-        "shared": -1,
+        "replication_id": None,
+        "previous_id": None,
+        "fork_offset": -1,
         "priority": 100,
         "replicas": [],
         "version": "7.0.15",
@@ -154,22 +160,24 @@ def test_node_state_of_a_replica_has_its_primary_and_offset():
         "db12": {"keys": 4},
         "dbsize": 99,
     }
-    assert topology.parse_node_state(info) == {
+    assert dataclasses.asdict(topology.parse_node_state(Info.from_parsed(info))) == {
         "age": 0,
         "expired": 0,
         "uptime": 0,
         "restores_id": True,
         "is_recovery_source": False,
-        "answers": True,
+        "is_reachable": True,
+        "error": "",
         "role": "replica",
-        "of": "10.0.0.9 6380",
-        "link": True,
-        "syncs": True,
-        "loading": True,
+        "upstream": "10.0.0.9 6380",
+        "is_link_up": True,
+        "is_syncing": True,
+        "is_loading": True,
         "offset": 5,
         "keys": 7,
-        "history": ["one", "zero"],
-        "shared": 4,
+        "replication_id": "one",
+        "previous_id": "zero",
+        "fork_offset": 4,
         "priority": 0,
         "replicas": ["10.0.0.2 6379"],
         "version": "7.0.15",
@@ -180,35 +188,36 @@ def test_node_state_of_a_replica_has_its_primary_and_offset():
 # -- Determining the primary
 
 A, B, C = (f"10.0.0.{number} 6379" for number in (1, 2, 3))
-DEPLOYMENT = {
-    "name": "cache",
-    "initial": A,
-    "nodes": [{"host": host, "address": f"10.0.0.{number}", "port": 6379} for number, host in enumerate("abc", 1)],
-}
+DEPLOYMENT = Deployment(
+    "cache", "sentinel", [Node(host, f"10.0.0.{n}", 6379) for n, host in enumerate("abc", 1)], initial=A
+)
 
 
-def primary(**more):
-    return {"answers": True, "role": "primary", "of": None, "keys": 0, "replicas": [], "history": ["x", "-"], **more}
+def primary(history=("x", "-"), **more):
+    return NodeState(role="primary", replication_id=history[0], previous_id=history[1], **more)
 
 
-def replica(of, **more):
-    return {**primary(), "role": "replica", "of": of, "history": ["one", "zero"], **more}
+def replica(upstream, **more):
+    return NodeState(role="replica", upstream=upstream, replication_id="one", previous_id="zero", **more)
 
 
-UNREACHABLE = {"answers": False, "why": "no route"}
+UNREACHABLE = NodeState.unreachable("no route")
 
 
 def decided(nodes, *reported, flags=()):
     """Return the decision. `reported` has each Sentinel's primary, or None if it does not monitor the deployment."""
-    sentinels = {f"10.0.0.{n} 26379": {"primary": each, "flags": ["master", *flags]} for n, each in enumerate(reported)}
-    return tuple(topology.determine_primary(DEPLOYMENT, {"nodes": nodes, "sentinels": sentinels}))
+    sentinels = {
+        f"10.0.0.{n} 26379": SentinelState(primary=each, flags=["master", *flags]) for n, each in enumerate(reported)
+    }
+    decision = topology.determine_primary(DEPLOYMENT, View(nodes, sentinels))
+    return decision.primary, decision.settled, decision.reason, decision.named
 
 
 @pytest.mark.parametrize(
     ("nodes", "reported", "decision"),
     [
-        ({A: replica(B), B: primary()}, [B, B], (B, True, topology.NAMED_BY_SENTINELS, B)),
-        ({A: replica(B), B: primary()}, [None, B, None], (B, True, topology.NAMED_BY_SENTINELS, B)),
+        ({A: replica(B), B: primary()}, [B, B], (B, True, Reason.NAMED_BY_SENTINELS, B)),
+        ({A: replica(B), B: primary()}, [None, B, None], (B, True, Reason.NAMED_BY_SENTINELS, B)),
         (
             {A: primary(), B: primary()},
             [B, A, B],
@@ -239,8 +248,8 @@ def test_current_primary_is_unknown_during_a_failover():
 @pytest.mark.parametrize(
     ("nodes", "endpoint", "settled", "reason"),
     [
-        ({A: primary(), B: primary(replicas=[C])}, B, True, topology.HAS_REPLICAS),
-        ({A: primary(keys=9), B: primary(), C: replica(B)}, B, True, topology.HAS_REPLICAS),
+        ({A: primary(), B: primary(replicas=[C])}, B, True, Reason.HAS_REPLICAS),
+        ({A: primary(keys=9), B: primary(), C: replica(B)}, B, True, Reason.HAS_REPLICAS),
         (
             {A: primary(replicas=["10.0.0.9 6379"]), B: primary(), C: replica(B)},
             None,
@@ -248,24 +257,24 @@ def test_current_primary_is_unknown_during_a_failover():
             Message("REDIS_MULTIPLE_PRIMARIES", "cache", ["a", "b"]),
         ),
         # The primary is down.
-        ({A: UNREACHABLE, B: replica(A), C: replica(A)}, A, True, topology.AWAITED_BY_REPLICAS),
-        ({A: replica("10.0.0.8 6379"), B: replica("10.0.0.9 6379")}, None, True, topology.AWAITED_BY_REPLICAS),
-        ({A: UNREACHABLE, B: UNREACHABLE, C: replica(B)}, B, True, topology.AWAITED_BY_REPLICAS),
+        ({A: UNREACHABLE, B: replica(A), C: replica(A)}, A, True, Reason.AWAITED_BY_REPLICAS),
+        ({A: replica("10.0.0.8 6379"), B: replica("10.0.0.9 6379")}, None, True, Reason.AWAITED_BY_REPLICAS),
+        ({A: UNREACHABLE, B: UNREACHABLE, C: replica(B)}, B, True, Reason.AWAITED_BY_REPLICAS),
         # The replicas point to different primaries.
-        ({A: replica(B), B: replica(A)}, None, True, topology.AWAITED_BY_REPLICAS),
+        ({A: replica(B), B: replica(A)}, None, True, Reason.AWAITED_BY_REPLICAS),
         # A node with the replicas' history was promoted.
-        ({A: UNREACHABLE, B: replica(A), C: primary(history=["two", "one"])}, C, True, topology.PROMOTED),
-        ({A: UNREACHABLE, B: replica(A), C: primary(history=["zero", "-"])}, A, True, topology.AWAITED_BY_REPLICAS),
+        ({A: UNREACHABLE, B: replica(A), C: primary(history=["two", "one"])}, C, True, Reason.PROMOTED),
+        ({A: UNREACHABLE, B: replica(A), C: primary(history=["zero", "-"])}, A, True, Reason.AWAITED_BY_REPLICAS),
         (
             {A: primary(history=["two", "one"]), B: replica("10.0.0.9 6379"), C: primary(history=["three", "one"])},
             None,
             True,
-            topology.AWAITED_BY_REPLICAS,
+            Reason.AWAITED_BY_REPLICAS,
         ),
         # No replication yet.
-        ({A: primary(), B: primary(keys=1), C: primary()}, B, True, topology.ONLY_ONE_WITH_KEYS),
-        ({A: primary(), B: primary(keys=1), C: primary(keys=1)}, A, True, topology.NEW_DEPLOYMENT),
-        ({A: UNREACHABLE, B: primary(), C: primary()}, A, True, topology.NEW_DEPLOYMENT),
+        ({A: primary(), B: primary(keys=1), C: primary()}, B, True, Reason.ONLY_ONE_WITH_KEYS),
+        ({A: primary(), B: primary(keys=1), C: primary(keys=1)}, A, True, Reason.NEW_DEPLOYMENT),
+        ({A: UNREACHABLE, B: primary(), C: primary()}, A, True, Reason.NEW_DEPLOYMENT),
     ],
 )
 def test_current_primary_is_taken_from_the_replication_state_without_sentinels(nodes, endpoint, settled, reason):
@@ -274,7 +283,7 @@ def test_current_primary_is_taken_from_the_replication_state_without_sentinels(n
 
 # -- Replicas out of sync
 
-IN_SYNC = {"link": True, "loading": False, "syncs": False, "offset": 5000000}
+IN_SYNC = {"is_link_up": True, "is_loading": False, "is_syncing": False, "offset": 5000000}
 
 
 @pytest.mark.parametrize(
@@ -283,17 +292,18 @@ IN_SYNC = {"link": True, "loading": False, "syncs": False, "offset": 5000000}
         ({}, []),
         ({"offset": 5000000 - 1048576}, []),
         ({"offset": 5000000 - 1048577}, [Message("REDIS_REPLICA_LAGGING", ["b", "a"], 1048577)]),
-        (UNREACHABLE, [Message("REDIS_REPLICA_UNREACHABLE", "b", "no route")]),
-        ({"loading": True}, [Message("REDIS_REPLICA_LOADING", "b")]),
-        ({"syncs": True, "link": False}, [Message("REDIS_REPLICA_LOADING", "b")]),
-        ({"role": "primary", "of": None}, [Message("REDIS_REPLICA_DETACHED", ["b", "a"])]),
-        ({"of": C}, [Message("REDIS_REPLICA_DETACHED", ["b", "a"])]),
-        ({"link": False}, [Message("REDIS_REPLICA_LINK_DOWN", ["b", "a"])]),
+        (dataclasses.asdict(UNREACHABLE), [Message("REDIS_REPLICA_UNREACHABLE", "b", "no route")]),
+        ({"is_loading": True}, [Message("REDIS_REPLICA_LOADING", "b")]),
+        ({"is_syncing": True, "is_link_up": False}, [Message("REDIS_REPLICA_LOADING", "b")]),
+        ({"role": "primary", "upstream": None}, [Message("REDIS_REPLICA_DETACHED", ["b", "a"])]),
+        ({"upstream": C}, [Message("REDIS_REPLICA_DETACHED", ["b", "a"])]),
+        ({"is_link_up": False}, [Message("REDIS_REPLICA_LINK_DOWN", ["b", "a"])]),
     ],
 )
 def test_reports_why_a_replica_is_out_of_sync_with_its_primary(replica_state, problems):
-    nodes = {A: primary(**IN_SYNC), B: {**replica(A, **IN_SYNC), **replica_state}}
-    assert topology.find_replication_problems(DEPLOYMENT, {"nodes": nodes}, A) == problems
+    nodes = {A: primary(**IN_SYNC), B: dataclasses.replace(replica(A, **IN_SYNC), **replica_state)}
+    found = topology.find_replication_problems(DEPLOYMENT, View(nodes), A)
+    assert found == problems and all(each.values == {"host": "b"} and not each.is_critical for each in found)
 
 
 @pytest.mark.parametrize(
@@ -301,7 +311,7 @@ def test_reports_why_a_replica_is_out_of_sync_with_its_primary(replica_state, pr
     [({A: UNREACHABLE}, A, "a"), ({A: replica(B)}, A, "a"), ({}, "10.0.0.9 6379", "10.0.0.9 6379"), ({}, None, None)],
 )
 def test_sync_check_reports_an_unavailable_primary(nodes, primary_endpoint, host):
-    found = topology.find_replication_problems(DEPLOYMENT, {"nodes": nodes}, primary_endpoint)
+    found = topology.find_replication_problems(DEPLOYMENT, View(nodes), primary_endpoint)
     assert found == [Message("REDIS_PRIMARY_UNAVAILABLE", host)]
 
 
@@ -312,13 +322,13 @@ def test_sync_check_reports_an_unavailable_primary(nodes, primary_endpoint, host
 def clock(monkeypatch):
     """A fake clock that advances only on sleep()."""
     now = [0.0]
-    monkeypatch.setattr(topology.time, "monotonic", lambda: now[0])
-    monkeypatch.setattr(topology.time, "sleep", lambda seconds: now.__setitem__(0, now[0] + seconds))
+    monkeypatch.setattr(wait.time, "monotonic", lambda: now[0])
+    monkeypatch.setattr(wait.time, "sleep", lambda seconds: now.__setitem__(0, now[0] + seconds))
     return now
 
 
-UNSETTLED = {"nodes": {A: primary(replicas=[C]), B: primary(replicas=[C])}, "sentinels": {}}
-SETTLED = {"nodes": {A: primary(**IN_SYNC), B: replica(A, **IN_SYNC)}, "sentinels": {}}
+UNSETTLED = View({A: primary(replicas=[C]), B: primary(replicas=[C])})
+SETTLED = View({A: primary(**IN_SYNC), B: replica(A, **IN_SYNC)})
 
 
 def test_polls_until_the_primary_is_determined(clock):
@@ -333,13 +343,13 @@ def test_stops_waiting_for_a_primary_after_30_seconds(clock):
 
 
 def test_polls_until_all_replicas_are_in_sync(clock):
-    observations = [{"nodes": {A: UNREACHABLE}}, SETTLED]
+    observations = [View({A: UNREACHABLE}), SETTLED]
     topology.wait_until_replicas_in_sync(lambda: observations.pop(0), DEPLOYMENT, A, 5)
     assert observations == []
 
 
 def test_timeout_while_waiting_for_replicas_names_each_replica_that_is_out_of_sync(clock):
-    late = {"nodes": {A: primary(**IN_SYNC), B: replica(A, **IN_SYNC) | {"link": False}, C: UNREACHABLE}}
+    late = View({A: primary(**IN_SYNC), B: replica(A, **IN_SYNC | {"is_link_up": False}), C: UNREACHABLE})
     with raises(
         TimeoutError, "REDIS_SYNC_TIMEOUT", 5, ["REDIS_REPLICA_LINK_DOWN", "b", "REDIS_REPLICA_UNREACHABLE", "c"]
     ):

@@ -6,7 +6,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.users import find_removed_application_users
 from messages import Message
 
-USERS = [{"name": "cistern-a", "rules": "+ping +info", "path": "/nowhere"}]
+USERS = [acl.User("cistern-a", "+ping +info", "/nowhere")]
 
 
 def test_acl_users_with_the_cistern_prefix_count_as_managed_by_the_role():
@@ -17,7 +17,7 @@ def test_acl_user_line_contains_the_password_hash(tmp_path):
     path = tmp_path / "password"
     path.write_text("sesame\n")
     digest = "d0c04f4b1951e4aeaaec8223ed2039e542f3aae805a6fa7f6d794e5afff5d272"
-    [user] = [{**user, "path": str(path)} for user in USERS]
+    user = acl.User("cistern-a", "+ping +info", str(path))
     assert acl.format_acl_user_line(user) == f"user cistern-a on #{digest} +ping +info"
     assert acl.parse_users("port 1\n" + acl.format_acl_user_line(user)) == {
         "cistern-a": ["on", "#" + digest, "+ping", "+info"]
@@ -40,8 +40,8 @@ class Server:
     "wanted, steps",
     [
         ("#1 +info +ping -@all on resetchannels", []),
-        ("#1 +ping -@all on resetchannels", [{"do": "user", "name": "cistern-a"}]),
-        ("", [{"do": "remove user", "name": "cistern-a"}]),
+        ("#1 +ping -@all on resetchannels", [acl.SetUser("cistern-a")]),
+        ("", [acl.RemoveUser("cistern-a")]),
     ],
 )
 def test_user_comparison_ignores_the_order_of_rules(wanted, steps):

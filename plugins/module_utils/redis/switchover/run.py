@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import partial
 
 from ...host import wait
@@ -32,7 +32,7 @@ class Failover:
 
     coordinator: Node
     candidates: Sequence[Node]
-    deadline: float
+    deadline: float = field(default_factory=lambda: time.monotonic() + FAILOVER_TIMEOUT_SECONDS)
 
 
 class Run:

@@ -12,7 +12,7 @@ from ...host.findings import Finding
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
 from .. import data_sets, topology
 from ..topology import Deployment, Node, NodeState
-from .run import FAILOVER_TIMEOUT_SECONDS, LONG_PAUSE, POLL_SECONDS, SHORT_PAUSE, Failover, Run, build_config_commands
+from .run import LONG_PAUSE, POLL_SECONDS, SHORT_PAUSE, Failover, Run, build_config_commands
 from .spec import REPLICAS, TEMPORARY_OFFSET, SwitchoverState
 
 # The time for replicas to catch up, for Sentinel to refresh INFO, and for all replicas to synchronize.
@@ -227,7 +227,7 @@ class StartFailover(SwitchoverStep):
         return _find_risks_of_promotion(self.candidates, state)
 
     def apply(self, target: Run) -> None:
-        target.failover = Failover(self.coordinator, self.candidates, time.monotonic() + FAILOVER_TIMEOUT_SECONDS)
+        target.failover = Failover(self.coordinator, self.candidates)
         name = target.servers.deployment.monitor_name
         target.servers.run_sentinel_command(self.coordinator.endpoint, "FAILOVER", name)
         target.wait_for_failover(target.failover)

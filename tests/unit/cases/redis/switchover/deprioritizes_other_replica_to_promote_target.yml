@@ -1,5 +1,5 @@
 # Sentinel selects by priority, so the other replica's value is raised temporarily.
-want: {target: r2}
+spec: {target: r2}
 steps:
   - [SWITCHOVER_DEPRIORITIZE_REPLICA, [redis3, 1000100, redis2]]
   - SWITCHOVER_WAIT_FOR_PRIORITIES

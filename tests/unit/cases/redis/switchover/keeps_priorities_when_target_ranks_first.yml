@@ -1,5 +1,5 @@
-want: {target: r2}
-have: {nodes: {r2: {priority: 10}}}
+spec: {target: r2}
+state: {nodes: {r2: {priority: 10}}}
 steps:
   - [SWITCHOVER_PAUSE_WRITES, redis1]
   - [SWITCHOVER_WAIT_FOR_OFFSET, [redis2, redis3]]

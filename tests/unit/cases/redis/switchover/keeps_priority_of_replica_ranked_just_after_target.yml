@@ -1,6 +1,6 @@
 # Only replicas ranked before or equal to the target are deprioritized.
-want: {target: r2, deployment: {mode: sentinel}}
-have: {nodes: {r2: {priority: 99}}}
+spec: {target: r2, deployment: {mode: sentinel}}
+state: {nodes: {r2: {priority: 99}}}
 steps:
   - [SWITCHOVER_PAUSE_WRITES, redis1]
   - [SWITCHOVER_WAIT_FOR_OFFSET, [redis2, redis3]]

@@ -1,6 +1,6 @@
 # The operator set replica-priority 0. The switchover does not wait for that replica.
-want: {target: r2}
-have: {nodes: {r3: {priority: 0}}}
+spec: {target: r2}
+state: {nodes: {r3: {priority: 0}}}
 steps:
   - [SWITCHOVER_PAUSE_WRITES, redis1]
   - [SWITCHOVER_WAIT_FOR_OFFSET, redis2]

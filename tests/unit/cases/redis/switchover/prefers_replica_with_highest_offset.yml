@@ -1,4 +1,4 @@
-have: {nodes: {r3: {offset: 110}}}
+state: {nodes: {r3: {offset: 110}}}
 steps:
   - [SWITCHOVER_PAUSE_WRITES, redis1]
   - [SWITCHOVER_WAIT_FOR_OFFSET, [redis2, redis3]]

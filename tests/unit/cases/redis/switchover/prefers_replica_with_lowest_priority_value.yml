@@ -1,4 +1,4 @@
-have: {nodes: {r3: {priority: 10}}}
+state: {nodes: {r3: {priority: 10}}}
 steps:
   - [SWITCHOVER_PAUSE_WRITES, redis1]
   - [SWITCHOVER_WAIT_FOR_OFFSET, [redis2, redis3]]

@@ -1,5 +1,5 @@
 # On Redis 6.0, paused writes would be acknowledged after the switchover.
-have: {nodes: {r1: {version: 6.0.16}}}
+state: {nodes: {r1: {version: 6.0.16}}}
 steps:
   - [SWITCHOVER_REJECT_WRITES, redis1]
   - [SWITCHOVER_WAIT_FOR_OFFSET, [redis2, redis3]]

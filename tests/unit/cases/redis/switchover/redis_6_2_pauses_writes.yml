@@ -1,5 +1,5 @@
-want: {target: r2, deployment: {mode: replication, sentinels: []}}
-have: {sentinels: {}, nodes: {r1: {version: 6.2.0}}}
+spec: {target: r2, deployment: {mode: replication, sentinels: []}}
+state: {nodes: {r1: {version: 6.2.0}}}
 steps:
   - [SWITCHOVER_PAUSE_WRITES, redis1]
   - [SWITCHOVER_WAIT_FOR_OFFSET, redis2]

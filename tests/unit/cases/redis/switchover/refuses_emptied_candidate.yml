@@ -1,4 +1,4 @@
 # Without a target, Sentinel may choose either replica.
-have: {nodes: {r3: {keys: 0}}}
+state: {nodes: {r3: {keys: 0}}}
 refused:
   - [REDIS_REPLICA_LACKS_KEYS, redis3, 1000]

@@ -1,3 +1,4 @@
-have: {primary: 192.0.2.99 6379, why: '[SENTINEL_PRIMARY_NOT_IN_INVENTORY] cache: 192.0.2.99 6379'}
+state:
+  decision: {primary: 192.0.2.99 6379, reason: {code: SENTINEL_PRIMARY_NOT_IN_INVENTORY, problem: 'cache: 192.0.2.99 6379'}}
 refused:
   - [SENTINEL_PRIMARY_NOT_IN_INVENTORY, cache, 192.0.2.99 6379]

@@ -1,3 +1,3 @@
-have: {nodes: {r3: {role: primary, of: null, offset: 0, history: [z, null]}}}
+state: {nodes: {r3: {role: primary, upstream: null, offset: 0, replication_id: z, previous_id: null}}}
 refused:
   - [SWITCHOVER_INSTANCE_DIVERGED, [redis3, redis1]]

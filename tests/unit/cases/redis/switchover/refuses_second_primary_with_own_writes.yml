@@ -1,4 +1,4 @@
 # An instance ahead of the primary has accepted writes, which must not be discarded.
-have: {nodes: {r3: {role: primary, of: null, offset: 150}}}
+state: {nodes: {r3: {role: primary, upstream: null, offset: 150}}}
 refused:
   - [SWITCHOVER_INSTANCE_DIVERGED, [redis3, redis1]]

@@ -1,4 +1,4 @@
-have: {sentinels: {s1: {tilt: true}, s2: {tilt: true}, s3: {tilt: true}}}
+state: {monitors: {s1: {is_tilted: true}, s2: {is_tilted: true}, s3: {is_tilted: true}}}
 refused:
   - SWITCHOVER_NO_USABLE_SENTINEL
   - [SENTINEL_TILT_MODE, redis3]

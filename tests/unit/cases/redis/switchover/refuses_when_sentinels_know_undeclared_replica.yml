@@ -1,9 +1,9 @@
 # Any Sentinel could promote it, and the switchover cannot wait for it to catch up.
-have:
-  sentinels:
-    s1: {knows: {192.0.2.99 6379: {priority: 100, age: 500, flags: [slave]}}}
-    s2: {knows: {192.0.2.99 6379: {priority: 100, age: 500, flags: [slave]}}}
-    s3: {knows: {192.0.2.99 6379: {priority: 100, age: 500, flags: [slave]}}}
+state:
+  monitors:
+    s1: {replicas: {192.0.2.99 6379: {priority: 100, age: 500, flags: [slave]}}}
+    s2: {replicas: {192.0.2.99 6379: {priority: 100, age: 500, flags: [slave]}}}
+    s3: {replicas: {192.0.2.99 6379: {priority: 100, age: 500, flags: [slave]}}}
 refused:
   - SWITCHOVER_NO_USABLE_SENTINEL
   - [SENTINEL_UNKNOWN_REPLICA, redis3, 192.0.2.99 6379]

@@ -1,3 +1,3 @@
-have: {nodes: {r1: {answers: false, why: no route}}}
+state: {nodes: {r1: {is_reachable: false, error: no route}}}
 refused:
   - [REDIS_PRIMARY_UNAVAILABLE, redis1]

@@ -1,4 +1,4 @@
-want: {target: r2}
-have: {nodes: {r3: {answers: false, why: no route}}}
+spec: {target: r2}
+state: {nodes: {r3: {is_reachable: false, error: no route}}}
 refused:
   - [REDIS_REPLICA_UNREACHABLE, redis3, no route]

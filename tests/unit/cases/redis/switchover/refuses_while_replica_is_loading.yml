@@ -1,3 +1,3 @@
-have: {nodes: {r3: {loading: true}}}
+state: {nodes: {r3: {is_loading: true}}}
 refused:
   - [REDIS_REPLICA_LOADING, redis3]

@@ -1,4 +1,8 @@
-have: {sentinels: {s1: {quorum: NOQUORUM 1 usable}, s2: {answers: false, why: no route}, s3: {primary: null}}}
+state:
+  sentinels:
+    s1: {quorum_error: NOQUORUM 1 usable}
+    s2: {is_reachable: false, error: no route}
+    s3: {primary: null}
 refused:
   - SWITCHOVER_NO_USABLE_SENTINEL
   - [SENTINEL_MONITOR_MISSING, redis3, cache]

@@ -1,5 +1,5 @@
-want: {deployment: {mode: replication, sentinels: []}}
-have: {sentinels: {}, nodes: {r3: {offset: 110}}}
+spec: {deployment: {mode: replication, sentinels: []}}
+state: {nodes: {r3: {offset: 110}}}
 steps:
   - [SWITCHOVER_PAUSE_WRITES, redis1]
   - [SWITCHOVER_WAIT_FOR_OFFSET, redis3]

@@ -1,6 +1,5 @@
 # Without Sentinel, Cistern changes the roles itself and demotes the previous primary before repointing other replicas.
-want: {deployment: {mode: replication, sentinels: []}}
-have: {sentinels: {}}
+spec: {deployment: {mode: replication, sentinels: []}}
 steps:
   - [SWITCHOVER_PAUSE_WRITES, redis1]
   - [SWITCHOVER_WAIT_FOR_OFFSET, redis2]

@@ -1,5 +1,4 @@
-want: {target: r3, deployment: {mode: replication, sentinels: []}}
-have: {sentinels: {}}
+spec: {target: r3, deployment: {mode: replication, sentinels: []}}
 steps:
   - [SWITCHOVER_PAUSE_WRITES, redis1]
   - [SWITCHOVER_WAIT_FOR_OFFSET, redis3]

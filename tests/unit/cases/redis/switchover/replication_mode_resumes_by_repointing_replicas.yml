@@ -1,11 +1,10 @@
-want: {target: r2, deployment: {mode: replication, sentinels: []}}
-have:
-  primary: r2
-  sentinels: {}
+spec: {target: r2, deployment: {mode: replication, sentinels: []}}
+state:
+  decision: {primary: r2}
   nodes:
-    r1: {role: replica, of: r2, history: [b, a]}
-    r2: {role: primary, of: null, history: [b, a]}
-    r3: {of: r1}
+    r1: {role: replica, upstream: r2, replication_id: b, previous_id: a}
+    r2: {role: primary, upstream: null, replication_id: b, previous_id: a}
+    r3: {upstream: r1}
 steps:
   - [SWITCHOVER_ATTACH_REPLICA, [redis3, redis2]]
   - SWITCHOVER_WAIT_FOR_SYNC

@@ -1,6 +1,6 @@
 # redis2 was promoted but has no replicas, so it is demoted before the switchover starts over.
-want: {target: r2, deployment: {mode: replication, sentinels: []}}
-have: {sentinels: {}, nodes: {r2: {role: primary, of: null, offset: 90, history: [b, a]}}}
+spec: {target: r2, deployment: {mode: replication, sentinels: []}}
+state: {nodes: {r2: {role: primary, upstream: null, offset: 90, replication_id: b, previous_id: a}}}
 steps:
   - [SWITCHOVER_ATTACH_REPLICA, [redis2, redis1]]
   - SWITCHOVER_WAIT_FOR_SYNC

@@ -1,6 +1,6 @@
 # The previous run was interrupted before writes were paused.
-want: {target: r2}
-have: {nodes: {r3: {priority: 1000100}}}
+spec: {target: r2}
+state: {nodes: {r3: {priority: 1000100}}}
 steps:
   - [SWITCHOVER_RESTORE_PRIORITY, redis3, 100]
   - [SWITCHOVER_DEPRIORITIZE_REPLICA, [redis3, 1000100, redis2]]

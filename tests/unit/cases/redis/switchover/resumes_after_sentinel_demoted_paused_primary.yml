@@ -1,12 +1,14 @@
 # The previous primary is now a replica, and lags because its write pause blocks replication.
-want: {target: r3}
-have:
-  primary: r2
+spec: {target: r3}
+state:
+  decision: {primary: r2}
   nodes:
-    r1: {role: replica, of: r2, history: [b, a], settings: {repl-ping-replica-period: 1000010}}
-    r2: {role: primary, of: null, history: [b, a], offset: 9000000}
-    r3: {of: r2, history: [b, a], offset: 9000000, priority: 10}
-  sentinels: {s3: {primary: r2, knows: {r3: {flags: [slave]}}}}
+    r1: {role: replica, upstream: r2, replication_id: b, previous_id: a}
+    r2: {role: primary, upstream: null, replication_id: b, previous_id: a, offset: 9000000}
+    r3: {upstream: r2, replication_id: b, previous_id: a, offset: 9000000, priority: 10}
+  settings: {r1: {repl-ping-replica-period: 1000010}}
+  sentinels: {s3: {primary: r2}}
+  monitors: {s3: {replicas: {r3: {flags: [slave]}}}}
 steps:
   - [SWITCHOVER_RESTORE_SETTING, repl-ping-replica-period, redis1, 10]
   - SWITCHOVER_WAIT_FOR_SYNC

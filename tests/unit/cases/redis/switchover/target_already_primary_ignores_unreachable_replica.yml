@@ -1,3 +1,3 @@
-want: {target: r1}
-have: {nodes: {r3: {answers: false, why: no route}}}
+spec: {target: r1}
+state: {nodes: {r3: {is_reachable: false, error: no route}}}
 steps: []

@@ -1,2 +1,2 @@
-want: {target: r1}
+spec: {target: r1}
 steps: []

@@ -1,4 +1,6 @@
-have: {sentinels: {s3: {answers: false, why: no route, primary: null}, s2: {tilt: true}}}
+state:
+  sentinels: {s3: {is_reachable: false, error: no route, primary: null}}
+  monitors: {s2: {is_tilted: true}}
 steps:
   - [SWITCHOVER_PAUSE_WRITES, redis1]
   - [SWITCHOVER_WAIT_FOR_OFFSET, [redis2, redis3]]
