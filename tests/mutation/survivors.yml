@@ -73,22 +73,10 @@
   line: return not version or [int(part) for part in version.split(".")[:2]] >= first_version
   mutation: 2 -> 3
   reason: A third version component does not change the comparison.
-- file: plugins/module_utils/redis/switchover/plan.py
-  line: return [int(part) for part in version.split(".")[:2]] >= [6, 2]
-  mutation: 2 -> 3
-  reason: A third version component does not change the comparison. A test case covers 6.2.
 - file: plugins/module_utils/redis/topology.py
   line: TIMEOUT = 2
   mutation: 2 -> 3
   reason: The exact timeout is arbitrary.
-- file: plugins/module_utils/redis/topology.py
-  line: 'if decision.settled or time.monotonic() > until:'
-  mutation: '> -> >='
-  reason: The clock is practically never equal to the deadline.
-- file: plugins/module_utils/redis/topology.py
-  line: 'if time.monotonic() > until:'
-  mutation: '> -> >='
-  reason: The clock is practically never equal to the deadline.
 - file: plugins/module_utils/redis/topology.py
   line: 'with ThreadPoolExecutor(max_workers=16) as pool:'
   mutation: 16 -> 17

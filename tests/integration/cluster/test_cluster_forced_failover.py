@@ -9,7 +9,7 @@ from messages import extract_codes, raises
 
 def test_forced_failover_must_be_confirmed_with_the_name_of_the_lost_primary(network):
     primary, replica = nodes = start_cluster(network, shards=1, replicas=1)
-    deployment = {"name": "feed", "mode": "cluster", "nodes": [{**node.member, "machine": node.name} for node in nodes]}
+    deployment = {"name": "feed", "mode": "cluster", "nodes": [node.member for node in nodes]}
     arguments = {"deployment": deployment, "to": replica.name, "password": PASSWORD}
     primary.service.kill()
     with mock.patch("signal.signal"):  # Keep pytest's signal handlers.

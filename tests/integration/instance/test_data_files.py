@@ -11,16 +11,16 @@ def test_reads_the_replication_position_from_the_rdb_header(network):
     server = start_server(network, {"repl-ping-replica-period": 3600})
     start_replica(network, server)
     settings = server.call("CONFIG GET", "*")
-    assert not data_files.inspect_rdb_and_aof_files(settings)["has_data"]
+    assert not data_files.inspect_rdb_and_aof_files(settings).has_data
     server.call("FUNCTION", "LOAD", "#!lua name=a\nredis.register_function('a', function() end)" + " " * 500)
     server.client().mset(dict.fromkeys(range(300), 1))
     wait_for(lambda: server.call("SAVE"))
     data, info = data_files.inspect_rdb_and_aof_files(settings), server.call("INFO")
-    assert (data["loads"], data["keys"], data["exact"]) == ("rdb", 300, False)
-    assert (data["replication_id"], data["offset"]) == (info["master_replid"], info["master_repl_offset"])
-    assert data["memory_bytes"] and data["free_bytes"]
+    assert (data.loads, data.keys, data.exact) == ("rdb", 300, False)
+    assert (data.replication_id, data.offset) == (info["master_replid"], info["master_repl_offset"])
+    assert data.memory_bytes and data.free_bytes
     ignored = data_files.inspect_rdb_and_aof_files({**settings, "appendonly": "yes"})
-    assert ignored["files"] and not ignored["loads"] and not ignored["has_data"]
+    assert ignored.files and not ignored.loads and not ignored.has_data
 
 
 @pytest.mark.parametrize("directives", [{"save": "900 1"}, {"appendonly": "yes"}], ids=["rdb", "aof"])
@@ -36,12 +36,12 @@ def test_safety_copy_of_data_files_is_unaffected_by_later_writes(network, direct
     server.call("FLUSHALL")
     server.service.stop()
     with server.host.activated():
-        assert not data_files.inspect_rdb_and_aof_files(settings, count_keys=True)["has_data"]
+        assert not data_files.inspect_rdb_and_aof_files(settings, count_keys=True).has_data
         kept = data_files.inspect_rdb_and_aof_files({**settings, "dir": str(copy)}, count_keys=True)
-    assert (kept["exact"], kept["keys"], kept["databases"]) == (True, 4, [0, 3])
+    assert (kept.exact, kept.keys, kept.databases) == (True, 4, [0, 3])
 
 
 @pytest.mark.parametrize("content", [b"garbage", b"REDIS0010\xfa\x81" + b"\xff" * 8, b"REDIS0010"])
 def test_corrupt_rdb_file_counts_as_existing_data(tmp_path, content):
     (tmp_path / "dump.rdb").write_bytes(content)
-    assert data_files.inspect_rdb_and_aof_files({"dir": str(tmp_path)})["has_data"]
+    assert data_files.inspect_rdb_and_aof_files({"dir": str(tmp_path)}).has_data

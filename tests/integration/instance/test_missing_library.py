@@ -45,7 +45,7 @@ def test_doctor_reports_only_that_redis_py_is_missing(deployment):
 def test_check_mode_works_without_redis_py_on_new_hosts(network, mode):
     deployment = Deployment(network, 1 if mode == "standalone" else 3, redis_mode=mode)
     for instance in deployment.instances:
-        instance.host.overrides |= {f"module_utils.redis.client.{name}": "/missing" for name in ("BINARY", "SENTINEL")}
+        instance.host.overrides |= {f"module_utils.redis.flavors.{name}": "/missing" for name in ("BINARY", "SENTINEL")}
     with without_redis_py():
         for server in [*deployment.instances, *deployment.sentinels]:
             assert server.observe()["differs"]

@@ -107,7 +107,7 @@ def test_counting_keys_does_not_run_module_load_from_an_aof(planted, tmp_path, i
     with planted.instance.host.activated():
         found = data_files.inspect_rdb_and_aof_files({"dir": str(tmp_path), "appendonly": "yes"}, count_keys=True)
     assert not planted.marker.exists()
-    assert (found["has_data"], found["exact"]) == (True, not is_hostile)
+    assert (found.has_data, found.exact) == (True, not is_hostile)
 
 
 def test_counting_keys_writes_nothing_outside_the_scratch_directory(planted, tmp_path, monkeypatch):

@@ -18,7 +18,7 @@ TEMPORARY_SETTINGS = ("replica-priority", "min-replicas-to-write", "min-replicas
 KILLED_SWITCHOVER = f"""
 import json, signal, sys
 from local_host import run_module
-from {PLUGINS}.module_utils.redis.switchover.apply import Run
+from {PLUGINS}.module_utils.redis.switchover.run import Run
 setattr(Run, sys.argv[1], lambda *_: signal.raise_signal(signal.SIGKILL))
 run_module("redis_failover", json.load(sys.stdin))
 """
@@ -106,9 +106,7 @@ def test_switchover_rolls_back_when_the_target_replica_hangs(cache):
     assert not cache.switch_over(primary)["changed"]
 
 
-@pytest.mark.parametrize(
-    "method", ["_wait_for_failover", "replicate_from_new_primary"], ids=["before_promotion", "after_promotion"]
-)
+@pytest.mark.parametrize("method", ["wait_for_failover", "attach_replica"], ids=["before_promotion", "after_promotion"])
 def test_next_run_completes_a_switchover_whose_process_was_killed(cache, method):
     target, settings = cache.replicas[0], read_settings(cache)
     with cache.create_load() as load:

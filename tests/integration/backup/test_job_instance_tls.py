@@ -1,10 +1,12 @@
 """Backups and cache scans select exactly one instance of a deployment that uses TLS."""
 
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.redis.info import Info
 from ansible_collections.cistern.core.plugins.module_utils.redis.job_instance import (
-    elect_instance_to_scan,
     make_replica_sync_check,
+    select_job_instance,
 )
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Node
 from certificates import Authority
 from local_redis import PASSWORD, start_replica, start_server
 
@@ -23,14 +25,16 @@ def test_only_the_first_replica_is_chosen_to_take_the_backup_when_tls_is_enabled
     }
     primary = start_server(network)
     replicas = [start_replica(network, primary, tls) for _ in range(2)]
-    nodes = [primary.member, *({**replica.member, "port": TLS_PORT} for replica in replicas)]
+    nodes = [Node(**primary.member), *(Node(replica.name, replica.address, TLS_PORT) for replica in replicas)]
     trusted = primary.host.make_directory("/etc/ssl/cistern-redis/cache")
     (trusted / "ca.crt").write_text(authority.pem())
     (trusted / "endpoints").write_text("".join(f"{replica.address} {TLS_PORT}\n" for replica in replicas))
     probe = make_replica_sync_check(PASSWORD) if has_password else None
     with primary.host.activated():
         selected = [
-            elect_instance_to_scan(replica.call("INFO", "replication"), replica.name, nodes, probe).mine
+            select_job_instance(
+                Info.from_parsed(replica.call("INFO", "replication")), replica.name, nodes, probe
+            ).is_selected
             for replica in replicas
         ]
     assert selected == [True, False]
