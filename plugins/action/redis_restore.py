@@ -1,17 +1,19 @@
 """Run the module of the same name, print its steps, and check the host from which it asks to copy a backup."""
 
+from ..module_utils.host.findings import Finding
+from ..plugin_utils.ansible_compat import TaskData, Variables
 from ..plugin_utils.common.action import ReportingAction
 
 
 class ActionModule(ReportingAction):
-    def execute(self, args, task_vars):
+    def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
         result = super().execute(args, task_vars)
+        transfer = result.get("transfer")
         # The role connects to this host, and sends its backup to the current one.
-        if "transfer" in result and result["transfer"]["host"] not in (args.get("listings") or {}):
-            return {
-                "failed": True,
-                "msg": f"[HOST_RESULT_INVALID] {task_vars['inventory_hostname']} requested a backup from "
-                f"{result['transfer']['host']!r}, which is not a member of its deployment. The host may be "
-                "compromised. Nothing was copied.",
-            }
+        if transfer is not None and transfer["host"] not in (args.get("listings") or {}):
+            problem = (
+                f"{task_vars['inventory_hostname']} requested a backup from {transfer['host']!r}, which is not a "
+                "member of its deployment. The host may be compromised. Nothing was copied."
+            )
+            return {"failed": True, "msg": str(Finding("HOST_RESULT_INVALID", problem))}
         return result

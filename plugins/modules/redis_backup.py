@@ -1,14 +1,18 @@
 #!/usr/bin/python
 """Back up a Redis deployment now by starting its backup unit."""
 
+from __future__ import annotations
+
 import json
 import os
+from dataclasses import dataclass, field
 
-from ..module_utils.host import fs, systemd
-from ..module_utils.host.codes import add_context_to_message, add_default_error_code
+from ..module_utils.host import records, systemd
+from ..module_utils.host.findings import Finding
 from ..module_utils.host.module import AnsibleModule, run_main
-from ..module_utils.host.programs import BackupJobRunner
-from ..module_utils.host.safety import CONFIRM_OPTION
+from ..module_utils.host.programs import BackupJobRunner, JobResult, read_result_file
+from ..module_utils.host.records import FilePath
+from ..module_utils.redis.backups import Backup, TakeRequest, TakeResult
 
 DOCUMENTATION = r"""
 module: redis_backup
@@ -35,60 +39,57 @@ EXAMPLES = r"""
 """
 RETURN = r"""
 steps: {description: "The steps that were applied, or would be in check mode.", type: list, returned: always}
-performed: {description: Whether this instance took the backup., type: bool, returned: unless in check mode}
+performed: {description: Whether this instance took the backup., type: bool, returned: success}
 snapshot:
-  description: The newest backup in the repository, with its C(id).
+  description: The newest backup in the repository, with its C(id). Null in check mode.
   type: dict
-  returned: unless in check mode
+  returned: success
 """
 
-SPEC = {
-    "unit": {"type": "str", "required": True},
-    "result": {"type": "path", "required": True},
-    "timestamp": {"type": "int"},
-    **CONFIRM_OPTION,
-}
+
+@dataclass(frozen=True)
+class Options:
+    unit: str
+    result: FilePath
+    timestamp: int | None = None
+    confirm: list[str] = field(default_factory=list)
 
 
-def main():
-    os.umask(0o022)  # A stricter umask could make new files unreadable for services.
-    module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
-    unit, path = module.params["unit"], module.params["result"]
+@dataclass(frozen=True)
+class Result:
+    changed: bool
+    steps: list[str]
+    performed: bool = False
+    snapshot: Backup | None = None
+
+
+OPTIONS = Options
+
+
+def main() -> None:
+    module = AnsibleModule(OPTIONS, supports_check_mode=True)
+    unit, path = module.options.unit, module.options.result
     if module.check_mode:
-        module.exit_json(
-            changed=True,
-            steps=[
-                f"[BACKUP_CREATE] start {unit}, which takes a backup unless another instance of the deployment is "
-                "chosen to take it"
-            ],
-        )
-    before = _read_backup_result_file(path)
-    request = {"set": module.params["timestamp"], "confirm": [target.strip() for target in module.params["confirm"]]}
-    BackupJobRunner(unit, os.path.dirname(path)).write_file("request.json", json.dumps(request).encode())
+        step = f"start {unit}, which takes a backup unless another instance of the deployment is chosen to take it"
+        module.exit_json(Result(True, [str(Finding("BACKUP_CREATE", step))]))
+    before, failure = read_result_file(path), None
+    request = TakeRequest(module.options.timestamp, [target.strip() for target in module.options.confirm])
+    BackupJobRunner(unit, os.path.dirname(path)).write_file("request.json", json.dumps(records.dump(request)).encode())
     try:
         systemd.run_systemctl("start", unit, seconds=None)
     except RuntimeError as error:
-        found = _read_backup_result_file(path)
-        text = found["text"] if found != before and "text" in found else str(error)
-        problem = add_context_to_message("Backup failed", add_default_error_code("[BACKUP_FAILED]", text))
-        module.fail_json(msg=f"{problem}. See journalctl -u {unit}", steps=[])
-    found = _read_backup_result_file(path)
-    if found == before:
-        module.fail_json(
-            msg=f"[BACKUP_JOB_NO_RESULT] Backup failed: {unit} exited without writing a result. See journalctl -u "
-            f"{unit}",
-            steps=[],
-        )
-    if found.get("warning"):
-        module.warn(found["warning"])
-    module.exit_json(changed=found["took"], steps=[found["text"]], performed=found["took"], snapshot=found["snapshot"])
-
-
-def _read_backup_result_file(path):
-    if not fs.exists(path):
-        return {}
-    with fs.open(path, encoding="utf-8") as file:
-        return json.load(file)
+        failure = Finding.from_error("BACKUP_FAILED", error)
+    content = read_result_file(path)
+    if not content or content == before:
+        failure = failure or Finding("BACKUP_JOB_NO_RESULT", f"{unit} exited without writing a result")
+    elif failure:
+        failure = records.load(JobResult, content, ignore_unknown=True).message
+    if failure:
+        module.fail_json(f"{failure.about('Backup failed')}. See journalctl -u {unit}", steps=[])
+    found = records.load(TakeResult, content, ignore_unknown=True)
+    if found.warning:
+        module.warn(str(found.warning))
+    module.exit_json(Result(found.took, [str(found.message)], found.took, found.snapshot))
 
 
 if __name__ == "__main__":

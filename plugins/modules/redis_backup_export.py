@@ -1,15 +1,19 @@
 #!/usr/bin/python
 """Write a backup from this host's repository to an RDB file."""
 
+from __future__ import annotations
+
 import os
 import shutil
+from dataclasses import dataclass
 
 from ..module_utils.host import fs
-from ..module_utils.host.codes import add_context_to_message, add_default_error_code
 from ..module_utils.host.errors import Refused
 from ..module_utils.host.findings import Finding
 from ..module_utils.host.module import AnsibleModule, run_main
 from ..module_utils.host.programs import MIN_FREE_BYTES, BackupJobRunner
+from ..module_utils.host.records import FilePath
+from ..module_utils.redis.backups import FetchRequest, FetchResult
 
 DOCUMENTATION = r"""
 module: redis_backup_export
@@ -38,19 +42,24 @@ RETURN = r"""
 steps: {description: The steps that were applied., type: list, returned: always}
 """
 
-SPEC = {
-    "unit": {"type": "str", "required": True},
-    "state": {"type": "path", "required": True},
-    "backup": {"type": "str", "required": True},
-    "recovery_time": {"type": "int", "default": 0},
-    "dest": {"type": "path", "required": True},
-}
+
+@dataclass(frozen=True)
+class Options:
+    unit: str
+    state: FilePath
+    backup: str
+    dest: FilePath
+    recovery_time: int = 0
 
 
-def export_backup(params):
-    request, dest = {"from": params["backup"], "moment": params["recovery_time"]}, params["dest"]
-    runner = BackupJobRunner(params["unit"], params["state"])
-    found = runner.run_backup_operation("fetch", request)
+OPTIONS = Options
+
+
+def export_backup(options: Options) -> Finding:
+    runner, dest = BackupJobRunner(options.unit, options.state), options.dest
+    found = runner.run_backup_operation(
+        "fetch", FetchResult, FetchRequest(options.backup, moment=options.recovery_time)
+    )
     try:
         path = os.path.join(runner.downloads, "dump.rdb")
         free, needed = fs.read_free_bytes(dest), fs.stat(path).st_size + MIN_FREE_BYTES
@@ -70,19 +79,15 @@ def export_backup(params):
             shutil.copyfileobj(source, file)
     finally:
         fs.rmtree(runner.downloads, ignore_errors=True)
-    return found["text"]
+    return found.message
 
 
-def main():
-    os.umask(0o022)
-    module = AnsibleModule(argument_spec=SPEC)
+def main() -> None:
+    module = AnsibleModule(OPTIONS)
     try:
-        module.exit_json(changed=True, steps=[export_backup(module.params)])
+        module.exit_json(changed=True, steps=[str(export_backup(module.options))])
     except (Refused, OSError) as error:
-        module.fail_json(
-            msg=add_context_to_message("Nothing was restored", add_default_error_code("[RESTORE_FAILED]", error)),
-            steps=[],
-        )
+        module.fail_json(Finding.from_error("RESTORE_FAILED", error).about("Nothing was restored"), steps=[])
 
 
 if __name__ == "__main__":

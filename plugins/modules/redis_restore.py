@@ -1,30 +1,29 @@
 #!/usr/bin/python
 """Restore a backup into a running Redis deployment."""
 
-import os
+from __future__ import annotations
+
 import signal
 import time
 import urllib.parse
+from typing import NoReturn
 
-from ..module_utils.backup import shrink
 from ..module_utils.backup.errors import BackupFailed
 from ..module_utils.backup.redis import listing
-from ..module_utils.backup.timestamps import parse_timestamp
-from ..module_utils.host import fs
-from ..module_utils.host.codes import add_context_to_message, add_default_error_code
 from ..module_utils.host.errors import Failed, LosesData, Refused
 from ..module_utils.host.findings import Finding
 from ..module_utils.host.module import AnsibleModule, run_main
 from ..module_utils.host.programs import BackupJobRunner
-from ..module_utils.host.safety import CONFIRM_OPTION
-from ..module_utils.redis import modes, modules, topology
+from ..module_utils.redis import modules
+from ..module_utils.redis.backups import ListRequest, ListResult
 from ..module_utils.redis.cluster.observe import Nodes
-from ..module_utils.redis.connection import LibraryMissing
-from ..module_utils.redis.restore.apply import ERRORS, Restore
-from ..module_utils.redis.restore.contract import Want
-from ..module_utils.redis.restore.observe import read_state_before_restore
-from ..module_utils.redis.restore.plan import describe_step, is_restore_target, plan_restore
-from ..module_utils.redis.restore.shards import apply, observe, plan
+from ..module_utils.redis.connection import ERRORS, LibraryMissing
+from ..module_utils.redis.restore import observe, plan
+from ..module_utils.redis.restore.run import Context, Run
+from ..module_utils.redis.restore.shards import plan as cluster_plan
+from ..module_utils.redis.restore.shards.observe import read_cluster_state_before_restore
+from ..module_utils.redis.restore.shards.run import ClusterRun
+from ..module_utils.redis.restore.spec import RestoreOptions, RestoreResult, RestoreSpec, Transfer
 from ..module_utils.redis.switchover.observe import Servers
 
 DOCUMENTATION = r"""
@@ -42,7 +41,7 @@ version_added: 0.1.0
 options:
   deployment:
     description:
-      - The deployment, as M(cistern.core.redis_check) returns it, and C(me), the endpoint of this instance.
+      - The deployment's C(name), C(mode), C(nodes) and C(sentinels), and C(me), the endpoint of this instance.
     type: dict
     required: true
   unit: {description: "Name of the instance's backup units, without the operation.", type: str, required: true}
@@ -58,13 +57,13 @@ options:
       - The backup is then selected from all of them. See RV(transfer).
     type: dict
   source:
-    description: The repository of another deployment, in the format of the backup job configuration.
+    description: Another deployment's C(repository), C(password), C(environment), C(known_hosts) and C(ssh_key).
     type: dict
   source_deployment: {description: The deployment whose backups are read from O(source)., type: str, default: ''}
   modules:
     description: The Redis modules of the instances, as loadmodule C(lines) and whether to add the C(packaged) modules.
     type: dict
-    default: {lines: '', packaged: true}
+    required: true
   include_patterns:
     description: Restore only keys that match one of these regexes.
     type: list
@@ -81,12 +80,17 @@ options:
 EXAMPLES = r"""
 - name: Restore the newest backup
   cistern.core.redis_restore:
-    deployment: "{{ dict(__redis_deployment, me=__redis_me.endpoint) }}"
+    deployment:
+      name: cache
+      mode: standalone
+      me: 127.0.0.1 6379
+      initial: 127.0.0.1 6379
+      nodes: [{host: cache1, address: 127.0.0.1, port: 6379}]
     unit: cistern-redis-backup-redis
     state: /var/lib/cistern/redis-backup/redis
     backup: latest
     password: "{{ redis_password }}"
-    sentinel_passwords: ["{{ redis_sentinel_admin_password }}"]
+    modules: {packaged: true}
 """
 RETURN = r"""
 steps: {description: "The steps that were applied, or would be in check mode.", type: list, returned: always}
@@ -102,229 +106,124 @@ transfer:
   type: dict
   returned: in check mode, if another member has the backup
 rollback_backup: {description: ID of the backup that was taken before the restore., type: str, returned: success}
-reason: {description: Why this host did not perform the restore., type: str, returned: if RV(performed) is false}
+reason:
+  description: Why this host did not perform the restore, as C(code) and C(problem).
+  type: dict
+  returned: if RV(performed) is false
 """
 
-SPEC = {
-    "deployment": {"type": "dict", "required": True},
-    "unit": {"type": "str", "required": True},
-    "state": {"type": "path", "required": True},
-    "backup": {"type": "str", "default": ""},
-    "listings": {"type": "dict"},
-    "source": {"type": "dict", "no_log": True},
-    # Not part of `source`: no_log would mask the deployment's name in all messages.
-    "source_deployment": {"type": "str", "default": ""},
-    "modules": {"type": "dict", "default": {"lines": "", "packaged": True}},
-    "include_patterns": {"type": "list", "elements": "str", "default": []},
-    "exclude_patterns": {"type": "list", "elements": "str", "default": []},
-    "password": {"type": "str", "required": True, "no_log": True},
-    "sentinel_passwords": {"type": "list", "elements": "str", "default": [], "no_log": True},
-    **CONFIRM_OPTION,
-}
+OPTIONS = RestoreOptions
 
 
-def raise_exception_on_signal(number, _frame):
+def raise_exception_on_signal(number: int, _frame: object) -> NoReturn:
     """Signal handler: raise an exception, so that the interrupted restore is rolled back."""
     raise Failed(Finding("RESTORE_INTERRUPTED", f"the run was interrupted by {signal.Signals(number).name}"))
 
 
-def list_or_restore_backups(module):
-    params, started = module.params, time.monotonic()
-    programs = BackupJobRunner(params["unit"], params["state"])
-    source = {**params["source"], "series": params["source_deployment"]} if params["source"] else None
-    if not params["backup"]:
-        found = programs.run_backup_operation("list", {"source": source})
-        module.exit_json(changed=False, steps=[], performed=True, snapshots=found["snapshots"], rollback_backup="")
-    if modes.get_deployment_mode(params["deployment"]).has_slots:
-        restore_cluster(module, programs, source, started)
-    servers = Servers(params["deployment"], [params["password"]], params["sentinel_passwords"])
-    have = read_state_before_restore(servers, params["deployment"]["me"], params["state"])
-    if not is_restore_target(params["deployment"]["me"], have):
-        hosts = topology.map_endpoints_to_hosts(params["deployment"])
-        why = (
-            "[RESTORE_ON_OTHER_HOST] skipped on this host: the restore runs on the primary, "
-            f"{hosts.get(have['primary'], have['primary'])}"
-            if have["primary"]
-            else have["why"]
+class Operation:
+    """Connects the restore with the backup jobs. `steps` has the messages so far, also after an error."""
+
+    def __init__(self, options: RestoreOptions, check_mode: bool) -> None:
+        self.options, self.check_mode, self.started = options, check_mode, time.monotonic()
+        self.steps: list[str] = []
+        self.context = Context(
+            BackupJobRunner(options.unit, options.state), self.steps.append, listing.find_key_count_drop
         )
-        module.exit_json(changed=False, steps=[], performed=False, reason=why, rollback_backup="")
-    # An interrupted restore resumes with the same backup, which may no longer be the latest.
-    resumed_id = (have["journal"] or {}).get("snapshot") if params["backup"] == "latest" else None
-    if params["listings"] is None:
-        snapshot = select_backup(programs, resumed_id or params["backup"], source)
-    else:
-        snapshot = select_backup_from_all_hosts(params, resumed_id or params["backup"], servers.hosts)
-    if "parts" in snapshot:
-        raise Refused(
-            Finding(
-                "RESTORE_REQUIRES_CLUSTER",
-                f"backup {snapshot['id']} is a cluster backup, but {params['deployment']['name']} is not a cluster",
-            )
+        self.has_begun = False
+
+    def list_backups(self, selector: str = "") -> ListResult:
+        request = ListRequest(selector, self.options.source, self.options.source_deployment)
+        return self.context.jobs.run_backup_operation("list", ListResult, request)
+
+    def restore(self) -> RestoreResult:
+        options, deployment = self.options, self.options.deployment
+        servers = Servers(deployment, [options.password], options.sentinel_passwords)
+        state = observe.read_state_before_restore(servers, deployment.me or "", options.state)
+        if reason := plan.explain_why_host_skips_restore(deployment, state):
+            return RestoreResult(reason=reason)
+        spec = self._build_spec(state.journal)
+        steps = plan.plan_restore(spec, state)
+        if self.check_mode:
+            self.steps += map(str, steps)
+            return self._build_result(spec)
+        observe.require_transferred_backup(spec)
+        run, self.has_begun = Run(servers, self.context, spec, state), True
+        run.apply_steps(steps)
+        return self._build_result(spec, run.journal.rollback_backup)
+
+    def restore_cluster(self) -> RestoreResult:
+        options, deployment = self.options, self.options.deployment
+        nodes = Nodes(deployment.nodes, [options.password])
+        state = read_cluster_state_before_restore(nodes, deployment.me or "", options.state)
+        if reason := cluster_plan.explain_why_host_skips_restore(deployment, state):
+            return RestoreResult(reason=reason)
+        spec = self._build_spec(state.journal)
+        steps = cluster_plan.plan_cluster_restore(spec, state)
+        if self.check_mode:
+            self.steps += map(str, steps)
+            return self._build_result(spec)
+        run, self.has_begun = ClusterRun(nodes, self.context, spec, state), True
+        run.apply_steps(steps)
+        return self._build_result(spec, run.journal.rollback_backup)
+
+    def _build_spec(self, journal: observe.Journal | None) -> RestoreSpec:
+        options, hosts, path = self.options, self.options.deployment.hosts, None
+        selector = plan.resolve_selector(options.backup, journal)
+        if options.listings is None or options.deployment.traits.has_slots:
+            backup = self.list_backups(selector).snapshot
+            if backup is None:
+                raise Refused(Finding("BACKUP_JOB_NO_RESULT", f"{options.unit}@list.service selected no backup"))
+        else:
+            me = hosts[options.deployment.me or ""]
+            backup = listing.select_backup_of_any_member(options.listings, selector, hosts.values(), me)
+            if backup.stored_on != me:
+                name = urllib.parse.quote(f"{backup.id}-{backup.moment or 0}", safe="")
+                path = f"{options.state}.{name}.rdb"
+        return RestoreSpec(
+            options.deployment,
+            backup,
+            path,
+            include_patterns=options.include_patterns,
+            exclude_patterns=options.exclude_patterns,
+            source=options.source,
+            source_deployment=options.source_deployment,
+            modules=modules.format_lines(options.modules),
+            confirm=options.confirm,
         )
-    want: Want = {
-        "deployment": params["deployment"],
-        "snapshot": snapshot,
-        "include_patterns": params["include_patterns"],
-        "exclude_patterns": params["exclude_patterns"],
-        "source": source,
-        "modules": modules.format_lines(params["modules"]),
-        "confirm": params["confirm"],
-    }
-    steps = plan_restore(want, have)
-    messages = [describe_step(step, want, servers.hosts, servers.sentinels) for step in steps]
 
-    def create_restore_executor(report):
-        return Restore(servers, programs, want, have, report)
-
-    if "path" in snapshot and not module.check_mode and not fs.exists(snapshot["path"]):
-        raise Refused(
-            Finding(
-                "RESTORE_NOT_TRANSFERRED",
-                f"backup {snapshot['id']} was not copied from {snapshot['stored_on']} to this host, possibly because "
-                "this host became the primary during the run; run playbooks/redis_restore.yml again",
-            )
+    def _build_result(self, spec: RestoreSpec, rollback_backup: str = "") -> RestoreResult:
+        backup, path = spec.backup, spec.path if self.check_mode else None
+        return RestoreResult(
+            changed=True,
+            steps=self.steps,
+            performed=True,
+            snapshot=backup,
+            seconds=round(time.monotonic() - self.started, 1),
+            transfer=Transfer(backup.stored_on, backup.id, backup.moment or 0, path) if path else None,
+            rollback_backup=rollback_backup,
         )
-    apply_restore_steps_and_exit(
-        module,
-        steps,
-        messages,
-        snapshot,
-        started,
-        create_restore_executor,
-        make_key_count_drop_check(plan_restore, want, have),
-    )
 
 
-def remove_path(snapshot):
-    """Return a listed backup without `path`. The job's user writes the listing, and must not choose a file for root."""
-    return {key: value for key, value in snapshot.items() if key != "path"}
-
-
-def select_backup(programs, selector, source):
-    return remove_path(programs.run_backup_operation("list", {"from": selector, "source": source})["snapshot"])
-
-
-def select_backup_from_all_hosts(params, selector, hosts):
-    """Select the backup to restore from the repositories of all hosts in the deployment.
-
-    If the backup is on another host, the result includes `path`: where to copy it on this host.
-    """
-    me = hosts[params["deployment"]["me"]]
-    missing = [host for host in hosts.values() if host not in params["listings"]]
-    if missing and (selector == "latest" or parse_timestamp(selector) is not None):
-        raise Refused(
-            Finding(
-                "RESTORE_MEMBER_NOT_LISTED",
-                f"this run did not read the backup repository on {', '.join(missing)}, which may contain a newer "
-                "backup; include all hosts of the deployment in the run, or select a backup by its ID",
-            )
-        )
-    snapshot = remove_path(listing.select_backup(listing.merge_backup_listings(params["listings"], me), selector))
-    if snapshot["stored_on"] == me:
-        return snapshot
-    name = urllib.parse.quote(f"{snapshot['id']}-{snapshot.get('moment', 0)}", safe="")
-    return {**snapshot, "path": f"{params['state']}.{name}.rdb"}
-
-
-def make_key_count_drop_check(planner, want, have):
-    """Return a function that stops a point-in-time restore if the restored data has too few keys.
-
-    The function takes the number of restored keys and compares it with the last good backup before the target time.
-    After a large drop, as defined by shrink.find_size_drop(), the operator must confirm the restore. Return None
-    instead of a function if there is no backup to compare with.
-    """
-    baseline = want["snapshot"].get("baseline")
-
-    def refuse_unconfirmed_key_count_drop(keys):
-        if drop := shrink.find_size_drop({"keys": baseline["keys"]}, {"keys": keys}):
-            planner({**want, "snapshot": {**want["snapshot"], "shrunk": {**drop, "from": baseline["id"]}}}, have)
-
-    return refuse_unconfirmed_key_count_drop if baseline else None
-
-
-def restore_cluster(module, programs, source, started):
-    """Restore a backup into a Redis Cluster, if this host is the one that coordinates the restore."""
-    params, deployment = module.params, module.params["deployment"]
-    nodes = Nodes(deployment["nodes"], [params["password"]])
-    have = observe.read_cluster_state_before_restore(nodes, deployment["me"], programs.state)
-    why = plan.explain_why_host_skips_restore(deployment["me"], have, nodes.hosts)
-    if why:
-        module.exit_json(changed=False, steps=[], performed=False, reason=why, rollback_backup="")
-    resumed_id = (have["journal"] or {}).get("snapshot") if params["backup"] == "latest" else None
-    want: plan.Want = {
-        "name": deployment["name"],
-        "me": deployment["me"],
-        "hosts": nodes.hosts,
-        "snapshot": select_backup(programs, resumed_id or params["backup"], source),
-        "include_patterns": params["include_patterns"],
-        "exclude_patterns": params["exclude_patterns"],
-        "source": source,
-        "modules": modules.format_lines(params["modules"]),
-        "confirm": params["confirm"],
-    }
-    steps = plan.plan_cluster_restore(want, have)
-    messages = [plan.describe_step(step, want) for step in steps]
-
-    def create_restore_executor(report):
-        return apply.Restore(nodes, programs, want, have, report)
-
-    apply_restore_steps_and_exit(
-        module,
-        steps,
-        messages,
-        want["snapshot"],
-        started,
-        create_restore_executor,
-        make_key_count_drop_check(plan.plan_cluster_restore, want, have),
-    )
-
-
-def apply_restore_steps_and_exit(module, steps, messages, snapshot, started, make_restore, check_keys):
-    """Run the restore steps, or only report them in check mode, and exit the module.
-
-    `make_restore(report)` returns the object that runs the steps.
-    """
-    restore, extra_results = None, {}
-    if module.check_mode and "path" in snapshot:
-        transfer = {"host": snapshot["stored_on"], "recovery_time": snapshot.get("moment", 0)}
-        extra_results["transfer"] = {**transfer, "id": snapshot["id"], "path": snapshot["path"]}
-    if not module.check_mode:
-        messages = []
-        restore = make_restore(messages.append)
-        try:
-            restore.apply_steps(steps, check_keys)
-        except Failed as error:
-            module.fail_json(msg=f"{error}", steps=messages, changed=bool(messages))
-    module.exit_json(
-        changed=True,
-        steps=messages,
-        performed=True,
-        rollback_backup=restore.way_back if restore else "",
-        snapshot=snapshot,
-        seconds=round(time.monotonic() - started, 1),
-        **extra_results,
-    )
-
-
-def main():
-    os.umask(0o022)  # A stricter umask could make new files unreadable for services.
-    module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
+def main() -> None:
+    module = AnsibleModule(OPTIONS, supports_check_mode=True)
     for number in (signal.SIGTERM, signal.SIGHUP, signal.SIGINT):
         signal.signal(number, raise_exception_on_signal)
+    operation = Operation(module.options, module.check_mode)
     try:
-        list_or_restore_backups(module)
-    except LibraryMissing as error:
-        module.fail_json(msg=str(error), steps=[])
-    except LosesData as error:
-        module.fail_json(msg=str(error), steps=[])
+        if not module.options.backup:
+            result = RestoreResult(performed=True, snapshots=operation.list_backups().snapshots)
+        else:
+            result = operation.restore_cluster() if module.options.deployment.traits.has_slots else operation.restore()
+    except (LibraryMissing, LosesData) as error:
+        module.fail_json(error, steps=[])
     except (Refused, Failed, BackupFailed) as error:
-        problem = add_default_error_code("[RESTORE_FAILED]", error)
-        module.fail_json(
-            msg=add_context_to_message("Nothing was restored, and nothing was changed", f"{problem}."), steps=[]
-        )
+        if operation.has_begun:
+            module.fail_json(error, steps=operation.steps, changed=bool(operation.steps))
+        cause = Finding.from_error("RESTORE_FAILED", error)
+        module.fail_json(f"{cause.about('Nothing was restored, and nothing was changed')}.", steps=[])
     except ERRORS as error:
-        problem = add_default_error_code("[RESTORE_FAILED]", error)
-        module.fail_json(msg=add_context_to_message("Nothing was restored", f"{problem}."), steps=[])
+        module.fail_json(f"{Finding.from_error('RESTORE_FAILED', error).about('Nothing was restored')}.", steps=[])
+    module.exit_json(result)
 
 
 if __name__ == "__main__":

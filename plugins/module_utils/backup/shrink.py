@@ -4,26 +4,14 @@ from __future__ import annotations
 
 import dataclasses
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
 from typing import Protocol, TypeVar
+
+from ..host.programs import SizeDrop
 
 # Smaller amounts halve too often by chance.
 SIGNIFICANT = {"keys": 100, "bytes": 1 << 20}
 # Protection continues this long after the last shrunk backup, because new data can mask a loss.
 GRACE_SECONDS = 7 * 86400
-
-
-@dataclass(frozen=True)
-class SizeDrop:
-    # For example "keys" or "keys in database 0".
-    measure: str
-    before: int
-    after: int
-    # The name of the backup that had the amount `before`.
-    earlier: str = ""
-
-    def __str__(self) -> str:
-        return f"{self.after} {self.measure}, down from {self.before} in {self.earlier}"
 
 
 class Comparable(Protocol):

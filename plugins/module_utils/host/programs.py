@@ -35,6 +35,21 @@ class BackupResult(JobResult):
 
 
 @dataclass(frozen=True)
+class SizeDrop:
+    """An amount that is much smaller in a backup than in an earlier one. See backup/shrink.py."""
+
+    # For example "keys" or "keys in database 0".
+    measure: str
+    before: int
+    after: int
+    # The name of the backup that had the amount `before`.
+    earlier: str = ""
+
+    def __str__(self) -> str:
+        return f"{self.after} {self.measure}, down from {self.before} in {self.earlier}"
+
+
+@dataclass(frozen=True)
 class JobStatus:
     """The fields that every result file contains besides those of its JobResult."""
 

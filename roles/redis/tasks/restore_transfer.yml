@@ -12,10 +12,10 @@
   check_mode: true
 
 - name: Transfer the backup
-  when: __redis_restored.transfer is defined
+  when: __redis_restored.transfer | default(none) is not none
   vars:
     # Ansible evaluates delegate_to even on the hosts that skip the block.
-    __redis_transfer: "{{ __redis_restored.transfer | default({'host': inventory_hostname}) }}"
+    __redis_transfer: "{{ __redis_restored.transfer | default({'host': inventory_hostname}, true) }}"
   block:
     # The login user owns the file so that fetch can stream it. With become, fetch would hold it in memory.
     - name: Create a temporary file on the member that has the backup

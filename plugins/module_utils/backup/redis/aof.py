@@ -5,16 +5,20 @@ aof-timestamp-enabled, redis-check-aof can truncate a copy at a given second. It
 recovery reaches back only to the last AOF rewrite.
 """
 
+from __future__ import annotations
+
 import contextlib
 import os
 import re
 import subprocess
+from dataclasses import dataclass
 
 from ...host import fs
 from ...host.findings import Finding
 from ...redis import flavors
 from ..errors import BackupFailed, Damaged
 from . import rdb
+from .job import AofLocation
 
 CHECK = flavors.LOCAL.format_program_path("check-aof")
 DIRECTORY = "aof"
@@ -23,26 +27,34 @@ _TIME = re.compile(rb"^#TS:(\d+)\r$", re.MULTILINE)
 _BLOCK = 1 << 20
 
 
-def copy_aof(job, directory):
+@dataclass(frozen=True)
+class AofCopy:
+    """The first and last timestamp of a copied AOF on the server's clock, and its size. None without an AOF."""
+
+    since: int | None = None
+    until: int | None = None
+    size: int | None = None
+
+
+def copy_aof(aof: AofLocation | None, directory: str) -> AofCopy:
     """Copy the instance's append-only file (AOF) into a backup directory, and return its time range and size.
 
-    The result is {aof_since, aof_until, aof_bytes}, or {} if AOF backups are disabled.
-    Times are Unix times from the server's clock. The copy is repeated if the server rewrites the AOF meanwhile.
+    The copy is repeated if the server rewrites the AOF meanwhile.
     """
-    if not job.aof:
-        return {}
-    source, to = job.aof["folder"], os.path.join(directory, DIRECTORY)
+    if not aof:
+        return AofCopy()
+    source, to = aof.directory, os.path.join(directory, DIRECTORY)
     for _try in range(TRIES):
         fs.rmtree(to, ignore_errors=True)
         fs.makedirs(to, mode=0o700)
         try:
-            manifest = _read_manifest(source, job.aof["file"])
+            manifest = _read_manifest(source, aof.file)
             rdb.require_free_space(
                 os.path.join(to, "x"), sum(fs.stat(os.path.join(source, name)).st_size for name in manifest)
             )
             for name in manifest:
                 fs.copy(os.path.join(source, name), os.path.join(to, name))
-            if _read_manifest(source, job.aof["file"]) == manifest:
+            if _read_manifest(source, aof.file) == manifest:
                 break
         except FileNotFoundError:  # A rewrite deleted the file.
             continue
@@ -55,17 +67,15 @@ def copy_aof(job, directory):
             )
         )
     # Like the server, write the manifest last, so that every file it lists exists.
-    name = f"{job.aof['file']}.manifest"
+    name = f"{aof.file}.manifest"
     fs.copy(os.path.join(source, name), os.path.join(to, name))
     # The last command may be incomplete.
     _run_redis_check_aof("--fix", _list_paths_to_check(os.path.join(to, name))[-1])
-    return {
-        **_read_aof_time_range(os.path.join(to, manifest[-1])),
-        "aof_bytes": sum(map(_get_file_size, _list_files(to))),
-    }
+    since, until = _read_aof_time_range(os.path.join(to, manifest[-1]))
+    return AofCopy(since, until, sum(map(_get_file_size, _list_files(to))))
 
 
-def _read_manifest(directory, name):
+def _read_manifest(directory: str, name: str) -> list[str]:
     """Return the file names in the AOF manifest, oldest first."""
     with fs.open(os.path.join(directory, f"{name}.manifest"), encoding="utf-8") as file:
         found = [re.match(r'file "?([^" /]+)"? seq', line) for line in file if line.startswith("file ")]
@@ -76,26 +86,26 @@ def _read_manifest(directory, name):
     return [match[1] for match in found if match]
 
 
-def _list_files(directory):
+def _list_files(directory: str) -> list[str]:
     return [os.path.join(directory, name) for name in fs.listdir(directory)]
 
 
-def _get_file_size(path):
+def _get_file_size(path: str) -> int:
     return fs.stat(path).st_size
 
 
-def _read_aof_time_range(path):
-    """Return the first and last timestamp of an AOF file as {aof_since, aof_until}, or {} if it has none."""
-    times: list = []
+def _read_aof_time_range(path: str) -> tuple[int | None, int | None]:
+    """Return the first and last timestamp of an AOF file, or None if it has none."""
+    times: list[int] = []
     with fs.open(path, "rb") as file:
         rest = b""
         for block in iter(lambda: file.read(_BLOCK), b""):
             times = [*times[:1], *times[-1:], *map(int, _TIME.findall(rest + block))]
             rest = block[-32:]
-    return {"aof_since": times[0], "aof_until": times[-1]} if times else {}
+    return (times[0], times[-1]) if times else (None, None)
 
 
-def validate_aof(directory):
+def validate_aof(directory: str) -> None:
     """Raise Damaged if the backup directory contains a corrupt AOF."""
     path = _find_manifest_path(directory)
     for each in _list_paths_to_check(path) if path else ():
@@ -105,7 +115,7 @@ def validate_aof(directory):
             _run_redis_check_aof(each)
 
 
-def truncate_aof(directory, moment):
+def truncate_aof(directory: str, moment: float) -> str:
     """Remove the commands written after the Unix time `moment` from the backup's AOF. Return its appendfilename."""
     path = _find_manifest_path(directory)
     if not path:
@@ -127,13 +137,13 @@ def _list_paths_to_check(manifest: str) -> list[str]:
     return [manifest]
 
 
-def _find_manifest_path(directory):
+def _find_manifest_path(directory: str) -> str | None:
     to = os.path.join(directory, DIRECTORY)
     names = [name for name in (fs.listdir(to) if fs.isdir(to) else ()) if name.endswith(".manifest")]
     return os.path.join(to, names[0]) if names else None
 
 
-def _run_redis_check_aof(*words):
+def _run_redis_check_aof(*words: str) -> None:
     done = subprocess.run([CHECK, *words], input="y\n", capture_output=True, text=True, errors="replace", check=False)
     if done.returncode:
         lines = [line for line in (done.stdout + done.stderr).splitlines() if line.strip()]

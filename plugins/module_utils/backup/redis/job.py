@@ -1,10 +1,19 @@
 """The backup job of a Redis instance, which uses restic."""
 
+from __future__ import annotations
+
 import contextlib
 import json
 import os
+from collections.abc import Iterator
+from dataclasses import dataclass, field, replace
 
-from ...host import fs
+from ...host import fs, records
+from ...redis import connection
+from ...redis.backups import Backup, ListRequest
+from ...redis.connection import LibraryClient
+from ...redis.modules import Modules
+from ...redis.topology import Node
 from .. import job
 from ..restic import QUERY_TIMEOUT_SECONDS, Restic
 
@@ -14,45 +23,143 @@ WORK_DIRS = ("copy", "verify", "source")
 REPOSITORY_LOCK_SECONDS = 1800
 
 
-class Job(job.Job):
+@dataclass(frozen=True)
+class AofLocation:
+    directory: str
+    # appendfilename
+    file: str
+
+
+@dataclass(frozen=True)
+class Config(job.JobConfig):
+    """The configuration of an instance's backup jobs. It contains no secrets."""
+
+    host: str
+    # The host name under which restic stores the snapshots.
+    series: str
+    # The local server, and the ACL user of the jobs.
+    addresses: list[str]
+    port: int
+    user: str
+    nodes: list[Node]
+    has_sentinels: bool
+    has_slots: bool
+    # The repository's address without credentials.
+    repository: str
+    modules: Modules
+    # None unless backups include the AOF.
+    aof: AofLocation | None
+    # {restic's retention period, such as "daily": number of backups}
+    keep: dict[str, int]
+    # The OnCalendar expressions of backups and verifications.
+    schedule: str
+    verify: str
+    # The path of the metrics file, or "".
+    metrics: str
+
+
+@dataclass(frozen=True, repr=False)
+class Access:
+    """The credential repository.json."""
+
+    repository: str
+    environment: dict[str, str]
+    known_hosts: str
+    # All nodes of a Redis Cluster also accept this password for the backup user.
+    cluster_password: str = ""
+
+
+@dataclass(frozen=True)
+class Run:
+    """The last backup job on this host. `took` is false if another instance was selected."""
+
+    ok: bool = True
+    at: float | None = None
+    seconds: float | None = None
+    took: bool = False
+    # Whether the last job of any kind reached the repository.
+    reachable: bool = True
+    # The highest PING latency during the last backup, in seconds.
+    latency: float | None = None
+
+
+@dataclass(frozen=True)
+class Verification:
+    """The last completed verification on this host."""
+
+    ok: bool = True
+    at: float | None = None
+    seconds: float | None = None
+    error: str = ""
+
+
+@dataclass(frozen=True)
+class State:
+    # The repository that this host has created or found.
+    repository: str = ""
+    run: Run = Run()
+    verify: Verification = Verification()
+    # The usable backups when the repository was last reachable, newest first.
+    snapshots: list[Backup] = field(default_factory=list)
+
+
+class Job(job.Job[Config, State]):
     """The configuration and state of an instance's backup job, with a restic client for the repository."""
 
-    def __init__(self, declared, credentials, state):
-        super().__init__(declared, credentials, state)
-        where = json.loads(self.secret("repository.json"))
-        if where["known_hosts"]:
-            fs.write_text(self.path("known_hosts"), where["known_hosts"] + "\n", 0o600)
-        self.restic = Restic(where, credentials, state)
-        # True for Redis Cluster, where all nodes also accept a shared password for the backup user.
-        self.has_slots = bool(declared.get("slots"))
-        self.cluster_password = where.get("cluster_password", "")
-        if self.has_slots:
+    config_type, state_type = Config, State
+
+    def __init__(self, config: Config, credentials: str, state_dir: str) -> None:
+        super().__init__(config, credentials, state_dir)
+        access = records.load(Access, json.loads(self.secret("repository.json")))
+        if access.known_hosts:
+            fs.write_text(self.path("known_hosts"), access.known_hosts + "\n", 0o600)
+        self.restic = Restic(access.repository, access.environment, credentials, state_dir)
+        self.cluster_password = access.cluster_password
+        if config.has_slots:
             self.restic.timeout = REPOSITORY_LOCK_SECONDS
 
-    def copy_for_remote_node(self, node):
-        """Return a copy of this backup job that connects to another Redis Cluster node, with the cluster's password."""
-        there = {"host": node["host"], "addresses": [node["address"]], "port": node["port"], "aof": {}}
-        return _RemoteNodeJob({**self.declared, **there}, self._credentials, self.state)
+    @property
+    def password(self) -> str:
+        """The password of the backup user."""
+        return self.secret("redis.password").rstrip("\n")
 
-    def open_source_repository(self, request):
+    def connect(self, database: int = 0) -> LibraryClient:
+        config = self.config
+        client = connection.connect_to_first_address(
+            config.addresses, config.port, self.password, config.user, database, seconds=60
+        )
+        if config.has_slots:  # Cluster replicas serve reads only after READONLY.
+            client.execute_command("READONLY")
+        return client
+
+    def copy_for_remote_node(self, node: Node) -> Job:
+        """Return a copy of this backup job that connects to another Redis Cluster node, with the cluster's password."""
+        config = replace(self.config, host=node.host, addresses=[node.address], port=node.port, aof=None)
+        return _RemoteNodeJob(config, self._credentials, self.state_dir)
+
+    def open_source_repository(self, request: ListRequest) -> tuple[Restic, str]:
         """Return (restic client, host name under which restic stored the snapshots) for the repository to restore from.
 
-        This is the repository in request["source"] if that is set, otherwise this deployment's backup repository.
+        This is the request's source if it has one, otherwise this deployment's backup repository.
         """
-        source = request.get("source")
+        source = request.source
         if not source:
-            return self.restic, self.series
+            return self.restic, self.config.series
         directory = self.path("source")
         fs.makedirs(directory, mode=0o700)
-        for name in ("repository.password", "ssh.key"):
-            fs.write_text(os.path.join(directory, name), source[name], 0o600)
-        fs.write_text(os.path.join(directory, "known_hosts"), source["known_hosts"] + "\n", 0o600)
-        found = Restic(source, directory, directory)
+        files = {
+            "repository.password": source.password,
+            "ssh.key": source.ssh_key,
+            "known_hosts": f"{source.known_hosts}\n",
+        }
+        for name, text in files.items():
+            fs.write_text(os.path.join(directory, name), text, 0o600)
+        found = Restic(source.repository, source.environment, directory, directory)
         found.timeout = self.restic.timeout
-        return found, source["series"]
+        return found, request.series
 
     @contextlib.contextmanager
-    def locked(self, name="lock", seconds=None):
+    def locked(self, name: str = "lock", seconds: float | None = None) -> Iterator[None]:
         with super().locked(name, seconds):
             try:
                 yield
@@ -60,7 +167,7 @@ class Job(job.Job):
                 # Delete the other repository's secrets.
                 fs.rmtree(self.path("source"), ignore_errors=True)
 
-    def clean(self):
+    def clean(self) -> None:
         """Remove the working files and the repository lock of a killed job.
 
         `restic unlock` removes only old locks and locks of dead local processes.
@@ -71,5 +178,6 @@ class Job(job.Job):
 
 
 class _RemoteNodeJob(Job):
-    def secret(self, name):
-        return self.cluster_password if name == "redis.password" else super().secret(name)
+    @property
+    def password(self) -> str:
+        return self.cluster_password

@@ -3,11 +3,17 @@
 Every instance reports all backups in the repository, so the metrics survive the loss of a host.
 """
 
+from __future__ import annotations
+
+from dataclasses import replace
+
 from ...host import fs
+from ...redis.backups import Backup
 from .. import shrink
 from ..errors import BackupFailed
 from ..metrics import compute_longest_schedule_interval, format_prometheus_metrics, log_write_errors
-from .listing import filter_usable_backups, list_backups
+from .job import Job, Run, State, Verification
+from .listing import filter_usable_backups, read_backups
 
 PREFIX = "cistern_redis_backup_"
 METRICS = {
@@ -30,48 +36,45 @@ METRICS = {
 }
 
 
-def record_job_results(job, run=None, verify=None):
+def record_job_results(job: Job, run: Run | None = None, verify: Verification | None = None) -> Backup | None:
     """Save the results of backup jobs and write the Prometheus metrics file. Return the newest backup, or None."""
-    known = job.load_state()
-    facts = {"run": {**known.get("run", {}), **(run or {})}, "verify": verify or known.get("verify", {})}
-    if facts["run"].get("reachable", True):
+    config, known = job.config, job.load_state()
+    state = replace(known, run=run or known.run, verify=verify or known.verify)
+    if state.run.reachable:
         try:
-            facts["snapshots"] = filter_usable_backups(list_backups(job.restic.snapshots(job.series)))
+            state = replace(state, snapshots=filter_usable_backups(read_backups(job)))
         except BackupFailed:
-            facts["run"]["reachable"] = False
-    facts = {**known, **facts}
-    job.update_state(**facts)
-    if job.metrics:
-        periods = {
-            "period_seconds": compute_longest_schedule_interval(job.schedule),
-            "verify_period_seconds": compute_longest_schedule_interval(job.verify),
-        }
-        with log_write_errors(job.metrics):
-            fs.write_text(job.metrics, format_metrics(job.deployment, facts, periods), 0o644)
-    return (facts.get("snapshots") or [None])[0]
+            state = replace(state, run=replace(state.run, reachable=False))
+    job.update_state(lambda _known: state)
+    if config.metrics:
+        period, verify_period = map(compute_longest_schedule_interval, (config.schedule, config.verify))
+        with log_write_errors(config.metrics):
+            fs.write_text(config.metrics, format_metrics(config.deployment, state, period, verify_period), 0o644)
+    return next(iter(state.snapshots), None)
 
 
-def format_metrics(deployment, facts, periods):
-    """Return the content of the metrics file. Does no I/O."""
-    run, verify, snapshots = facts.get("run", {}), facts.get("verify", {}), facts.get("snapshots", [])
-    newest, previous = [*snapshots[:2], {}, {}][:2]
+def format_metrics(deployment: str, state: State, period: float | None, verify_period: float | None) -> str:
+    """Return the content of the metrics file. The periods are the scheduled intervals in seconds. Does no I/O."""
+    run, verify, snapshots = state.run, state.verify, state.snapshots
+    newest = next(iter(snapshots), None)
     # In a cluster, each host verifies only its own shard.
-    own = [verify.get("at", 0)] if verify.get("ok") and "parts" not in newest else []
+    own = (verify.at or 0) if verify.ok and not (newest and newest.parts) else 0
     values = {
-        "timestamp_seconds": newest.get("at"),
-        "keys": newest.get("keys"),
-        "previous_keys": previous.get("keys"),
-        "shrunk_ratio": shrink.compute_remaining_data_ratio(newest.get("shrunk")) if newest else None,
-        "bytes": newest.get("bytes"),
+        "timestamp_seconds": newest.at if newest else None,
+        "keys": newest.keys if newest else None,
+        "previous_keys": snapshots[1].keys if len(snapshots) > 1 else None,
+        "shrunk_ratio": shrink.compute_remaining_data_ratio(newest.shrunk) if newest else None,
+        "bytes": newest.bytes if newest else None,
         "snapshots": len(snapshots),
-        "verified_timestamp_seconds": max([0, *own, *(each.get("verified", 0) for each in snapshots)]),
-        **periods,
-        "run_timestamp_seconds": run.get("at"),
-        "run_success": int(run.get("ok", True)),
-        "duration_seconds": run.get("seconds") if run.get("took") else None,
-        "latency_seconds": run.get("worst"),
-        "verify_run_timestamp_seconds": verify.get("at"),
-        "verify_success": int(verify.get("ok", True)),
-        "repository_reachable": int(run.get("reachable", True)),
+        "verified_timestamp_seconds": max([own, *(each.verified for each in snapshots)]),
+        "period_seconds": period,
+        "verify_period_seconds": verify_period,
+        "run_timestamp_seconds": run.at,
+        "run_success": int(run.ok),
+        "duration_seconds": run.seconds if run.took else None,
+        "latency_seconds": run.latency,
+        "verify_run_timestamp_seconds": verify.at,
+        "verify_success": int(verify.ok),
+        "repository_reachable": int(run.reachable),
     }
     return format_prometheus_metrics(PREFIX, METRICS, deployment, values)

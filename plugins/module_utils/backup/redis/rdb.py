@@ -1,14 +1,21 @@
 """Download an RDB file over the replication protocol, and validate it with redis-check-rdb."""
 
+from __future__ import annotations
+
+import math
 import os
 import re
 import subprocess
 import time
+from dataclasses import dataclass, field
 
-from ...host import fs
+from ...host import fs, wait
 from ...host.findings import Finding
 from ...redis import flavors, tls
+from ...redis.connection import LibraryClient
 from ..errors import BackupFailed, Damaged
+from .job import Job
+from .manifest import Latency
 
 CLI, CHECK = map(flavors.LOCAL.format_program_path, ("cli", "check-rdb"))
 # Assume a dead server after this long without data. It first forks and waits for other replicas.
@@ -18,21 +25,32 @@ PING_SECONDS = 0.05
 SPARE_BYTES = 256 << 20
 
 
-def download_rdb(job, client, path):
+@dataclass(frozen=True)
+class RdbFile:
+    keys: int
+    # The number of keys with a TTL.
+    expires: int
+    # The version of the RDB format.
+    version: int
+    size: int
+    # The data types of the state that Redis modules have saved outside the keys, such as Search indexes.
+    module_state: list[str] = field(default_factory=list)
+
+
+def download_rdb(job: Job, client: LibraryClient, path: str) -> Latency:
     """Download an RDB snapshot with `redis-cli --rdb`, and return the server's PING latency during the download.
 
-    The result has the `mean` and `worst` latency in seconds, and the number of PING replies (`answers`). The file is
-    not validated.
+    The file is not validated.
     """
     host = client.connection_pool.connection_kwargs["host"]
-    authorities = tls.find_ca_file(host, job.port)
-    command = [CLI, "-h", host, "-p", str(job.port)]
+    authorities = tls.find_ca_file(host, job.config.port)
+    command = [CLI, "-h", host, "-p", str(job.config.port)]
     if authorities:
         command += ["--tls", "--cacert", authorities]
         for option, shown in zip(("--cert", "--key"), tls.find_client_certificate(authorities) or ()):
             command += [option, shown]
-    command += ["--user", job.user, "--no-auth-warning", "--rdb", path]
-    environment = {**os.environ, "REDISCLI_AUTH": job.secret("redis.password").rstrip("\n")}
+    command += ["--user", job.config.user, "--no-auth-warning", "--rdb", path]
+    environment = {**os.environ, "REDISCLI_AUTH": job.password}
     with subprocess.Popen(
         command, env=environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
     ) as copier:
@@ -51,13 +69,12 @@ def download_rdb(job, client, path):
     return latencies
 
 
-def _monitor_rdb_download(copier, client, path):
-    """Measure PING latency until the RDB download ends, and raise BackupFailed if the download stalls.
-
-    See download_rdb() for the result.
-    """
+def _monitor_rdb_download(copier: subprocess.Popen[str], client: LibraryClient, path: str) -> Latency:
+    """Measure PING latency until the RDB download ends, and raise BackupFailed if the download stalls."""
     latencies, size, since = [], -1, time.monotonic()
-    while copier.poll() is None:
+    for _ in wait.poll(math.inf, PING_SECONDS):
+        if copier.poll() is not None:
+            break
         begun = time.perf_counter()
         client.ping()
         latencies.append(time.perf_counter() - begun)
@@ -66,15 +83,10 @@ def _monitor_rdb_download(copier, client, path):
             size, since = now, time.monotonic()
         elif time.monotonic() - since > STALLED_SECONDS:
             raise BackupFailed(Finding("BACKUP_TRANSFER_STALLED", f"the server sent no data for {STALLED_SECONDS} s"))
-        time.sleep(PING_SECONDS)
-    return {
-        "mean": sum(latencies) / max(1, len(latencies)),
-        "worst": max(latencies, default=0),
-        "answers": len(latencies),
-    }
+    return Latency(sum(latencies) / max(1, len(latencies)), max(latencies, default=0), len(latencies))
 
 
-def require_free_space(path, expected):
+def require_free_space(path: str, expected: int) -> None:
     """Raise BackupFailed unless the file system of `path` has `expected` bytes free, plus a safety margin."""
     free = fs.read_free_bytes(os.path.dirname(path))
     if free < expected + SPARE_BYTES:
@@ -87,12 +99,8 @@ def require_free_space(path, expected):
         )
 
 
-def validate_rdb(path):
-    """Validate an RDB file with redis-check-rdb and return its statistics. Raises Damaged if it is corrupt.
-
-    The result is {keys, expires, rdb (format version), bytes}. If Redis modules have saved state outside the keys,
-    such as Search indexes, `module_state` lists their data types.
-    """
+def validate_rdb(path: str) -> RdbFile:
+    """Validate an RDB file with redis-check-rdb and return its statistics. Raises Damaged if it is corrupt."""
     with fs.open(path, "rb") as file:
         magic = file.read(9)
     if not re.fullmatch(rb"(REDIS|VALKEY)\d{3,4}", magic):
@@ -113,17 +121,16 @@ def validate_rdb(path):
                 )
             )
         raise Damaged(Finding("BACKUP_RDB_CORRUPT", f"redis-check-rdb reports a corrupt file: {reason}"))
-    module_state = sorted({*re.findall(r"MODULE AUX for: ([\w-]+)", output)})
-    return {
-        **({"module_state": module_state} if module_state else {}),
-        "keys": _parse_count(r"(\d+) keys read", output),
-        "expires": _parse_count(r"(\d+) expires", output),
-        "rdb": int(re.findall(rb"\d+", magic)[0]),
-        "bytes": fs.stat(path).st_size,
-    }
+    return RdbFile(
+        keys=_parse_count(r"(\d+) keys read", output),
+        expires=_parse_count(r"(\d+) expires", output),
+        version=int(re.findall(rb"\d+", magic)[0]),
+        size=fs.stat(path).st_size,
+        module_state=sorted({*re.findall(r"MODULE AUX for: ([\w-]+)", output)}),
+    )
 
 
-def _parse_count(pattern, output):
+def _parse_count(pattern: str, output: str) -> int:
     found = re.search(pattern, output)
     if not found:
         raise BackupFailed(

@@ -1,21 +1,35 @@
 """Hash the values of randomly chosen keys, so that a test restore can verify that a backup has the same values."""
 
+from __future__ import annotations
+
 import random
 import time
+from collections.abc import Callable, Iterable, Mapping
+from typing import NamedTuple
 
 from ...redis import runtime
+from ...redis.connection import LibraryClient
 
 COUNT = 200
 # In bytes. Reading a larger value would block the server noticeably.
 MAX_VALUE_BYTES = 1 << 20
 
 
-def sample_keys(connect, keyspace):
-    """Pick about 200 random keys, and return {(database number, key): (hash of the value, expiry time)}.
+class Digest(NamedTuple):
+    # "" if the value is missing or cannot be hashed.
+    value_hash: str
+    # A Unix time on this host's clock, or 0 for no expiry.
+    expiry: float
 
-    Larger databases contribute more keys. `keyspace` is {database number: key count}, and `connect(number)` returns a
-    client for a database. The expiry time is a Unix time on this host's clock, or 0 for no expiry.
-    """
+
+# {(database number, key): digest}
+Samples = dict[tuple[int, bytes], Digest]
+# Returns a client for the database with this number.
+Connector = Callable[[int], LibraryClient]
+
+
+def sample_keys(connect: Connector, keyspace: Mapping[int, int]) -> Samples:
+    """Pick about 200 random keys. Larger databases contribute more. `keyspace` is {database number: key count}."""
     total = sum(keyspace.values())
     found = {}
     for number, keys in sorted(keyspace.items()):
@@ -27,17 +41,15 @@ def sample_keys(connect, keyspace):
     return found
 
 
-def compute_key_digest(client, key):
-    """Return (hash of a key's value, the key's expiry time), or ('', 0) if the value is missing or cannot be hashed."""
+def compute_key_digest(client: LibraryClient, key: bytes) -> Digest:
     found, ttl_ms = runtime.hash_value(client.execute_command, key), client.pttl(key)
-    return (found, round(time.time() + ttl_ms / 1000, 1) if ttl_ms >= 0 else 0) if found else ("", 0)
+    return Digest(found, round(time.time() + ttl_ms / 1000, 1) if found and ttl_ms >= 0 else 0)
 
 
-def select_unchanged_sampled_keys(connect, drawn):
+def select_unchanged_sampled_keys(connect: Connector, drawn: Samples) -> Samples:
     """Read the sampled Redis keys again, and return those whose value and expiry time have not changed.
 
-    A backup taken between the two reads must contain these values. `drawn` is the result of sample_keys(), and the
-    result has the same form.
+    A backup taken between the two reads must contain these values.
     """
     return {
         (number, key): was
@@ -46,24 +58,24 @@ def select_unchanged_sampled_keys(connect, drawn):
     }
 
 
-def has_same_digest_and_expiry(one, other):
+def has_same_digest_and_expiry(one: Digest, other: Digest) -> bool:
     """Whether two samples of a key have the same value hash, and expiry times within 2 seconds of each other."""
-    return one[0] == other[0] and bool(one[0]) and abs(one[1] - other[1]) < 2
+    return one.value_hash == other.value_hash and bool(one.value_hash) and abs(one.expiry - other.expiry) < 2
 
 
-def serialize_samples(drawn):
+def serialize_samples(drawn: Samples) -> list[tuple[int, str, str, float]]:
     """Convert sampled Redis keys to a JSON-serializable list of [database number, key, value hash, expiry time].
 
     Key names may contain arbitrary bytes, so they are decoded as Latin-1.
     """
-    return [[number, key.decode("latin-1"), *of] for (number, key), of in drawn.items()]
+    return [(number, key.decode("latin-1"), *of) for (number, key), of in drawn.items()]
 
 
-def deserialize_samples(listed):
-    return {(number, key.encode("latin-1")): (digest, expires) for number, key, digest, expires in listed}
+def deserialize_samples(listed: Iterable[tuple[int, str, str, float]]) -> Samples:
+    return {(number, key.encode("latin-1")): Digest(digest, expires) for number, key, digest, expires in listed}
 
 
-def format_example_key_names(drawn, count=3):
+def format_example_key_names(drawn: Samples, count: int = 3) -> str:
     """Return a few random key names for an error message."""
     names = sorted(f"{key.decode('utf-8', 'replace')} (db {number})" for number, key in drawn)
     return ", ".join(random.sample(names, min(count, len(names))))

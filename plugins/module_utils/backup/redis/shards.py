@@ -4,30 +4,33 @@ A key that migrates during the backups could end up in both snapshots or in neit
 migrations, so all nodes are queried.
 """
 
-import time
-import typing
+from __future__ import annotations
 
+import typing
+from collections.abc import Callable
+
+from ...host import wait
 from ...host.findings import Finding
 from ...redis import connection
 from ...redis.cluster import nodes
-from ...redis.connection import redis
+from ...redis.connection import LibraryClient, query_info, redis
 from ...redis.job_instance import (
-    Election,
-    elect_instance_to_scan,
-    is_synchronized,
+    Selection,
     make_replica_sync_check,
-    normalize_endpoint,
     query_shard_members,
+    select_job_instance,
     select_shard_nodes,
 )
+from ...redis.topology import Node
 from ..errors import BackupFailed
-from . import sets
+from .job import Job
 
 QUERY_TIMEOUT_SECONDS = 5
 # A replica replaces a failed primary after cluster-node-timeout (15 s) and an election.
 FAILOVER_SECONDS = 60
 # How long to wait for migrations to finish, and how many times to attempt a copy.
 MIGRATION_TIMEOUT_SECONDS, TRIES = 900, 3
+T = typing.TypeVar("T")
 
 
 class Cluster(typing.NamedTuple):
@@ -41,104 +44,105 @@ class Cluster(typing.NamedTuple):
     text: str
 
 
-def elect_backup_source(job, client):
-    """Decide whether this instance is the one that backs up its shard, and return the decision as an Election."""
-    until = time.monotonic() + FAILOVER_SECONDS
-    while True:
-        shard, replication = query_shard_members(client), client.info("replication")
-        if replication["role"] == "master" or is_synchronized(replication) or time.monotonic() > until:
+def select_backup_source(job: Job, client: LibraryClient) -> Selection:
+    """Decide whether this instance is the one that backs up its shard."""
+    for _ in wait.poll(FAILOVER_SECONDS, 1):
+        shard, replication = query_shard_members(client), query_info(client, "replication")
+        if replication.is_primary or replication.is_synchronized:
             break
-        time.sleep(1)
     if not shard or not shard.slots:
-        return Election(
-            False, "primary", f"[BACKUP_SHARD_HAS_NO_SLOTS] {job.host} serves no slots, so it has no keys to back up"
-        )
-    in_sync = make_replica_sync_check(job.cluster_password, job.user)
-    return elect_instance_to_scan(replication, job.host, select_shard_nodes(job.nodes, shard), in_sync)
+        return Selection(False, "primary", f"{job.config.host} serves no slots, so it has no keys to back up")
+    in_sync = make_replica_sync_check(job.cluster_password, job.config.user)
+    return select_job_instance(replication, job.config.host, select_shard_nodes(job.config.nodes, shard), in_sync)
 
 
-def query_slot_assignment(job):
+def query_own_slots(client: LibraryClient) -> list[str]:
+    """Return the slot ranges of a node's shard."""
+    shard = query_shard_members(client)
+    return shard.slots if shard else []
+
+
+def query_slot_assignment(job: Job) -> Cluster:
     """Query CLUSTER NODES on all nodes, and return the slot assignment and the hosts with migrating slots.
 
     Other nodes that are unreachable are skipped. Raises BackupFailed if the local node is unreachable or a login fails.
     """
     moving, texts = [], {}
-    for node in job.nodes:
+    for node in job.config.nodes:
         try:
             client = connection.connect_to_first_address(
-                [node["address"]], node["port"], job.cluster_password, job.user, seconds=QUERY_TIMEOUT_SECONDS
+                [node.address], node.port, job.cluster_password, job.config.user, seconds=QUERY_TIMEOUT_SECONDS
             )
-            texts[node["host"]] = client.execute_command("CLUSTER", "NODES").decode()
+            texts[node.host] = client.execute_command("CLUSTER", "NODES").decode()
         except (redis.AuthenticationError, redis.ResponseError) as error:
             raise BackupFailed(
                 Finding(
                     "BACKUP_NODE_AUTH_FAILED",
-                    f"{node['host']} rejected the backup user ({error}); to update that user "
+                    f"{node.host} rejected the backup user ({error}); to update that user "
                     "and its password, run playbooks/redis.yml, then playbooks/redis_backup.yml",
                 )
             ) from error
         except (redis.RedisError, OSError):
             continue
-        if nodes.parse_cluster_nodes(texts[node["host"]].splitlines())[2]:
-            moving.append(node["host"])
-    if job.host not in texts:
-        raise BackupFailed(Finding("BACKUP_NODE_UNREACHABLE", f"{job.host} is unreachable at its cluster address"))
-    return Cluster(moving, _parse_shard_slots(texts[job.host]), texts[job.host])
+        if nodes.parse_cluster_nodes(texts[node.host].splitlines()).open_slots:
+            moving.append(node.host)
+    if job.config.host not in texts:
+        raise BackupFailed(
+            Finding("BACKUP_NODE_UNREACHABLE", f"{job.config.host} is unreachable at its cluster address")
+        )
+    return Cluster(moving, _parse_shard_slots(texts[job.config.host]), texts[job.config.host])
 
 
-def _parse_shard_slots(text):
-    known_nodes = nodes.parse_cluster_nodes(text.splitlines())[0]
-    return sorted(each["slots"] for each in known_nodes.values() if each["slots"])
+def _parse_shard_slots(text: str) -> list[list[str]]:
+    known_nodes = nodes.parse_cluster_nodes(text.splitlines()).entries
+    return sorted(each.slots for each in known_nodes.values() if each.slots)
 
 
-def wait_for_slot_migrations(job):
+def wait_for_slot_migrations(job: Job) -> Cluster:
     """Wait until no slot is migrating, and return the cluster state."""
-    until = time.monotonic() + MIGRATION_TIMEOUT_SECONDS
-    while True:
-        found = query_slot_assignment(job)
-        if not found.moving:
-            return found
-        if time.monotonic() > until:
-            raise BackupFailed(
-                Finding(
-                    "BACKUP_SLOTS_MIGRATING",
-                    f"slots are still migrating on {', '.join(found.moving)}, so a backup could "
-                    "miss keys; run playbooks/redis.yml to finish an interrupted migration",
-                )
+    found = wait.until(lambda: query_slot_assignment(job), MIGRATION_TIMEOUT_SECONDS, 5, lambda each: not each.moving)
+    if found.moving:
+        raise BackupFailed(
+            Finding(
+                "BACKUP_SLOTS_MIGRATING",
+                f"slots are still migrating on {', '.join(found.moving)}, so a backup could miss keys; run "
+                "playbooks/redis.yml to finish an interrupted migration",
             )
-        time.sleep(5)
+        )
+    return found
 
 
-def copy_shard_and_retry_if_slots_moved(job, client, copy):
+def copy_shard_and_retry_if_slots_moved(
+    job: Job, client: LibraryClient, copy: Callable[[], T]
+) -> tuple[T, list[str], list[str]]:
     """Call `copy()` to download the shard's data, and retry if hash slots migrated meanwhile.
 
-    Return (result of `copy()`, metadata to store with the backup). The metadata has the shard's hash slots and the
-    output of CLUSTER NODES.
+    Return (result of `copy()`, the shard's slot ranges, the output of CLUSTER NODES).
     """
     for _try in range(TRIES):
         before = wait_for_slot_migrations(job)
         found = copy()
         after = query_slot_assignment(job)
         if not after.moving and after.shards == before.shards:
-            slots = query_shard_members(client).slots
+            slots = query_own_slots(client)
             if not slots:
                 raise BackupFailed(
                     Finding(
                         "BACKUP_SHARD_HAS_NO_SLOTS",
-                        f"{job.host} no longer owns any slots; other shards back up its keys",
+                        f"{job.config.host} no longer owns any slots; other shards back up its keys",
                     )
                 )
-            return found, {sets.SLOTS: sets.format_slot_ranges_as_restic_tag(slots), "cluster": after.text.splitlines()}
+            return found, slots, after.text.splitlines()
     raise BackupFailed(
         Finding("BACKUP_SLOTS_MOVED", f"slots migrated during each of {TRIES} backup attempts; the next job will retry")
     )
 
 
-def find_primaries(job):
+def find_primaries(job: Job) -> list[Node]:
     """Return the Redis Cluster nodes that own hash slots. Raises BackupFailed if one is not in the inventory."""
-    known_nodes = nodes.parse_cluster_nodes(wait_for_slot_migrations(job).text.splitlines())[0]
-    serving = {each["endpoint"] for each in known_nodes.values() if each["slots"]}
-    found = [node for node in job.nodes if normalize_endpoint(node["address"], node["port"]) in serving]
+    known_nodes = nodes.parse_cluster_nodes(wait_for_slot_migrations(job).text.splitlines()).entries
+    serving = {each.endpoint for each in known_nodes.values() if each.slots}
+    found = [node for node in job.config.nodes if node.endpoint in serving]
     if len(found) < len(serving):
         raise BackupFailed(
             Finding("BACKUP_UNKNOWN_NODE", "a node that is not in the inventory serves slots; run playbooks/doctor.yml")

@@ -1,14 +1,16 @@
 """A temporary Redis server that loads a backup. It has a memory limit and listens only on a private Unix socket."""
 
+from __future__ import annotations
+
 import contextlib
 import re
 
 from ...host import fs
 from ...host.findings import Finding
 from ...redis import flavors, modules, temporary_server
-from ...redis.connection import build_resp2_option, redis
+from ...redis.connection import LibraryClient, build_resp2_option, query_info, redis
 from ..errors import BackupFailed, Damaged
-from .take import DUMP
+from .manifest import DUMP
 
 BINARY = flavors.LOCAL.format_program_path("server")
 # Bytes allowed for the process itself, its buffers and fragmentation. With 16384 databases, an empty Redis 8.8 uses
@@ -24,13 +26,16 @@ MISSING_MODULE = re.compile(r"no matching module (?:type )?'([\w-]+)'")
 class TemporaryServer:
     """A context manager that runs a temporary redis-server on the RDB file in a directory."""
 
-    def __init__(self, directory, memory, wanted_modules, appended=None):
+    def __init__(
+        self, directory: str, memory: int, wanted_modules: modules.Modules, appended: tuple[str, str] | None = None
+    ) -> None:
         """Check that the host has enough free memory to load the backup.
 
-        `memory` is the source server's used_memory in bytes. `wanted_modules` is a modules.Wanted. `appended` is
-        (appenddirname, appendfilename) of an AOF to load instead of the RDB file.
+        `memory` is the source server's used_memory in bytes. `appended` is (appenddirname, appendfilename) of an AOF to
+        load instead of the RDB file.
         """
-        self._directory, self._clients, self.version, self._appended = directory, {}, "", appended
+        self._directory, self.version, self._appended = directory, "", appended
+        self._clients: dict[int, LibraryClient] = {}
         self._modules = modules.format_lines(wanted_modules)
         self._limit = memory * 5 // 4 + OVERHEAD_BYTES
         free = _read_available_memory()
@@ -43,8 +48,12 @@ class TemporaryServer:
                 )
             )
 
-    def __enter__(self):
-        directives: list = [*temporary_server.DATA_DIRECTIVES, ("dbfilename", DUMP), ("databases", "16384")]
+    def __enter__(self) -> TemporaryServer:
+        directives: list[temporary_server.Directive] = [
+            *temporary_server.DATA_DIRECTIVES,
+            ("dbfilename", DUMP),
+            ("databases", "16384"),
+        ]
         directives += temporary_server.parse_lines(self._modules)
         if self._appended:
             directory, name = self._appended
@@ -65,20 +74,20 @@ class TemporaryServer:
                         f"the temporary Redis server did not load the backup within {LOAD_SECONDS} s",
                     )
                 ) from None
-            self.version = flavors.get_server_version(self.client(0).info("server"))
+            self.version = query_info(self.client(0), "server").version
             self._cleanup = stack.pop_all()
         return self
 
-    def __exit__(self, *_):
+    def __exit__(self, *_: object) -> None:
         self._cleanup.close()
 
-    def _is_loaded(self):
+    def _is_loaded(self) -> bool:
         try:
-            return not self.client(0).info("persistence")["loading"]
+            return not query_info(self.client(0), "persistence").is_loading
         except redis.RedisError:
             return False
 
-    def client(self, number):
+    def client(self, number: int) -> LibraryClient:
         """Return a client for the database with this number."""
         if number not in self._clients:
             # Digests are comparable with those of the source server only if both connections use the same protocol.
@@ -87,30 +96,36 @@ class TemporaryServer:
             )
         return self._clients[number]
 
-    def count_loaded_and_expired_keys(self):
+    def count_loaded_and_expired_keys(self) -> tuple[int | None, int]:
         """Return how many keys the server loaded from the RDB file, and how many it skipped as expired.
 
         Before Redis 7.0, which lacks these counters, return (None, 0).
         """
-        state = self.client(0).info("persistence")
-        return state.get("rdb_last_load_keys_loaded"), state.get("rdb_last_load_keys_expired", 0)
+        info = query_info(self.client(0), "persistence")
+        loaded = info.get_int("rdb_last_load_keys_loaded") if "rdb_last_load_keys_loaded" in info else None
+        return loaded, info.get_int("rdb_last_load_keys_expired", 0)
 
 
-def _read_available_memory():
+def _read_available_memory() -> int:
     with fs.open("/proc/meminfo", encoding="utf-8") as file:
         return int(re.findall(r"MemAvailable:\s+(\d+)", file.read())[0]) << 10
 
 
-def _explain_exit(output):
+def _explain_exit(output: str) -> Damaged:
     if missing := MISSING_MODULE.search(output):
         return Damaged(
-            f"[BACKUP_MODULE_MISSING] the backup contains data of the Redis module type {missing[1]}, but the "
-            "inventory does not load that module; enable redis_packaged_modules or set loadmodule in redis_config, "
-            "and run cistern.core.redis"
+            Finding(
+                "BACKUP_MODULE_MISSING",
+                f"the backup contains data of the Redis module type {missing[1]}, but the "
+                "inventory does not load that module; enable redis_packaged_modules or set loadmodule in redis_config, "
+                "and run cistern.core.redis",
+            )
         )
-    return Damaged(f"[BACKUP_LOAD_FAILED] the temporary Redis server cannot load the backup: {_summarize_log(output)}")
+    return Damaged(
+        Finding("BACKUP_LOAD_FAILED", f"the temporary Redis server cannot load the backup: {_summarize_log(output)}")
+    )
 
 
-def _summarize_log(output):
+def _summarize_log(output: str) -> str:
     lines = [re.sub(r"^\d+:\w \d+ \w+ \d{4} \S+ \W ", "", line) for line in output.splitlines() if line.strip()]
     return " ".join(lines[-3:])[:300] or "no output"

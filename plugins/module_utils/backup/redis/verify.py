@@ -1,18 +1,23 @@
 """The `verify` operation: load the newest backup into a temporary server and compare it with its manifest."""
 
-import json
+from __future__ import annotations
+
 import os
 import time
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
 
 from ...host import fs
-from ...host.codes import add_context_to_message, strip_error_code
 from ...host.findings import Finding
-from ...redis.connection import redis
-from ...redis.job_instance import elect_instance_to_scan
+from ...redis.backups import Backup, TakeResult
+from ...redis.connection import query_info, redis
+from ...redis.job_instance import select_job_instance
 from ..errors import BackupFailed, Damaged, NotReachable
+from ..restic import Restic, Snapshot
 from . import aof, metrics, rdb, samples, sets, shards, take
-from .keyspace import count_keys
-from .listing import list_backups, select_backup
+from .job import Job, Verification
+from .listing import VERIFIED, list_backups, read_backups, select_backup
+from .manifest import DUMP, Manifest, read_manifest
 from .temporary_server import TemporaryServer
 
 # Each verification reads one of this many parts of the repository.
@@ -20,71 +25,61 @@ PARTS = 8
 WEEK = 7 * 86400
 
 
-def main(job):
+def main(job: Job) -> TakeResult:
     """Test-restore the newest backup if this instance is the one chosen to do so, and update the backup metrics."""
+    config = job.config
     with job.locked():
-        start = time.time()
+        start, run = time.time(), job.load_state().run
         try:
             job.clean()
-            if job.has_slots:
-                election, run_verification = (
-                    shards.elect_backup_source(job, take.make_database_connector(job)(0)),
-                    _verify_shard,
-                )
+            if config.has_slots:
+                source = shards.select_backup_source(job, job.connect())
             else:
-                election, run_verification = (
-                    elect_instance_to_scan(
-                        take.make_database_connector(job)(0).info("replication"), job.host, job.nodes
-                    ),
-                    _verify_newest_backup,
-                )
-            text = (
-                run_verification(job)
-                if election.mine
-                else f"[BACKUP_SKIPPED] backup verification skipped on this instance: {strip_error_code(election.why)}"
-            )
+                source = select_job_instance(query_info(job.connect(), "replication"), config.host, config.nodes)
+            if source.is_selected:
+                message = _verify_shard(job) if config.has_slots else _verify_newest_backup(job)
+            else:
+                message = Finding("BACKUP_SKIPPED", f"backup verification skipped on this instance: {source.reason}")
         except (BackupFailed, OSError, redis.RedisError) as error:
             # Only corruption counts as a failed verification. Other errors show in the age of the last success.
-            found = {"ok": False, "at": start, "why": str(error)} if isinstance(error, Damaged) else None
-            metrics.record_job_results(job, verify=found, run={"reachable": not isinstance(error, NotReachable)})
+            failure = Verification(ok=False, at=start, error=str(error)) if isinstance(error, Damaged) else None
+            metrics.record_job_results(job, replace(run, reachable=not isinstance(error, NotReachable)), failure)
             raise error if isinstance(error, BackupFailed) else BackupFailed(str(error)) from error
         finally:
             fs.rmtree(job.path("verify"), ignore_errors=True)
-        verify = {"ok": True, "at": start, "seconds": time.time() - start} if election.mine else None
-        newest = metrics.record_job_results(job, verify=verify, run={"reachable": True})
-    return {"text": text, "took": election.mine, "snapshot": newest}
+        success = Verification(ok=True, at=start, seconds=time.time() - start) if source.is_selected else None
+        newest = metrics.record_job_results(job, replace(run, reachable=True), success)
+    return TakeResult(message, None, source.is_selected, newest)
 
 
-def _verify_newest_backup(job):
-    found = job.restic.snapshots(job.series)
+def _verify_newest_backup(job: Job) -> Finding:
+    found = job.restic.snapshots(job.config.series)
     newest = select_backup(list_backups(found), "latest")
     manifest = _verify_snapshot(job, newest)
     _check_repository(job)
-    _tag_snapshot_as_verified(job, found, newest["id"])
-    return (
-        f"[BACKUP_VERIFY] backup {newest['id']} is intact: {manifest['keys']} keys, {len(manifest['sample'])} values "
-        "compared"
+    _tag_snapshot_as_verified(job, found, newest.id)
+    return Finding(
+        "BACKUP_VERIFY", f"backup {newest.id} is intact: {manifest.keys} keys, {len(manifest.sample)} values compared"
     )
 
 
-def _verify_shard(job):
+def _verify_shard(job: Job) -> Finding:
     """Test-restore this shard's part of the newest Redis Cluster backup."""
-    newest = select_backup(list_backups(job.restic.snapshots(job.series)), "latest")
-    slots = shards.query_shard_members(take.make_database_connector(job)(0)).slots
+    newest = select_backup(read_backups(job), "latest")
+    slots = shards.query_own_slots(job.connect())
     own = sets.select_snapshots_for_shard_to_verify(newest, slots)
     manifests = [_verify_snapshot(job, part) for part in own]
     if sets.includes_slot_zero(slots):
         _check_repository(job)
-    _tag_shard_snapshots_as_verified(job, newest["id"], own)
-    keys, values = sum(each["keys"] for each in manifests), sum(len(each["sample"]) for each in manifests)
+    _tag_shard_snapshots_as_verified(job, newest.id, own)
+    keys, values = sum(each.keys for each in manifests), sum(len(each.sample) for each in manifests)
     which = "1 shard" if len(own) == 1 else f"{len(own)} shards"
-    return (
-        f"[BACKUP_VERIFY_SHARD] verified {which} of backup {newest['id']}: {keys} keys, {values} sampled values "
-        "compared"
+    return Finding(
+        "BACKUP_VERIFY_SHARD", f"verified {which} of backup {newest.id}: {keys} keys, {values} sampled values compared"
     )
 
 
-def _verify_snapshot(job, snapshot):
+def _verify_snapshot(job: Job, snapshot: Backup) -> Manifest:
     """Test-restore a restic snapshot in a temporary Redis server, and return the backup's manifest.
 
     The manifest has the key counts and value hashes recorded at backup time. Raise Damaged if the restored data differs
@@ -92,115 +87,137 @@ def _verify_snapshot(job, snapshot):
     """
     fs.rmtree(job.path("verify"), ignore_errors=True)
     manifest = download_snapshot(job.restic, snapshot, job.path("verify"))
-    with TemporaryServer(job.path("verify"), manifest["memory"], job.modules) as shadow:
-        problems = list(find_differences_from_manifest(shadow, manifest))
-    if problems:
-        raise Damaged(add_context_to_message(f"backup {snapshot['id']}", "; ".join(problems)))
+    require_match_with_manifest(job, snapshot, job.path("verify"), manifest)
     return manifest
 
 
-def _check_repository(job):
+def require_match_with_manifest(job: Job, snapshot: Backup, directory: str, manifest: Manifest) -> None:
+    """Load a downloaded backup into a temporary server, and raise Damaged if its data differs from its manifest."""
+    with TemporaryServer(directory, manifest.memory, job.config.modules) as shadow:
+        problems = list(find_differences_from_manifest(shadow, manifest))
+    if problems:
+        raise Damaged(Finding.from_error("BACKUP_FAILED", Damaged(*problems)).about(f"backup {snapshot.id}"))
+
+
+def _check_repository(job: Job) -> None:
     part = int(time.time() // WEEK) % PARTS + 1
     job.restic.call("check", f"--read-data-subset={part}/{PARTS}")
 
 
-def download_snapshot(restic, snapshot, directory):
-    """Download a restic snapshot into a directory and return its manifest. Raise Damaged if it is corrupt.
-
-    `snapshot` is an entry of list_backups().
-    """
+def download_snapshot(restic: Restic, snapshot: Backup, directory: str) -> Manifest:
+    """Download a restic snapshot into a directory and return its manifest. Raise Damaged if it is corrupt."""
     fs.makedirs(directory, mode=0o700)
-    rdb.require_free_space(os.path.join(directory, take.DUMP), snapshot.get("bytes", 0) + snapshot.get("aof_bytes", 0))
-    restic.call("restore", snapshot["id"], "--target", directory)
-    with fs.open(os.path.join(directory, take.MANIFEST), encoding="utf-8") as file:
-        manifest = json.load(file)
+    rdb.require_free_space(os.path.join(directory, DUMP), (snapshot.bytes or 0) + (snapshot.aof_bytes or 0))
+    restic.call("restore", snapshot.id, "--target", directory)
+    manifest = read_manifest(directory)
     # Check the RDB file first: redis-check-aof reports a newer format as corruption.
-    found = rdb.validate_rdb(os.path.join(directory, take.DUMP))
+    found = rdb.validate_rdb(os.path.join(directory, DUMP))
     aof.validate_aof(directory)
     # restic has already verified each block's checksum.
-    for name in ("keys", "bytes", "rdb"):
-        if found[name] != manifest[name]:
+    pairs = {
+        "keys": (found.keys, manifest.keys),
+        "bytes": (found.size, manifest.bytes),
+        "rdb": (found.version, manifest.rdb),
+    }
+    for name, (actual, recorded) in pairs.items():
+        if actual != recorded:
             raise Damaged(
                 Finding(
                     "BACKUP_MANIFEST_MISMATCH",
-                    f"backup {snapshot['id']} is damaged: the restored RDB file has "
-                    f"{found[name]} for the field `{name}`, but the backup's manifest records {manifest[name]}",
+                    f"backup {snapshot.id} is damaged: the restored RDB file has "
+                    f"{actual} for the field `{name}`, but the backup's manifest records {recorded}",
                 )
             )
     return manifest
 
 
-def find_differences_from_manifest(shadow, manifest):
-    """Yield a message for each difference between the restored data and what the backup's manifest file recorded."""
+def find_differences_from_manifest(shadow: TemporaryServer, manifest: Manifest) -> Iterator[Finding]:
+    """Yield a finding for each difference between the restored data and what the backup's manifest file recorded."""
     loaded, expired = shadow.count_loaded_and_expired_keys()
-    if loaded is not None and loaded + expired != manifest["keys"]:
+    if loaded is not None and loaded + expired != manifest.keys:
         yield (
-            f"[BACKUP_KEY_COUNT_MISMATCH] the test restore loaded {loaded} keys and skipped {expired} expired keys, "
-            f"but the backup should have {manifest['keys']} keys in total"
+            Finding(
+                "BACKUP_KEY_COUNT_MISMATCH",
+                f"the test restore loaded {loaded} keys and skipped {expired} expired keys, "
+                f"but the backup should have {manifest.keys} keys in total",
+            )
         )
-    actual = count_keys(shadow.client(0))
-    before, after = manifest["keyspace"]["before"], manifest["keyspace"]["after"]
-    for number in sorted({*map(int, before), *map(int, after), *actual}):
-        counts = [each.get(str(number), 0) for each in (before, after)]
+    actual = take.count_keys(shadow.client(0))
+    before, after = manifest.keyspace.before, manifest.keyspace.after
+    for number in sorted({*before, *after, *actual}):
+        counts = [each.get(number, 0) for each in (before, after)]
         # Keys are added and deleted during a backup, and some expire before it is loaded.
         slack = max(counts) // 20 + 100
-        if not min(counts) - slack - manifest["expires"] <= actual.get(number, 0) <= max(counts) + slack:
+        if not min(counts) - slack - manifest.expires <= actual.get(number, 0) <= max(counts) + slack:
             yield (
-                f"[BACKUP_DATABASE_SIZE_MISMATCH] after the test restore, database {number} has "
-                f"{actual.get(number, 0)} keys, but it had {' to '.join(map(str, sorted(counts)))} keys during the "
-                "backup"
+                Finding(
+                    "BACKUP_DATABASE_SIZE_MISMATCH",
+                    f"after the test restore, database {number} has "
+                    f"{actual.get(number, 0)} keys, but it had {' to '.join(map(str, sorted(counts)))} keys during the "
+                    "backup",
+                )
             )
-    sampled = samples.deserialize_samples(manifest["sample"])
+    sampled = samples.deserialize_samples(manifest.sample)
     now = time.time()
     wrong = {
         (number, key): original
         for (number, key), original in sampled.items()
-        if not (original[1] and original[1] < now + 2)
+        if not (original.expiry and original.expiry < now + 2)
         and not samples.has_same_digest_and_expiry(samples.compute_key_digest(shadow.client(number), key), original)
     }
-    if wrong and shadow.version == manifest["redis"]:
+    if wrong and shadow.version == manifest.redis:
         yield (
-            f"[BACKUP_VALUE_MISMATCH] {len(wrong)} of {len(sampled)} sampled values differ from the originals: "
-            f"{samples.format_example_key_names(wrong)}"
+            Finding(
+                "BACKUP_VALUE_MISMATCH",
+                f"{len(wrong)} of {len(sampled)} sampled values differ from the originals: "
+                f"{samples.format_example_key_names(wrong)}",
+            )
         )
 
 
-def _tag_snapshot_as_verified(job, snapshots, verified):
+def _tag_snapshot_as_verified(job: Job, snapshots: Iterable[Snapshot], verified: str) -> None:
     """Tag a restic snapshot as `verified` and untag the others. Failures (append-only repository) are only logged."""
     try:
-        _remove_verified_tag(job, [each for each in snapshots if each["short_id"] != verified])
+        _remove_verified_tag(job, [each for each in snapshots if each.short_id != verified])
         _add_verified_tag(job, verified)
     except BackupFailed as error:
         print(
-            f"[BACKUP_TAG_FAILED] {job.deployment}: the backup passed verification, but cannot be tagged as verified "
-            f"in the repository, so other hosts will not see the result: {error}",
+            Finding(
+                "BACKUP_TAG_FAILED",
+                "the backup passed verification, but cannot be tagged as verified in the repository, so other hosts "
+                f"will not see the result: {error}",
+                subject=job.config.deployment,
+            ),
             flush=True,
         )
 
 
-def _tag_shard_snapshots_as_verified(job, name, parts):
+def _tag_shard_snapshots_as_verified(job: Job, name: str, parts: Iterable[Backup]) -> None:
     """Tag the shard snapshots of a Redis Cluster backup as verified.
 
     The previously verified backup keeps its tags until all snapshots of the new backup are tagged.
     """
     try:
         for part in parts:
-            _add_verified_tag(job, part["id"])
+            _add_verified_tag(job, part.id)
         # Tagging changed the snapshot IDs.
-        found = job.restic.snapshots(job.series)
-        now = next(each for each in list_backups(found) if each["id"] == name)
-        if now["verified"]:
-            own = [part["id"] for part in now["parts"]]
-            _remove_verified_tag(job, [each for each in found if each["short_id"] not in own])
+        found = job.restic.snapshots(job.config.series)
+        now = next(each for each in list_backups(found) if each.id == name)
+        if now.verified:
+            own = [part.id for part in now.parts]
+            _remove_verified_tag(job, [each for each in found if each.short_id not in own])
     except BackupFailed as error:
-        print(f"[BACKUP_TAG_FAILED] {job.deployment}: cannot tag the backup as verified: {error}", flush=True)
+        print(
+            Finding("BACKUP_TAG_FAILED", f"cannot tag the backup as verified: {error}", subject=job.config.deployment),
+            flush=True,
+        )
 
 
-def _remove_verified_tag(job, snapshots):
+def _remove_verified_tag(job: Job, snapshots: Iterable[Snapshot]) -> None:
     for each in snapshots:
-        if "verified" in (each.get("tags") or []):
-            job.restic.call("tag", "--remove", "verified", each["short_id"])
+        if VERIFIED in each.tags:
+            job.restic.call("tag", "--remove", VERIFIED, each.short_id)
 
 
-def _add_verified_tag(job, name):
-    job.restic.call("tag", "--add", "verified", "--add", f"verified={int(time.time())}", name)
+def _add_verified_tag(job: Job, name: str) -> None:
+    job.restic.call("tag", "--add", VERIFIED, "--add", f"{VERIFIED}={int(time.time())}", name)

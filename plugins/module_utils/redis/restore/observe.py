@@ -1,79 +1,109 @@
 """Inspect a Redis deployment before a restore, and read and write the file that records the restore's progress."""
 
+from __future__ import annotations
+
 import json
 import os
-import time
+from dataclasses import dataclass, field
 
-from ...host import fs
+from ...host import fs, records, wait
+from ...host.errors import Refused
+from ...host.findings import Finding
 from .. import runtime, topology
-from ..connection import RedisError, WrongPassword, parse_pairs
-from .contract import Have, Journal
+from ..connection import ERRORS, parse_pairs
+from ..switchover.observe import Servers
+from ..topology import Decision, View
+from .spec import RestoreSpec
 
 JOURNAL = "journal.json"
 # Sentinel refreshes a primary's role every 10 s.
 ROLE_REFRESH_TIMEOUT_SECONDS = 30
 
 
-def read_state_before_restore(servers, me, state, seconds=30) -> Have:
-    """Return the state that a restore needs: the primary, local settings, Sentinel timeouts and saved progress.
+@dataclass(frozen=True)
+class Journal:
+    """The progress of a restore, stored on the host that performs it."""
 
-    `servers` holds the connections to the instances and Sentinels, `me` is the local endpoint, and `state` is the
-    directory in which an interrupted restore saved its progress.
-    """
-    seen, decision = topology.wait_for_primary(servers.query_deployment_state, servers.deployment, seconds)
-    local = seen["nodes"][me]
-    return {
-        **seen,
-        "primary": decision.primary,
-        "settled": decision.settled,
-        "why": decision.why,
-        "settings": runtime.read_running_settings(servers.connect(me, topology.TIMEOUT)) if local["answers"] else {},
-        "timeout": {endpoint: _read_sentinel_down_after(servers, endpoint) for endpoint in seen["sentinels"]},
-        "journal": read_journal(state),
-    }
+    # The ID of the backup that is being restored. It is set once the previous data is backed up.
+    snapshot: str = ""
+    # The ID of the backup of the previous data; "" if there was no data.
+    rollback_backup: str = ""
+    # In a cluster: {endpoint: {user: ACL rules}} from before writes were blocked.
+    users: dict[str, dict[str, list[str]]] = field(default_factory=dict)
 
 
-def _read_sentinel_down_after(servers, endpoint):
+@dataclass(frozen=True)
+class RestoreState:
+    view: View
+    decision: Decision
+    # The settings of the local instance; empty if it is unreachable.
+    settings: dict[str, str]
+    # {Sentinel endpoint: down-after-milliseconds, or None if it does not monitor the deployment}
+    down_after: dict[str, int | None]
+    # None unless a restore is in progress.
+    journal: Journal | None
+
+
+def read_state_before_restore(servers: Servers, me: str, directory: str, seconds: float = 30) -> RestoreState:
+    """`me` is the local endpoint, and `directory` is where an interrupted restore has saved its progress."""
+    view, decision = topology.wait_for_primary(servers.query_deployment_state, servers.deployment, seconds)
+    is_reachable = view.nodes[me].is_reachable
+    return RestoreState(
+        view,
+        decision,
+        settings=runtime.read_running_settings(servers.connect(me, topology.TIMEOUT)) if is_reachable else {},
+        down_after={endpoint: _read_sentinel_down_after(servers, endpoint) for endpoint in view.sentinels},
+        journal=read_journal(directory),
+    )
+
+
+def _query_monitor(servers: Servers, endpoint: str) -> dict[str, str]:
+    return parse_pairs(servers.run_sentinel_command(endpoint, "MASTER", servers.deployment.monitor_name))
+
+
+def _read_sentinel_down_after(servers: Servers, endpoint: str) -> int | None:
     try:
-        master = parse_pairs(
-            servers.run_sentinel_command(endpoint, "MASTER", topology.get_monitor_name(servers.deployment))
-        )
-    except (RedisError, WrongPassword, OSError):
+        return int(_query_monitor(servers, endpoint)["down-after-milliseconds"])
+    except ERRORS:
         return None
-    return int(master["down-after-milliseconds"])
 
 
-def wait_for_primary_role(servers, endpoint):
+def wait_for_primary_role(servers: Servers, endpoint: str) -> None:
     """Wait until a Sentinel reports the restored server's role as primary again.
 
     The server is temporarily a replica during the restore. If Sentinel sees it as a replica for too long, Sentinel
     starts a failover (sentinelCheckSubjectivelyDown in src/sentinel.c).
     """
-    until = time.monotonic() + ROLE_REFRESH_TIMEOUT_SECONDS
-    while (
-        parse_pairs(
-            servers.run_sentinel_command(endpoint, "MASTER", topology.get_monitor_name(servers.deployment))
-        ).get("role-reported")
-        == "slave"
-    ):
-        if time.monotonic() > until:
-            break
-        time.sleep(0.2)
+    wait.until(
+        lambda: _query_monitor(servers, endpoint).get("role-reported") != "slave", ROLE_REFRESH_TIMEOUT_SECONDS, 0.2
+    )
 
 
-def read_journal(state) -> "Journal | None":
+def require_transferred_backup(spec: RestoreSpec) -> None:
+    """Raise Refused if the backup is on another member, and the role has not copied it to this host."""
+    if spec.path and not fs.exists(spec.path):
+        raise Refused(
+            Finding(
+                "RESTORE_NOT_TRANSFERRED",
+                f"backup {spec.backup.id} was not copied from {spec.backup.stored_on} to this host, possibly because "
+                "this host became the primary during the run; run playbooks/redis_restore.yml again",
+            )
+        )
+
+
+def read_journal(directory: str) -> Journal | None:
     try:
-        with fs.open(os.path.join(state, JOURNAL), encoding="utf-8") as file:
-            return json.load(file)
+        with fs.open(os.path.join(directory, JOURNAL), encoding="utf-8") as file:
+            return records.load(Journal, json.load(file))
     except FileNotFoundError:
         return None
 
 
-def write_journal(state, journal: Journal):
+def write_journal(directory: str, journal: Journal) -> None:
     """Write the restore's progress file (journal) durably, so that it survives a power failure."""
-    fs.write_text(os.path.join(state, JOURNAL), json.dumps(journal), 0o600, durable=True)
+    fs.write_text(os.path.join(directory, JOURNAL), json.dumps(records.dump(journal)), 0o600, durable=True)
 
 
-def delete_journal(state):
-    if fs.exists(os.path.join(state, JOURNAL)):
-        fs.unlink(os.path.join(state, JOURNAL))
+def delete_journal(directory: str) -> None:
+    if fs.exists(os.path.join(directory, JOURNAL)):
+        fs.unlink(os.path.join(directory, JOURNAL))

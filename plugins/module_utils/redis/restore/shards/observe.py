@@ -2,25 +2,32 @@
 
 from __future__ import annotations
 
+from dataclasses import dataclass
+
 from ... import runtime
-from ...cluster import cluster_state
 from ...cluster.observe import Nodes
-from .. import observe
+from ...cluster.state import ClusterState
+from ..observe import Journal, read_journal
 from . import users
-from .contract import Have
 
 
-def read_cluster_state_before_restore(nodes: Nodes, me: str, state: str) -> Have:
-    """Return the cluster's nodes, whether writes are blocked, the local settings and any saved restore progress.
+@dataclass(frozen=True)
+class ClusterRestoreState:
+    cluster: ClusterState
+    # Whether a restore, from any host, has blocked writes.
+    is_write_blocked: bool
+    # The settings of the local instance; empty if it is unreachable.
+    settings: dict[str, str]
+    # None unless this host has an unfinished restore.
+    journal: Journal | None
 
-    `me` is the local endpoint, and `state` is the backup state directory.
-    """
-    found = nodes.query_all_nodes()
-    reachable = cluster_state.select_reachable_nodes(found)
-    return {
-        "nodes": found["nodes"],
-        "closed": any(users.is_write_blocked(nodes, endpoint) for endpoint in reachable),
-        "settings": runtime.read_running_settings(nodes.client(me)) if me in reachable else {},
-        # read_journal is typed for the journal of a non-cluster restore, but reads both kinds.
-        "journal": observe.read_journal(state),  # type: ignore[typeddict-item]
-    }
+
+def read_cluster_state_before_restore(nodes: Nodes, me: str, directory: str) -> ClusterRestoreState:
+    """`me` is the local endpoint, and `directory` is where an interrupted restore has saved its progress."""
+    cluster = nodes.query_all_nodes()
+    return ClusterRestoreState(
+        cluster,
+        is_write_blocked=any(users.is_write_blocked(nodes, endpoint) for endpoint in cluster.reachable),
+        settings=runtime.read_running_settings(nodes.client(me)) if me in cluster.reachable else {},
+        journal=read_journal(directory),
+    )

@@ -6,148 +6,82 @@ read, but writes are blocked through ACL changes that are not saved to any file.
 
 State after SIGKILL:
 
-before `save`      writes are blocked; the data is unchanged
-from `save` on     the previous data is in the repository, and its backup ID is in the coordinating host's journal
-from `empty` on    the data is partially restored; writes are still blocked
+before SaveCurrentData    writes are blocked; the data is unchanged
+from SaveCurrentData on   the previous data is in the repository, and the coordinating host's journal has its ID
+from FlushCluster on      the data is partially restored; writes are still blocked
 
 The next run completes the restore.
 """
 
 from __future__ import annotations
 
-import typing
+from dataclasses import replace
 
 from ....host.errors import Refused
 from ....host.findings import Finding
-from ....host.safety import HARMLESS, Effect, Hazard, Risk, refuse_unconfirmed_risks
-from ...cluster import cluster_state, gate
-from ...cluster import slots as redis_slots
-from .. import hazards
-from .contract import Have, Step, Want
+from ....host.safety import refuse_unconfirmed_risks
+from ...backups import Backup
+from ...cluster import gate, slots
+from ...topology import Deployment
+from ..spec import RestoreSpec
+from .observe import ClusterRestoreState
+from .steps import (
+    AllowWrites,
+    BlockWrites,
+    ClusterRestoreStep,
+    CompareData,
+    FetchBackup,
+    FlushCluster,
+    SaveCurrentData,
+    SendKeys,
+)
 
-ALL_SLOTS = [f"0-{redis_slots.COUNT - 1}"]
+ALL_SLOTS = [f"0-{slots.COUNT - 1}"]
 
 
-def _find_risks_of_flushing_cluster(_step, want, have):
-    snapshot = want["snapshot"]
-    yield from hazards.find_risk_of_restoring_much_smaller_backup(want["name"], snapshot, have["journal"])
-    if snapshot.get("module_state") and (have["journal"] or {}).get("snapshot") != snapshot["id"]:
-        yield Risk(
-            f"[RESTORE_MODULE_STATE_LOST] Backup {snapshot['id']} contains state that Redis modules keep outside the "
-            f"keys, such as Search indexes ({', '.join(snapshot['module_state'])}). A restore into a cluster copies "
-            "only the keys.",
-            "Be prepared to create that state again afterwards, for example with FT.CREATE.",
-            want["name"],
+def explain_why_host_skips_restore(deployment: Deployment, state: ClusterRestoreState) -> Finding | None:
+    """Return None if this is the one host that runs the restore."""
+    if state.journal is not None:
+        return None
+    first = next(iter(state.cluster.reachable), "")
+    if first != deployment.me:
+        host = deployment.hosts.get(first, "no host")
+        return Finding(
+            "RESTORE_ON_OTHER_HOST", f"skipped on this host: {host} performs the restore for the whole cluster"
         )
-
-
-STEP_HAZARDS = {
-    "fetch": HARMLESS,
-    "close": Hazard(Effect.BLOCKS_WRITES, safeguard=hazards.UNBLOCKED),
-    "save": HARMLESS,
-    "empty": Hazard(Effect.DESTROYS_DATA, _find_risks_of_flushing_cluster, hazards.SAVED_FIRST),
-    "send": Hazard(Effect.DESTROYS_DATA, safeguard=hazards.SAVED_FIRST),
-    "compare": HARMLESS,
-    "open": HARMLESS,
-}
-
-
-def explain_why_host_skips_restore(me: str, have: Have, hosts: typing.Mapping[str, str]) -> str:
-    """Return why this host skips the cluster restore, or "" if it is the one host that runs it."""
-    if have["journal"] is not None:
-        return ""
-    first = next(iter(cluster_state.select_reachable_nodes(have)), "")
-    if first != me:
-        return (
-            f"[RESTORE_ON_OTHER_HOST] skipped on this host: {hosts.get(first, 'no host')} performs the restore for "
-            "the whole cluster"
+    if state.is_write_blocked:
+        return Finding(
+            "RESTORE_UNFINISHED_ON_OTHER_HOST",
+            "another host has an unfinished restore; if that host is lost, run playbooks/redis_restart.yml to allow "
+            "writes again",
         )
-    if have["closed"]:
-        return (
-            "[RESTORE_UNFINISHED_ON_OTHER_HOST] another host has an unfinished restore; if that host is lost, run "
-            "playbooks/redis_restart.yml to allow writes again"
-        )
-    return ""
+    return None
 
 
-def list_shard_backups(snapshot: dict[str, typing.Any]) -> list[dict]:
+def list_shard_backups(backup: Backup) -> list[Backup]:
     """Return the per-shard parts of a backup, each with the slots to restore from it."""
-    return snapshot.get("parts") or [{**snapshot, "slots": ALL_SLOTS}]
+    return backup.parts or [replace(backup, slots=ALL_SLOTS)]
 
 
-def plan_cluster_restore(want: Want, have: Have) -> list[Step]:
+def plan_cluster_restore(spec: RestoreSpec, state: ClusterRestoreState) -> list[ClusterRestoreStep]:
     """Return the steps that restore a backup into a cluster, to run on the coordinating host. Raises Refused."""
-    missing_slots = want["snapshot"].get("lacks")
-    if missing_slots:
-        raise Refused(
-            Finding(
-                "RESTORE_BACKUP_INCOMPLETE",
-                f"backup {want['snapshot']['id']} lacks "
-                f"{redis_slots.format_ranges(missing_slots)}; "
-                "select another backup",
-            )
-        )
+    backup, deployment = spec.backup, spec.deployment
+    if backup.missing_slots:
+        problem = f"backup {backup.id} lacks {slots.format_ranges(backup.missing_slots)}; select another backup"
+        raise Refused(Finding("RESTORE_BACKUP_INCOMPLETE", problem))
     # An interrupted restore is completed even if the cluster is degraded.
-    problems = gate.find_health_problems(have, want["hosts"]) if have["journal"] is None else []
-    if problems:
-        raise Refused("; ".join(problems))
-    steps: list[Step] = [{"do": "fetch"}, {"do": "close"}]
+    if state.journal is None and (problems := gate.find_health_problems(state.cluster, deployment.hosts)):
+        raise Refused(*problems)
+    parts = list_shard_backups(backup)
+    steps: list[ClusterRestoreStep] = [
+        FetchBackup(backup, parts, spec.host),
+        BlockWrites(deployment.name, len(deployment.nodes)),
+    ]
     # Restarts end the write block of an interrupted restore, so the nodes may have new data.
-    if not have["closed"] or not (have["journal"] or {}).get("snapshot"):
-        steps.append({"do": "save"})
-    steps.append({"do": "empty"})
-    steps += [{"do": "send", "part": number} for number in range(len(list_shard_backups(want["snapshot"])))]
-    steps += [{"do": "compare"}, {"do": "open"}]
-    refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
+    if not state.is_write_blocked or not (state.journal and state.journal.snapshot):
+        steps.append(SaveCurrentData())
+    steps.append(FlushCluster())
+    steps += [SendKeys(part, number, len(parts), spec.host, spec.is_filtered) for number, part in enumerate(parts)]
+    steps += [CompareData(), AllowWrites()]
+    refuse_unconfirmed_risks(steps, spec, state, spec.confirm)
     return steps
-
-
-def validate_backup_fits_maxmemory(want: Want, have: Have, memory: list[int]) -> None:
-    """Raise Refused if the restored keys would exceed a node's maxmemory.
-
-    `memory` has the size in bytes of each shard's part of the backup.
-
-    The estimate assumes that keys are spread evenly over the slots of a part.
-    """
-    views = cluster_state.select_reachable_nodes(have)
-    serving = cluster_state.compute_slot_owners(views.values())
-    for endpoint, view in views.items():
-        own = {slot for slot, owner in enumerate(serving) if owner == view["id"]}
-        needed = 0.0
-        for part, size in zip(list_shard_backups(want["snapshot"]), memory):
-            slots = set(redis_slots.expand_ranges(part["slots"]))
-            needed += size * len(slots & own) / len(slots)
-        limit = view.get("maxmemory", 0)
-        if limit and needed > limit:
-            host = want["hosts"][endpoint]
-            raise Refused(
-                Finding(
-                    "RESTORE_EXCEEDS_MAXMEMORY",
-                    f"the keys for {host} need about {int(needed) >> 20} MiB of memory, but maxmemory is "
-                    f"{limit >> 20} MiB, so some keys would be evicted or rejected; raise maxmemory first, or restore "
-                    "fewer keys",
-                )
-            )
-
-
-def describe_step(step: Step, want: Want) -> str:
-    """Return the operator message for a step of a cluster restore."""
-    snapshot, hosts = want["snapshot"], want["hosts"]
-    me = hosts[want["me"]]
-    count = len(list_shard_backups(snapshot))
-    part = f"part {step.get('part', 0) + 1} of {count} of the backup" if count > 1 else "the backup"
-    filter_note = " that matches the filters" if want["include_patterns"] or want["exclude_patterns"] else ""
-    return {
-        "fetch": (
-            f"[RESTORE_FETCH] fetch backup {snapshot['id']} ({snapshot.get('keys', '?')} keys) to {me} and verify it"
-        ),
-        "close": f"[RESTORE_BLOCK_WRITES] block writes for all users on all {len(hosts)} nodes of {want['name']}",
-        "save": "[RESTORE_SAVE_CURRENT_DATA] back up the current data of each shard for rollback",
-        "empty": "[RESTORE_FLUSH] delete the current data",
-        "send": (
-            f"[RESTORE_SEND_KEYS] load {part} into a temporary server on {me} and send each key{filter_note} to the "
-            "primary that owns its slot"
-        ),
-        "compare": "[RESTORE_VERIFY] count the keys of the cluster, and wait until all nodes have saved them",
-        "open": "[RESTORE_ALLOW_WRITES] allow writes again",
-    }[step["do"]]

@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 import secrets
+from collections.abc import Callable, Mapping
 
 from ...cluster.observe import Nodes
 
 # The only user that can write during a restore. If it is left behind, playbooks/redis.yml removes it.
 USER = "cistern-restore"
+# {user: rules}
+Rules = dict[str, list[str]]
 
 
-def read_user_rules(nodes: Nodes, endpoint: str) -> dict[str, list[str]]:
+def read_user_rules(nodes: Nodes, endpoint: str) -> Rules:
     """Return {name: rules} for a node's users, in a form that ACL SETUSER accepts."""
     lines = [line.split(" ") for line in nodes.command(endpoint, "ACL", "LIST")]
     return {name: rules for _user, name, *rules in lines if name != USER}
@@ -21,12 +24,12 @@ def is_write_blocked(nodes: Nodes, endpoint: str) -> bool:
 
 
 class WriteBlock:
-    """Blocks writes for all users. `original` is their rules before the block: {endpoint: {name: rules}}."""
+    """Blocks writes for all users. `original` is their rules before the block, by endpoint."""
 
-    def __init__(self, nodes: Nodes, original):
+    def __init__(self, nodes: Nodes, original: Mapping[str, Rules]) -> None:
         self.nodes, self.original, self.password = nodes, original, secrets.token_hex(32)
 
-    def revoke_write_permissions(self):
+    def revoke_write_permissions(self) -> None:
         """Revoke write permissions on all reachable nodes."""
         self._for_each_node(self._revoke_writes)
 
@@ -34,7 +37,7 @@ class WriteBlock:
         """Give the ACL users their original permissions back on every node. Return the unreachable nodes' endpoints."""
         return self._for_each_node(self._restore_permissions)
 
-    def _for_each_node(self, action):
+    def _for_each_node(self, action: Callable[[str, Rules], None]) -> list[str]:
         unreachable = []
         for endpoint, users in self.original.items():
             try:
@@ -43,7 +46,7 @@ class WriteBlock:
                 unreachable.append(endpoint)
         return unreachable
 
-    def _revoke_writes(self, endpoint, users):
+    def _revoke_writes(self, endpoint: str, users: Rules) -> None:
         rules = ["on", f">{self.password}", "~*", "+@write", "+select", "+ping"]
         self.nodes.command(endpoint, "ACL", "SETUSER", USER, "reset", *rules)
         for name, words in users.items():
@@ -51,7 +54,7 @@ class WriteBlock:
             more = ["clearselectors"] if any(word.startswith("(") for word in words) else []
             self.nodes.command(endpoint, "ACL", "SETUSER", name, *more, "-@write")
 
-    def _restore_permissions(self, endpoint, users):
+    def _restore_permissions(self, endpoint: str, users: Rules) -> None:
         for name, words in users.items():
             self.nodes.command(endpoint, "ACL", "SETUSER", name, "reset", *words)
         self.nodes.command(endpoint, "ACL", "DELUSER", USER)

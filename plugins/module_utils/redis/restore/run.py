@@ -1,0 +1,183 @@
+"""Apply the steps of a restore. If a step fails before the data is replaced, all changes are rolled back."""
+
+from __future__ import annotations
+
+import abc
+import contextlib
+import functools
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, replace
+from typing import Generic, TypeVar
+
+from ...host import fs, safety
+from ...host.errors import Failed, LosesData, Refused
+from ...host.findings import Finding
+from ...host.programs import BackupJobRunner, SizeDrop
+from ...host.quoting import format_extra_variable
+from ..backups import Backup
+from ..connection import ERRORS, Client
+from ..info import Database
+from ..switchover.observe import Servers
+from . import observe
+from .observe import Journal, RestoreState
+from .server import TemporaryServer
+from .spec import RestoreSpec
+
+REPLICAS, LAG = "min-replicas-to-write", "min-replicas-max-lag"
+# Offsets for min-replicas-to-write and down-after-milliseconds, larger than any real value.
+MIN_REPLICAS_OFFSET = 1_000_000
+DOWN_AFTER_OFFSET_MS = 1_000_000_000
+COMMAND_TIMEOUT_SECONDS = 120
+
+State = TypeVar("State")
+Self = TypeVar("Self")
+
+
+@dataclass(frozen=True)
+class Context:
+    """The services that a restore uses."""
+
+    jobs: BackupJobRunner
+    # Receives a message for each completed step.
+    report: Callable[[str], None]
+    # Assesses the number of keys that a backup has after point-in-time recovery.
+    find_key_count_drop: Callable[[Backup, int], SizeDrop | None]
+
+
+class BaseRun(abc.ABC, Generic[State, Self]):
+    """What the steps of any restore act on. `Self` is the subclass."""
+
+    def __init__(self, context: Context, spec: RestoreSpec, state: State, journal: Journal | None) -> None:
+        self.context, self.jobs, self.spec, self.state = context, context.jobs, spec, state
+        self.journal = journal or Journal()
+        # Root's working directory.
+        self.directory = f"{self.jobs.state}.restore"
+        self.cleanup = contextlib.ExitStack()
+        self._steps: Sequence[safety.Step[RestoreSpec, State, Self]] = ()
+
+    def apply_steps(self, steps: Sequence[safety.Step[RestoreSpec, State, Self]]) -> None:
+        """Apply all steps. On an error, raise Failed with a description of the resulting state.
+
+        Raises LosesData, before any change, if the fetched backup shows a risk that the operator has not confirmed.
+        """
+        self._steps = steps
+        with self.cleanup:
+            for path in (self.jobs.downloads, self.directory):
+                self.cleanup.callback(fs.rmtree, path, ignore_errors=True)
+            try:
+                for step in steps:
+                    self._apply_step(step)
+                    self.report(step)
+            except LosesData:
+                raise
+            except (*ERRORS, Failed, Refused, RuntimeError) as error:
+                cause = Finding.from_error("RESTORE_FAILED", error)
+                raise Failed(Finding(cause.code, cause.text, str(self._handle_failure()))) from error
+
+    @abc.abstractmethod
+    def _apply_step(self, step: safety.Step[RestoreSpec, State, Self]) -> None:
+        """Apply a step to this object."""
+
+    @abc.abstractmethod
+    def _handle_failure(self) -> Finding:
+        """Roll back if that is possible, and describe the resulting state."""
+
+    def _explain_incomplete_restore(self, state: str) -> Finding:
+        previous = self.journal.rollback_backup
+        hint = f" The previous data is in backup {previous}." if previous else ""
+        return Finding("RESTORE_INCOMPLETE", state, f"Rerun to resume the restore.{hint}")
+
+    def _explain_rollback(self) -> Finding:
+        return Finding("RESTORE_ROLLED_BACK", "Nothing was restored, and all changes were rolled back")
+
+    def report(self, message: object) -> None:
+        self.context.report(str(message))
+
+    def refuse_unconfirmed_risks(self, spec: RestoreSpec) -> None:
+        """Run the guard again, with facts that only the fetched backup shows."""
+        safety.refuse_unconfirmed_risks(self._steps, spec, self.state, spec.confirm)
+
+    def refuse_unconfirmed_key_count_drop(self, keys: int) -> None:
+        """Stop a point-in-time restore whose data has too few keys, unless the operator has confirmed it."""
+        if drop := self.context.find_key_count_drop(self.spec.backup, keys):
+            self.refuse_unconfirmed_risks(replace(self.spec, backup=replace(self.spec.backup, shrunk=drop)))
+
+    def save_journal(self, journal: Journal) -> None:
+        observe.write_journal(self.jobs.state, journal)
+        self.journal = journal
+
+    def record_rollback_backup(self, saved: str) -> None:
+        """Record that the previous data is in the backup `saved`, or that there was none. An earlier backup stays."""
+        rollback_backup = self.journal.rollback_backup or saved
+        self.save_journal(replace(self.journal, snapshot=self.spec.backup.id, rollback_backup=rollback_backup))
+
+
+def describe_undo(saved: str) -> str:
+    return f"to undo this restore, use {format_extra_variable('redis_restore_to', saved)}"
+
+
+class Run(BaseRun[RestoreState, "Run"]):
+    """A restore into a running primary."""
+
+    # The server that has loaded the backup, and its keyspace. The first step sets them.
+    source: TemporaryServer
+    keyspace: dict[int, Database]
+
+    def __init__(self, servers: Servers, context: Context, spec: RestoreSpec, state: RestoreState) -> None:
+        super().__init__(context, spec, state, state.journal)
+        self.servers = servers
+        # An interrupted restore may already have replaced the data.
+        self.is_loaded = state.journal is not None
+        self.is_verified = False
+        self.undo: list[Callable[[], object]] = []
+        self._clients: dict[str, Client] = {}
+        self._register_undo_for_interrupted_run()
+
+    def get_client(self, endpoint: str) -> Client:
+        """Return a connection with a long timeout. A server is unresponsive while it flushes a large data set."""
+        if endpoint not in self._clients:
+            self._clients[endpoint] = self.servers.connect(endpoint, COMMAND_TIMEOUT_SECONDS)
+        return self._clients[endpoint]
+
+    def set_min_replicas(self, value: int) -> None:
+        self.servers.command(self.spec.me, "CONFIG", "SET", REPLICAS, value)
+
+    def set_sentinel_down_after(self, endpoint: str, value: int) -> None:
+        if value < DOWN_AFTER_OFFSET_MS:
+            observe.wait_for_primary_role(self.servers, endpoint)
+        monitor = self.spec.deployment.monitor_name
+        self.servers.run_sentinel_command(endpoint, "SET", monitor, "down-after-milliseconds", value)
+
+    def _register_undo_for_interrupted_run(self) -> None:
+        """Register rollback actions for the temporary settings that an interrupted restore has left behind."""
+        min_replicas = int(self.state.settings[REPLICAS])
+        if min_replicas >= MIN_REPLICAS_OFFSET:
+            self.undo.append(functools.partial(self.set_min_replicas, min_replicas % MIN_REPLICAS_OFFSET))
+        for endpoint, timeout in self.state.down_after.items():
+            if timeout and timeout >= DOWN_AFTER_OFFSET_MS:
+                self.undo.append(
+                    functools.partial(self.set_sentinel_down_after, endpoint, timeout % DOWN_AFTER_OFFSET_MS)
+                )
+
+    def _apply_step(self, step: safety.Step[RestoreSpec, RestoreState, Run]) -> None:
+        step.apply(self)
+
+    def _handle_failure(self) -> Finding:
+        if self.is_verified:
+            remedy = "Run playbooks/redis.yml to reset the temporary settings"
+            return Finding("RESTORE_CLEANUP_INCOMPLETE", "The backup was restored", remedy)
+        if self.is_loaded:
+            return self._explain_incomplete_restore(
+                f"{self.spec.host} rejects writes, and Sentinel failover is suspended"
+            )
+        failures = []
+        for undo in reversed(self.undo):
+            try:
+                undo()
+            except ERRORS as error:
+                failures.append(str(error))
+        if failures:
+            problem = f"Nothing was restored, and the rollback failed: {'; '.join(failures)}"
+            return Finding("RESTORE_ROLLBACK_INCOMPLETE", problem)
+        observe.delete_journal(self.jobs.state)
+        return self._explain_rollback()

@@ -1,0 +1,55 @@
+"""Apply the steps of a cluster restore. If a step fails before the data is replaced, writes are allowed again."""
+
+from __future__ import annotations
+
+import os
+
+from ....host.findings import Finding
+from ....host.safety import Step
+from ...cluster.observe import Nodes
+from ...connection import ERRORS
+from ..observe import delete_journal
+from ..run import BaseRun, Context
+from ..spec import RestoreSpec
+from .observe import ClusterRestoreState
+from .send import Sender
+from .users import WriteBlock
+
+
+class ClusterRun(BaseRun[ClusterRestoreState, "ClusterRun"]):
+    """A restore into a running Redis Cluster."""
+
+    # Set by the step that blocks writes.
+    sender: Sender
+
+    def __init__(self, nodes: Nodes, context: Context, spec: RestoreSpec, state: ClusterRestoreState) -> None:
+        super().__init__(context, spec, state, state.journal)
+        self.nodes = nodes
+        # An interrupted restore may already have replaced the data.
+        self.is_replaced = bool(self.journal.snapshot)
+        # The number of keys that were sent, and of those with a TTL.
+        self.sent, self.expiring = 0, 0
+
+    def get_shard_path(self, number: int) -> str:
+        return os.path.join(self.directory, str(number))
+
+    def unblock_writes(self) -> None:
+        for endpoint in WriteBlock(self.nodes, self.journal.users).restore_write_permissions():
+            host = self.nodes.hosts.get(endpoint, endpoint)
+            problem = f"{host} is unreachable, and will reject writes until it is restarted"
+            self.report(Finding("RESTORE_NODE_STILL_READ_ONLY", problem))
+        delete_journal(self.jobs.state)
+
+    def _apply_step(self, step: Step[RestoreSpec, ClusterRestoreState, ClusterRun]) -> None:
+        step.apply(self)
+
+    def _handle_failure(self) -> Finding:
+        if self.is_replaced:
+            return self._explain_incomplete_restore(f"Writes to {self.spec.deployment.name} are blocked")
+        try:
+            if self.journal.users:
+                self.unblock_writes()
+        except ERRORS as error:
+            problem = f"Nothing was restored, but writes are still blocked ({error})"
+            return Finding("RESTORE_ROLLBACK_INCOMPLETE", problem, "Rerun the restore")
+        return self._explain_rollback()
