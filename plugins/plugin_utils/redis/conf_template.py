@@ -1,5 +1,12 @@
 """Render the operator's own template for redis.conf, and verify that it contains the validated settings."""
 
+from __future__ import annotations
+from collections.abc import Collection
+from ansible.plugins.action import ActionBase
+from ..ansible_compat import Variables
+from .conf_syntax import Directives
+from .rules import Rows
+
 from ...module_utils.host.findings import Finding
 from pathlib import Path
 
@@ -9,13 +16,13 @@ from ...module_utils.host import secrets
 from ...module_utils.redis import configuration, data_files
 from ..ansible_compat import trust_as_template
 from ..common.role_files import ROLES
-from . import directives, schema, tls, variables
+from . import directives, schema, tls
 
 # Modules recognize a managed file by MARK.
 HEADER = f"# {configuration.HEADER_MARKER} from redis_conf_template. The next run reverts manual changes.\n"
 # Cistern sets these directives, or derives ports, paths and logins from their values in the inventory.
 RESERVED = {
-    *variables.MANAGED_DIRECTIVES,
+    *schema.MANAGED_DIRECTIVES,
     *configuration.FORBIDDEN_IN_INCLUDES,
     *data_files.DEFAULTS,
     *tls.MANAGED_DIRECTIVES,
@@ -24,8 +31,8 @@ RESERVED = {
 }
 
 
-def build_validated_conf(action, name: str, template_vars: dict, baseline) -> tuple[str, list[str]]:
-    """Render and validate a custom redis.conf template, and return (text, error messages)."""
+def build_validated_conf(action: ActionBase, name: str, template_vars: Variables, baseline: Collection[str]) -> tuple[str, list[Finding]]:
+    """Render and validate a custom redis.conf template, and return (text, errors)."""
     try:
         text = render_template(action, name, template_vars)
     except AnsibleError as error:
@@ -34,7 +41,7 @@ def build_validated_conf(action, name: str, template_vars: dict, baseline) -> tu
     return text, find_rendered_conf_errors(text, template_vars["settings"], baseline)
 
 
-def render_template(action, name: str, template_vars: dict) -> str:
+def render_template(action: ActionBase, name: str, template_vars: Variables) -> str:
     """Find the custom template `name` as Ansible's template module would, and return the rendered text.
 
     The role's templates/ directory is searched last, so a custom template may have the same name as the default one.
@@ -49,7 +56,7 @@ def render_template(action, name: str, template_vars: dict) -> str:
     return str(templar.evaluate_expression(expression) or "")
 
 
-def find_rendered_conf_errors(text: str, settings: dict, baseline) -> list[str]:
+def find_rendered_conf_errors(text: str, settings: Directives, baseline: Collection[str]) -> list[Finding]:
     """Return the errors in `text`, a redis.conf rendered from a custom template.
 
     The file must contain every directive in `settings` with the same value. The directives named in `baseline` are
@@ -80,26 +87,26 @@ def find_rendered_conf_errors(text: str, settings: dict, baseline) -> list[str]:
     return errors + _find_directive_order_errors(text, expected.keys() - {"include", "save"})
 
 
-def _group_lines_by_directive(text):
+def _group_lines_by_directive(text: str) -> Rows:
     """Return {directive: the arguments of each of its lines}. A line with unbalanced quotes has no arguments."""
-    found: dict = {}
+    found: Rows = {}
     for name, arguments, _line in configuration.parse_directives(text):
         found.setdefault(directives.get_canonical_name(name, schema.load_directives()), []).append(arguments or [])
     return found
 
 
-def _is_directive_value_equal(name, expected, actual):
-    is_repeatable = schema.load_directives().get(name, {"many": True}).get("many")
+def _is_directive_value_equal(name: str, expected: list[list[str]], actual: list[list[str]]) -> bool:
+    is_repeatable = schema.load_directives().get(name, directives.UNLISTED).many
     return actual == expected if is_repeatable else {*map(tuple, actual)} == {*map(tuple, expected)}
 
 
-def _format_directive(name, parsed):
+def _format_directive(name: str, parsed: Rows) -> str:
     if name not in parsed:
         return "absent"
     return secrets.mask_setting(name, ", ".join(f"'{' '.join(row)}'" for row in parsed[name]))
 
 
-def _find_directive_order_errors(text, protected):
+def _find_directive_order_errors(text: str, protected: set[str]) -> list[Finding]:
     names = [
         directives.get_canonical_name(name, schema.load_directives())
         for name, _arguments, _line in configuration.parse_directives(text)

@@ -1,303 +1,216 @@
-"""Validate each deployment as a whole: consistency between its instances, its Sentinels and its risks."""
+"""Validate each deployment as a whole: consistency between its instances, its replication and its risks."""
 
-import ipaddress
-import itertools
-import re
+from __future__ import annotations
 
-from ansible.module_utils.parsing.convert_bool import boolean
+from collections.abc import Iterator
 
-from ...module_utils.host.codes import add_context_to_message
-from ...module_utils.host.endpoint import convert_to_connect_address, is_loopback
-from ...module_utils.redis import modes
-from ..common.validation import format_variable_with_location, parse_integer_or_default
-from . import cluster_checks, replication_checks, tls, users
-from .deployments import group_by_deployment, select_replicated_deployments
+from ...module_utils.host import versions
+from ...module_utils.host.endpoint import convert_to_connect_address, is_loopback, normalize_ip
+from ...module_utils.host.findings import Finding
+from ...module_utils.redis import flavors
+from ...module_utils.redis.inspection.spec import RedisObservation
+from ..common.validation import parse_integer_or_default
+from . import cluster_checks, sentinel_checks
+from .deployments import Deployment, Deployments, select_linked
+from .instance_checks import get_redis_version
+from .reporting import affect
+from .spec import OFF, DeploymentSpec, Instance, Spec
+from .tls import Observed
 
-# These variables must be equal on all hosts of a deployment.
+# These variables must be equal on all hosts of a deployment. Instance has an attribute for each.
 DEPLOYMENT_VARIABLES = (
     *("redis_mode", "redis_password", "redis_initial_primary", "redis_sentinel_quorum", "redis_sentinel_config"),
     *("redis_cluster_replicas", "redis_cluster_rebalance", "redis_users", "redis_users_policy"),
     *("redis_tls", "redis_tls_clients", "redis_ca_dir", "redis_default_user", "redis_sentinel_master_name"),
     *("redis_ca_certificate", "redis_ca_key"),
 )
-MISMATCH_MESSAGE = (
-    "[VAR_DIFFERS_BETWEEN_HOSTS] {} differs between its hosts. Set it once, in the deployment's group_vars"
-)
-SENTINEL_SETTINGS = ("down-after-milliseconds", "failover-timeout", "parallel-syncs", "master-reboot-down-after-period")
+# Redis 7.4 introduced RDB format 12. Valkey reads the formats of Redis up to 11 (RDB_VERSION in src/rdb.h).
+LAST_COMPATIBLE_REDIS = (7, 2)
 
 
-def validate_deployments(instances, sentinel_hosts, deployments, options):
-    """Validate each deployment as a whole, and yield (is_error, message, hosts) for each problem."""
-    by_name = {each.name: each for each in [*instances, *sentinel_hosts]}
-    for name, members in group_by_deployment(instances).items():
-        deployment, hosts = deployments[name], [each.name for each in members]
-        mode = modes.get_deployment_mode(deployment)
-        if not mode.linked:
-            # An invalid redis_mode is reported separately.
-            if any(each.is_in_replicated_or_cluster_mode() for each in members) and not any(
-                "redis_mode" in each.broken for each in members
-            ):
-                yield True, add_context_to_message(f"deployment {name}", MISMATCH_MESSAGE.format("redis_mode")), hosts
-            continue
-        for text in [
-            *_find_variables_differing_between_members(members, options),
-            *_validate_members(deployment, members, options),
-            *replication_checks.validate_replication(members, deployment["mode"]),
-        ]:
-            yield True, add_context_to_message(f"deployment {name}", text), hosts
-        if mode.has_slots:
-            for is_error, text in cluster_checks.validate_cluster(deployment, members, options):
-                yield is_error, add_context_to_message(f"deployment {name}", text), hosts
-            continue
-        for text in [
-            *_find_availability_and_data_loss_risks(deployment, members),
-            *replication_checks.find_replication_risks(members, deployment["mode"]),
-        ]:
-            yield False, add_context_to_message(f"deployment {name}", text), hosts
-        if mode.has_sentinels:
-            for is_error, text in _validate_sentinels(deployment, members, by_name):
-                yield is_error, add_context_to_message(f"deployment {name}", text), hosts
-    yield from tls.validate_tls_across_deployments(group_by_deployment(instances), deployments)
-    yield from cluster_checks.find_cluster_variables_on_non_cluster_hosts(instances)
-    yield from _find_duplicate_endpoints(deployments)
-    yield from _find_duplicate_sentinel_monitor_names(deployments)
-    for each in sentinel_hosts:
-        for name in each.values.get("redis_sentinel_deployments") or []:
-            if name not in deployments or not modes.get_deployment_mode(deployments[name]).has_sentinels:
-                where = format_variable_with_location(each, "redis_sentinel_deployments")
-                yield (
-                    True,
-                    f"[SENTINEL_DEPLOYMENT_UNKNOWN] {where}: {name} is not a deployment with redis_mode: sentinel",
-                    [each.name],
-                )
+def validate_deployments(spec: Spec, deployments: Deployments) -> Iterator[Finding]:
+    """Yield the errors and warnings of each deployment."""
+    for name, each in spec.deployments.items():
+        for finding in _validate_deployment(each, deployments[name]):
+            yield affect(finding.about(f"deployment {name}"), each.instance_hosts)
 
 
-def _find_variables_differing_between_members(members, options):
-    for variable in DEPLOYMENT_VARIABLES:
-        values = {str(each.get(variable, options)) for each in members if variable not in each.broken}
-        if variable == "redis_ca_dir" and len(values) == 1:
-            # The default depends on the inventory source of the host.
-            values = {each.authority for each in members if each.get_tls_setting() != tls.OFF}
-        if len(values) > 1:
-            yield MISMATCH_MESSAGE.format(variable)
-
-
-def _validate_members(deployment, members, options):
-    if deployment["initial"] is None:
-        where = format_variable_with_location(members[0], "redis_initial_primary")
-        yield (
-            f"[REDIS_INITIAL_PRIMARY_UNKNOWN] {where}: {deployment['initial_primary']} is not a host of this "
-            "deployment. Use the inventory name of one of its hosts"
+def _validate_deployment(spec: DeploymentSpec, deployment: Deployment) -> Iterator[Finding]:
+    if not spec.mode.linked:
+        # An invalid redis_mode is reported separately.
+        is_valid = not any("redis_mode" in each.declared.broken for each in spec.instances)
+        if is_valid and any(each.mode.linked for each in spec.instances):
+            yield _describe_mismatch("redis_mode")
+        return
+    yield from map(_describe_mismatch, _list_differing_variables(spec))
+    if deployment.initial is None:
+        yield Finding(
+            "REDIS_INITIAL_PRIMARY_UNKNOWN",
+            f"{deployment.initial_primary} is not a host of this deployment",
+            "Use the inventory name of one of its hosts",
+            spec.first.locate("redis_initial_primary"),
         )
-    for each in members:
-        if is_loopback(convert_to_connect_address(each.get_address())):
-            yield (
-                f"[REDIS_ADDRESS_LOOPBACK] {each.name} has the address {each.get_address()}, which other hosts cannot "
-                "reach. Set its redis_address"
-            )
-        elif all(is_loopback(address.lstrip("-")) for address in each.list_bind_addresses()):
-            yield (
-                f"[REDIS_BIND_LOOPBACK_ONLY] {format_variable_with_location(each, 'redis_bind')}: {each.name} listens "
-                f"only on loopback. Add {each.get_address()} to this list"
-            )
-        elif (
-            "redis_bind" not in each.values
-            and not _is_ip(each.get_address())
-            and not modes.get_mode_by_name(each.get_redis_mode()).has_slots
-        ):
-            yield (
-                f"[REDIS_BIND_REQUIRED] {each.name} uses the host name {each.get_address()}. Set redis_bind to "
-                "the IP addresses to listen on"
-            )
-    limits = {each.name: each.get_maxmemory_bytes() for each in members}
+    yield from filter(None, map(_validate_address, spec.instances))
+    yield from _validate_capacity(spec)
+    for each in spec.instances:
+        yield from _validate_replication(each)
+    if spec.mode.has_slots:
+        yield from cluster_checks.validate_cluster(deployment, spec)
+        return
+    yield from (risk.as_warning() for risk in _find_risks(spec))
+    if spec.mode.has_sentinels:
+        yield from sentinel_checks.validate_sentinels(spec)
+
+
+def _describe_mismatch(variable: str) -> Finding:
+    problem = f"{variable} differs between its hosts"
+    return Finding("VAR_DIFFERS_BETWEEN_HOSTS", problem, "Set it once, in the deployment's group_vars")
+
+
+def _list_differing_variables(spec: DeploymentSpec) -> Iterator[str]:
+    for variable in DEPLOYMENT_VARIABLES:
+        members = [each for each in spec.instances if variable not in each.declared.broken]
+        if variable == "redis_ca_dir" and not any(each.is_declared(variable) for each in members):
+            # The default depends on the inventory source of the host, which matters only with TLS.
+            members = [each for each in members if each.tls != OFF]
+        values = [getattr(each, variable.removeprefix("redis_")) for each in members]
+        if any(value != values[0] for value in values):
+            yield variable
+
+
+def _validate_address(instance: Instance) -> Finding | None:
+    name, address = instance.name, instance.address
+    if is_loopback(convert_to_connect_address(address)):
+        problem = f"{name} has the address {address}, which other hosts cannot reach"
+        return Finding("REDIS_ADDRESS_LOOPBACK", problem, "Set its redis_address")
+    if all(is_loopback(each.lstrip("-")) for each in instance.bind):
+        problem, where = f"{name} listens only on loopback", instance.locate("redis_bind")
+        return Finding("REDIS_BIND_LOOPBACK_ONLY", problem, f"Add {address} to this list", where)
+    if not (instance.is_declared("redis_bind") or normalize_ip(address) or instance.mode.has_slots):
+        remedy = "Set redis_bind to the IP addresses to listen on"
+        return Finding("REDIS_BIND_REQUIRED", f"{name} uses the host name {address}", remedy)
+    return None
+
+
+def _validate_capacity(spec: DeploymentSpec) -> Iterator[Finding]:
+    limits = {each.name: each.maxmemory for each in spec.instances}
     biggest = max(limits, key=lambda host: limits[host] or float("inf"))
     for host, limit in limits.items():
         if limit and (limits[biggest] == 0 or limit < limits[biggest]):
-            yield (
-                f"[REDIS_MAXMEMORY_MISMATCH] maxmemory on {host} is {limit >> 20} MiB, but on {biggest} it is "
-                f"{limits[biggest] >> 20 or 'unlimited'}, so {host} may be unable to hold a full copy of the data. "
-                "Use the same value for both"
+            yield Finding(
+                "REDIS_MAXMEMORY_MISMATCH",
+                f"maxmemory on {host} is {limit >> 20} MiB, but on {biggest} it is {limits[biggest] >> 20 or 'unlimited'}, so {host} may be unable to hold a full copy of the data",
+                "Use the same value for both",
             )
-    min_replicas = max(
-        parse_integer_or_default(each.get_merged_directives().get("min-replicas-to-write"), 0) for each in members
-    )
-    if min_replicas > len(members) - 1 and not modes.get_deployment_mode(deployment).has_slots:
-        yield (
-            f"[REDIS_MIN_REPLICAS_UNSATISFIABLE] min-replicas-to-write is {min_replicas}, "
-            f"but there are {len(members) - 1} replicas, so all writes would be rejected"
+    needed, replicas = max(each.get_integer("min-replicas-to-write") for each in spec.instances), len(limits) - 1
+    if needed > replicas and not spec.mode.has_slots:
+        yield Finding(
+            "REDIS_MIN_REPLICAS_UNSATISFIABLE",
+            f"min-replicas-to-write is {needed}, but there are {replicas} replicas, so all writes would be rejected",
         )
 
 
-def _find_availability_and_data_loss_risks(deployment, members):
-    if len(members) == 1:
-        yield "[REDIS_SINGLE_INSTANCE] has only one instance, so no failover is possible. Add a host to its group"
-    if (
-        len(members) == 2
-        and parse_integer_or_default(members[0].get_merged_directives().get("min-replicas-to-write"), 0) == 1
-    ):
-        yield (
-            "[REDIS_MIN_REPLICAS_NO_SPARE] has one replica and min-replicas-to-write is 1, "
-            "so writes are rejected whenever that replica is down. "
-            "Add a third host, or set min-replicas-to-write: 0 in redis_group_config"
+def _validate_replication(instance: Instance) -> Iterator[Finding]:
+    """Yield an error for each setting that breaks replication only at the next reconnection, restart or failover.
+
+    Existing replication links keep working, so a run would otherwise succeed with these settings.
+    """
+    for name in ("tls-replication", "tls-cluster"):
+        if str(instance.directives.get(name)).lower() in ("yes", "true"):
+            yield Finding(
+                "TLS_REPLICATION_PLAIN_PORT",
+                "replicas would use TLS on the primary's plain port, and could not reconnect",
+                "Remove this setting; clients can still use tls-port",
+                instance.locate(name),
+            )
+    ping, limit = instance.get_integer("repl-ping-replica-period"), instance.get_integer("repl-timeout")
+    if limit <= ping:
+        yield Finding(
+            "REDIS_REPL_TIMEOUT_SHORT",
+            f"is {limit} s, but the primary pings every {ping} s (repl-ping-replica-period), so replication would time out repeatedly",
+            "Set it higher than the ping period",
+            instance.locate("repl-timeout"),
         )
-    settings = members[0].get_merged_directives()
+
+
+def _find_risks(spec: DeploymentSpec) -> Iterator[Finding]:
+    """Yield the risks to the availability and the data of a replicated deployment."""
+    count, settings = len(spec.instances), spec.first.directives
+    if count == 1:
+        problem = "has only one instance, so no failover is possible"
+        yield Finding("REDIS_SINGLE_INSTANCE", problem, "Add a host to its group")
+    if count == 2 and spec.first.get_integer("min-replicas-to-write") == 1:
+        yield Finding(
+            "REDIS_MIN_REPLICAS_NO_SPARE",
+            "has one replica and min-replicas-to-write is 1, so writes are rejected whenever that replica is down",
+            "Add a third host, or set min-replicas-to-write: 0 in redis_group_config",
+        )
     if not settings.get("save") and settings.get("appendonly") not in (True, "yes"):
-        yield (
-            "[REDIS_PERSISTENCE_DISABLED] persistence is disabled (no save, no appendonly). A primary that restarts "
-            "within down-after-milliseconds comes back empty, and its replicas then lose their data too. Keep at "
-            "least one `save` rule"
+        yield Finding(
+            "REDIS_PERSISTENCE_DISABLED",
+            "persistence is disabled (no save, no appendonly). A primary that restarts within down-after-milliseconds comes back empty, and its replicas then lose their data too",
+            "Keep at least one `save` rule",
+        )
+    barred = [each.name for each in spec.instances if not _is_promotable(each)]
+    if spec.mode.has_sentinels and count > 1 and count - len(barred) < 2:
+        yield Finding(
+            "REDIS_NO_PROMOTABLE_REPLICA",
+            f"replica-priority is 0 or replica-announced is no on {', '.join(barred)}, so no replica could be promoted if the primary fails",
+            "Remove the setting from at least one of them",
         )
 
 
-def _validate_sentinels(deployment, members, by_name):
-    """Yield (is_error, message) for problems with a deployment's Sentinels: quorum, placement, passwords, settings."""
-    hosts = [by_name[each["host"]] for each in deployment["sentinels"]]
-    count, quorum = len(hosts), deployment["quorum"]
-    where = format_variable_with_location(members[0], "redis_sentinel_quorum")
-    if not 1 <= quorum <= count:
-        yield (
-            True,
-            f"[SENTINEL_QUORUM_INVALID] {where}: a quorum of {quorum} is not possible with {count} Sentinels. Use 1 "
-            f"to {count}, or remove the variable to use a majority of the Sentinels",
-        )
-    elif quorum == 1 < count:
-        yield (
-            False,
-            f"[SENTINEL_QUORUM_ONE] {where}: with a quorum of 1, a single Sentinel that cannot reach the primary "
-            "starts a failover",
-        )
-    machines = {each.machine for each in hosts}
-    if len(machines) < len(hosts):
-        yield (
-            True,
-            "[SENTINEL_DUPLICATE_ON_MACHINE] two of its Sentinels are on the same machine. "
-            "List only one host per machine in the group redis_sentinel",
-        )
-    elif len(machines) == 1:
-        yield (
-            True,
-            (
-                f"[SENTINEL_SINGLE_MACHINE] has a Sentinel on only one machine ({hosts[0].machine[0]}), "
-                "so no failover is possible if that machine fails. "
-                "Add hosts on three machines to the group redis_sentinel"
-            ),
-        )
-    elif count == 2:
-        yield (
-            False,
-            "[SENTINEL_COUNT_TOO_LOW] has 2 Sentinels. If one fails, "
-            "the other has no majority and cannot fail over. Use 3",
-        )
-    elif count % 2 == 0:
-        yield (
-            False,
-            f"[SENTINEL_COUNT_EVEN] {count} Sentinels tolerate no more failures than {count - 1} Sentinels do. Use an "
-            "odd number",
-        )
-    logins = {
-        "redis_sentinel_password": [each.get_sentinel_auth_password() for each in hosts],
-        "redis_sentinel_admin_password": [each.values.get("redis_sentinel_admin_password") or "" for each in hosts],
-    }
-    for variable, values in logins.items():
-        if len({*map(str, values)}) > 1:
-            name = "redis_sentinel_anonymous_discovery" if "" in values and "admin" not in variable else variable
-            yield (
-                True,
-                f"[VAR_DIFFERS_BETWEEN_HOSTS] {name} differs between its Sentinels. Set it once, in group_vars/all",
-            )
-    secrets = {"redis_password": members[0].values.get("redis_password")}
-    secrets |= {variable: next(iter(values), None) for variable, values in logins.items()}
-    others = [secrets["redis_password"], secrets["redis_sentinel_password"], *users.list_passwords(members[0])]
-    if secrets["redis_sentinel_admin_password"] and secrets["redis_sentinel_admin_password"] in others:
-        yield (
-            True,
-            "[SENTINEL_ADMIN_PASSWORD_SHARED] redis_sentinel_admin_password equals redis_password, "
-            "redis_sentinel_password or a password in redis_users, so a client could reconfigure the Sentinels. Use a "
-            "separate password, or remove the variable",
-        )
-    for variable, secret in secrets.items():
-        if re.search(r"[\s\"']", str(secret)):
-            yield (
-                True,
-                (
-                    f"[SENTINEL_PASSWORD_INVALID_CHARACTER] {format_variable_with_location(members[0], variable)}: "
-                    "contains a space or a "
-                    "quote. Sentinel saves passwords unquoted and could not read its configuration file again. "
-                    "Use a password without these characters"
-                ),
-            )
-    is_default_disabled = not boolean(members[0].values.get("redis_default_user", True), strict=False)
-    if (
-        is_default_disabled
-        and secrets["redis_password"]
-        and secrets["redis_password"] == secrets["redis_sentinel_password"]
-    ):
-        yield (
-            False,
-            (
-                "[SENTINEL_ADMIN_PASSWORD_REUSED] its Sentinels use redis_password, "
-                "so every Sentinel client could log in as cistern-admin with all permissions. "
-                "Set a separate redis_sentinel_password"
-            ),
-        )
-    for each in hosts:
-        if "redis_sentinel_bind" not in each.values and not _is_ip(each.get_address()):
-            yield (
-                True,
-                f"[SENTINEL_BIND_REQUIRED] {each.name} uses the host name {each.get_address()}. "
-                "Set redis_sentinel_bind to the IP addresses to listen on",
-            )
-    if any(each.get_sentinel_auth_password() is None for each in hosts):
-        yield True, "[VAR_MISSING] one of its Sentinels has no redis_sentinel_password. Set it in group_vars/all"
-    for key, value in (members[0].values.get("redis_sentinel_config") or {}).items():
-        origin = format_variable_with_location(members[0], "redis_sentinel_config")
-        if key not in SENTINEL_SETTINGS:
-            yield (
-                True,
-                f"[VAR_UNKNOWN_KEY] {origin}: {key} is not a supported Sentinel setting for a monitored primary. Use "
-                f"{', '.join(SENTINEL_SETTINGS)}",
-            )
-        elif parse_integer_or_default(value, 0) < 1 or isinstance(value, bool):
-            yield True, f"[VAR_OUT_OF_RANGE] {origin}: {key} must be an integer of at least 1, not {value!r}"
-        elif key == "down-after-milliseconds":
-            for text in cluster_checks.check_failure_timeout(parse_integer_or_default(value, 0)):
-                yield False, add_context_to_message(f"{origin}: {key}", text)
+def _is_promotable(instance: Instance) -> bool:
+    """Sentinel does not promote a replica with priority 0, and does not discover one that is not announced."""
+    settings = instance.directives
+    name = "slave-priority" if settings.get("replica-priority") is None else "replica-priority"
+    return instance.get_integer(name) != 0 and str(settings.get("replica-announced")).lower() not in ("no", "false")
 
 
-def _find_duplicate_sentinel_monitor_names(deployments):
-    by_name: dict = {}
-    for deployment in deployments.values():
-        for name in dict.fromkeys([deployment["name"], deployment["monitor"]]):
-            by_name.setdefault(name, []).append(deployment["name"])
-    for pair in dict.fromkeys(pair for names in by_name.values() for pair in itertools.combinations(names, 2)):
-        one, other = (deployments[name] for name in pair)
-        shared = sorted({each["host"] for each in one["sentinels"]} & {each["host"] for each in other["sentinels"]})
-        if shared:
-            yield (
-                True,
-                f"[SENTINEL_MONITOR_NAME_DUPLICATE] redis_sentinel_master_name: {one['name']} ({one['monitor']}) and "
-                f"{other['name']} ({other['monitor']}) share a Sentinel, so they need different master names",
-                shared,
-            )
-
-
-def _find_duplicate_endpoints(deployments):
-    by_endpoint: dict = {}
-    for deployment in select_replicated_deployments(deployments).values():
-        for node in deployment["nodes"]:
-            by_endpoint.setdefault(node["endpoint"], []).append(node["host"])
-    for where, hosts in by_endpoint.items():
+def find_duplicate_endpoints(deployments: Deployments) -> Iterator[Finding]:
+    by_endpoint: dict[str, list[str]] = {}
+    for deployment in select_linked(deployments).values():
+        for node in deployment.nodes:
+            by_endpoint.setdefault(node.endpoint, []).append(node.host)
+    for endpoint, hosts in by_endpoint.items():
         if len(hosts) > 1:
-            yield (
-                True,
-                f"[REDIS_ENDPOINT_DUPLICATE] redis_address: {' and '.join(hosts)} have the same endpoint, {where}. "
-                "Give each a different address or port",
-                hosts,
-            )
+            problem = f"{' and '.join(hosts)} have the same endpoint, {endpoint}"
+            remedy = "Give each a different address or port"
+            yield affect(Finding("REDIS_ENDPOINT_DUPLICATE", problem, remedy, "redis_address"), hosts)
 
 
-def _is_ip(address):
-    try:
-        return bool(ipaddress.ip_address(address))
-    except ValueError:
-        return False
+def check_migrations_to_valkey(spec: Spec, observed: Observed) -> Iterator[Finding]:
+    """Check each deployment with both flavors, in which Valkey replicates from the existing Redis servers."""
+    for name, each in spec.deployments.items():
+        if each.mode.linked and len({instance.flavor for instance in each.instances}) > 1:
+            yield from (finding.about(f"deployment {name}") for finding in _check_migration(each, observed))
+
+
+def _check_migration(spec: DeploymentSpec, observed: Observed) -> Iterator[Finding]:
+    if spec.mode.has_slots:
+        error = Finding(
+            "REDIS_FLAVOR_INCOMPATIBLE",
+            "a cluster cannot mix Redis and Valkey, because Redis may reject the keys of a slot that moves from Valkey",
+            "Restore a backup into a new Valkey cluster instead (docs/valkey.md)",
+        )
+        yield affect(error, spec.instance_hosts)
+        return
+    for each in spec.instances:
+        if each.flavor == flavors.REDIS and (reason := _explain_incompatibility(each, observed.get(each.name))):
+            yield affect(Finding("REDIS_FLAVOR_INCOMPATIBLE", reason, "See docs/valkey.md"), [each.name])
+    warning = Finding(
+        "REDIS_FLAVOR_MIXED",
+        "it has Redis and Valkey members. Once Valkey is the primary, a Redis replica may be unable to resynchronize",
+        "Switch over to a Valkey member, then remove the Redis members (docs/valkey.md)",
+    )
+    yield affect(warning.as_warning(), spec.instance_hosts)
+
+
+def _explain_incompatibility(member: Instance, observed: RedisObservation | None) -> str:
+    """Return why a Redis instance cannot be in a deployment with Valkey members, or ""."""
+    if observed and flavors.REDIS.server not in observed.facts.packages:
+        return "a new member must use redis_flavor: valkey, because Redis may be unable to load the data of Valkey"
+    for version in filter(None, (get_redis_version(member, observed), member.pinned_version)):
+        if versions.parse_series(version) > LAST_COMPATIBLE_REDIS:
+            return f"Valkey cannot load the data of Redis {version}; it replicates only from Redis 7.2 and earlier"
+    return ""

@@ -5,107 +5,91 @@ machine, because one of them installs the packages for all. A host without an ob
 is reported later.
 """
 
-from ...module_utils.redis import modes
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Iterable, Sequence
+
+from ..common.affected_hosts import select_affected_hosts
+from .deployments import Deployment, Deployments
+from .result import Selection
+from .spec import Instance, Spec
+from .tls import Observed, get_instance_report
 
 # How long a problem may last before it fails the run. Sentinel needs up to 20 seconds to demote a previous primary.
 SECONDS_AFTER_CHANGE, SECONDS_UNCHANGED = 30, 10
 
 
-def select_hosts_to_change(instances, deployments, observed, clusters=()):
-    """Select the Redis and Sentinel hosts that this run must provision.
+def select_hosts(
+    spec: Spec, deployments: Deployments, observed: Observed, clusters: Sequence[str] = (), applies: bool = True
+) -> Selection:
+    """Select the hosts to provision and to verify, among those in `observed`.
 
-    A Redis host is selected if it needs changes, or shares a deployment or machine with a selected host. `deployments`
-    is {name: deployment}, and `observed` is {host: result of the observe module}. `clusters` names the Redis Clusters
-    whose topology needs changes.
-
-    The result has these keys:
-
-    * instances: the selected Redis hosts.
-    * sentinels: the selected Sentinel hosts.
-    * reached: all hosts that responded.
-    * clusters: the argument `clusters`, as a list.
+    `clusters` names the Redis Clusters whose topology needs changes. Pass `applies=False` if --check or tags prevent
+    this run from making changes.
     """
-    differ = {each.name for each in instances if _needs_changes(observed.get(each.name), "instance")}
-    differ |= {each.name for each in instances if each.values.get("redis_deployment") in clusters}
-    differ = _add_hosts_sharing_deployment_or_machine(instances, differ)
-    changing = {each.values.get("redis_deployment") for each in instances if each.name in differ}
-    sentinels_of = {
-        name: {each["host"] for each in one["sentinels"]} & set(observed) for name, one in deployments.items()
+    instances = [each for name, each in spec.instances.items() if name in observed]
+    differing = (each.name for each in instances if _needs_changes(observed, each.name, "instance") or each.deployment in clusters)
+    changing = _add_related_instances(instances, differing)
+    sentinels = {
+        host
+        for deployment in deployments.values()
+        for host in observed.keys() & deployment.sentinel_hosts
+        if _needs_changes(observed, host, "sentinel") or not changing.isdisjoint(deployment.instance_hosts)
     }
-    changing_sentinels = {
-        each for hosts in sentinels_of.values() for each in hosts if _needs_changes(observed[each], "sentinel")
-    }
-    changing_sentinels |= {each for name in changing & set(sentinels_of) for each in sentinels_of[name]}
-    reached = [name for name, found in observed.items() if "facts" in (found or {})]
-    return {
-        "instances": sorted(differ),
-        "sentinels": sorted(changing_sentinels),
-        "reached": reached,
-        "clusters": [*clusters],
-    }
+    selected = Selection(
+        instances=sorted(changing),
+        sentinels=sorted(sentinels),
+        hosts=sorted(changing | sentinels),
+        reached=[name for name, result in observed.items() if result],
+        clusters=[*clusters],
+    )
+    verify: dict[str, int] = {}
+    for deployment in deployments.values():
+        has_changes = not (changing.isdisjoint(deployment.instance_hosts) and sentinels.isdisjoint(deployment.sentinel_hosts))
+        verify |= _select_verifiers(deployment, observed, applies and has_changes, deployment.name in clusters)
+    others = [name for name, result in observed.items() if result and any(result.needs_changes.values())]
+    return dataclasses.replace(selected, verify=verify, active=sorted({*selected.hosts, *others, *verify}))
 
 
-def select_hosts_to_upgrade(instances, deployments, target):
-    """Return the set of Redis and Sentinel hosts that an upgrade of the deployment `target` affects.
+def select_hosts_to_upgrade(spec: Spec, deployments: Deployments, target: str) -> set[str]:
+    """Return the Redis and Sentinel hosts that an upgrade of the deployment `target` affects.
 
     All servers of a machine use the same packages, so the result includes the deployments that share a machine with it.
     """
-    hosts = {each.name for each in instances if each.values.get("redis_deployment") == target}
+    hosts = {name for name, each in spec.instances.items() if each.deployment == target}
     while True:
-        hosts = _add_hosts_sharing_deployment_or_machine(instances, hosts)
-        affected = [each for each in deployments.values() if any(node["host"] in hosts for node in each["nodes"])]
-        sentinels = {sentinel["host"] for each in affected for sentinel in each["sentinels"]}
+        hosts |= _add_related_instances(spec.instances.values(), hosts)
+        affected = [each for each in deployments.values() if not hosts.isdisjoint(each.instance_hosts)]
+        sentinels = {host for each in affected for host in each.sentinel_hosts}
         if sentinels <= hosts:
             return hosts
         hosts |= sentinels
 
 
-def select_health_check_hosts(deployments, observed, changing, applies):
-    """Choose the hosts that run the final Redis health check, and return {host: timeout in seconds}.
+def _select_verifiers(deployment: Deployment, observed: Observed, changes: bool, changes_cluster: bool) -> dict[str, int]:
+    """Choose the hosts that run a deployment's final health check, and return {host: timeout in seconds}.
 
-    Two kinds of deployment are checked: those that this run changes, and those with an outage that provisioning cannot
-    repair. `changing` is the result of select_hosts_to_change(). Pass `applies=False` if --check or tags prevent this
-    run from making changes.
+    It is checked if this run changes it, or if it has an outage that provisioning cannot repair.
     """
-    verifiers = {}
-    for name, deployment in deployments.items():
-        members, sentinels = ({node["host"] for node in deployment[kind]} for kind in ("nodes", "sentinels"))
-        results = {host: result for host, result in observed.items() if host in members | sentinels}
-        is_linked = modes.get_deployment_mode(deployment).linked
-        instances = {
-            host: each["instance"] for host, each in results.items() if host in members and "instance" in (each or {})
-        }
-        is_unavailable = any(each.get("unavailable") for each in instances.values())
-        may_recover = (
-            name in changing["clusters"]
-            or any(each.get("may_recover", True) for each in instances.values())
-            or any(
-                (each or {}).get("needs_changes", {}).get(part)
-                for each in results.values()
-                for part in ("sentinel", "firewall")
-            )
-        )
-        changes = members & set(changing["instances"]) or sentinels & set(changing["sentinels"])
-        if (applies and changes) or (is_unavailable and not may_recover):
-            hosts = list(instances)[-1:] if is_linked and not is_unavailable else list(instances)
-            seconds = SECONDS_UNCHANGED if is_unavailable and not may_recover else SECONDS_AFTER_CHANGE
-            verifiers.update(dict.fromkeys(hosts, seconds))
-    return verifiers
+    reports = {host: report for host in deployment.instance_hosts if (report := get_instance_report(observed, host))}
+    results = filter(None, map(observed.get, deployment.all_hosts))
+    is_unavailable = any(each.unavailable for each in reports.values())
+    may_recover = (
+        changes_cluster
+        or any(each.may_recover for each in reports.values())
+        or any(each.needs_changes.get(part) for each in results for part in ("sentinel", "firewall"))
+    )
+    if is_unavailable and not may_recover:
+        return dict.fromkeys(reports, SECONDS_UNCHANGED)
+    hosts = list(reports)[-1:] if deployment.traits.linked and not is_unavailable else list(reports)
+    return dict.fromkeys(hosts if changes else (), SECONDS_AFTER_CHANGE)
 
 
-def _needs_changes(found, part):
-    return (found or {}).get("needs_changes", {}).get(part, True)
+def _needs_changes(observed: Observed, host: str, part: str) -> bool:
+    return result.needs_changes.get(part, True) if (result := observed[host]) else True
 
 
-def _add_hosts_sharing_deployment_or_machine(instances, differ):
-    """Return the hosts in `differ`, plus every host that shares a deployment or machine with them, transitively."""
-    found = set(differ)
-    while True:
-        machines = {each.machine for each in instances if each.name in found}
-        names = {each.values.get("redis_deployment") for each in instances if each.name in found}
-        more = {
-            each.name for each in instances if each.machine in machines or each.values.get("redis_deployment") in names
-        }
-        if more <= found:
-            return found
-        found |= more
+def _add_related_instances(instances: Iterable[Instance], hosts: Iterable[str]) -> set[str]:
+    """Return the instances in `hosts`, and each that shares a deployment or machine with them, transitively."""
+    return set(select_affected_hosts({each.name: {each.machine, each.deployment} for each in instances}, hosts))

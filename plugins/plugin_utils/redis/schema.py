@@ -13,6 +13,30 @@ from .conf_syntax import Directives
 
 SERIES = tuple(text for text in directives.SUPPORTED_VERSIONS if "valkey" not in text)
 DATA = pathlib.Path(__file__).parent / "data/directives.yml"
+# {directive that Cistern manages: remedy}
+MANAGED_DIRECTIVES = {
+    "bind": "use redis_bind",
+    "port": "use redis_port",
+    "requirepass": "use redis_password",
+    "masterauth": "use redis_password",
+    "primaryauth": "use redis_password",
+    "dir": "use redis_data_dir",
+    "logfile": "use redis_log_file",
+    "pidfile": "remove it, because the systemd unit defines the path",
+    "daemonize": "remove it, because systemd runs the server",
+    "supervised": "remove it, because systemd runs the server",
+    "replicaof": "remove it, because the primary is determined at runtime",
+    "slaveof": "remove it, because the primary is determined at runtime",
+    "replica-announce-ip": "use redis_address",
+    "slave-announce-ip": "use redis_address",
+    "replica-announce-port": "use redis_announce_port",
+    "slave-announce-port": "use redis_announce_port",
+    "cluster-enabled": "use redis_mode",
+    "cluster-config-file": "remove it",
+    "cluster-announce-ip": "use redis_address",
+    "cluster-announce-port": "use redis_announce_port",
+    "user": "use redis_users",
+}
 
 
 @functools.cache

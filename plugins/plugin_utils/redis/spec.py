@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import dataclasses
 import functools
+import re
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
@@ -155,6 +156,11 @@ class Host:
     def address(self) -> str:
         """The address that other hosts connect to."""
         return self._address or self.machine[0]
+
+    @property
+    def pinned_version(self) -> str | None:
+        """redis_version, or None if it is empty or invalid."""
+        return self.version if re.fullmatch(VERSION_PATTERN, self.version) else None
 
     @cached_property
     def declared(self) -> Declared:

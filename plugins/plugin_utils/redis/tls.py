@@ -74,7 +74,8 @@ def _plan_shared_level(group: Sequence[DeploymentSpec], observed: Observed) -> s
     found: list[str | None] = []
     for each in members:
         report = get_instance_report(observed, each.name)
-        level = report.tls if report else None
+        # An inspection that ended early has no health, and did not determine the level.
+        level = report.tls if report and report.health else None
         # A standalone server has no peers, so it skips the level "linked".
         found.append(LINKED if (level, target, each.mode.linked) == (BOTH, REQUIRED, False) else level)
     present = {level for level in found if level}
@@ -140,12 +141,11 @@ def plan_client_authentication(deployment: DeploymentSpec, observed: Observed) -
     """
     if deployment.first.tls == OFF or deployment.first.tls_clients == "password":
         return "no"
-    reports = _list_reports([deployment], observed)
-    inspected = [each for each in reports if each.health]
+    inspected = [each for each in _list_reports([deployment], observed) if each.health]
     # Before the hosts are observed, assume the final state, so that they are compared with it.
     if not inspected or any(each.requires_client_certificates for each in inspected):
         return "yes"
-    ready = [each for each in reports if not each.tls or (each.health and not each.certificate.client_renewal)]
+    ready = [each for each in inspected if not each.tls or not each.certificate.client_renewal]
     return "yes" if len(ready) == len(deployment.instances) else "optional"
 
 

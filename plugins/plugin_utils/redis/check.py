@@ -1,0 +1,291 @@
+"""The entry point of the Redis validation, which runs before the hosts are inspected and again afterwards."""
+
+from __future__ import annotations
+
+import dataclasses
+import uuid
+from collections.abc import Collection, Iterable, Iterator
+from dataclasses import dataclass
+from functools import cached_property
+
+from ...module_utils.host.claims.spec import Claims
+from ...module_utils.host.findings import Finding
+from ...module_utils.redis import modes
+from ...module_utils.redis.inspection.spec import RedisObservation
+from ..common.hostvars import Inventory
+from ..common.results import Register
+from ..common.validation import Unverified
+from ..host import opt_in
+from ..host.claims import find_resource_problems
+from . import (
+    backup, claims, cluster_checks, clusters, deployment_checks, deployments, host_selection, instance_checks,
+    machine_checks, rollout, sentinel_checks, start_risks, target_checks, tls, tls_checks, upgrade, user_checks,
+)
+from .deployments import Deployments
+from .reporting import affect, merge_hosts
+from .result import CheckResult, MachineSettings, Members, Selection
+from .spec import Instance, Spec, group_by_machine
+from .tls import Observed
+from .tls_checks import CertificateHolder
+
+# The operations whose first check requires cistern_target. They claim no new ports or directories.
+TARGETED_OPERATIONS = ("redis_rebalance", "redis_remove", "redis_restart", "redis_restore", "redis_rotate_scope")
+
+
+@dataclass(frozen=True)
+class Request:
+    # The options of the action redis_check, whose documentation explains them.
+    machines: bool = False
+    offline: bool = False
+    applications: bool = False
+    observed: Register = Register.REDIS_OBSERVED
+    # See InventoryCheck.
+    operation: str = ""
+    target: str = ""
+    is_own_play: bool = True
+    # The hosts that --limit excludes.
+    excluded: Collection[str] = ()
+    # False if check mode or tags prevent changes to the servers.
+    applies_changes: bool = True
+
+
+class Check:
+    """One validation of all Redis hosts. It ignores --limit, because the instances of a machine share its resources.
+
+    During a removal, `spec` and `deployments` describe the inventory as it will be afterwards.
+    """
+
+    def __init__(self, inventory: Inventory, request: Request) -> None:
+        self.inventory, self.request = inventory, request
+        self._play = inventory.source.current
+        self._playing: list[str] = self._play["ansible_play_hosts_all"]
+        declared = Spec.read(inventory)
+        self._results = {name: inventory.results.get(request.observed, RedisObservation, name) for name in declared.hosts}
+        # The first check ignores the results of an earlier play, except for their TLS levels.
+        self._inspected: Observed = self._results if request.machines else {}
+        self._declared = _apply_baseline_overrides(declared, self._inspected)
+        # Several cluster hosts can be removed in one run, so that slots move only once.
+        names = request.target.split(",") if request.operation == "redis_remove" else []
+        self._removed = [name.strip() for name in names if name.strip()]
+        self.removal = deployments.plan_removal(self._declared, self._removed, self._results)
+        self.spec, self.deployments = self.removal.spec, self.removal.deployments
+        self._is_targeted = request.operation in TARGETED_OPERATIONS and not request.machines
+
+    def find_problems(self) -> Iterator[Finding]:
+        """Yield all errors and warnings."""
+        yield from validate_inventory(self.spec, self.deployments, self._inspected, self.request.offline)
+        yield from self._validate_operation()
+        if user_checks.removes_users(self._declared):
+            yield from user_checks.find_removed_application_users(self._declared, self._applications)
+        if self.request.applications:
+            yield from user_checks.find_applications_with_admin_access(self._declared, self._applications)
+        if self.request.is_own_play:
+            batch, active = self._play["ansible_play_batch"], self._play["ansible_play_hosts"]
+            yield from target_checks.find_deployments_split_across_serial_batches(self.deployments, batch, active)
+        if self.request.machines:
+            yield from self._validate_against_hosts()
+
+    def build_result(self) -> CheckResult:
+        """Return the topology and, after the inspection, the hosts to change. Requires a valid inventory."""
+        sentinels = {name: each.sentinel_hosts for name, each in self.deployments.items()}
+        result = CheckResult(
+            id=uuid.uuid4().hex,
+            deployments=self.deployments,
+            members={name: Members(each.instance_hosts, sentinels.get(name, [])) for name, each in self.removal.before.items()},
+            instances=list(self.spec.instances),
+            sentinels=deployments.list_sentinels(self.deployments),
+            machines=describe_machines(self._declared, self._playing),
+            claims=self._claims,
+            leaving=self.removal.leaving,
+        )
+        if not self.request.machines:
+            return result
+        first = self.inventory.results.require(Register.REDIS_CHECK, CheckResult)
+        return dataclasses.replace(result, id=first.id, upgrades=self._upgrades.upgrades, selected=self._select_hosts())
+
+    def _validate_operation(self) -> Iterator[Finding]:
+        operation, target, before = self.request.operation, self.request.target, self.removal.before
+        if self._is_targeted or operation == "redis_upgrade":
+            allowed = modes.SHARDED if operation == "redis_rebalance" else None
+            for each in self._removed or [target]:
+                yield from target_checks.validate_target_deployment(each, before, operation == "redis_remove", allowed)
+        if operation == "redis_upgrade":
+            yield from upgrade.validate_upgrade_request(self._declared, target)
+        if operation == "redis_rotate_scope":
+            uses = {host: each.deployment for host, each in self._applications.items()}
+            yield from target_checks.check_password_rotation_includes_all_hosts(target, before, uses, self._playing)
+        if operation == "redis_remove":
+            yield from clusters.check_node_removal_includes_remaining_node(self.deployments, self._playing)
+            yield from target_checks.validate_uninstall(self.removal, self._playing)
+
+    def _validate_against_hosts(self) -> Iterator[Finding]:
+        observed, request = self._observed, self.request
+        yield from self._upgrades.findings
+        yield from self._find_resource_problems()
+        yield from self._clusters.findings
+        yield from opt_in.find_services_installed_without_opt_in(self.inventory, self._playing, [request.observed])
+        yield from start_risks.find_data_loss_risks_on_start(self.deployments, observed)
+        yield from start_risks.find_split_brain_errors(self.deployments, observed)
+        for name, each in self.deployments.items():
+            yield from tls.describe_unfinished_migration(self.spec.deployments[name], each.tls, each.clients, observed)
+        yield from tls_checks.check_ca_change_includes_all_hosts(self.deployments, observed, request.excluded)
+        yield from tls_checks.check_controller_has_cas(self.spec, self.deployments, self._latest)
+        restarted = request.target if request.operation == "redis_restart" else ""
+        yield from rollout.find_unsafe_changes(self.spec, self.deployments, observed, request.excluded, restarted)
+
+    def _find_resource_problems(self) -> list[Finding]:
+        hosts = self.spec.hosts
+        usage = {name: each.facts.usage for name in self._claims if (each := self._results[name]) and each.facts.usage}
+        machines = {name: each.machine for name, each in hosts.items()}
+        found = find_resource_problems(self._claims, usage, machines, claims.list_named_servers(self.spec))
+        if any(machine_checks.has_other_flavor_installed(each, self._results[name]) for name, each in hosts.items()):
+            # The run is refused anyway, and these errors would advise stopping the deployment's own servers.
+            return [each for each in found if not each.is_critical]
+        return found
+
+    def _select_hosts(self) -> Selection:
+        hosts = self.spec.hosts
+        observed = {name: result for name, result in self._observed.items() if name in hosts and name in self._scope}
+        selected = host_selection.select_hosts(
+            self.spec, self.deployments, observed, self._clusters.changing, self.request.applies_changes
+        )
+        return dataclasses.replace(
+            selected,
+            moved_primaries=rollout.find_primaries_with_changed_endpoint(self.deployments, observed),
+            unreachable=[name for name in self._observed if name in hosts and not self._was_reached(name)],
+        )
+
+    def _was_reached(self, host: str) -> bool:
+        """Whether a host could be contacted, even if its inspection failed."""
+        statuses = (self.inventory.results.get_status(each, host) for each in (self.request.observed, Register.OBSERVED))
+        return any(status and not status.unreachable for status in statuses)
+
+    @cached_property
+    def _observed(self) -> Observed:
+        """The results of the hosts in the play, omitting those that skipped the role."""
+        active, results = {*self._play["ansible_play_hosts"]}, self.inventory.results
+        hosts = (name for name in self._playing if name not in active or results.get_status(self.request.observed, name))
+        return {name: self._results.get(name) for name in hosts}
+
+    @cached_property
+    def _latest(self) -> Observed:
+        """The results of all hosts. For a host without one, the result of the inspection at the start of site.yml."""
+        results = self.inventory.results
+        return {name: each or results.get(Register.OBSERVED, RedisObservation, name) for name, each in self._results.items()}
+
+    @cached_property
+    def _scope(self) -> Collection[str]:
+        """The hosts that this run may change."""
+        if self.request.operation == "redis_upgrade":
+            return host_selection.select_hosts_to_upgrade(self._declared, self.deployments, self.request.target)
+        return self._declared.hosts
+
+    @cached_property
+    def _upgrades(self) -> upgrade.Plan:
+        if self.request.operation == "redis_restart":
+            return upgrade.Plan({}, [])
+        return upgrade.plan_upgrades(self._declared, {name: self._latest[name] for name in self._scope})
+
+    @cached_property
+    def _clusters(self) -> clusters.ClusterComparison:
+        return clusters.compare_clusters_with_inventory(self.deployments, self._observed)
+
+    @cached_property
+    def _claims(self) -> dict[str, Claims]:
+        return {} if self._is_targeted else claims.list_claims(self.spec)
+
+    @cached_property
+    def _applications(self) -> dict[str, user_checks.Application]:
+        return user_checks.read_applications(self.inventory)
+
+
+def _apply_baseline_overrides(spec: Spec, observed: Observed) -> Spec:
+    """Return a Spec with the directives that included files and custom templates set on the hosts."""
+    instances = {
+        name: Instance(each.variables, report.baseline_overrides)
+        for name, each in spec.instances.items()
+        if (report := tls.get_instance_report(observed, name)) and report.baseline_overrides
+    }
+    return Spec(spec.instances | instances, spec.sentinel_group)
+
+
+def validate_inventory(
+    spec: Spec, described: Deployments, observed: Observed, offline: bool = False, is_adoption: bool = False
+) -> list[Finding]:
+    """Return the errors and warnings of each instance, machine and deployment.
+
+    A problem that several hosts have appears once, and lists them. `offline` means that no inspection of the hosts
+    follows. `is_adoption` means that the settings come from running servers.
+    """
+    found: list[Finding] = []
+    for name, sentinel in spec.sentinel_group.items():
+        if name not in spec.instances:
+            found += (affect(each, [name]) for each in instance_checks.validate_variables(sentinel))
+    for name, instance in spec.instances.items():
+        result = observed.get(name)
+        is_installed = is_adoption or (result is not None and instance.flavor.server in result.facts.packages)
+        problems = _judge_unverified(_validate_instance(instance, result), is_installed, offline or result is not None)
+        found += (affect(each, [name]) for each in problems)
+    sentinel_only = tls_checks.list_sentinel_only_holders(spec, described)
+    for holder in sentinel_only:
+        found += (affect(each, [holder.host.name]) for each in tls_checks.find_certificate_errors(holder))
+    holders = [*(CertificateHolder(each, each) for each in spec.instances.values()), *sentinel_only]
+    found += [
+        *machine_checks.find_conflicts(spec, observed),
+        *machine_checks.check_memory(spec, observed),
+        *machine_checks.check_flavors(spec, observed),
+        *deployment_checks.check_migrations_to_valkey(spec, observed),
+        *deployment_checks.validate_deployments(spec, described),
+        *tls_checks.validate_across_deployments(spec),
+        *cluster_checks.find_cluster_variables_on_non_cluster_hosts(list(spec.instances.values())),
+        *deployment_checks.find_duplicate_endpoints(described),
+        *sentinel_checks.validate_monitors(spec),
+        *tls_checks.find_certificate_warnings(holders),
+        *backup.check_repositories(spec),
+    ]
+    return merge_hosts(found, spec.instances)
+
+
+def _validate_instance(instance: Instance, observed: RedisObservation | None) -> list[Finding]:
+    version = instance_checks.get_redis_version(instance, observed)
+    return [
+        *instance_checks.validate_variables(instance),
+        *instance_checks.validate_directives(instance, observed),
+        *instance_checks.validate_data_and_log_paths(instance),
+        *backup.validate_backup(instance),
+        *user_checks.validate_users(instance, version),
+        *tls_checks.validate_tls(instance, version),
+        *tls_checks.find_certificate_errors(CertificateHolder(instance, instance)),
+        *instance_checks.reject_downgrade(instance, observed),
+        *(observed.instance.errors if observed and observed.instance else ()),
+        *user_checks.find_users_that_can_redirect_sentinels(instance, version),
+    ]
+
+
+def _judge_unverified(problems: list[Finding], is_installed: bool, is_last_check: bool) -> Iterator[Finding]:
+    """Yield the problems of one instance, with each Unverified as an error, as a warning, or not at all."""
+    is_invalid = any(each.is_critical and not isinstance(each, Unverified) for each in problems)
+    for each in problems:
+        if not isinstance(each, Unverified):
+            yield each
+        elif is_installed:  # The server has already decided.
+            continue
+        # An unlisted value is usually a mistake, so it accompanies other errors. An unlisted name is usually valid.
+        elif is_invalid and not each.code.startswith("REDIS_DIRECTIVE_"):
+            yield each
+        elif is_last_check:
+            yield each.as_warning()
+
+
+def describe_machines(spec: Spec, playing: Iterable[str]) -> dict[str, MachineSettings]:
+    """Return the settings of each inventory host that depend on its machine. `playing` lists the hosts in the play."""
+    found, playing = {}, set(playing)
+    for hosts in group_by_machine(spec.hosts.values()).values():
+        instances = [each for each in hosts if isinstance(each, Instance)]
+        owner = next((each.name for each in hosts if each.name in playing), None)
+        firsts = {each.deployment: each.name for each in reversed(instances) if each.name in playing}
+        unnamed = any(not each.instance_name for each in instances)
+        backlog = max((each.get_integer("tcp-backlog") for each in instances), default=0)
+        for each in hosts:
+            found[each.name] = MachineSettings(each.name == owner, each.name in firsts.values(), unnamed, backlog)
+    return found

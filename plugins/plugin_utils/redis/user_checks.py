@@ -1,0 +1,228 @@
+"""Validate redis_users, and the users that the applications log in as."""
+
+from __future__ import annotations
+
+import dataclasses
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+
+from ...module_utils.host import versions
+from ...module_utils.host.findings import Finding, Severity
+from ...module_utils.redis import acl as server_acl
+from ..ansible_compat import Variables
+from ..common import validation
+from ..common.hostvars import Inventory
+from . import acl, directives, schema
+from .instance_checks import mark_unverified, qualify_version
+from .reporting import affect, merge_hosts
+from .spec import DeploymentSpec, Instance, Spec, User, parse_user
+from .users import list_users_to_remove
+
+VARIABLE = "redis_users"
+# ub-common-name of RFC 5280.
+LONGEST_COMMON_NAME = 64
+# Rules that change passwords, which only the key `password` may set. `reset` would remove them.
+_PASSWORD_RULE = re.compile(r"[><#!].*|nopass|resetpass|reset", re.IGNORECASE)
+# Directives that affect which ACL rules are valid.
+_DEPENDS_ON = ("acl-pubsub-default", "loadmodule", "include")
+
+
+@dataclass(frozen=True)
+class Application:
+    """The variables app_env_deployment and app_env_redis_user of an application host. Each is "" if it is unset."""
+
+    deployment: str = ""
+    user: str = ""
+
+
+def read_applications(inventory: Inventory) -> dict[str, Application]:
+    names = ("app_env_deployment", "app_env_redis_user")
+    declared = {host: inventory.read(host, "app_env", names).values for host in inventory.groups["app"]}
+    return {host: Application(*(str(values.get(name) or "") for name in names)) for host, values in declared.items()}
+
+
+def validate_users(instance: Instance, version: str | None) -> Iterator[Finding]:
+    """Yield the errors in an instance's users that the argument specification does not detect."""
+    for name in () if instance.default_user else ("aclfile", "masteruser"):
+        if instance.directives.get(name):
+            problem = "cannot be combined with redis_default_user: false"
+            yield Finding("REDIS_DIRECTIVE_CONFLICT", problem, "Remove one of them", instance.locate(name))
+    entries = instance.declared.values.get(VARIABLE)
+    # Variable validation reports a value that is not a list of mappings.
+    if not isinstance(entries, list) or not all(map(parse_user, entries)):
+        return
+    names = [user.name for user in instance.users]
+    for user, entry in zip(instance.users, entries, strict=True):
+        error = _validate_name(user.name, names)
+        if not error and user.is_present:
+            error = _validate_login_and_access(instance, user, entry) or _validate_acl_rules(instance, user, version)
+        if error:
+            # Keep the type, which may be Unverified.
+            yield dataclasses.replace(error, problem=f"{user.name!r} {error.problem}").about(instance.locate(VARIABLE))
+    yield from _find_removed_server_users(instance)
+
+
+def _validate_name(name: str, names: Sequence[str]) -> Finding | None:
+    if not re.fullmatch(r"[\w.:@+-]+", name):
+        return Finding("ACL_USER_NAME_INVALID", "is not a valid user name", "Use letters, digits and . : @ + - _")
+    if names.count(name) > 1:
+        return Finding("ACL_USER_DUPLICATE", "is listed twice")
+    if name == server_acl.DEFAULT:
+        return Finding(
+            "ACL_USER_NAME_RESERVED",
+            "is reserved for Cistern, replicas and Sentinels",
+            "Remove the entry; redis_password sets the password of this user",
+        )
+    if name.startswith(server_acl.PREFIX):
+        problem = f"starts with {server_acl.PREFIX}, which is reserved for Cistern's users"
+        return Finding("ACL_USER_PREFIX_RESERVED", problem, "Use another name")
+    return None
+
+
+def _validate_login_and_access(instance: Instance, user: User, entry: Variables) -> Finding | None:
+    # Variable validation reports the values of the wrong type, which `user` lacks.
+    if entry.get("password") and not user.password:
+        return None
+    if error := _validate_password(instance, user):
+        return error
+    if not user.cache and entry.get("rules", "") == "":
+        return Finding("ACL_RULES_MISSING", "has no permissions", "Set `rules`, or set `cache: true`")
+    if user.cache and not instance.has_cache_families:
+        problem = "has `cache: true`, but the deployment has `cache_families: null`"
+        return Finding("ACL_CACHE_DISABLED", problem, "Set `rules` instead")
+    if login := next((rule for rule in user.rules.split() if _PASSWORD_RULE.fullmatch(rule)), ""):
+        # Mask the password or hash that follows the prefix.
+        problem = f"has the rule {re.sub('(?<=^[><#!]).*', '...', login)}, which changes passwords"
+        return Finding("ACL_RULE_SETS_PASSWORD", problem, "Remove the rule and set the user's `password` instead")
+    return None
+
+
+def _validate_password(instance: Instance, user: User) -> Finding | None:
+    password = user.password
+    if not password and not instance.has_certificate_authentication:
+        return Finding("ACL_PASSWORD_MISSING", "has no password", "Set one from the vault, or set `state: absent`")
+    if not password and len(user.name) > LONGEST_COMMON_NAME:
+        return Finding(
+            "ACL_USER_NAME_TOO_LONG",
+            f"has no password and logs in with a client certificate, so the user name must fit in the certificate's common name (at most {LONGEST_COMMON_NAME} characters)",
+            "Use a shorter name",
+        )
+    if password and len(password) < validation.MIN_PASSWORD_LENGTH:
+        problem = f"has a password of {len(password)} characters"
+        return Finding("VAR_PASSWORD_TOO_SHORT", problem, f"Use at least {validation.MIN_PASSWORD_LENGTH}")
+    if re.search(r"[\n\r\0]", password + user.previous_password):
+        return Finding("VAR_LINE_BREAK", "has a password that contains a line break", "Remove the line break")
+    if password and password == instance.password:
+        problem = "has the same password as redis_password, which grants all permissions"
+        return Finding("ACL_ADMIN_PASSWORD_REUSED", problem, "Use a separate password")
+    return None
+
+
+def _validate_acl_rules(instance: Instance, user: User, version: str | None) -> Finding | None:
+    if re.search("[\"']", user.rules):
+        # src/config.c, rewriteConfigUserOption
+        return Finding(
+            "ACL_RULE_HAS_QUOTE",
+            "has a quote in its rules. The server would save it unescaped and could not read its configuration again",
+            "Remove the quote",
+        )
+    known, version = schema.load_directives(), qualify_version(instance, version)
+    config = {name: value for name, value in instance.directives.items() if name in _DEPENDS_ON}
+    config["user"] = [" ".join([user.name, *user.rules.split()])]
+    found = directives.find_invalid_settings(config, known, version, vendor=True, together=False)
+    problem = next((each for each in found if each.key == "user"), None)
+    if not problem:
+        return None
+    # The caller adds the user's name.
+    error = dataclasses.replace(problem.finding, problem=str(problem.finding.values.get("detail", problem.finding.problem)))
+    return error if directives.is_certain(problem, known, version) else mark_unverified(error)
+
+
+def _find_removed_server_users(instance: Instance) -> Iterator[Finding]:
+    """Yield an error if redis_users_policy: exact would remove a user that replicas or Sentinels connect as."""
+    if instance.users_policy != "exact":
+        return
+    kept = [server_acl.DEFAULT, *(each.name for each in instance.present_users)]
+    for name, settings in (("masteruser", instance.directives), ("auth-user", instance.sentinel_config)):
+        if (user := settings.get(name)) and user not in kept:
+            yield Finding(
+                "ACL_USER_NEEDED_BY_SERVER",
+                f"does not list the user {user!r}, but the setting `{name}` needs that user",
+                "`redis_users_policy: exact` removes unlisted users, so add the user to the list",
+                instance.locate(VARIABLE),
+            )
+
+
+def find_users_that_can_redirect_sentinels(instance: Instance, version: str | None) -> Iterator[Finding]:
+    """Yield a warning for each user that can obtain the Sentinels' password for Redis by announcing a false primary.
+
+    Users with administrative commands are omitted, because they gain nothing.
+    """
+    if not instance.mode.has_sentinels:
+        return
+    series = versions.parse_series(version) if version else (7, 0)
+    default = instance.directives.get("acl-pubsub-default") or ("allchannels" if series < (7, 0) else "")
+    for user in instance.present_users:
+        # Redis 6.0 has no channel rules.
+        effective = f"{user.rules} allchannels" if series < (6, 2) else user.rules
+        is_open = acl.can_announce_primary(effective, str(default).lower() == "allchannels")
+        if is_open and not acl.list_admin_commands(user.rules):
+            yield Finding(
+                "ACL_USER_CAN_REDIRECT_SENTINELS",
+                f"{user.name!r} may publish to {acl.HELLO_CHANNEL}, so it can redirect all clients and obtain the Sentinels' password for Redis",
+                "End its rules with `-publish` or, from Redis 6.2, with `resetchannels` and its own channels, such as `&chat:*`",
+                instance.locate(VARIABLE),
+                Severity.WARNING,
+            )
+
+
+def removes_users(spec: Spec) -> bool:
+    return any(list_users_to_remove(each.first) for each in spec.deployments.values())
+
+
+def find_removed_application_users(spec: Spec, applications: Mapping[str, Application]) -> Iterator[Finding]:
+    """Yield an error for each ACL user that this run would remove while an application still uses it."""
+    for deployment in spec.deployments.values():
+        kept, gone = {user.name for user in deployment.first.present_users}, list_users_to_remove(deployment.first)
+        for host, uses in applications.items():
+            is_removed = uses.user not in ("", *kept) and (uses.user in gone or server_acl.ALL in gone)
+            if is_removed and uses.deployment in ("", deployment.name):
+                yield Finding(
+                    "ACL_USER_NEEDED_BY_APP",
+                    f"the user {uses.user!r} would be removed, but the application on {host} connects as this user",
+                    "Change app_env_redis_user for that host and run playbooks/app_env.yml first",
+                    deployment.first.locate(VARIABLE),
+                )
+
+
+def find_applications_with_admin_access(spec: Spec, applications: Mapping[str, Application]) -> list[Finding]:
+    """Return a warning for each administrative login that .env files receive."""
+    only = next(iter(spec.deployments)) if len(spec.deployments) == 1 else ""
+    warnings = (
+        affect(warning.as_warning(), [host])
+        for host, uses in applications.items()
+        if (deployment := spec.deployments.get(uses.deployment or only))
+        and (warning := _describe_admin_access(uses.user, deployment))
+    )
+    return merge_hosts(warnings, ())
+
+
+def _describe_admin_access(name: str, deployment: DeploymentSpec) -> Finding | None:
+    target = f"{deployment.name} and its Sentinels" if deployment.mode.has_sentinels else deployment.name
+    if not name:
+        return Finding(
+            "APP_REDIS_ADMIN_LOGIN",
+            f"is not set, so the .env file contains redis_password, which gives the application full control of {target}",
+            "Add a user to redis_users, and set app_env_redis_user to its name",
+            "app_env_redis_user",
+        )
+    rules = next((user.rules for user in deployment.first.present_users if user.name == name), "")
+    if commands := acl.list_admin_commands(rules):
+        return Finding(
+            "APP_REDIS_ADMIN_LOGIN",
+            f"the application's user {name!r} may run {', '.join(commands)}, and can therefore gain full control of {target}",
+            "End its rules with `-@admin`",
+            deployment.first.locate(VARIABLE),
+        )
+    return None
