@@ -4,7 +4,7 @@ from ..plugin_utils.common import certificates
 
 
 class FilterModule:
-    def filters(self):
+    def filters(self) -> dict[str, object]:
         return {
             "alternative_name": certificates.format_subject_alternative_name,
             "default_ca_dir": certificates.get_default_ca_dir,

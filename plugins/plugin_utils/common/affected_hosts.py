@@ -1,15 +1,19 @@
-"""Select the hosts that site.yml continues with after all hosts have been observed."""
+"""Select the hosts that must change together."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Hashable, Iterable, Mapping
 
 
-def select_affected_hosts(hosts):
-    """Return the hosts that need changes, plus the hosts that share a machine, deployment or cluster with them.
+def select_affected_hosts(shares: Mapping[str, Collection[Hashable]], changing: Iterable[str]) -> list[str]:
+    """Return the hosts in `changing`, plus the hosts that share something with them, directly or through others.
 
-    `hosts` is {name: {needs_changes, shares}}, where `shares` identifies the host's machine, deployment and cluster.
+    `shares` is {host: values that identify its machine, deployment and cluster}. Other hosts are ignored.
     """
-    found = {name for name, host in hosts.items() if host["needs_changes"]}
+    found = shares.keys() & changing
     while True:
-        shared = {each for name in found for each in hosts[name]["shares"]}
-        more = {name for name, host in hosts.items() if shared & set(host["shares"])}
+        shared = {each for name in found for each in shares[name]}
+        more = {name for name, own in shares.items() if not shared.isdisjoint(own)}
         if more <= found:
-            return [name for name in hosts if name in found]
+            return [name for name in shares if name in found]
         found |= more

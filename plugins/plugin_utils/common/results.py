@@ -33,6 +33,7 @@ class Register(str, enum.Enum):
     REDIS_BACKUP_INSTALLED = "__redis_backup_installed"
     REDIS_REMOVED = "__redis_removed"
     REDIS_RESTORED = "__redis_restored"
+    REDIS_INSPECTED = "__redis_inspected"
     REDIS_ROTATED = "__redis_rotated"
 
     SENTINEL_OBSERVED = "__redis_sentinel_observed"

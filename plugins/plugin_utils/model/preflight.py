@@ -3,12 +3,15 @@
 Do not import other models here: each worker would compile them.
 """
 
+from __future__ import annotations
+from ..common.hostvars import HostVariables
+
 from ansible.errors import AnsibleError
 
 GROUPS_OF_PLAYBOOKS = ("redis", "redis_sentinel", "citus", "citus_etcd", "app", "monitoring")
 
 
-def check_groups_and_list_hosts_needing_facts(variables):
+def check_groups_and_list_hosts_needing_facts(variables: HostVariables) -> list[str]:
     """Check the inventory groups, and return the hosts whose variables use Ansible facts not yet gathered.
 
     Raises AnsibleError in two cases:
@@ -16,7 +19,7 @@ def check_groups_and_list_hosts_needing_facts(variables):
     * All groups that the playbook runs on are empty.
     * cistern_groups maps a standard group, such as redis, to a group with hosts that the standard group lacks.
     """
-    inventory, names = variables["hostvars"], variables["__cistern_groups"]
+    inventory, names = variables.inventory, variables["__cistern_groups"]
     actual = inventory.source.current["groups"]
     for name in GROUPS_OF_PLAYBOOKS:
         if hidden := {*inventory.groups[name]} - {*actual.get(name, [])}:
@@ -34,7 +37,11 @@ def check_groups_and_list_hosts_needing_facts(variables):
     return [host for host in hosts if inventory[host].needs_facts()]
 
 
+def list_populated_groups(variables: HostVariables) -> dict[str, bool]:
+    return {name: bool(hosts) for name, hosts in variables.inventory.groups.items()}
+
+
 SPECS = {
-    "groups": lambda variables: {name: bool(hosts) for name, hosts in variables["groups"].items()},
+    "groups": list_populated_groups,
     "hosts_needing_facts": check_groups_and_list_hosts_needing_facts,
 }

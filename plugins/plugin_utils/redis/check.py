@@ -18,8 +18,23 @@ from ..common.validation import Unverified
 from ..host import opt_in
 from ..host.claims import find_resource_problems
 from . import (
-    backup, claims, cluster_checks, clusters, deployment_checks, deployments, host_selection, instance_checks,
-    machine_checks, rollout, sentinel_checks, start_risks, target_checks, tls, tls_checks, upgrade, user_checks,
+    backup,
+    claims,
+    cluster_checks,
+    clusters,
+    deployment_checks,
+    deployments,
+    host_selection,
+    instance_checks,
+    machine_checks,
+    rollout,
+    sentinel_checks,
+    start_risks,
+    target_checks,
+    tls,
+    tls_checks,
+    upgrade,
+    user_checks,
 )
 from .deployments import Deployments
 from .reporting import affect, merge_hosts
@@ -60,7 +75,9 @@ class Check:
         self._play = inventory.source.current
         self._playing: list[str] = self._play["ansible_play_hosts_all"]
         declared = Spec.read(inventory)
-        self._results = {name: inventory.results.get(request.observed, RedisObservation, name) for name in declared.hosts}
+        self._results = {
+            name: inventory.results.get(request.observed, RedisObservation, name) for name in declared.hosts
+        }
         # The first check ignores the results of an earlier play, except for their TLS levels.
         self._inspected: Observed = self._results if request.machines else {}
         self._declared = _apply_baseline_overrides(declared, self._inspected)
@@ -91,7 +108,10 @@ class Check:
         result = CheckResult(
             id=uuid.uuid4().hex,
             deployments=self.deployments,
-            members={name: Members(each.instance_hosts, sentinels.get(name, [])) for name, each in self.removal.before.items()},
+            members={
+                name: Members(each.instance_hosts, sentinels.get(name, []))
+                for name, each in self.removal.before.items()
+            },
             instances=list(self.spec.instances),
             sentinels=deployments.list_sentinels(self.deployments),
             machines=describe_machines(self._declared, self._playing),
@@ -157,21 +177,27 @@ class Check:
 
     def _was_reached(self, host: str) -> bool:
         """Whether a host could be contacted, even if its inspection failed."""
-        statuses = (self.inventory.results.get_status(each, host) for each in (self.request.observed, Register.OBSERVED))
+        statuses = (
+            self.inventory.results.get_status(each, host) for each in (self.request.observed, Register.OBSERVED)
+        )
         return any(status and not status.unreachable for status in statuses)
 
     @cached_property
     def _observed(self) -> Observed:
         """The results of the hosts in the play, omitting those that skipped the role."""
         active, results = {*self._play["ansible_play_hosts"]}, self.inventory.results
-        hosts = (name for name in self._playing if name not in active or results.get_status(self.request.observed, name))
+        hosts = (
+            name for name in self._playing if name not in active or results.get_status(self.request.observed, name)
+        )
         return {name: self._results.get(name) for name in hosts}
 
     @cached_property
     def _latest(self) -> Observed:
         """The results of all hosts. For a host without one, the result of the inspection at the start of site.yml."""
         results = self.inventory.results
-        return {name: each or results.get(Register.OBSERVED, RedisObservation, name) for name, each in self._results.items()}
+        return {
+            name: each or results.get(Register.OBSERVED, RedisObservation, name) for name, each in self._results.items()
+        }
 
     @cached_property
     def _scope(self) -> Collection[str]:

@@ -31,12 +31,14 @@ RESERVED = {
 }
 
 
-def build_validated_conf(action: ActionBase, name: str, template_vars: Variables, baseline: Collection[str]) -> tuple[str, list[Finding]]:
+def build_validated_conf(
+    action: ActionBase, name: str, template_vars: Variables, baseline: Collection[str]
+) -> tuple[str, list[Finding]]:
     """Render and validate a custom redis.conf template, and return (text, errors)."""
     try:
         text = render_template(action, name, template_vars)
     except AnsibleError as error:
-        return "", [Finding("REDIS_TEMPLATE_FAILED", f"redis_conf_template: Cannot render {name}: {error}")]
+        return "", [Finding("REDIS_TEMPLATE_FAILED", f"Cannot render {name}: {error}", subject="redis_conf_template")]
     text = ("" if configuration.HEADER_MARKER in text else HEADER) + text.removesuffix("\n") + "\n"
     return text, find_rendered_conf_errors(text, template_vars["settings"], baseline)
 
@@ -73,16 +75,24 @@ def find_rendered_conf_errors(text: str, settings: Directives, baseline: Collect
     for name in sorted(names):
         if not _is_directive_value_equal(name, expected.get(name, []), actual.get(name, [])):
             errors.append(
-                Finding("REDIS_TEMPLATE_MISMATCH", f"redis_conf_template: {name} is {_format_directive(name, actual)} in the "
-                f"rendered file, but must be {_format_directive(name, expected)}. Render this directive from the "
-                "template variable `settings` with the filter cistern.core.redis_lines.")
+                Finding(
+                    "REDIS_TEMPLATE_MISMATCH",
+                    f"{name} is {_format_directive(name, actual)} in the rendered file, but must be "
+                    f"{_format_directive(name, expected)}. Render this directive from the template variable "
+                    "`settings` with the filter cistern.core.redis_lines.",
+                    subject="redis_conf_template",
+                )
             )
     for name in sorted(RESERVED & actual.keys() - names):
         default = directives.get_default(name, known, None) if name in known else None
         if default is None or any(row != [default] for row in actual[name]):
             errors.append(
-                Finding("REDIS_TEMPLATE_RESERVED_DIRECTIVE", f"redis_conf_template: The template must not add {name}. Remove "
-                "the line, and set the directive with the role's variables.")
+                Finding(
+                    "REDIS_TEMPLATE_RESERVED_DIRECTIVE",
+                    f"The template must not add {name}",
+                    "Remove the line, and set the directive with the role's variables.",
+                    subject="redis_conf_template",
+                )
             )
     return errors + _find_directive_order_errors(text, expected.keys() - {"include", "save"})
 
@@ -117,12 +127,19 @@ def _find_directive_order_errors(text: str, protected: set[str]) -> list[Finding
     errors = []
     if early := sorted(protected & {*names[: includes[-1]]}):
         errors.append(
-            Finding("REDIS_TEMPLATE_ORDER", f"redis_conf_template: Included files could override {', '.join(early)}. "
-            "Write the include lines first.")
+            Finding(
+                "REDIS_TEMPLATE_ORDER",
+                f"Included files could override {', '.join(early)}. Write the include lines first.",
+                subject="redis_conf_template",
+            )
         )
     if "save" in names[includes[0] :]:
         errors.append(
-            Finding("REDIS_TEMPLATE_ORDER", "redis_conf_template: Redis 7 keeps only the last save line after an include. "
-            "Write the save lines before the include lines.")
+            Finding(
+                "REDIS_TEMPLATE_ORDER",
+                "Redis 7 keeps only the last save line after an include. Write the save lines before the include "
+                "lines.",
+                subject="redis_conf_template",
+            )
         )
     return errors

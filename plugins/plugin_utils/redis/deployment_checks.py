@@ -99,7 +99,8 @@ def _validate_capacity(spec: DeploymentSpec) -> Iterator[Finding]:
         if limit and (limits[biggest] == 0 or limit < limits[biggest]):
             yield Finding(
                 "REDIS_MAXMEMORY_MISMATCH",
-                f"maxmemory on {host} is {limit >> 20} MiB, but on {biggest} it is {limits[biggest] >> 20 or 'unlimited'}, so {host} may be unable to hold a full copy of the data",
+                f"maxmemory on {host} is {limit >> 20} MiB, but on {biggest} it is "
+                f"{limits[biggest] >> 20 or 'unlimited'}, so {host} may be unable to hold a full copy of the data",
                 "Use the same value for both",
             )
     needed, replicas = max(each.get_integer("min-replicas-to-write") for each in spec.instances), len(limits) - 1
@@ -127,7 +128,8 @@ def _validate_replication(instance: Instance) -> Iterator[Finding]:
     if limit <= ping:
         yield Finding(
             "REDIS_REPL_TIMEOUT_SHORT",
-            f"is {limit} s, but the primary pings every {ping} s (repl-ping-replica-period), so replication would time out repeatedly",
+            f"is {limit} s, but the primary pings every {ping} s (repl-ping-replica-period), so replication would "
+            "time out repeatedly",
             "Set it higher than the ping period",
             instance.locate("repl-timeout"),
         )
@@ -148,14 +150,16 @@ def _find_risks(spec: DeploymentSpec) -> Iterator[Finding]:
     if not settings.get("save") and settings.get("appendonly") not in (True, "yes"):
         yield Finding(
             "REDIS_PERSISTENCE_DISABLED",
-            "persistence is disabled (no save, no appendonly). A primary that restarts within down-after-milliseconds comes back empty, and its replicas then lose their data too",
+            "persistence is disabled (no save, no appendonly). A primary that restarts within "
+            "down-after-milliseconds comes back empty, and its replicas then lose their data too",
             "Keep at least one `save` rule",
         )
     barred = [each.name for each in spec.instances if not _is_promotable(each)]
     if spec.mode.has_sentinels and count > 1 and count - len(barred) < 2:
         yield Finding(
             "REDIS_NO_PROMOTABLE_REPLICA",
-            f"replica-priority is 0 or replica-announced is no on {', '.join(barred)}, so no replica could be promoted if the primary fails",
+            f"replica-priority is 0 or replica-announced is no on {', '.join(barred)}, so no replica could be "
+            "promoted if the primary fails",
             "Remove the setting from at least one of them",
         )
 

@@ -29,7 +29,11 @@ def select_hosts(
     this run from making changes.
     """
     instances = [each for name, each in spec.instances.items() if name in observed]
-    differing = (each.name for each in instances if _needs_changes(observed, each.name, "instance") or each.deployment in clusters)
+    differing = (
+        each.name
+        for each in instances
+        if _needs_changes(observed, each.name, "instance") or each.deployment in clusters
+    )
     changing = _add_related_instances(instances, differing)
     sentinels = {
         host
@@ -46,7 +50,9 @@ def select_hosts(
     )
     verify: dict[str, int] = {}
     for deployment in deployments.values():
-        has_changes = not (changing.isdisjoint(deployment.instance_hosts) and sentinels.isdisjoint(deployment.sentinel_hosts))
+        has_changes = not (
+            changing.isdisjoint(deployment.instance_hosts) and sentinels.isdisjoint(deployment.sentinel_hosts)
+        )
         verify |= _select_verifiers(deployment, observed, applies and has_changes, deployment.name in clusters)
     others = [name for name, result in observed.items() if result and any(result.needs_changes.values())]
     return dataclasses.replace(selected, verify=verify, active=sorted({*selected.hosts, *others, *verify}))
@@ -67,7 +73,9 @@ def select_hosts_to_upgrade(spec: Spec, deployments: Deployments, target: str) -
         hosts |= sentinels
 
 
-def _select_verifiers(deployment: Deployment, observed: Observed, changes: bool, changes_cluster: bool) -> dict[str, int]:
+def _select_verifiers(
+    deployment: Deployment, observed: Observed, changes: bool, changes_cluster: bool
+) -> dict[str, int]:
     """Choose the hosts that run a deployment's final health check, and return {host: timeout in seconds}.
 
     It is checked if this run changes it, or if it has an outage that provisioning cannot repair.

@@ -103,7 +103,9 @@ def _validate_for_version(instance: Instance, version: str | None, rejected: dic
             problems = directives.find_invalid_settings({key: value}, known, version, vendor, together=False)
             errors = [each.finding for each in problems if directives.is_certain(each, known, version)]
             if key in schema.MANAGED_DIRECTIVES:
-                errors = [Finding("REDIS_DIRECTIVE_MANAGED", f"is managed by Cistern; {schema.MANAGED_DIRECTIVES[key]}")]
+                errors = [
+                    Finding("REDIS_DIRECTIVE_MANAGED", f"is managed by Cistern; {schema.MANAGED_DIRECTIVES[key]}")
+                ]
             if key == "rename-command" and not errors and value is not None:
                 errors = _check_renamed_commands(value, instance.mode)[:1]
             if errors or problems:
@@ -150,7 +152,8 @@ def reject_downgrade(instance: Instance, observed: RedisObservation | None) -> I
     if versions.parse(current)[: len(pinned)] > pinned:
         yield Finding(
             "REDIS_DOWNGRADE_REFUSED",
-            f"{instance.pinned_version} is older than the installed {current}, and may be unable to read the existing data files",
+            f"{instance.pinned_version} is older than the installed {current}, and may be unable to read the existing "
+            "data files",
             f"Use {current} or later",
             instance.locate("redis_version"),
         )

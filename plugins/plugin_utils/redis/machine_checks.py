@@ -96,7 +96,9 @@ def _list_instance_resources(instance: Instance, observed: Observed) -> Iterator
     for name, path in paths.items():
         yield from _describe_path(instance, name, path, observed)
     yield ResourceUse(instance, "redis_port", instance.port)
-    tls = ("tls-port", instance.get_integer("tls-port")) if instance.tls == OFF else ("redis_tls_port", instance.tls_port)
+    tls = (
+        ("tls-port", instance.get_integer("tls-port")) if instance.tls == OFF else ("redis_tls_port", instance.tls_port)
+    )
     yield from (ResourceUse(instance, name, port) for name, port in (tls, ("cluster-port", instance.bus_port)) if port)
 
 
@@ -123,7 +125,9 @@ def check_memory(spec: Spec, observed: Observed) -> Iterator[Finding]:
         for name, limit in limits.items():
             if limit == 0:
                 problem = f"0 means no limit, so the server may use all memory of {address}"
-                yield affect(Finding("REDIS_MAXMEMORY_UNLIMITED", problem, "Set a limit", "maxmemory").as_warning(), [name])
+                yield affect(
+                    Finding("REDIS_MAXMEMORY_UNLIMITED", problem, "Set a limit", "maxmemory").as_warning(), [name]
+                )
             if limit >= total:
                 problem = f"{limit} MiB exceeds the memory of {address} ({total} MiB)"
                 yield affect(Finding("REDIS_MAXMEMORY_EXCEEDS_RAM", problem, "Lower it", "maxmemory"), [name])

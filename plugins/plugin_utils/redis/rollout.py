@@ -80,7 +80,9 @@ class _Rollout:
             for host in self.peers
             if (result := observed.get(host)) and result.sentinel and result.sentinel.summary
         }
-        self.moved = [host for host, state in self.instances.items() if _has_changed_endpoint(self.nodes[host], state.announced)]
+        self.moved = [
+            host for host, state in self.instances.items() if _has_changed_endpoint(self.nodes[host], state.announced)
+        ]
         stopped = [report.stopped for report in self.reports.values() if report.stopped]
         has_stopped_data = any(each.data.has_data and not each.confirmed for each in stopped)
         primaries = {
@@ -107,7 +109,10 @@ class _Rollout:
             yield Finding(
                 "SENTINEL_PRIMARY_NOT_IN_INVENTORY",
                 f"the Sentinels report that the primary of {monitor} is {min(elected)}, which is not in the inventory",
-                f"If you changed the primary's address or port, undo that change, run playbooks/redis_failover.yml -e cistern_target={self.name}, and repeat the change once the host is a replica. If the Sentinels use this master name for unrelated Redis servers, set another redis_sentinel_master_name. If those servers no longer exist, run `SENTINEL REMOVE {monitor}` on every Sentinel.",
+                "If you changed the primary's address or port, undo that change, run playbooks/redis_failover.yml -e "
+                f"cistern_target={self.name}, and repeat the change once the host is a replica. If the Sentinels use "
+                "this master name for unrelated Redis servers, set another redis_sentinel_master_name. If those "
+                f"servers no longer exist, run `SENTINEL REMOVE {monitor}` on every Sentinel.",
             )
         for host, state in self.sentinels.items():
             ports = {endpoint.split()[1] for endpoint in _list_endpoints(self.peers[host])}
@@ -115,8 +120,10 @@ class _Rollout:
             if state.running and state.uses_tls and state.tls_port not in ports:
                 yield Finding(
                     "SENTINEL_TLS_PORT_CHANGED",
-                    f"redis_sentinel_tls_port cannot change from {state.tls_port} while the Sentinel on {host} is running",
-                    "Change the port for one host at a time: run `systemctl stop redis-sentinel` there, then rerun the playbook.",
+                    f"redis_sentinel_tls_port cannot change from {state.tls_port} while the Sentinel on {host} is "
+                    "running",
+                    "Change the port for one host at a time: run `systemctl stop redis-sentinel` there, then rerun "
+                    "the playbook.",
                 )
 
     def check_endpoint_changes_reach_all_members(self, left_out: Collection[str]) -> Iterator[Finding]:
@@ -126,7 +133,8 @@ class _Rollout:
             if missing := sorted(affected.intersection(left_out)):
                 yield Finding(
                     "REDIS_ADDRESS_CHANGE_PARTIAL",
-                    f"the address or port of {host} changes, but --limit excludes {', '.join(missing)}, which would keep connecting to the previous address and port",
+                    f"the address or port of {host} changes, but --limit excludes {', '.join(missing)}, which would "
+                    "keep connecting to the previous address and port",
                     "Include these hosts.",
                 )
             others_restart = any(state.restarts for other, state in self.instances.items() if other != host)
@@ -135,7 +143,8 @@ class _Rollout:
                 yield Finding(
                     "REDIS_ADDRESS_CHANGE_NEEDS_RESTART",
                     f"this Redis version must restart to change the address or port of {host}",
-                    "Change the address or port of only one replica per run, while no other restart is pending. If the host is the primary, first make it a replica with playbooks/redis_failover.yml.",
+                    "Change the address or port of only one replica per run, while no other restart is pending. If "
+                    "the host is the primary, first make it a replica with playbooks/redis_failover.yml.",
                 )
 
     def check_switchover_before_primary_restart(self, spec: Spec, restarted: str) -> Iterator[Finding]:
@@ -149,7 +158,10 @@ class _Rollout:
         )
         if is_forced or (is_pending and own.restart_policy == "rolling" and not restarted):
             postpone = "" if is_forced else "To apply the other changes first, run with -e redis_restart_policy=report."
-            for reason in [*self._check_promotable_replica_exists(state, is_forced), *self._check_sentinels_can_switch_over()]:
+            for reason in [
+                *self._check_promotable_replica_exists(state, is_forced),
+                *self._check_sentinels_can_switch_over(),
+            ]:
                 error = dataclasses.replace(reason, remedy=f"{reason.remedy} {postpone}".strip())
                 yield error.about(f"restarting the primary {self.primary} requires a switchover")
 
@@ -187,7 +199,8 @@ class _Rollout:
         problems = {
             "has no quorum": not monitor.has_quorum,
             "has a pending password change": not (state.accepts_login and monitor.has_credentials),
-            "has a pending address, port or TLS change": changes_tls or _has_changed_endpoint(self.peers[host], state.announced),
+            "has a pending address, port or TLS change": changes_tls
+            or _has_changed_endpoint(self.peers[host], state.announced),
             f"could promote {', '.join(unknown)}, which is not in the inventory": bool(unknown),
         }
         return next((text for text, applies in problems.items() if applies), "")

@@ -51,7 +51,8 @@ def _validate_placement(sentinels: list[Sentinel]) -> Finding | None:
     if count == 1:
         return Finding(
             "SENTINEL_SINGLE_MACHINE",
-            f"has a Sentinel on only one machine ({sentinels[0].machine[0]}), so no failover is possible if that machine fails",
+            f"has a Sentinel on only one machine ({sentinels[0].machine[0]}), so no failover is possible if that "
+            "machine fails",
             "Add hosts on three machines to the group redis_sentinel",
         )
     if count == 2:
@@ -83,22 +84,29 @@ def _validate_passwords(spec: DeploymentSpec) -> Iterator[Finding]:
     if admin and admin in (first.password, client, *of_users):
         yield Finding(
             "SENTINEL_ADMIN_PASSWORD_SHARED",
-            "redis_sentinel_admin_password equals redis_password, redis_sentinel_password or a password in redis_users, so a client could reconfigure the Sentinels",
+            "redis_sentinel_admin_password equals redis_password, redis_sentinel_password or a password in "
+            "redis_users, so a client could reconfigure the Sentinels",
             "Use a separate password, or remove the variable",
         )
-    secrets = {"redis_password": first.password, "redis_sentinel_password": client, "redis_sentinel_admin_password": admin}
+    secrets = {
+        "redis_password": first.password,
+        "redis_sentinel_password": client,
+        "redis_sentinel_admin_password": admin,
+    }
     for variable, secret in secrets.items():
         if re.search(r"[\s\"']", secret):
             yield Finding(
                 "SENTINEL_PASSWORD_INVALID_CHARACTER",
-                "contains a space or a quote. Sentinel saves passwords unquoted and could not read its configuration file again",
+                "contains a space or a quote. Sentinel saves passwords unquoted and could not read its configuration "
+                "file again",
                 "Use a password without these characters",
                 first.locate(variable),
             )
     if not first.default_user and client and client == first.password:
         yield Finding(
             "SENTINEL_ADMIN_PASSWORD_REUSED",
-            "its Sentinels use redis_password, so every Sentinel client could log in as cistern-admin with all permissions",
+            "its Sentinels use redis_password, so every Sentinel client could log in as cistern-admin with all "
+            "permissions",
             "Set a separate redis_sentinel_password",
             severity=Severity.WARNING,
         )
@@ -127,12 +135,16 @@ def validate_monitors(spec: Spec) -> Iterator[Finding]:
         if shared := sorted({each.name for each in one.sentinels} & {each.name for each in other.sentinels}):
             error = Finding(
                 "SENTINEL_MONITOR_NAME_DUPLICATE",
-                f"{one.name} ({one.monitor}) and {other.name} ({other.monitor}) share a Sentinel, so they need different master names",
+                f"{one.name} ({one.monitor}) and {other.name} ({other.monitor}) share a Sentinel, so they need "
+                "different master names",
                 subject="redis_sentinel_master_name",
             )
             yield affect(error, shared)
     for each in spec.sentinel_group.values():
         for name in spec.list_assigned_deployments(each):
             if name not in spec.deployments or not spec.deployments[name].mode.has_sentinels:
-                problem, where = f"{name} is not a deployment with redis_mode: sentinel", each.locate("redis_sentinel_deployments")
+                problem, where = (
+                    f"{name} is not a deployment with redis_mode: sentinel",
+                    each.locate("redis_sentinel_deployments"),
+                )
                 yield affect(Finding("SENTINEL_DEPLOYMENT_UNKNOWN", problem, subject=where), [each.name])

@@ -93,10 +93,16 @@ def _list_primary_candidates(deployment: Deployment, observed: Observed) -> dict
 
 
 def _check_members_elect_same_primary(deployment: Deployment, observed: Observed) -> Finding | None:
-    candidates, name, initial = _list_primary_candidates(deployment, observed), deployment.name, deployment.initial_primary
+    candidates, name, initial = (
+        _list_primary_candidates(deployment, observed),
+        deployment.name,
+        deployment.initial_primary,
+    )
     has_several_running = sum(each.running for each in candidates.values()) > 1
     rivals = [
-        each for host, each in candidates.items() if host != initial and each.is_elected and (each.is_hidden or has_several_running)
+        each
+        for host, each in candidates.items()
+        if host != initial and each.is_elected and (each.is_hidden or has_several_running)
     ]
     if not rivals or (initial in candidates and all(each.confirmed for each in rivals)):
         return None

@@ -44,8 +44,10 @@ def validate_uninstall(removal: Removal, playing: Collection[str]) -> Iterator[F
         if remaining and remaining[0] != with_tls[0]:
             yield Finding(
                 "SENTINEL_CERTIFICATE_IN_USE",
-                f"The Sentinel on {host} also monitors {remaining[0]}, but its certificate is stored with {with_tls[0]}",
-                f"List the hosts of {remaining[0]} before those of {with_tls[0]} in the group redis, run playbooks/redis.yml, then rerun the removal",
+                f"The Sentinel on {host} also monitors {remaining[0]}, but its certificate is stored with "
+                f"{with_tls[0]}",
+                f"List the hosts of {remaining[0]} before those of {with_tls[0]} in the group redis, run "
+                "playbooks/redis.yml, then rerun the removal",
             )
 
 

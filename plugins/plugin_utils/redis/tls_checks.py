@@ -53,7 +53,8 @@ def validate_tls(instance: Instance, version: str | None = None) -> Iterator[Fin
     if instance.mode.has_slots and series < CLUSTER_TLS_MIN_VERSION:
         yield Finding(
             "TLS_CLUSTER_UNSUPPORTED",
-            f"TLS in a cluster requires Redis 7.0 or later (for the directive cluster-port), but the server is {version}",
+            "TLS in a cluster requires Redis 7.0 or later (for the directive cluster-port), but the server is "
+            f"{version}",
             subject=instance.locate("redis_tls"),
         )
 
@@ -70,7 +71,8 @@ def _validate_ports(instance: Instance) -> Iterator[Finding]:
         if each.tls_port > HIGHEST_PORT and not each.is_declared(f"{prefix}_tls_port"):
             yield Finding(
                 "TLS_DEFAULT_PORT_INVALID",
-                f"defaults to {each.tls_port}, which is {prefix}_port plus {each.tls_port - each.port}, but the highest port is {HIGHEST_PORT}",
+                f"defaults to {each.tls_port}, which is {prefix}_port plus {each.tls_port - each.port}, but the "
+                f"highest port is {HIGHEST_PORT}",
                 "Set it to a free port",
                 f"{prefix}_tls_port",
             )
@@ -201,7 +203,9 @@ def validate_across_deployments(spec: Spec) -> Iterator[Finding]:
     for unknown in sorted({each.rotate_certificates for each in spec.instances.values()} - {"", *with_tls}):
         remedy = f"Use one of {', '.join(with_tls)}" if with_tls else "Remove the variable"
         problem = f"{unknown} is not a deployment with TLS"
-        yield affect(Finding("TLS_ROTATION_TARGET_UNKNOWN", problem, remedy, "redis_rotate_certificates"), spec.instances)
+        yield affect(
+            Finding("TLS_ROTATION_TARGET_UNKNOWN", problem, remedy, "redis_rotate_certificates"), spec.instances
+        )
     for group in tls.group_by_shared_sentinel(spec.deployments.values()):
         levels = {each.name: each.first.tls for each in group}
         secured = {each.name: each.first for each in group if each.first.tls != OFF}
@@ -209,7 +213,8 @@ def validate_across_deployments(spec: Spec) -> Iterator[Finding]:
             listed = ", ".join(f"{name} {level}" for name, level in levels.items())
             error = Finding(
                 "TLS_SENTINEL_MODE_MISMATCH",
-                f"{' and '.join(levels)} share a Sentinel, but have different TLS modes ({listed}). A Sentinel uses TLS for all of its deployments or for none",
+                f"{' and '.join(levels)} share a Sentinel, but have different TLS modes ({listed}). A Sentinel uses "
+                "TLS for all of its deployments or for none",
                 "Use the same value for these deployments, or give each its own Sentinels",
                 "redis_tls",
             )
@@ -217,7 +222,8 @@ def validate_across_deployments(spec: Spec) -> Iterator[Finding]:
             error = Finding(
                 "TLS_SENTINEL_CA_MISMATCH",
                 f"{' and '.join(secured)} share a Sentinel, whose certificate can come from only one CA",
-                "Use the same redis_ca_dir for these deployments. If you set redis_ca_certificate, that must be the same too",
+                "Use the same redis_ca_dir for these deployments. If you set redis_ca_certificate, that must be the "
+                "same too",
                 "redis_ca_dir",
             )
         else:

@@ -119,7 +119,9 @@ def _is_older_series(version: str, other: str) -> bool:
     return versions.parse_series(version) < versions.parse_series(other)
 
 
-def _find_members_left_behind(deployment: DeploymentSpec, outdated: list[_Outdated], observed: Observed) -> Iterator[Finding]:
+def _find_members_left_behind(
+    deployment: DeploymentSpec, outdated: list[_Outdated], observed: Observed
+) -> Iterator[Finding]:
     """Yield an error if a primary moves to a series that another member may not run after this run."""
     primaries = [each.instance for each in outdated if each.report.role != "replica" and each.changes_series]
     if not primaries:
@@ -134,8 +136,10 @@ def _find_members_left_behind(deployment: DeploymentSpec, outdated: list[_Outdat
     if behind := [each.name for each in deployment.instances if is_left_behind(each)]:
         yield Finding(
             "REDIS_UPGRADE_PARTIAL",
-            f"this run would upgrade the primary {primaries[0].name} to {version}, but not {', '.join(behind)}. An older replica cannot load the data of a newer primary",
-            "Give all members the same redis_version, and make sure that they are reachable and not excluded by --limit.",
+            f"this run would upgrade the primary {primaries[0].name} to {version}, but not {', '.join(behind)}. An "
+            "older replica cannot load the data of a newer primary",
+            "Give all members the same redis_version, and make sure that they are reachable and not excluded by "
+            "--limit.",
         )
 
 
@@ -143,7 +147,9 @@ def _find_changed_defaults(outdated: _Outdated) -> Iterator[Finding]:
     """Yield a warning for each directive that the inventory leaves unset and whose default the upgrade changes."""
     known, instance = schema.load_directives(), outdated.instance
     both = [qualify_version(instance, number) for number in (outdated.running, instance.version)]
-    explicit = {directives.get_canonical_name(name, known) for name, value in instance.directives.items() if value is not None}
+    explicit = {
+        directives.get_canonical_name(name, known) for name, value in instance.directives.items() if value is not None
+    }
     names = {directives.get_canonical_name(each, known) for each in known}
     for name in sorted(names - {*explicit, *schema.MANAGED_DIRECTIVES}):
         old, new = (directives.get_default(name, known, version) for version in both)

@@ -105,7 +105,8 @@ def _validate_password(instance: Instance, user: User) -> Finding | None:
     if not password and len(user.name) > LONGEST_COMMON_NAME:
         return Finding(
             "ACL_USER_NAME_TOO_LONG",
-            f"has no password and logs in with a client certificate, so the user name must fit in the certificate's common name (at most {LONGEST_COMMON_NAME} characters)",
+            "has no password and logs in with a client certificate, so the user name must fit in the certificate's "
+            f"common name (at most {LONGEST_COMMON_NAME} characters)",
             "Use a shorter name",
         )
     if password and len(password) < validation.MIN_PASSWORD_LENGTH:
@@ -135,7 +136,9 @@ def _validate_acl_rules(instance: Instance, user: User, version: str | None) -> 
     if not problem:
         return None
     # The caller adds the user's name.
-    error = dataclasses.replace(problem.finding, problem=str(problem.finding.values.get("detail", problem.finding.problem)))
+    error = dataclasses.replace(
+        problem.finding, problem=str(problem.finding.values.get("detail", problem.finding.problem))
+    )
     return error if directives.is_certain(problem, known, version) else mark_unverified(error)
 
 
@@ -170,8 +173,10 @@ def find_users_that_can_redirect_sentinels(instance: Instance, version: str | No
         if is_open and not acl.list_admin_commands(user.rules):
             yield Finding(
                 "ACL_USER_CAN_REDIRECT_SENTINELS",
-                f"{user.name!r} may publish to {acl.HELLO_CHANNEL}, so it can redirect all clients and obtain the Sentinels' password for Redis",
-                "End its rules with `-publish` or, from Redis 6.2, with `resetchannels` and its own channels, such as `&chat:*`",
+                f"{user.name!r} may publish to {acl.HELLO_CHANNEL}, so it can redirect all clients and obtain the "
+                "Sentinels' password for Redis",
+                "End its rules with `-publish` or, from Redis 6.2, with `resetchannels` and its own channels, such "
+                "as `&chat:*`",
                 instance.locate(VARIABLE),
                 Severity.WARNING,
             )
@@ -213,7 +218,8 @@ def _describe_admin_access(name: str, deployment: DeploymentSpec) -> Finding | N
     if not name:
         return Finding(
             "APP_REDIS_ADMIN_LOGIN",
-            f"is not set, so the .env file contains redis_password, which gives the application full control of {target}",
+            "is not set, so the .env file contains redis_password, which gives the application full control of "
+            f"{target}",
             "Add a user to redis_users, and set app_env_redis_user to its name",
             "app_env_redis_user",
         )
@@ -221,7 +227,8 @@ def _describe_admin_access(name: str, deployment: DeploymentSpec) -> Finding | N
     if commands := acl.list_admin_commands(rules):
         return Finding(
             "APP_REDIS_ADMIN_LOGIN",
-            f"the application's user {name!r} may run {', '.join(commands)}, and can therefore gain full control of {target}",
+            f"the application's user {name!r} may run {', '.join(commands)}, and can therefore gain full control of "
+            f"{target}",
             "End its rules with `-@admin`",
             deployment.first.locate(VARIABLE),
         )

@@ -1,0 +1,198 @@
+"""Query APT repositories without adding them to the host."""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Annotated
+from urllib.error import HTTPError
+from urllib.parse import urljoin
+
+from ansible.module_utils.urls import open_url
+
+from . import fs
+from .files import File
+from .findings import Finding
+from .records import NOT_SECRET
+
+# apt errors that indicate a wrong signing key.
+UNSIGNED = re.compile("NO_PUBKEY|not signed|BADSIG|EXPKEYSIG|REVKEYSIG|no keyring|unsupported")
+MAX_REDIRECTS = 10
+
+
+@dataclass(frozen=True)
+class Source:
+    """A repository. The module apt_candidates documents the fields of these records."""
+
+    name: str
+    uri: str
+    suite: str
+    components: list[str]
+    key_path: Annotated[str, NOT_SECRET]
+    key: Annotated[str, NOT_SECRET] = ""
+    key_content: Annotated[str, NOT_SECRET] = ""
+    key_url: Annotated[str, NOT_SECRET] = ""
+    fingerprints: list[str] = field(default_factory=list)
+    variable: str = ""
+
+
+@dataclass(frozen=True)
+class WantedPackage:
+    name: str
+    suggest_prefix: str
+    version: str = ""
+
+
+@dataclass(frozen=True)
+class Query:
+    sources: list[Source]
+    packages: list[WantedPackage]
+
+
+@dataclass(frozen=True)
+class Candidates:
+    # name=version
+    install: list[str]
+    key_files: list[File]
+    steps: list[str]
+
+
+class Missing(Exception):
+    """A repository, key or package is unavailable."""
+
+
+def fetch_signing_key(source: Source) -> str:
+    """Return a repository's signing key, downloading it if necessary."""
+    if source.key_content:
+        return source.key_content
+    url = source.key_url
+    for _request in range(MAX_REDIRECTS):
+        if not url.lower().startswith(("https://", "http://") if source.fingerprints else "https://"):
+            raise Missing(
+                Finding(
+                    "APT_KEY_INSECURE",
+                    f"the key {source.key_url} would come from {url!r}, without HTTPS",
+                    f"Set another key or its fingerprints in {source.variable}",
+                )
+            )
+        try:
+            return open_url(url, timeout=30, follow_redirects="none").read().decode("utf-8", "surrogateescape")
+        except OSError as error:
+            problem = str(error)
+            if not (isinstance(error, HTTPError) and error.code // 100 == 3 and error.headers["Location"]):
+                break
+            url = urljoin(url, error.headers["Location"])
+    raise Missing(
+        Finding("APT_KEY_UNAVAILABLE", f"cannot download the key {source.key_url} for {source.uri}: {problem}")
+    )
+
+
+def download_package_lists(directory: str, sources: Sequence[Source], keys: Mapping[str, str]) -> list[str]:
+    """Download the APT package lists into `directory`, and return the apt options for querying those lists."""
+    for name in ("parts", "lists/partial", "cache/archives/partial"):
+        fs.makedirs(f"{directory}/{name}")
+    text = []
+    for source in sources:
+        key = f"{directory}/{source.name}.asc"
+        with fs.open(key, "w", encoding="utf-8", errors="surrogateescape") as file:
+            file.write(keys[source.name])
+        signers = " ".join([key, *source.fingerprints])
+        text.append(
+            f"Types: deb\nURIs: {source.uri}\nSuites: {source.suite}\n"
+            f"Components: {' '.join(source.components)}\nSigned-By: {signers}\n"
+        )
+    with fs.open(f"{directory}/parts/wanted.sources", "w", encoding="utf-8") as file:
+        file.write("\n".join(text))
+    # apt downloads as the user _apt.
+    fs.set_attributes(directory, mode=0o755)
+    fs.set_attributes(f"{directory}/lists/partial", fs.get_owner("_apt", "root"))
+    options = [
+        *["-o", "Dir::Etc::sourcelist=/dev/null", "-o", f"Dir::Etc::sourceparts={directory}/parts"],
+        *["-o", f"Dir::State::lists={directory}/lists", "-o", f"Dir::Cache={directory}/cache"],
+    ]
+    process = run_command("apt-get", *options, "-o", "Acquire::Retries=1", "--error-on=any", "update")
+    if process.returncode:
+        raise Missing(describe_apt_update_error(process.stderr, sources))
+    return options
+
+
+def run_command(*words: str) -> subprocess.CompletedProcess[str]:
+    environment = {**os.environ, "LC_ALL": "C"}
+    return subprocess.run(words, capture_output=True, text=True, check=False, env=environment)
+
+
+def describe_apt_update_error(output: str, sources: Sequence[Source]) -> Finding:
+    """Convert the errors of apt-get update into a message that names the repository."""
+    lines = [line[3:] for line in output.splitlines() if line.startswith(("E: ", "W: "))]
+    for source in sources:
+        errors = [line for line in lines if source.uri.rstrip("/") in line]
+        if any(UNSIGNED.search(each) for each in errors):
+            key = source.key_url or source.key
+            if pinned := source.fingerprints:
+                return Finding(
+                    "APT_SIGNATURE_INVALID",
+                    f"the repository {source.uri} is not signed by the key "
+                    f"{' or '.join(pinned)} from {key} ({errors[0]}). If its publisher has announced a new key, set "
+                    f"`fingerprints: [<new fingerprint>]` in {source.variable}, and `key` if its URL has changed",
+                )
+            return Finding(
+                "APT_SIGNATURE_INVALID",
+                f"the repository {source.uri} is not signed by {key}; configure its signing key ({errors[0]})",
+            )
+        if errors:
+            return Finding(
+                "APT_REPOSITORY_UNREADABLE",
+                f"the repository {source.uri}, suite {source.suite}, cannot be read: {errors[0]}",
+            )
+    return Finding("APT_UPDATE_FAILED", "; ".join(lines) or output.strip())
+
+
+def list_versions(options: Sequence[str], name: str) -> list[str]:
+    """Return the available versions of a package, newest first."""
+    shown = run_command("apt-cache", *options, "madison", name).stdout
+    return list(dict.fromkeys(line.split("|")[1].strip() for line in shown.splitlines()))
+
+
+def choose_version(options: Sequence[str], package: WantedPackage, sources: Sequence[Source]) -> str:
+    """Return "name=version" for the newest available version that matches the prefix `package.version`.
+
+    Raises Missing if no version matches. The error lists the available versions or similar packages.
+    """
+    name, prefix = package.name, package.version
+    found = list_versions(options, name) or list_versions([], name)
+    matching = [each for each in found if re.match(rf"{re.escape(prefix)}(\D|$)", each)] if prefix else found
+    if matching:
+        return f"{name}={matching[0]}"
+    repositories = " and ".join(f"{source.uri} ({source.suite})" for source in sources)
+    if found:
+        raise Missing(
+            Finding(
+                "APT_VERSION_UNAVAILABLE",
+                f"{repositories} does not provide {name} version {prefix}; available: {', '.join(found)}",
+            )
+        )
+    known = run_command("apt-cache", *options, "pkgnames", package.suggest_prefix).stdout.split()
+    names = sorted(each for each in known if re.fullmatch(rf"{re.escape(package.suggest_prefix)}[\d.-]*", each))
+    raise Missing(
+        Finding(
+            "APT_PACKAGE_UNAVAILABLE",
+            f"{repositories} does not provide {name}; similar packages: {', '.join(names) or 'none'}",
+        )
+    )
+
+
+def find_candidates(query: Query) -> Candidates:
+    """Verify the repositories, and choose the version of each package. Raises Missing."""
+    keys = {source.name: fetch_signing_key(source) for source in query.sources}
+    with fs.temporary_directory("cistern-apt-") as directory:
+        options = download_package_lists(directory, query.sources, keys)
+        install = [choose_version(options, package, query.sources) for package in query.packages]
+    installed = run_command("dpkg-query", "--show", "--showformat", "${Package}=${Version}\n").stdout.split()
+    return Candidates(
+        install,
+        [File(source.key_path, "root", "root", "0644", keys[source.name]) for source in query.sources],
+        [str(Finding("APT_INSTALL", f"install {each.replace('=', ' ')}")) for each in install if each not in installed],
+    )
