@@ -28,13 +28,19 @@ class _Inspected:
 
 
 def _fail(heading: Finding, errors: Iterable[object]) -> TaskData:
-    return {"failed": True, "msg": "\n".join([str(heading), *(f"  {escape_unprintable(str(each))}" for each in errors)])}
+    return {
+        "failed": True,
+        "msg": "\n".join([str(heading), *(f"  {escape_unprintable(str(each))}" for each in errors)]),
+    }
 
 
 class ActionModule(ReportingAction):
     def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
         name, directory, vault = str(args["deployment"]), str(args["directory"]), get_vault(self._loader)
-        inventory, hosts = hostvars.resolve_host_variables(self._templar, task_vars).inventory, task_vars["ansible_play_hosts_all"]
+        inventory, hosts = (
+            hostvars.resolve_host_variables(self._templar, task_vars).inventory,
+            task_vars["ansible_play_hosts_all"],
+        )
         try:
             if errors := run_variables.find_stored_variables(inventory.source, hosts):
                 raise Refused(*errors)
@@ -62,7 +68,9 @@ class ActionModule(ReportingAction):
         if errors := [each.error.about(host) for host, each in found.items() if not each.state]:
             raise Refused(*errors)
         vault = get_vault(self._loader)
-        return {host: records.load(HostInspection, json.loads(vault.decrypt(each.state))) for host, each in found.items()}
+        return {
+            host: records.load(HostInspection, json.loads(vault.decrypt(each.state))) for host, each in found.items()
+        }
 
 
 def _select_input_variables(variables: Variables) -> Variables:

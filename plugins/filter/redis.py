@@ -1,10 +1,11 @@
 """The filter that the configuration templates use."""
 
 from __future__ import annotations
+
 from collections.abc import Callable
-from ..plugin_utils.redis.conf_syntax import Directives
 
 from ..plugin_utils.redis import directives, schema
+from ..plugin_utils.redis.conf_syntax import Directives
 
 
 def redis_lines(settings: Directives) -> list[str]:

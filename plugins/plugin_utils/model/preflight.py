@@ -4,9 +4,10 @@ Do not import other models here: each worker would compile them.
 """
 
 from __future__ import annotations
-from ..common.hostvars import HostVariables
 
 from ansible.errors import AnsibleError
+
+from ..common.hostvars import HostVariables
 
 GROUPS_OF_PLAYBOOKS = ("redis", "redis_sentinel", "citus", "citus_etcd", "app", "monitoring")
 
@@ -41,7 +42,4 @@ def list_populated_groups(variables: HostVariables) -> dict[str, bool]:
     return {name: bool(hosts) for name, hosts in variables.inventory.groups.items()}
 
 
-SPECS = {
-    "groups": list_populated_groups,
-    "hosts_needing_facts": check_groups_and_list_hosts_needing_facts,
-}
+SPECS = {"groups": list_populated_groups, "hosts_needing_facts": check_groups_and_list_hosts_needing_facts}

@@ -11,7 +11,7 @@ from functools import cached_property
 from ...module_utils.host import versions
 from ...module_utils.host.errors import Refused
 from ...module_utils.host.findings import Finding
-from ...module_utils.redis import acl, flavors, modes
+from ...module_utils.redis import acl, modes
 from ...module_utils.redis.adoption.state import HostInspection, InspectedInstance, InspectedMonitor, InspectedSentinel
 from ...module_utils.redis.cluster.placement import compute_primary_count
 from ...module_utils.redis.sentinel import conf
@@ -577,7 +577,7 @@ def _describe_users(given: Mapping[str, Variables], instances: Instances, notes:
 
 
 def _find_unsaved_state(instance: InspectedInstance, kept: set[str]) -> Iterator[Finding]:
-    """Yield an error for each part of the state that the first run's restart would lose. `kept` are the declared users."""
+    """Yield an error for each part of the state that the first run's restart would lose. It keeps the users `kept`."""
     if unsaved := [name for name, user in instance.users.items() if not user.is_saved and name not in kept]:
         yield (
             Finding(

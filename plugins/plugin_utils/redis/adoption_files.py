@@ -1,8 +1,6 @@
 """Format and write the inventory directory of an adopted deployment."""
 
 from __future__ import annotations
-from collections.abc import Callable, Collection, Iterable, Mapping
-from ..ansible_compat import TaskData, Unchecked, Variables
 
 import json
 import os
@@ -10,6 +8,7 @@ import pathlib
 import re
 import tempfile
 import textwrap
+from collections.abc import Callable, Collection, Iterable, Mapping
 
 import yaml
 from ansible.errors import AnsibleError
@@ -20,7 +19,7 @@ from ...module_utils.host import secrets
 from ...module_utils.host.errors import Refused
 from ...module_utils.host.findings import Finding
 from ...module_utils.host.quoting import escape_unprintable, has_template_marker
-from ..ansible_compat import trust_as_template
+from ..ansible_compat import TaskData, Unchecked, Variables, trust_as_template
 from .adoption import Adopted
 
 HOSTS_FILE, VAULT_FILE = "hosts.yml", "group_vars/all/vault.yml"

@@ -1,22 +1,21 @@
 """Render the operator's own template for redis.conf, and verify that it contains the validated settings."""
 
 from __future__ import annotations
-from collections.abc import Collection
-from ansible.plugins.action import ActionBase
-from ..ansible_compat import Variables
-from .conf_syntax import Directives
-from .rules import Rows
 
-from ...module_utils.host.findings import Finding
+from collections.abc import Collection
 from pathlib import Path
 
 from ansible.errors import AnsibleError
+from ansible.plugins.action import ActionBase
 
 from ...module_utils.host import secrets
+from ...module_utils.host.findings import Finding
 from ...module_utils.redis import configuration, data_files
-from ..ansible_compat import trust_as_template
+from ..ansible_compat import Variables, trust_as_template
 from ..common.role_files import ROLES
 from . import directives, schema, tls
+from .conf_syntax import Directives
+from .rules import Rows
 
 # Modules recognize a managed file by MARK.
 HEADER = f"# {configuration.HEADER_MARKER} from redis_conf_template. The next run reverts manual changes.\n"

@@ -9,7 +9,6 @@ from ...module_utils.host.endpoint import convert_to_connect_address, is_loopbac
 from ...module_utils.host.findings import Finding
 from ...module_utils.redis import flavors
 from ...module_utils.redis.inspection.spec import RedisObservation
-from ..common.validation import parse_integer_or_default
 from . import cluster_checks, sentinel_checks
 from .deployments import Deployment, Deployments, select_linked
 from .instance_checks import get_redis_version

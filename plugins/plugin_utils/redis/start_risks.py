@@ -26,7 +26,7 @@ def _collect_reports(deployment: Deployment, observed: Observed) -> dict[str, In
 
 
 def find_data_loss_risks_on_start(deployments: Deployments, observed: Observed) -> Iterator[Finding]:
-    """Yield an error for each stopped server whose start could lose data through replication, unless it is confirmed."""
+    """Yield an error for each stopped server whose start could lose data through replication, unless confirmed."""
     for name, deployment in deployments.items():
         stopped = {host: each.stopped for host, each in _collect_reports(deployment, observed).items() if each.stopped}
         for risk in _compare_stopped_instances(name, stopped):
