@@ -4,10 +4,10 @@ import importlib
 import sys
 
 # The module that implements each operation.
-OPERATIONS = {"warm": "warm.program", "warm-watch": "warm.program", "metrics": "inspect.program"}
+OPERATIONS = {"warm": "warm.program", "warm-watch": "warm.program", "metrics": "inspect.metrics"}
 
 
-def main():
+def main() -> None:
     operation, arguments = (sys.argv[1:2] or [""])[0], sys.argv[2:]
     if operation not in OPERATIONS:
         sys.exit(f"usage: python3 -m cistern.cache {'|'.join(OPERATIONS)} ...")

@@ -5,6 +5,11 @@ invalidation rules. `{<user_id>}` is a placeholder whose braces are part of the 
 bytes.
 """
 
+from __future__ import annotations
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Literal, NamedTuple
+from .policy import Policy
+
 import re
 from collections import deque
 
@@ -16,47 +21,55 @@ TAG = re.compile(r"\{<([a-z][a-z0-9_]*)>\}")
 _GLOB = re.compile(r"([*?\[\]\\])")
 
 
+class Part(NamedTuple):
+    """Literal text, the name of a placeholder, or `*`."""
+
+    kind: Literal["text", "name", "any"]
+    value: str
+
+    def __str__(self) -> str:
+        return f"{{{self.value}}}" if self.kind == "name" else self.value
+
+
+WILDCARD, TAG_START, TAG_END = Part("any", "*"), Part("text", "{"), Part("text", "}")
+
+
 class Pattern:
     """A parsed pattern. `names` lists its placeholders in order. Raises ValueError for invalid syntax."""
 
-    def __init__(self, text):
+    def __init__(self, text: str) -> None:
         self.text = text
-        self.parts = []  # ("text", "a:"), ("name", "user_id"), ("any", "*")
+        self.parts: list[Part] = []
         index = 0
         for found in re.finditer(r"\{[^{}]*\}|[{}*]", text):
             if found.start() > index:
-                self.parts.append(("text", text[index : found.start()]))
+                self.parts.append(Part("text", text[index : found.start()]))
             tag = TAG.fullmatch(found[0])
-            self.parts += [("text", "{"), ("name", tag[1]), ("text", "}")] if tag else [_parse_pattern_token(found[0])]
+            self.parts += [TAG_START, Part("name", tag[1]), TAG_END] if tag else [_parse_pattern_token(found[0])]
             index = found.end()
         if text[index:]:
-            self.parts.append(("text", text[index:]))
+            self.parts.append(Part("text", text[index:]))
         self.names = [value for kind, value in self.parts if kind == "name"]
         for one, other in zip(self.parts, self.parts[1:]):
-            if "text" not in (one[0], other[0]):
+            if "text" not in (one.kind, other.kind):
                 raise ValueError(
                     Finding(
                         "CACHE_PATTERN_SEPARATOR_MISSING",
-                        "the key pattern has no separator between "
-                        f"{_format_pattern_part(one)} and {_format_pattern_part(other)}; add a colon between them",
+                        f"the key pattern has no separator between {one} and {other}; add a colon between them",
                     )
                 )
 
-    def build_regex(self):
+    def build_regex(self) -> bytes:
         """Convert this key pattern into a regular expression, returned as uncompiled bytes."""
-        renderers = {"text": lambda value: re.escape(value), "name": lambda _: "[^:]+", "any": lambda _: ".*"}
-        return "".join(renderers[kind](value) for kind, value in self.parts).encode()
+        return self.build_matcher({})[1].pattern
 
-    def substitute(self, values):
+    def substitute(self, values: Mapping[str, object]) -> str:
         """Return the key pattern with its placeholders replaced by `values`. Placeholders without a value remain."""
-        renderers = {
-            "text": lambda value: value,
-            "any": lambda value: value,
-            "name": lambda value: str(values[value]) if value in values else f"{{{value}}}",
-        }
-        return "".join(renderers[kind](value) for kind, value in self.parts)
+        return "".join(
+            str(values[part.value] if part.kind == "name" and part.value in values else part) for part in self.parts
+        )
 
-    def build_matcher(self, values):
+    def build_matcher(self, values: Mapping[str, object]) -> tuple[str, re.Pattern[bytes]]:
         """Return a SCAN MATCH glob and a compiled regular expression for the keys with these placeholder values.
 
         The glob matches more keys than the pattern, because its `*` also matches colons.
@@ -68,19 +81,20 @@ class Pattern:
             regex += (b".*" if kind == "any" else b"[^:]+") if literal is None else re.escape(literal.encode())
         return glob, re.compile(regex, re.DOTALL)
 
-    def get_hash_tag_parts(self):
+    def get_hash_tag_parts(self) -> list[Part]:
         """Return the parts of the key pattern inside its Redis Cluster hash tag, or all parts if it has no hash tag."""
-        begin = self.parts.index(("text", "{")) if ("text", "{") in self.parts else None
-        return self.parts if begin is None else self.parts[begin + 1 : self.parts.index(("text", "}"))]
+        if TAG_START not in self.parts:
+            return self.parts
+        return self.parts[self.parts.index(TAG_START) + 1 : self.parts.index(TAG_END)]
 
-    def can_match_multiple_keys(self, values):
+    def can_match_multiple_keys(self, values: Mapping[str, object]) -> bool:
         """Return whether the key pattern can match more than one key once its placeholders are replaced by `values`."""
         return any(kind == "any" or (kind == "name" and value not in values) for kind, value in self.parts)
 
 
-def _parse_pattern_token(found):
+def _parse_pattern_token(found: str) -> Part:
     if found == "*":
-        return "any", "*"
+        return WILDCARD
     name = PLACEHOLDER.fullmatch(found)
     if not name:
         raise ValueError(
@@ -89,14 +103,19 @@ def _parse_pattern_token(found):
                 f"the key pattern has the invalid placeholder {found!r}; use the form {{user_id}}",
             )
         )
-    return "name", name[1]
+    return Part("name", name[1])
 
 
-def _format_pattern_part(part):
-    return f"{{{part[1]}}}" if part[0] == "name" else part[1]
+class _State(NamedTuple):
+    """A state of the finite automaton that matches the keys of a pattern."""
+
+    # None matches any character.
+    letter: str | None
+    allows_colon: bool
+    repeats: bool
 
 
-def find_key_matching_both_patterns(one, other):
+def find_key_matching_both_patterns(one: Pattern, other: Pattern) -> str | None:
     """Return a key that both patterns match, or None.
 
     Runs a breadth-first search over the product of the patterns' automata.
@@ -115,23 +134,18 @@ def find_key_matching_both_patterns(one, other):
     return None
 
 
-def _build_pattern_automaton(pattern):
-    """Convert a cache key pattern into a list of states of a finite automaton that matches its keys.
-
-    Each state is a tuple: the character to match (None for any character), whether a colon may match, and whether the
-    state can match several characters in a row.
-    """
-    letters = []
+def _build_pattern_automaton(pattern: Pattern) -> list[_State]:
+    states = []
     for kind, value in pattern.parts:
         if kind == "text":
-            letters += [(each, True, False) for each in value]
+            states += [_State(each, True, False) for each in value]
         else:
             # Treat `*` as at least one character, which is sufficient to find a common key.
-            letters.append((None, kind == "any", True))
-    return letters
+            states.append(_State(None, kind == "any", True))
+    return states
 
 
-def _find_transitions_shared_by_automata(steps, left, right):
+def _find_transitions_shared_by_automata(steps: Sequence[Sequence[_State]], left: int, right: int) -> Iterator[tuple[str, list[tuple[int, int]]]]:
     if left >= len(steps[0]) or right >= len(steps[1]):
         return
     (one, one_colon, one_repeats), (other, other_colon, other_repeats) = steps[0][left], steps[1][right]
@@ -147,14 +161,14 @@ def _find_transitions_shared_by_automata(steps, left, right):
 class Families:
     """Classifies Redis keys by matching them against the key pattern of each key family in the cache policy."""
 
-    def __init__(self, policy):
-        self.names = list(policy["families"])
-        patterns = [Pattern(policy["families"][name]["key"]).build_regex() for name in self.names]
+    def __init__(self, policy: Policy) -> None:
+        self.names = list(policy.families)
+        patterns = [Pattern(family.key).build_regex() for family in policy.families.values()]
         # Patterns do not overlap, so their order is irrelevant. One combined expression is faster.
         joined = b"|".join(b"(%s)" % regex for regex in patterns)
-        self._match = re.compile(joined, re.DOTALL).fullmatch if patterns else lambda _key: None
+        self._match = re.compile(joined if patterns else b"(?!)", re.DOTALL).fullmatch
 
-    def find_family_matching_key(self, key):
-        """Given a Redis key as bytes, return the name of the cache key family whose pattern matches it, or None."""
+    def find_family_matching_key(self, key: bytes) -> str | None:
+        """Return the name of the cache key family whose pattern matches a key, or None."""
         found = self._match(key)
         return self.names[(found.lastindex or 1) - 1] if found else None

@@ -11,7 +11,7 @@ METRIC = "cistern_certificate_expiry_timestamp_seconds"
 DESCRIPTION = "Expiry time of a server or CA certificate, in seconds since the epoch."
 
 
-def list_certificates(directory):
+def list_certificates(directory: str) -> list[str]:
     """Return the paths of the Redis and Citus certificates that are in use."""
     redis, citus = (fs.glob(f"{directory}/{name}/*.crt") for name in ("cistern-redis/*", "cistern-citus"))
     # Disabling TLS removes a deployment's endpoints file and leaves its certificates to expire.
@@ -19,14 +19,14 @@ def list_certificates(directory):
     return sorted(filter(fs.exists, redis + citus))
 
 
-def read_expiry(path):
+def read_expiry(path: str) -> float:
     """Return the expiry time of the first certificate in a PEM file, in seconds since the epoch."""
     output = subprocess.check_output(["openssl", "x509", "-noout", "-enddate", "-in", path], text=True)
     return ssl.cert_time_to_seconds(output.strip().partition("=")[2])
 
 
-def write_metrics(target, directory="/etc/ssl"):
-    samples = [(METRIC, DESCRIPTION, {"path": path}, read_expiry(path)) for path in list_certificates(directory)]
+def write_metrics(target: str, directory: str = "/etc/ssl") -> None:
+    samples = [textfile.Sample(METRIC, DESCRIPTION, {"path": path}, read_expiry(path)) for path in list_certificates(directory)]
     fs.write_text(target, textfile.format_gauges(samples))
 
 

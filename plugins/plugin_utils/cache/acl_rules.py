@@ -1,5 +1,10 @@
 """Build ACL SETUSER rules for access to the key families of a cache."""
 
+from __future__ import annotations
+from collections.abc import Iterable
+from ...module_utils.cache.policy import Family
+from ...module_utils.host.findings import Finding
+
 from ...module_utils.cache.key_patterns import Pattern
 from ...module_utils.redis import modes
 from . import policy
@@ -22,40 +27,36 @@ HEALTH = "-@dangerous +info"
 WARMING = "+ping +info +role +exists +del +set +hset +rpush +sadd +zadd +pexpire +evalsha +script|load"
 
 
-def build_key_rules(families):
-    """Return the ACL key patterns (~pattern) that allow access to these cache key families, {name: family}."""
-    return [f"~{key}" for key in sorted({Pattern(family["key"]).build_matcher({})[0] for family in families.values()})]
+def build_key_rules(families: Iterable[Family]) -> list[str]:
+    """Return the ACL key patterns (~pattern) for these key families. Raises ValueError for an invalid pattern."""
+    globs = sorted({Pattern(family.key).build_matcher({})[0] for family in families})
+    if "" in globs:
+        raise ValueError(Finding("CACHE_PATTERN_MISSING", "a key family has no `key`", subject="cache_families"))
+    return [f"~{glob}" for glob in globs]
 
 
-def build_application_rules(declared, divided):
+def build_application_rules(declared: object, divided: bool) -> str:
     """Return the minimal Redis ACL rules for an application that uses the cache, as one string.
 
     `declared` is the value of cache_families. The result is "" if there are no cache key families. Pass `divided=True`
     for a Redis Cluster, to also allow the commands that cluster clients need.
     """
-    families = {} if declared is None else policy.merge_key_families_with_defaults(declared)
-    family_types = {family["type"] for family in families.values()}
+    families = _list_families(declared)
+    family_types = {family.type for family in families}
     types = sorted(f"+{name}" for kind, name in TYPES.items() if family_types & {kind, "any"})
-    rules = [
-        *build_key_rules(families),
-        CONNECTION,
-        KEYS,
-        *types,
-        HEALTH,
-        *([modes.CLUSTER_CLIENT_RULES] if divided else []),
-    ]
-    return " ".join(rules) if families else ""
+    rules = [*build_key_rules(families), CONNECTION, KEYS, *types, HEALTH]
+    return " ".join([*rules, *([modes.CLUSTER_CLIENT_RULES] if divided else [])]) if families else ""
 
 
-def build_cache_warming_acl_rules(declared, divided):
+def build_cache_warming_acl_rules(declared: object, divided: bool) -> str:
     """Return the Redis ACL rules of the user that warms the cache, as one string.
 
     `declared` is the value of cache_families. The result is "" if no cache key family is warmed. Pass `divided=True`
     for a Redis Cluster, to also allow CLUSTER NODES.
     """
-    patterns = (
-        build_key_rules(policy.select_key_families_with_warming(policy.merge_key_families_with_defaults(declared)))
-        if declared
-        else []
-    )
+    patterns = build_key_rules(family for family in _list_families(declared) if family.warm)
     return " ".join([*patterns, WARMING, *(["+cluster|nodes"] if divided else [])]) if patterns else ""
+
+
+def _list_families(declared: object) -> list[Family]:
+    return [] if declared is None else list(policy.merge_key_families_with_defaults(declared).values())

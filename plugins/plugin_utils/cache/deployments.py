@@ -1,64 +1,84 @@
-"""Select the deployment and the instances for a cache operation."""
+"""Select the deployment and the key families for a cache operation."""
 
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, field
+
+from ...module_utils.cache.policy import Family, Policy
+from ...module_utils.host.findings import Finding
 from ...module_utils.host.formatting import format_spelling_hint
-from .policy import select_key_families_with_warming
 
 
-def select_deployment(name, policies):
-    """Select the deployment `name`, or else the only one with cache key families. Return (deployment, errors)."""
-    if name in policies:
-        return name, []
+@dataclass(frozen=True)
+class WarmingRequest:
+    """`deployment` is "" if none could be selected."""
+
+    deployment: str = ""
+    families: dict[str, Family] = field(default_factory=dict)
+    errors: list[Finding] = field(default_factory=list)
+
+
+def select_deployment(name: str, caches: Collection[str]) -> str | Finding:
+    """Return the deployment `name`, or else the only one with cache key families, or the error."""
+    if name in caches:
+        return name
+    known = ", ".join(caches)
     if name:
-        return None, [
-            f"[CACHE_DEPLOYMENT_UNKNOWN] cistern_target: {name} is not a deployment with key families; "
-            f"use one of {', '.join(policies)}"
-        ]
-    if len(policies) == 1:
-        return next(iter(policies)), []
-    if not policies:
-        return None, ["[CACHE_NO_FAMILIES] no Redis deployment in the inventory has key families (cache_families)"]
-    first = next(iter(policies))
-    known = ", ".join(policies)
-    return None, [
-        "[CACHE_DEPLOYMENT_REQUIRED] cistern_target: several deployments have key families; select one, for example "
-        f"with -e cistern_target={first} (choices: {known})"
-    ]
+        problem = f"{name} is not a deployment with key families; use one of {known}"
+        return Finding("CACHE_DEPLOYMENT_UNKNOWN", problem, subject="cistern_target")
+    if len(caches) == 1:
+        return known
+    if not caches:
+        return Finding("CACHE_NO_FAMILIES", "no Redis deployment in the inventory has key families (cache_families)")
+    return Finding(
+        "CACHE_DEPLOYMENT_REQUIRED",
+        "several deployments have key families; select one, for example with "
+        f"-e cistern_target={next(iter(caches))} (choices: {known})",
+        subject="cistern_target",
+    )
 
 
-def resolve_cache_warming_request(policies, deployment, names):
-    """Select the deployment and the cache key families to warm, and return {deployment, families, errors}.
+def resolve_cache_warming_request(policies: Mapping[str, Policy], deployment: str, names: str) -> WarmingRequest:
+    """Select the deployment and the cache key families to warm.
 
     `deployment` is the value of cistern_target. `names` is the value of cache_warm_families, a comma-separated list.
     """
-    known = {name: select_key_families_with_warming(policy["families"]) for name, policy in policies.items()}
-    known = {name: families for name, families in known.items() if families}
-    deployment = deployment or (next(iter(known)) if len(known) == 1 else "")
+    known = [name for name, policy in policies.items() if policy.warming]
+    deployment = deployment or (known[0] if len(known) == 1 else "")
     if deployment not in known:
-        if not known:
-            text = (
-                "[CACHE_WARM_NOT_CONFIGURED] No deployment has a key family with a `warm` setting; add one to a key "
-                "family in cache_families"
-            )
-        elif deployment:
-            text = (
-                f"[CACHE_DEPLOYMENT_NOT_WARMED] cistern_target: {deployment} has no key family with a `warm` setting "
-                f"in cache_families{format_spelling_hint(deployment, known)}"
-            )
-        else:
-            text = f"[CACHE_DEPLOYMENT_REQUIRED] cistern_target: is required; set it to one of {', '.join(known)}"
-        return {"deployment": "", "families": {}, "errors": [text]}
-    families = known[deployment]
-    wanted = [name.strip() for name in str(names).split(",") if name.strip()] or list(families)
+        return WarmingRequest(errors=[_explain_unwarmed_deployment(deployment, known)])
+    policy = policies[deployment]
+    wanted = [name.strip() for name in names.split(",") if name.strip()] or list(policy.warming)
     errors = [
-        f"[CACHE_FAMILY_NOT_WARMED] cache_warm_families: {deployment} has no key family {name} with a `warm` setting; "
-        f"use one or more of {', '.join(families)}"
+        Finding(
+            "CACHE_FAMILY_NOT_WARMED",
+            f"{deployment} has no key family {name} with a `warm` setting; use one or more of "
+            f"{', '.join(policy.warming)}",
+            subject="cache_warm_families",
+        )
         for name in wanted
-        if name not in families
+        if name not in policy.warming
     ]
-    chosen = {name: families[name] for name in wanted if name in families}
-    return {"deployment": deployment, "families": chosen, "errors": errors}
+    return WarmingRequest(deployment, {name: policy.families[name] for name in wanted if name in policy.warming}, errors)
 
 
-def list_nodes(deployment, instances):
-    """Return [{host, address, port}] for a deployment's Redis instances, as other hosts connect to them."""
-    return [{"host": host, **each["at"]} for host, each in instances.items() if each["deployment"] == deployment]
+def _explain_unwarmed_deployment(deployment: str, known: list[str]) -> Finding:
+    if not known:
+        return Finding(
+            "CACHE_WARM_NOT_CONFIGURED",
+            "No deployment has a key family with a `warm` setting; add one to a key family in cache_families",
+        )
+    if deployment:
+        return Finding(
+            "CACHE_DEPLOYMENT_NOT_WARMED",
+            f"{deployment} has no key family with a `warm` setting in cache_families"
+            f"{format_spelling_hint(deployment, known)}",
+            subject="cistern_target",
+        )
+    problem = f"is required; set it to one of {', '.join(known)}"
+    return Finding("CACHE_DEPLOYMENT_REQUIRED", problem, subject="cistern_target")
+
+
+def format_invalid_request(consequence: str, errors: Collection[Finding]) -> str:
+    return "\n".join([str(Finding("CACHE_REQUEST_INVALID", consequence)), *(f"- {error}" for error in errors)])

@@ -3,16 +3,16 @@
 from ...module_utils.host import formatting
 
 
-def format_count(number):
+def format_count(number: int) -> str:
     return f"{number:,}"
 
 
-def format_size(number):
+def format_size(number: float) -> str:
     """Format a number of bytes as a short string with a unit, for table columns."""
     return formatting.format_size(number, narrow=True)
 
 
-def format_percentage(part, total):
+def format_percentage(part: float, total: float) -> str:
     """Format part/total as a percentage. Rounding never turns a value into exactly 0% or 100%."""
     if not total:
         return "-"
@@ -22,7 +22,7 @@ def format_percentage(part, total):
     return f"{min(percent, 99.9) if part < total else percent:.{0 if percent in (0, 100) else 1}f} %"
 
 
-def format_duration(number):
+def format_duration(number: float) -> str:
     """Format a number of seconds using its two largest units, such as hours and minutes."""
     number = int(number)
     parts = [(number // 86400, "d"), (number % 86400 // 3600, "h"), (number % 3600 // 60, "min"), (number % 60, "s")]
@@ -30,12 +30,12 @@ def format_duration(number):
     return " ".join(words[:2]) or "0 s"
 
 
-def format_microseconds(number):
+def format_microseconds(number: float) -> str:
     """Format microseconds as µs, ms or s."""
     if number < 1000:
         return f"{number:.0f} µs"
     return f"{number / 1000:.1f} ms" if number < 1_000_000 else f"{number / 1_000_000:.1f} s"
 
 
-def format_quantity(number, noun):
+def format_quantity(number: int, noun: str) -> str:
     return f"{format_count(number)} {noun}{'' if number == 1 else 's'}"

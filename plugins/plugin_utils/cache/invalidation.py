@@ -3,116 +3,124 @@
 The example application's tests import this module without Ansible.
 """
 
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+
+from ...module_utils.cache.invalidate import Target
 from ...module_utils.cache.key_patterns import Pattern
+from ...module_utils.cache.policy import Policy
+from ...module_utils.host.findings import Finding
 from ...module_utils.host.formatting import format_spelling_hint
 
-# Other roles may use these unprefixed names, so only an invalidation rejects them.
-REPLACED = {"event": "cache_event", "family": "cache_family", "flush": "cache_flush=true and cistern_confirm"}
-VARIABLES = ("cistern_target", "cistern_confirm", "cache_event", "cache_family", "cache_flush", *REPLACED)
+VARIABLES = ("cistern_target", "cistern_confirm", "cache_event", "cache_family", "cache_flush")
 
 
-def list_event_arguments(policies):
-    """Return the set of argument names that the cache invalidation events accept."""
-    return {name for policy in policies.values() for event in policy["events"].values() for name in event}
+@dataclass(frozen=True)
+class Request:
+    """The keys to delete. Only a request without errors may be carried out."""
+
+    deployment: str = ""
+    targets: list[Target] = field(default_factory=list)
+    # Whether all keys are deleted.
+    flush: bool = False
+    errors: list[Finding] = field(default_factory=list)
 
 
-def select_deployment(value, policies):
-    """Select the deployment named `value`, or else the only one with cache key families. Return (deployment, error)."""
-    known = ", ".join(policies) or "none has key families"
-    if not value and len(policies) == 1:
-        return next(iter(policies)), None
-    if value in policies:
-        return value, None
-    if value:
-        code, problem = "[CACHE_DEPLOYMENT_UNKNOWN]", f"unknown cache {value}{format_spelling_hint(value, policies)}"
+def list_event_arguments(policies: Mapping[str, Policy]) -> set[str]:
+    """Return the argument names that the cache invalidation events accept."""
+    return {name for policy in policies.values() for event in policy.events.values() for name in event}
+
+
+def _select_policy(name: str, policies: Mapping[str, Policy]) -> Policy | Finding:
+    """Return the policy of the deployment `name`, or else the only policy, or the error."""
+    if not name and len(policies) == 1:
+        return next(iter(policies.values()))
+    if name in policies:
+        return policies[name]
+    remedy = f"; specify a deployment with key families ({', '.join(policies) or 'none has key families'})"
+    if name:
+        error = Finding("CACHE_DEPLOYMENT_UNKNOWN", f"unknown cache {name}{format_spelling_hint(name, policies)}{remedy}")
+    elif policies:
+        error = Finding("CACHE_DEPLOYMENT_REQUIRED", f"is required{remedy}")
     else:
-        code, problem = "[CACHE_DEPLOYMENT_REQUIRED]" if policies else "[CACHE_NO_FAMILIES]", "is required"
-    return None, f"{code} cistern_target: {problem}; specify a deployment with key families ({known})"
+        error = Finding("CACHE_NO_FAMILIES", f"is required{remedy}")
+    return error.about("cistern_target")
 
 
-def resolve_key_patterns_to_delete(variables, policies):
-    """Determine which Redis keys a cache invalidation must delete, and return (request, errors).
+def resolve_key_patterns_to_delete(variables: Mapping[str, object], policies: Mapping[str, Policy]) -> Request:
+    """Determine which Redis keys a cache invalidation must delete.
 
-    `variables` is the playbook's variables, which must set one of cache_event, cache_family and cache_flush. `policies`
-    is {deployment: cache policy}.
-
-    The request is {deployment, targets, flush}, and may be None if there are errors. `targets` lists the key patterns
-    as [{family, pattern, values}]. `flush` is true if all keys must be deleted.
+    `variables` are the playbook's variables, which must set one of cache_event, cache_family and cache_flush.
     """
-    arguments = list_event_arguments(policies)
-    if replaced := [name for name in REPLACED if variables.get(name) and name not in arguments]:
-        return None, [f"[VAR_REPLACED] {name}: no longer exists; use {REPLACED[name]}" for name in replaced]
     is_flush = str(variables.get("cache_flush")).lower() in ("true", "yes", "on", "1")
     selectors = [name for name in ("cache_event", "cache_family") if variables.get(name)]
     selectors += ["cache_flush"] if is_flush else []
     if len(selectors) > 1:
-        return None, [
-            "[CACHE_TARGET_AMBIGUOUS] specify only one of cache_event, cache_family and cache_flush, "
-            f"not {' and '.join(selectors)}"
-        ]
+        problem = f"specify only one of cache_event, cache_family and cache_flush, not {' and '.join(selectors)}"
+        return Request(errors=[Finding("CACHE_TARGET_AMBIGUOUS", problem)])
     if not selectors:
-        return None, [
-            "[CACHE_TARGET_MISSING] specify the keys to delete: -e 'cache_event=message_sent user1=7 user2=42', "
-            "-e cache_family=message, or -e cache_flush=true"
-        ]
-    name, error = select_deployment(variables.get("cistern_target"), policies)
-    if error:
-        return None, [error]
-    if not is_flush:
-        resolve = _resolve_key_patterns_for_event if variables.get("cache_event") else _resolve_key_patterns_for_family
-        targets, errors = resolve(variables, policies[name])
-        return {"deployment": name, "targets": targets, "flush": False}, errors
-    confirmed = variables.get("cistern_confirm") or []
-    confirmed = confirmed if isinstance(confirmed, list) else str(confirmed).split(",")
-    if name not in [str(each).strip() for each in confirmed]:
-        return None, [
-            f"[CACHE_FLUSH_UNCONFIRMED] cache_flush: deletes every key of {name}. "
-            f"To proceed, rerun with -e cistern_confirm={name}"
-        ]
-    return {"deployment": name, "targets": [], "flush": True}, []
+        problem = (
+            "specify the keys to delete: -e 'cache_event=message_sent user1=7 user2=42', -e cache_family=message, or "
+            "-e cache_flush=true"
+        )
+        return Request(errors=[Finding("CACHE_TARGET_MISSING", problem)])
+    policy = _select_policy(str(variables.get("cistern_target") or ""), policies)
+    if isinstance(policy, Finding):
+        return Request(errors=[policy])
+    if is_flush:
+        return _resolve_flush(policy.deployment, variables.get("cistern_confirm") or [])
+    if variables.get("cache_event"):
+        return _resolve_event(policy, str(variables["cache_event"]), variables)
+    return _resolve_family(policy, str(variables["cache_family"]))
 
 
-def _resolve_key_patterns_for_family(variables, policy):
-    family = variables["cache_family"]
-    if family not in policy["families"]:
-        suggestion = format_spelling_hint(family, policy["families"])
-        return [], [
-            f"[CACHE_FAMILY_UNKNOWN] cache_family: unknown key family {family}{suggestion}; use one of "
-            f"{', '.join(policy['families'])}"
-        ]
-    return [{"family": family, "pattern": policy["families"][family]["key"], "values": {}}], []
+def _resolve_flush(name: str, confirmed: object) -> Request:
+    names = confirmed if isinstance(confirmed, list) else str(confirmed).split(",")
+    if name in [str(each).strip() for each in names]:
+        return Request(name, flush=True)
+    remedy = f"To proceed, rerun with -e cistern_confirm={name}"
+    return Request(errors=[Finding("CACHE_FLUSH_UNCONFIRMED", f"deletes every key of {name}", remedy, "cache_flush")])
 
 
-def _resolve_key_patterns_for_event(variables, policy):
-    event, events = variables["cache_event"], policy["events"]
+def _resolve_family(policy: Policy, name: str) -> Request:
+    if name in policy.families:
+        return Request(policy.deployment, [Target(name, policy.families[name].key)])
+    hint = format_spelling_hint(name, policy.families)
+    problem = f"unknown key family {name}{hint}; use one of {', '.join(policy.families)}"
+    return Request(errors=[Finding("CACHE_FAMILY_UNKNOWN", problem, subject="cache_family")])
+
+
+def _resolve_event(policy: Policy, event: str, variables: Mapping[str, object]) -> Request:
+    events = policy.events
     if event not in events:
-        return [], [
-            f"[CACHE_EVENT_UNKNOWN] cache_event: unknown event {event}{format_spelling_hint(event, events)}; "
-            f"use one of {', '.join(events)}"
-        ]
-    values, errors = {}, []
+        problem = f"unknown event {event}{format_spelling_hint(event, events)}; use one of {', '.join(events)}"
+        return Request(errors=[Finding("CACHE_EVENT_UNKNOWN", problem, subject="cache_event")])
+    values: dict[str, object] = {}
+    errors = []
     for name in events[event]:
         value = variables.get(name)
         if value is None:
-            errors.append(
-                f"[CACHE_EVENT_ARGUMENT_MISSING] {name}: is required; the event {event} takes the arguments "
-                f"{', '.join(events[event])}. Pass {name}=..., or {name}='' to skip the invalidation rules that use "
-                "this argument"
-            )
+            problem = f"is required; the event {event} takes the arguments {', '.join(events[event])}"
+            remedy = f"Pass {name}=..., or {name}='' to skip the invalidation rules that use this argument"
+            errors.append(Finding("CACHE_EVENT_ARGUMENT_MISSING", problem, remedy, name))
         elif ":" in str(value):
-            errors.append(f"[CACHE_EVENT_ARGUMENT_INVALID] {name}: {value} contains a colon, which is not allowed")
+            problem = f"{value} contains a colon, which is not allowed"
+            errors.append(Finding("CACHE_EVENT_ARGUMENT_INVALID", problem, subject=name))
         elif str(value):
             values[name] = str(value)
     targets = [
-        {"family": name, "pattern": pattern, "values": values}
-        for name, family in policy["families"].items()
-        for pattern in family["invalidated_by"].get(event) or ()
+        Target(name, pattern, values)
+        for name, family in policy.families.items()
+        for pattern in family.invalidated_by.get(event, ())
         # An omitted argument must not turn the rule into a wildcard for the whole family.
         if all(each in values for each in Pattern(pattern).names)
     ]
     if not errors and not targets:
-        errors.append(
-            f"[CACHE_EVENT_NO_TARGETS] cache_event: nothing to delete: {event} has no invalidation rule, or each of "
-            "its rules needs an event argument that is empty"
+        problem = (
+            f"nothing to delete: {event} has no invalidation rule, or each of its rules needs an event argument that "
+            "is empty"
         )
-    return targets, errors
+        errors.append(Finding("CACHE_EVENT_NO_TARGETS", problem, subject="cache_event"))
+    return Request(policy.deployment, targets, errors=errors)

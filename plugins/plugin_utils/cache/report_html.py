@@ -1,5 +1,11 @@
 """Render the cache report as a self-contained HTML page without scripts."""
 
+from __future__ import annotations
+from dataclasses import dataclass
+from typing import Literal
+from ...module_utils.cache.inspect.key_stats import DatabaseStats, FamilyStats, KeyStats
+from ...module_utils.host import records
+
 import jinja2
 
 from . import formatting, report
@@ -8,7 +14,29 @@ from . import formatting, report
 COLOURS = 10
 
 
-def render_page(data, template):
+@dataclass(frozen=True)
+class Bar:
+    """A bar in the histogram of remaining TTLs."""
+
+    label: str
+    keys: int
+    kind: Literal["in", "over", "none"]
+    height: float
+
+
+@dataclass(frozen=True)
+class Segment:
+    """A key family in the memory usage chart. Its position is in percent."""
+
+    name: str
+    family: KeyStats
+    colour: int
+    begins: float
+    width: float
+    bars: list[Bar]
+
+
+def render_page(data: report.Report, template: str) -> str:
     """Render the cache report as an HTML page. All values are escaped, because key names are untrusted."""
     with open(template, encoding="utf-8") as file:
         source = file.read()
@@ -25,56 +53,43 @@ def render_page(data, template):
         share=formatting.format_percentage,
         plural=formatting.format_quantity,
         percent=report.format_ratio,
-        scan_text=report.summarize_key_scan,
     )
     return environment.from_string(source).render(
-        report=data, parts=[build_memory_chart_segments(each) for each in data["databases"]]
+        report=report.export_report(data), scan_summary=report.summarize_key_scan(data.scan), parts=records.dump([build_memory_chart_segments(each) for each in data.databases])
     )
 
 
-def build_memory_chart_segments(database):
+def build_memory_chart_segments(database: DatabaseStats) -> list[Segment]:
     """Return the segments of the memory usage chart: one per cache key family, largest first, then other keys."""
-    with_keys = [(name, family) for name, family in database["families"].items() if family["keys"]]
-    with_keys.sort(key=lambda item: -item[1]["bytes"])
-    bars, offset = [], 0.0
-    total = database["bytes"] or 1
-    for number, (name, family) in enumerate([*with_keys, ("no family", database["unknown"])], 1):
-        if not family["keys"]:
-            continue
-        width = 100 * family["bytes"] / total
-        is_unknown = "key" not in family
-        bars.append(
-            {
-                "name": name,
-                "family": family,
-                "colour": 0 if is_unknown or number > COLOURS else number,
-                "begins": round(offset, 3),
-                "width": round(width, 3),
-                "bars": [] if is_unknown else build_ttl_histogram(family),
-            }
-        )
+    groups: list[tuple[str, KeyStats]] = [*sorted(database.families.items(), key=lambda item: -item[1].bytes)]
+    groups = [(name, each) for name, each in [*groups, ("no family", database.unknown)] if each.keys]
+    segments, offset = [], 0.0
+    for number, (name, family) in enumerate(groups, 1):
+        width = 100 * family.bytes / (database.bytes or 1)
+        bars = build_ttl_histogram(family) if isinstance(family, FamilyStats) else []
+        colour = number if bars and number <= COLOURS else 0
+        segments.append(Segment(name, family, colour, round(offset, 3), round(width, 3), bars))
         offset += width
-    return bars
+    return segments
 
 
-def build_ttl_histogram(family):
-    """Return the histogram bars, {label, keys, height, kind}, of the remaining TTLs in a cache key family.
+def build_ttl_histogram(family: FamilyStats) -> list[Bar]:
+    """Return the histogram of the remaining TTLs in a cache key family.
 
     Ten bars divide the configured TTL evenly. Two more count the keys with a longer TTL and with no TTL.
     """
-    ttl, duration = family["ttl"], formatting.format_duration
-    bars = [
-        {
-            "label": f"{duration(ttl * tenth / 10)} to {duration(ttl * (tenth + 1) / 10)} left",
-            "keys": keys,
-            "kind": "in",
-        }
-        for tenth, keys in enumerate(family["ttl_histogram"])
-    ]
-    bars.append({"label": "TTL above the policy", "keys": family["over_ttl"], "kind": "over"})
-    bars.append({"label": "no TTL", "keys": family["without_ttl"], "kind": "none"})
-    most = max(each["keys"] for each in bars) or 1
-    for each in bars:
+    most = max(*family.ttl_histogram, family.over_ttl, family.without_ttl)
+
+    def scale(keys: int) -> float:
         # A minimum height keeps small counts visible.
-        each["height"] = round(max(2, 40 * each["keys"] / most), 1) if each["keys"] else 0
-    return bars
+        return round(max(2, 40 * keys / most), 1) if keys else 0
+
+    bounds = [formatting.format_duration(family.ttl * tenth / 10) for tenth in range(11)]
+    return [
+        *(
+            Bar(f"{bounds[tenth]} to {bounds[tenth + 1]} left", keys, "in", scale(keys))
+            for tenth, keys in enumerate(family.ttl_histogram)
+        ),
+        Bar("TTL above the policy", family.over_ttl, "over", scale(family.over_ttl)),
+        Bar("no TTL", family.without_ttl, "none", scale(family.without_ttl)),
+    ]

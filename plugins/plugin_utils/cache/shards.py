@@ -1,108 +1,117 @@
 """Merge the scan results of several Redis Cluster shards into one."""
 
+from __future__ import annotations
+
 import collections
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import TypeVar
 
 from ...module_utils.cache.inspect import key_stats
+from ...module_utils.cache.inspect.key_scan import Keyspace, ScanStats
+from ...module_utils.cache.inspect.key_stats import DatabaseStats, FamilyStats, KeyShape, KeyStats
+from ...module_utils.cache.inspect.survey import InstanceResult
+from ...module_utils.host.findings import Finding
 from ...module_utils.redis.cluster import slots
 
+K = TypeVar("K", bound=KeyStats)
 
-def select_scanned_hosts(reported):
+
+@dataclass(frozen=True)
+class ScanSummary(ScanStats):
+    """The scans of all shards, and where and why they ran. `reason` is a Finding if slots were missed."""
+
+    host: str
+    role: str
+    reason: str | Finding
+
+
+def select_scanned_hosts(reported: Mapping[str, InstanceResult]) -> dict[str, Keyspace]:
     """From the hosts that ran a key scan, select one per Redis shard, so that the cache report counts no key twice.
 
-    `reported` is {host: result of the cache_report module}. A deployment that is not a Redis Cluster is one shard.
+    A deployment that is not a Redis Cluster is one shard.
     """
-    found: dict = {}
+    found: dict[str, tuple[str, Keyspace]] = {}
     for host, each in reported.items():
-        if each.get("scanned"):
-            found.setdefault(each.get("shard", {}).get("primary"), host)
-    return list(found.values())
+        if each.keyspace:
+            found.setdefault(each.shard.primary if each.shard else "", (host, each.keyspace))
+    return dict(found.values())
 
 
-def combine_key_scan_statistics(reported, hosts):
-    """Combine the key scan statistics of all shards: sum the counts and take the longest durations.
-
-    `reported` is {host: result of the cache_report module}, and `hosts` has one host per shard. The result contains the
-    counts, the durations in seconds, and where and why the scan ran (`host`, `role`, `reason`).
-    """
-    first = reported[hosts[0]]
-    if "shard" not in first:
-        return {"host": hosts[0], "role": first["role"], "reason": first["reason"], **first["keyspace"]["scan"]}
-    scans = [reported[host]["keyspace"]["scan"] for host in hosts]
-    roles = {reported[host]["role"] for host in hosts}
-    return {
-        "host": ", ".join(hosts),
-        "role": "primary" if "primary" in roles else "replica",
-        "reason": _describe_scanned_shards(reported, hosts),
-        **{name: sum(scan[name] for scan in scans) for name in ("keys", "pages", "rate")},
-        **{name: max(scan[name] for scan in scans) for name in ("seconds", "server_seconds", "page_seconds")},
-        "method": "commands" if any(scan["method"] == "commands" for scan in scans) else "script",
-    }
+def combine_key_scan_statistics(reported: Mapping[str, InstanceResult], scanned: Mapping[str, Keyspace]) -> ScanSummary:
+    """Combine the key scan statistics of all shards: sum the counts and take the longest durations."""
+    results, scans = [reported[host] for host in scanned], [each.scan for each in scanned.values()]
+    ranges = [each.shard.slots for each in results if each.shard]
+    return ScanSummary(
+        host=", ".join(scanned),
+        role="primary" if any(each.role == "primary" for each in results) else "replica",
+        reason=_describe_scanned_shards(ranges) if ranges else results[0].reason,
+        keys=sum(scan.keys for scan in scans),
+        pages=sum(scan.pages for scan in scans),
+        rate=sum(scan.rate for scan in scans),
+        seconds=max(scan.seconds for scan in scans),
+        server_seconds=max(scan.server_seconds for scan in scans),
+        page_seconds=max(scan.page_seconds for scan in scans),
+        method="commands" if any(scan.method == "commands" for scan in scans) else "script",
+    )
 
 
-def _describe_scanned_shards(reported, hosts):
-    """Return a message that states which shards were scanned, or a warning if some cluster slots were missed."""
-    missing = format_uncovered_slots(reported[host]["shard"]["slots"] for host in hosts)
-    if missing:
-        return (
-            f"[CACHE_SLOTS_NOT_SCANNED] no instance that serves {missing} was scanned, so the report omits the keys in "
-            "those slots"
-        )
+def _describe_scanned_shards(ranges: Iterable[Sequence[str]]) -> str | Finding:
+    if missing := format_uncovered_slots(ranges):
+        problem = f"no instance that serves {missing} was scanned, so the report omits the keys in those slots"
+        return Finding("CACHE_SLOTS_NOT_SCANNED", problem)
     return "one instance per shard"
 
 
-def format_uncovered_slots(found):
+def format_uncovered_slots(found: Iterable[Sequence[str]]) -> str:
     """Return the cluster slots that no shard reported, as a string, or "". `found` has each shard's slot ranges."""
     seen = slots.expand_ranges(text for texts in found for text in texts)
     missing = slots.convert_to_ranges(set(range(slots.COUNT)) - set(seen))
     return slots.format_ranges(missing) if missing else ""
 
 
-def merge_database_statistics(found):
+def merge_database_statistics(found: Iterable[Keyspace]) -> list[DatabaseStats]:
     """Merge the per-database key statistics of several shard scans into one entry per Redis database number."""
-    merged: dict = {}
-    for each in [database for one in found for database in one["databases"]]:
-        merged[each["db"]] = _merge_two_database_statistics(merged[each["db"]], each) if each["db"] in merged else each
+    merged: dict[int, DatabaseStats] = {}
+    for each in [database for one in found for database in one.databases]:
+        merged[each.db] = _merge_databases(merged[each.db], each) if each.db in merged else each
     return list(merged.values())
 
 
-def _merge_two_database_statistics(one, other):
-    families = {
-        name: _merge_key_family_statistics(family, other["families"][name]) for name, family in one["families"].items()
-    }
-    patterns = _merge_key_pattern_statistics(one["unknown"]["patterns"] + other["unknown"]["patterns"])
-    return {
-        **_sum_fields(one, other, "keys", "bytes", "without_ttl"),
-        "families": families,
-        "unknown": {**_merge_key_stats(one["unknown"], other["unknown"]), "patterns": patterns},
-    }
+def _merge_databases(one: DatabaseStats, other: DatabaseStats) -> DatabaseStats:
+    families = {name: _merge_families(family, other.families[name]) for name, family in one.families.items()}
+    patterns = _merge_shapes(one.unknown.patterns + other.unknown.patterns)
+    return key_stats.sum_up(one.db, families, replace(_merge_key_stats(one.unknown, other.unknown), patterns=patterns))
 
 
-def _sum_fields(one, other, *names):
-    return {**one, **{name: one[name] + other[name] for name in names}}
-
-
-def _merge_key_stats(one, other):
+def _merge_key_stats(one: K, other: K) -> K:
     """Merge the statistics (counts, sizes, sample keys, largest keys) of the same group of keys from two shards."""
-    samples = {
-        violation: [*one["samples"].get(violation, []), *other["samples"].get(violation, [])][: key_stats.SAMPLES]
-        for violation in {**one["samples"], **other["samples"]}
-    }
-    biggest = sorted(one["biggest"] + other["biggest"], key=lambda each: -each["bytes"])[: key_stats.BIGGEST]
-    return {**_sum_fields(one, other, "keys", "bytes", "without_ttl"), "samples": samples, "biggest": biggest}
+    return replace(
+        one,
+        keys=one.keys + other.keys,
+        bytes=one.bytes + other.bytes,
+        without_ttl=one.without_ttl + other.without_ttl,
+        samples={
+            violation: [*one.samples.get(violation, []), *other.samples.get(violation, [])][: key_stats.SAMPLES]
+            for violation in {**one.samples, **other.samples}
+        },
+        biggest=sorted(one.biggest + other.biggest, key=lambda each: -each.bytes)[: key_stats.BIGGEST],
+    )
 
 
-def _merge_key_family_statistics(one, other):
-    return {
-        **_merge_key_stats(one, other),
-        **{name: one[name] + other[name] for name in ("over_ttl", "wrong_type")},
-        "ttl_histogram": [sum(pair) for pair in zip(one["ttl_histogram"], other["ttl_histogram"])],
-        "types": dict(collections.Counter(one["types"]) + collections.Counter(other["types"])),
-    }
+def _merge_families(one: FamilyStats, other: FamilyStats) -> FamilyStats:
+    return replace(
+        _merge_key_stats(one, other),
+        over_ttl=one.over_ttl + other.over_ttl,
+        wrong_type=one.wrong_type + other.wrong_type,
+        ttl_histogram=[sum(pair) for pair in zip(one.ttl_histogram, other.ttl_histogram)],
+        types=dict(collections.Counter(one.types) + collections.Counter(other.types)),
+    )
 
 
-def _merge_key_pattern_statistics(both):
-    found: dict = {}
-    for each in both:
-        name = each["pattern"]
-        found[name] = _sum_fields(found[name], each, "keys", "bytes") if name in found else each
-    return sorted(found.values(), key=lambda each: (-each["keys"], each["pattern"]))[: key_stats.SHAPES]
+def _merge_shapes(shapes: Iterable[KeyShape]) -> list[KeyShape]:
+    found: dict[str, KeyShape] = {}
+    for each in shapes:
+        seen = found.get(each.pattern)
+        found[each.pattern] = replace(seen, keys=seen.keys + each.keys, bytes=seen.bytes + each.bytes) if seen else each
+    return key_stats.select_most_common(found.values())

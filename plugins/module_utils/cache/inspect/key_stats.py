@@ -1,24 +1,107 @@
 """Summarize a Redis database's keys by key family (keys that share a pattern), and count cache policy violations."""
 
+from __future__ import annotations
+
 import heapq
+from collections.abc import Iterable
+from dataclasses import dataclass
+from typing import Literal
 
 from ..key_names import format_key, replace_ids_with_placeholders
+from ..key_patterns import Families
+from ..policy import Family, KeyType, Policy
 
 BIGGEST, SAMPLES, SHAPES, SHAPES_KEPT = 5, 3, 20, 1000
 TENTHS = 10
 # TTL tolerance in milliseconds, for clock skew between the primary and the scanned replica.
 TOLERANCE = 1000
 
+Violation = Literal["wrong_type", "without_ttl", "over_ttl"]
+# The name, the TTL in milliseconds (-1 without one), the memory usage in bytes, and the type.
+ScannedKey = tuple[bytes, int, int, str]
+
+
+@dataclass(frozen=True)
+class KeySize:
+    key: str
+    bytes: int
+
+
+@dataclass(frozen=True)
+class KeyShape:
+    """Keys that differ only in their IDs."""
+
+    pattern: str
+    keys: int
+    bytes: int
+    example: str
+
+
+@dataclass(frozen=True)
+class Totals:
+    keys: int
+    bytes: int
+    without_ttl: int
+
+
+@dataclass(frozen=True)
+class KeyStats(Totals):
+    biggest: list[KeySize]
+    samples: dict[Violation, list[str]]
+
+
+@dataclass(frozen=True)
+class FamilyStats(KeyStats):
+    # As in the policy.
+    key: str
+    ttl: int
+    type: KeyType
+    over_ttl: int
+    # The number of keys in each tenth of the policy's TTL.
+    ttl_histogram: list[int]
+    # {Redis type: number of keys}
+    types: dict[str, int]
+    wrong_type: int
+
+
+@dataclass(frozen=True)
+class UnknownKeyStats(KeyStats):
+    """The keys that belong to no family."""
+
+    patterns: list[KeyShape]
+
+
+@dataclass(frozen=True)
+class DatabaseStats(Totals):
+    db: int
+    families: dict[str, FamilyStats]
+    unknown: UnknownKeyStats
+
+
+def add_totals(*parts: Totals) -> Totals:
+    return Totals(
+        sum(part.keys for part in parts), sum(part.bytes for part in parts), sum(part.without_ttl for part in parts)
+    )
+
+
+def sum_up(db: int, families: dict[str, FamilyStats], unknown: UnknownKeyStats) -> DatabaseStats:
+    total = add_totals(*families.values(), unknown)
+    return DatabaseStats(total.keys, total.bytes, total.without_ttl, db, families, unknown)
+
+
+def select_most_common(shapes: Iterable[KeyShape]) -> list[KeyShape]:
+    return sorted(shapes, key=lambda each: (-each.keys, each.pattern))[:SHAPES]
+
 
 class Tally:
-    """Counts scanned keys, their memory use and their policy violations per key family (keys that share a pattern)."""
+    """Counts scanned keys, their memory use and their policy violations per key family."""
 
-    def __init__(self, policy, families):
-        self._find_family = families.find_family_matching_key
-        self._families = {name: _FamilyStats(family) for name, family in policy["families"].items()}
-        self._unknown = _UnknownKeyStats()
+    def __init__(self, policy: Policy) -> None:
+        self._find_family = Families(policy).find_family_matching_key
+        self._families = {name: _FamilyCounter(family) for name, family in policy.families.items()}
+        self._unknown = _UnknownKeyCounter()
 
-    def add_scanned_keys(self, page):
+    def add_scanned_keys(self, page: Iterable[ScannedKey]) -> None:
         for key, ttl, size, kind in page:
             name = self._find_family(key)
             if name is None:
@@ -26,103 +109,87 @@ class Tally:
             else:
                 self._families[name].add(key, ttl, size, kind)
 
-    def summary(self):
-        """Return the key counts and memory use of the database, in total and per cache key family.
-
-        The totals are `keys`, `bytes` and `without_ttl`. A key family is the set of keys that match one declared
-        pattern. `families` has the statistics of each family, and `unknown` has the statistics of all other keys.
-        """
-        families = {name: family.summary() for name, family in self._families.items()}
-        parts = [*families.values(), unknown := self._unknown.summary()]
-        sums = {name: sum(part[name] for part in parts) for name in ("keys", "bytes", "without_ttl")}
-        return {**sums, "families": families, "unknown": unknown}
+    def summarize(self, db: int = 0) -> DatabaseStats:
+        return sum_up(db, {name: each.summarize() for name, each in self._families.items()}, self._unknown.summarize())
 
 
-class _KeyStats:
-    """Statistics for a group of Redis keys: totals, the largest keys, and examples of each cache policy violation."""
+class _Counter:
+    def __init__(self) -> None:
+        self.keys = self.size = self.without_ttl = 0
+        self._biggest: list[tuple[int, bytes]] = []
 
-    def __init__(self):
-        self.keys = self.bytes = self.without = 0
-        self.biggest, self.samples = [], {}
-
-    def count(self, key, ttl, size):
+    def count(self, key: bytes, ttl: int, size: int) -> None:
         self.keys += 1
-        self.bytes += size
-        if len(self.biggest) < BIGGEST:
-            heapq.heappush(self.biggest, (size, key))
-        elif size > self.biggest[0][0]:
-            heapq.heapreplace(self.biggest, (size, key))
+        self.size += size
+        if len(self._biggest) < BIGGEST:
+            heapq.heappush(self._biggest, (size, key))
+        elif size > self._biggest[0][0]:
+            heapq.heapreplace(self._biggest, (size, key))
         if ttl < 0:
-            self.without += 1
+            self.without_ttl += 1
 
-    def record_example_of_policy_violation(self, violation, key):
-        found = self.samples.setdefault(violation, [])
-        if len(found) < SAMPLES:
-            found.append(key)
-
-    def summary(self):
-        return {
-            "keys": self.keys,
-            "bytes": self.bytes,
-            "without_ttl": self.without,
-            "biggest": [{"key": format_key(key), "bytes": size} for size, key in sorted(self.biggest, reverse=True)],
-            "samples": {violation: [format_key(key) for key in keys] for violation, keys in self.samples.items()},
-        }
+    def list_biggest(self) -> list[KeySize]:
+        return [KeySize(format_key(key), size) for size, key in sorted(self._biggest, reverse=True)]
 
 
-class _FamilyStats(_KeyStats):
-    def __init__(self, family):
+class _FamilyCounter(_Counter):
+    def __init__(self, family: Family) -> None:
         super().__init__()
-        self.family = family
-        self.limit = family["ttl"] * 1000
-        self.over, self.types, self.tenths = 0, {}, [0] * TENTHS
+        self.family, self.limit = family, family.ttl * 1000
+        self.over_ttl, self.wrong_type, self.tenths = 0, 0, [0] * TENTHS
+        self.types: dict[str, int] = {}
+        self.samples: dict[Violation, list[str]] = {}
 
-    def add(self, key, ttl, size, kind):
+    def add(self, key: bytes, ttl: int, size: int, kind: str) -> None:
         self.count(key, ttl, size)
         self.types[kind] = self.types.get(kind, 0) + 1
-        if kind != self.family["type"] and self.family["type"] != "any":
-            self.record_example_of_policy_violation("wrong_type", key)
+        if self.family.type not in (kind, "any"):
+            self.wrong_type += 1
+            self._record_example("wrong_type", key)
         if ttl < 0:
-            self.record_example_of_policy_violation("without_ttl", key)
+            self._record_example("without_ttl", key)
         elif ttl > self.limit + TOLERANCE:
-            self.over += 1
-            self.record_example_of_policy_violation("over_ttl", key)
+            self.over_ttl += 1
+            self._record_example("over_ttl", key)
         else:
             self.tenths[min(TENTHS - 1, ttl * TENTHS // self.limit)] += 1
 
-    def summary(self):
-        wanted = self.family["type"]
-        return {
-            **super().summary(),
-            "key": self.family["key"],
-            "ttl": self.family["ttl"],
-            "over_ttl": self.over,
-            "ttl_histogram": self.tenths,
-            "type": wanted,
-            "types": self.types,
-            "wrong_type": 0 if wanted == "any" else sum(n for kind, n in self.types.items() if kind != wanted),
-        }
+    def _record_example(self, violation: Violation, key: bytes) -> None:
+        found = self.samples.setdefault(violation, [])
+        if len(found) < SAMPLES:
+            found.append(format_key(key))
+
+    def summarize(self) -> FamilyStats:
+        return FamilyStats(
+            keys=self.keys,
+            bytes=self.size,
+            without_ttl=self.without_ttl,
+            biggest=self.list_biggest(),
+            samples=self.samples,
+            key=self.family.key,
+            ttl=self.family.ttl,
+            type=self.family.type,
+            over_ttl=self.over_ttl,
+            ttl_histogram=self.tenths,
+            types=self.types,
+            wrong_type=self.wrong_type,
+        )
 
 
-class _UnknownKeyStats(_KeyStats):
-    def __init__(self):
+class _UnknownKeyCounter(_Counter):
+    def __init__(self) -> None:
         super().__init__()
-        self.shapes = {}
+        self.shapes: dict[str, KeyShape] = {}
 
-    def add(self, key, ttl, size):
+    def add(self, key: bytes, ttl: int, size: int) -> None:
         self.count(key, ttl, size)
         name = replace_ids_with_placeholders(key)
+        if seen := self.shapes.get(name):
+            self.shapes[name] = KeyShape(name, seen.keys + 1, seen.bytes + size, seen.example)
         # Limit the memory that keys without a common pattern can use.
-        if name not in self.shapes and len(self.shapes) >= SHAPES_KEPT:
-            return
-        totals = self.shapes.setdefault(name, [0, 0, key])
-        totals[0] += 1
-        totals[1] += size
+        elif len(self.shapes) < SHAPES_KEPT:
+            self.shapes[name] = KeyShape(name, 1, size, format_key(key))
 
-    def summary(self):
-        most_common = sorted(self.shapes.items(), key=lambda item: (-item[1][0], item[0]))[:SHAPES]
-        patterns = [
-            {"pattern": name, "keys": keys, "bytes": size, "example": format_key(key)}
-            for name, (keys, size, key) in most_common
-        ]
-        return {**super().summary(), "patterns": patterns}
+    def summarize(self) -> UnknownKeyStats:
+        patterns = select_most_common(self.shapes.values())
+        return UnknownKeyStats(self.keys, self.size, self.without_ttl, self.list_biggest(), {}, patterns)

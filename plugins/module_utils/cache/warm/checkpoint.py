@@ -1,18 +1,27 @@
 """Save the progress of cache warming in a file, so that an interrupted run can resume where it stopped."""
 
+from __future__ import annotations
+
+import dataclasses
 import json
 import os
 import time
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass
+from typing import TypeVar
 
-from ...host import fs
+from ...host import fs, records
+from .sources import Position
+
+T = TypeVar("T")
 
 
-def write_json_file(path, positions):
+def write_record(path: str, record: object, mode: int = 0o644) -> None:
     """Atomically replace a file with JSON."""
-    write_text(path, json.dumps(positions))
+    write_text(path, json.dumps(records.dump(record)), mode)
 
 
-def write_text(path, text, mode=0o644):
+def write_text(path: str, text: str, mode: int = 0o644) -> None:
     """Atomically replace a file with text.
 
     If root writes a file that is not world-readable, the file gets the same owner as its directory, so that the cache
@@ -25,13 +34,27 @@ def write_text(path, text, mode=0o644):
     fs.write_text(path, text, mode, owner=owner)
 
 
-def read_json_file(path):
-    """Return the content of a JSON file, or {} if it is missing or invalid."""
+def read_record(path: str, record_type: type[T]) -> T | None:
+    """Return the content of a JSON file, or None if it is missing or invalid."""
     try:
         with fs.open(path, encoding="utf-8") as file:
-            return json.load(file)
+            return records.load(record_type, json.load(file))
     except (OSError, ValueError):
-        return {}
+        return None
+
+
+@dataclass(frozen=True)
+class Progress:
+    """How far an interrupted run has read the source of one family."""
+
+    # The source's digest and the server's run ID.
+    source: str
+    server: str
+    # The Unix time at which the first key was written.
+    began: float
+    # The first few keys.
+    first: list[str]
+    position: Position
 
 
 class Checkpoint:
@@ -41,26 +64,28 @@ class Checkpoint:
     and may have lost them. `server` is the Redis run ID.
     """
 
-    def __init__(self, path, server="", now=time.time):
-        self._path, self.server, self._now, self._began = path, server, now, {}
+    def __init__(self, path: str, server: str = "", now: Callable[[], float] = time.time) -> None:
+        self._path, self.server, self._now = path, server, now
+        self._began: dict[str, float] = {}
 
-    def get_resume_position(self, name, digest, shortest):
+    def get_resume_position(self, name: str, digest: str, shortest: float) -> Position | None:
         """Return the position in the data source at which cache warming resumes, or None to start from the beginning.
 
         `shortest` is the shortest TTL of the warmed keys, in seconds. If warming began longer ago than that, keys may
         have expired, so the result is None.
         """
-        positions = self._get_checkpoint_if_still_valid(read_json_file(self._path), name, digest)
-        return tuple(positions["position"]) if positions and self._now() - positions["began"] <= shortest else None
+        saved = self._select_if_valid(self._read().get(name), digest)
+        return saved.position if saved and self._now() - saved.began <= shortest else None
 
-    def get_first_warmed_keys(self, name):
+    def get_first_warmed_keys(self, name: str) -> list[str]:
         """Return the names of the first few keys that an interrupted cache warming wrote for the key family `name`.
 
         The caller checks that these keys still exist in Redis before it resumes warming.
         """
-        return read_json_file(self._path).get(name, {}).get("first", [])
+        saved = self._read().get(name)
+        return saved.first if saved else []
 
-    def reset_progress_of_key_family(self, name):
+    def reset_progress_of_key_family(self, name: str) -> None:
         """Start warming a key family from the beginning: discard its saved position and record the start time.
 
         The start time is later used to determine whether warmed keys may have expired.
@@ -68,24 +93,25 @@ class Checkpoint:
         self.discard_resume_position(name)
         self._began[name] = self._now()
 
-    def save_resume_position(self, name, digest, position, first=()):
-        positions = read_json_file(self._path)
-        before = self._get_checkpoint_if_still_valid(positions, name, digest) or {
-            "source": digest,
-            "server": self.server,
-            "began": self._began.get(name) or self._now(),
-            "first": list(first),
-        }
-        positions[name] = {**before, "position": list(position)}
+    def save_resume_position(self, name: str, digest: str, position: Position, first: Iterable[str] = ()) -> None:
+        families = self._read()
+        if saved := self._select_if_valid(families.get(name), digest):
+            families[name] = dataclasses.replace(saved, position=position)
+        else:
+            families[name] = Progress(digest, self.server, self._began.get(name) or self._now(), list(first), position)
+        self._write(families)
+
+    def discard_resume_position(self, name: str) -> None:
+        families = self._read()
+        if families.pop(name, None):
+            self._write(families)
+
+    def _select_if_valid(self, saved: Progress | None, digest: str) -> Progress | None:
+        return saved if saved and (saved.source, saved.server) == (digest, self.server) else None
+
+    def _read(self) -> dict[str, Progress]:
+        return read_record(self._path, dict[str, Progress]) or {}
+
+    def _write(self, families: dict[str, Progress]) -> None:
         # Key names can be secret, for example session IDs.
-        write_text(self._path, json.dumps(positions), mode=0o600)
-
-    def discard_resume_position(self, name):
-        positions = read_json_file(self._path)
-        if positions.pop(name, None) is not None:
-            write_text(self._path, json.dumps(positions), mode=0o600)
-
-    def _get_checkpoint_if_still_valid(self, positions, name, digest):
-        found = positions.get(name)
-        same = isinstance(found, dict) and (found.get("source"), found.get("server")) == (digest, self.server)
-        return found if same else None
+        write_record(self._path, families, mode=0o600)

@@ -1,5 +1,12 @@
 """Convert rows from a file or SQL query into Redis commands for cache warming, and limit their rate and memory use."""
 
+from __future__ import annotations
+from collections.abc import Callable, Sequence
+from ...redis.connection import Connection
+from ..policy import Family
+from .sources import Row
+from .spec import Outcome
+
 import json
 import random
 import re
@@ -37,9 +44,6 @@ class EmptyRow(Exception):
     """A row from the warming source has no value to cache. It is skipped and does not count as an error."""
 
 
-def compute_min_ttl(family):
-    """Return the shortest TTL, in seconds, that random jitter can give a key in this cache key family."""
-    return family["ttl"] * (100 - family.get("jitter", 0)) / 100
 
 
 class Packer:
@@ -48,16 +52,17 @@ class Packer:
     `script` is the SHA of the Lua script SCRIPT, which writes collection types such as hashes.
     """
 
-    def __init__(self, family, existing="keep", script="", chance=random.random):
-        pattern = Pattern(family["key"])
+    def __init__(self, family: Family, script: str = "", chance: Callable[[], float] = random.random) -> None:
+        pattern = Pattern(family.key)
         self.names, self._build_key = pattern.names, _make_key_builder(pattern)
-        self.type, self._keeps_existing, self._script, self._chance = family["type"], existing == "keep", script, chance
-        self._max_ttl_ms = family["ttl"] * 1000
-        self._jitter_ms = int(self._max_ttl_ms * family.get("jitter", 0) / 100)
+        self.type, self._script, self._chance = family.type, script, chance
+        self._keeps_existing = not family.replaces_existing_keys
+        self._max_ttl_ms = family.ttl * 1000
+        self._jitter_ms = int(self._max_ttl_ms * family.jitter / 100)
         self._tail = b"$2\r\nNX\r\n" if self._keeps_existing else b""
         self._head = b"*%d\r\n$3\r\nSET\r\n" % (6 if self._keeps_existing else 5)
 
-    def build_key_for_row(self, row):
+    def build_key_for_row(self, row: Row) -> bytes:
         """Return the Redis key (bytes) for a source row."""
         try:
             return self._build_key(row)
@@ -66,11 +71,11 @@ class Packer:
                 Finding("CACHE_ROW_COLUMN_MISSING", f"the source row has no column {error.args[0]}")
             ) from error
 
-    def compute_jittered_ttl_ms(self):
+    def compute_jittered_ttl_ms(self) -> int:
         """Return a TTL in milliseconds, with random jitter."""
         return self._max_ttl_ms - int(self._chance() * self._jitter_ms) if self._jitter_ms else self._max_ttl_ms
 
-    def encode_row_as_write_command(self, row):
+    def encode_row_as_write_command(self, row: Row) -> tuple[bytes, int]:
         """Encode a source row as a Redis write command. Return (command, estimated server memory in bytes)."""
         key = self.build_key_for_row(row)
         try:
@@ -99,12 +104,12 @@ class Packer:
         return command, KEY_COSTS + 2 * len(command) + ELEMENT_COSTS * len(words)
 
 
-def _make_key_builder(pattern):
+def _make_key_builder(pattern: Pattern) -> Callable[[Row], bytes]:
     """Return a function that builds a Redis key by filling the pattern's placeholders from a source row."""
-    if len(pattern.names) == 1 and len(pattern.parts) == 2 and pattern.parts[0][0] == "text":
-        head, name = pattern.parts[0][1], pattern.names[0]
+    if len(pattern.names) == 1 and len(pattern.parts) == 2 and pattern.parts[0].kind == "text":
+        head, name = pattern.parts[0].value, pattern.names[0]
 
-        def build_key_with_one_placeholder(row):
+        def build_key_with_one_placeholder(row: Row) -> bytes:
             part = row[name]
             if part.__class__ is not int:
                 part = _format_placeholder_value(name, part)
@@ -112,7 +117,7 @@ def _make_key_builder(pattern):
 
         return build_key_with_one_placeholder
 
-    def build_key(row):
+    def build_key(row: Row) -> bytes:
         return "".join(
             value if kind == "text" else _format_placeholder_value(value, row[value]) for kind, value in pattern.parts
         ).encode()
@@ -120,7 +125,7 @@ def _make_key_builder(pattern):
     return build_key
 
 
-def _format_placeholder_value(name, value):
+def _format_placeholder_value(name: str, value: object) -> str:
     if isinstance(value, bool) or not isinstance(value, (str, int)):
         raise InvalidRow(
             Finding(
@@ -140,11 +145,11 @@ def _format_placeholder_value(name, value):
     return text
 
 
-def _encode_json(value):
+def _encode_json(value: object) -> str:
     return json.dumps(value, ensure_ascii=False, separators=(",", ":"))
 
 
-def _encode_collection_elements(kind, value):
+def _encode_collection_elements(kind: str, value: object) -> list[str]:
     """Return the Redis command arguments for the elements of a collection value, such as a hash or a list."""
     if isinstance(value, str):
         try:
@@ -169,11 +174,11 @@ def _encode_collection_elements(kind, value):
     return [_convert_to_string(each) for member, score in value.items() for each in (score, member)]
 
 
-def _convert_to_string(value):
+def _convert_to_string(value: object) -> str:
     return value if isinstance(value, str) else _encode_json(value)
 
 
-def count_missing_keys(connection, keys):
+def count_missing_keys(connection: Connection, keys: Sequence[bytes | str]) -> int:
     """Return the number of keys that do not exist. Sends one EXISTS per key, as Redis Cluster requires."""
     connection.send(b"".join(pack_command("EXISTS", key) for key in keys))
     return connection.read_replies(len(keys)).count(0)
@@ -182,15 +187,15 @@ def count_missing_keys(connection, keys):
 class RateLimiter:
     """Limits the rate to `rate` keys per second. 0 is unlimited."""
 
-    def __init__(self, rate, now=time.monotonic, sleep=time.sleep):
+    def __init__(self, rate: int, now: Callable[[], float] = time.monotonic, sleep: Callable[[float], object] = time.sleep) -> None:
         self._rate, self._now, self._sleep = rate, now, sleep
         self._began, self._count = now(), 0
 
-    def compute_batch_size(self, most=1000):
+    def compute_batch_size(self, most: int = 1000) -> int:
         """Return how many keys to send per batch: a tenth of the keys-per-second limit, but no more than `most`."""
         return max(1, min(most, self._rate // 10)) if self._rate else most
 
-    def throttle_after_send(self, count):
+    def throttle_after_send(self, count: int) -> None:
         """Account for `count` sent keys, and sleep as needed to maintain the rate."""
         if not self._rate:
             return
@@ -210,57 +215,46 @@ class MemoryBudget:
     second.
     """
 
-    def __init__(self, connection, share, now=time.monotonic):
+    def __init__(self, connection: Connection, share: float, now: Callable[[], float] = time.monotonic) -> None:
         self._connection, self._share, self._now = connection, share, now
-        self._budget, self._refreshed_at, self.evicted, self.text = 0, None, None, ""
+        self._budget, self.text = 0, ""
+        self._refreshed_at: float | None = None
 
-    def needs_memory_usage_refresh(self, cost):
+    def needs_memory_usage_refresh(self, cost: int) -> bool:
         """Return whether the memory budget must be refreshed from INFO before writing `cost` bytes."""
         return self._refreshed_at is None or self._budget < cost or self._now() - self._refreshed_at > 1
 
-    def refresh_memory_usage(self):
+    def refresh_memory_usage(self) -> None:
         info = self._connection.info("memory")
         limit, used = int(info["maxmemory"]), int(info["used_memory"]) - int(info.get("mem_not_counted_for_evict", 0))
         self._refreshed_at = self._now()
         self._budget = (int(limit * self._share) - used) // 2 if limit else 1 << 62
         self.text = f"{used >> 10} KB of {limit >> 10} KB are in use, and cache_warm_maxmemory_ratio is {self._share}"
 
-    def try_reserve_memory(self, cost):
+    def try_reserve_memory(self, cost: int) -> bool:
         """Deduct `cost` bytes from the Redis memory that warming may use. Return False if that exceeds the budget."""
         self._budget -= cost
         return self._budget >= 0
 
 
-# Server errors that stop warming a family: {error prefix: (final state, message)}.
+# Server errors that stop warming a family, by prefix.
 FATAL_ERRORS = {
-    "OOM": ("full", "[CACHE_WARM_OUT_OF_MEMORY] the server is out of memory and rejects writes (OOM)"),
-    "READONLY": (
-        "interrupted",
-        "[CACHE_WARM_PRIMARY_DEMOTED] this server became a replica; cache warming runs only on the primary",
-    ),
-    "NOREPLICAS": (
-        "interrupted",
-        "[CACHE_WARM_TOO_FEW_REPLICAS] the server has too few replicas to accept writes (min-replicas-to-write)",
-    ),
-    "LOADING": ("interrupted", "[CACHE_WARM_SERVER_LOADING] the server is still loading its data"),
-    "MASTERDOWN": ("interrupted", "[CACHE_WARM_PRIMARY_DOWN] this server is a replica that has lost its primary"),
-    "NOSCRIPT": (
-        "interrupted",
-        "[CACHE_WARM_SCRIPT_FLUSHED] the Lua script that writes the keys was removed from the server (SCRIPT FLUSH)",
-    ),
-    "MISCONF": (
-        "failed",
-        "[CACHE_WARM_PERSISTENCE_FAILED] the server cannot save its data and rejects writes (MISCONF); see its log",
-    ),
-    "NOPERM": ("failed", "[CACHE_WARM_PERMISSION_DENIED] the Redis user lacks a required ACL permission"),
-    "NOAUTH": ("failed", "[CACHE_WARM_AUTH_REQUIRED] the server requires a password"),
-    "MOVED": ("failed", "[CACHE_WARM_KEY_MOVED] a key belongs to another cluster node"),
+    "OOM": Outcome("full", Finding("CACHE_WARM_OUT_OF_MEMORY", "the server is out of memory and rejects writes (OOM)")),
+    "READONLY": Outcome("interrupted", Finding("CACHE_WARM_PRIMARY_DEMOTED", "this server became a replica; cache warming runs only on the primary")),
+    "NOREPLICAS": Outcome("interrupted", Finding("CACHE_WARM_TOO_FEW_REPLICAS", "the server has too few replicas to accept writes (min-replicas-to-write)")),
+    "LOADING": Outcome("interrupted", Finding("CACHE_WARM_SERVER_LOADING", "the server is still loading its data")),
+    "MASTERDOWN": Outcome("interrupted", Finding("CACHE_WARM_PRIMARY_DOWN", "this server is a replica that has lost its primary")),
+    "NOSCRIPT": Outcome("interrupted", Finding("CACHE_WARM_SCRIPT_FLUSHED", "the Lua script that writes the keys was removed from the server (SCRIPT FLUSH)")),
+    "MISCONF": Outcome("failed", Finding("CACHE_WARM_PERSISTENCE_FAILED", "the server cannot save its data and rejects writes (MISCONF); see its log")),
+    "NOPERM": Outcome("failed", Finding("CACHE_WARM_PERMISSION_DENIED", "the Redis user lacks a required ACL permission")),
+    "NOAUTH": Outcome("failed", Finding("CACHE_WARM_AUTH_REQUIRED", "the server requires a password")),
+    "MOVED": Outcome("failed", Finding("CACHE_WARM_KEY_MOVED", "a key belongs to another cluster node")),
 }
 # Redis 6 wraps errors in scripts: "ERR Error running script (...): ...: -OOM ...".
-CODE = re.compile(rf"(?:^|^ERR Error running script .*? -)({'|'.join(FATAL_ERRORS)})\b", re.DOTALL)
+FATAL_PREFIX = re.compile(rf"(?:^|^ERR Error running script .*? -)({'|'.join(FATAL_ERRORS)})\b", re.DOTALL)
 
 
-def classify_fatal_error(text):
-    """Return (final warming state, message) if a Redis error must stop cache warming, otherwise None."""
-    found = CODE.search(text)
-    return found and FATAL_ERRORS.get(found[1])
+def classify_fatal_error(text: str) -> Outcome | None:
+    """Return the outcome if a Redis error must stop cache warming, otherwise None."""
+    found = FATAL_PREFIX.search(text)
+    return FATAL_ERRORS[found[1]] if found else None

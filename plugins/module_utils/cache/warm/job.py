@@ -1,23 +1,26 @@
 """Run a cache warming job: load each key family (keys that share a pattern) into one Redis instance in turn.
 
-A job is {host, port, user, password, families, database, rate, memory, seconds}. `families` has the policy's format.
-`database` includes the password and the statement timeout in `seconds`. The job's optional `seconds` limits the whole
-run. The instance's state directory holds its lock and checkpoints.
+The instance's state directory holds its lock and checkpoints.
 """
 
+from __future__ import annotations
+
 import contextlib
+import dataclasses
 import fcntl
 import os
-import time
+from collections.abc import Callable, Iterator, Mapping
 from time import monotonic as clock
 
-from ...host import fs
+from ...host import fs, wait
 from ...host.findings import Finding
 from ...redis.connection import Connection, ErrorReply
+from ..policy import Family
 from . import checkpoint, sources
-from . import warmer as warm
 from .commands import InvalidRow, Packer, count_missing_keys
 from .slots import Slots
+from .spec import Estimate, Job, JobResult, Report, Sample
+from .warmer import FamilyWarmer
 
 # Seconds that warming after a restart or failover waits for the lock.
 LOCK_WAIT_SECONDS = 600
@@ -28,150 +31,143 @@ class Busy(Exception):
 
 
 @contextlib.contextmanager
-def hold_warming_lock(directory, seconds=0):
+def hold_warming_lock(directory: str, seconds: float = 0) -> Iterator[int]:
     """Hold the instance's cache warming lock and yield its file descriptor. Raises Busy after `seconds`."""
     descriptor = fs.open_descriptor(os.path.join(directory, "lock"), os.O_RDONLY | os.O_CREAT | os.O_NOFOLLOW, 0o644)
     if os.fstat(descriptor).st_uid == os.geteuid():
         # The service user must be able to open the lock, regardless of the creator's umask.
         os.fchmod(descriptor, 0o644)
-    deadline = time.monotonic() + seconds
     try:
-        while True:
-            try:
+        for _ in wait.poll(seconds, 0.2):
+            with contextlib.suppress(BlockingIOError):
                 fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
                 break
-            except BlockingIOError as error:
-                if time.monotonic() >= deadline:
-                    raise Busy(Finding("CACHE_WARM_LOCKED", "another run is warming this cache")) from error
-                time.sleep(0.2)
+        else:
+            raise Busy(Finding("CACHE_WARM_LOCKED", "another run is warming this cache"))
         yield descriptor
     finally:
         os.close(descriptor)
 
 
-def connect_to_instance(job, seconds=30):
-    """Connect to the Redis instance. Raises OSError or redis_connection.ErrorReply with a coded message."""
+def connect_to_instance(job: Job, seconds: float = 30) -> Connection:
+    """Connect to the Redis instance. Raises OSError or ErrorReply with a Finding."""
     connection = None
     try:
-        connection = Connection(job["host"], job["port"], job.get("user"), job["password"], seconds)
+        connection = Connection(job.host, job.port, job.user, job.password, seconds)
         connection.call("PING")
     except (OSError, ErrorReply) as error:
         if connection:
             connection.close()
         raise type(error)(
-            Finding("CACHE_SERVER_UNAVAILABLE", f"cannot connect to {job['host']} port {job['port']}: {error}")
+            Finding("CACHE_SERVER_UNAVAILABLE", f"cannot connect to {job.host} port {job.port}: {error}")
         ) from error
     return connection
 
 
-def make_cancel_and_timeout_check(job, stops=None):
-    """Return a function that returns the reason to stop (cancellation or timeout), or '' to continue."""
-    seconds = job.get("seconds")
-    deadline = float("inf") if seconds is None else clock() + seconds
+def make_cancel_and_timeout_check(job: Job, stops: Callable[[], bool] | None = None) -> Callable[[], Finding | None]:
+    """Return a function that returns the reason to stop (cancellation or timeout), or None to continue."""
+    deadline = clock() + job.timeout
 
-    def get_stop_reason():
+    def get_stop_reason() -> Finding | None:
         if stops and stops():
-            return "[CACHE_WARM_CANCELLED] the run was cancelled"
+            return Finding("CACHE_WARM_CANCELLED", "the run was cancelled")
         if clock() >= deadline:
-            return (
-                f"[CACHE_WARM_TIMEOUT] cache warming timed out after {seconds} s (limited by cache_warm_timeout); "
-                "rerun to resume"
+            return Finding(
+                "CACHE_WARM_TIMEOUT",
+                f"cache warming timed out after {job.timeout} s (limited by cache_warm_timeout); rerun to resume",
             )
-        return ""
+        return None
 
     return get_stop_reason
 
 
-def warm_all_key_families(job, directory, on_report=None, stops=None, probe=False):
+def warm_all_key_families(
+    job: Job,
+    directory: str,
+    on_progress: Callable[[JobResult], None] | None = None,
+    stops: Callable[[], bool] | None = None,
+    probe: bool = False,
+) -> JobResult:
     """Load all of a warming job's cache key families into Redis. Does nothing on a replica.
 
-    Return {reports, evicted, primary}: one progress report per family, the number of keys that Redis evicted meanwhile,
-    and whether the server is a primary. For a primary, `slots` has its hash slots.
-
-    `on_report(result)` is called after each update. If `probe` is true, families that are already warm are skipped.
+    `on_progress` is called after each update. If `probe` is true, families that are already warm are skipped.
     """
-    reports = [warm.create_progress_report(name) for name in job["families"]]
-    result = {"reports": reports, "evicted": 0, "primary": True}
+    reports = [Report(name) for name in job.families]
     get_stop_reason = make_cancel_and_timeout_check(job, stops)
-    report_all = (lambda _report: on_report(result)) if on_report else None
-    connection = connect_to_instance(job)
-    try:
-        result["primary"] = connection.is_primary()
-        if not result["primary"]:
-            return result
-        result["slots"] = Slots(connection).format_ranges()
-        before = int(connection.info("stats")["evicted_keys"])
+    with connect_to_instance(job) as connection:
+        if not connection.is_primary():
+            return JobResult(reports, primary=False)
+        result = JobResult(reports, slots=Slots(connection).format_ranges())
+        report_progress = (lambda: on_progress(result)) if on_progress else None
+        evicted_before = _count_evictions(connection)
         checkpoints = checkpoint.Checkpoint(
-            os.path.join(directory, "checkpoint.json"), connection.info("server")["run_id"]
+            os.path.join(directory, "checkpoint.json"), str(connection.info("server")["run_id"])
         )
-        for report, family in zip(reports, job["families"].values()):
+        for number, report in enumerate(reports):
             try:
-                source = sources.open_row_source(family, job["database"])
+                source = sources.open_row_source(job, report.family)
             except sources.Failed as error:
-                report.update(state="failed", why=str(error))
+                report.state, report.reason = "failed", error.finding
                 continue
-            warmer = warm.FamilyWarmer(connection, report, family, job, checkpoints, report_all, get_stop_reason, probe)
-            warmer.load_source_into_redis(source)
-            if report["state"] in ("interrupted", "full"):
-                for rest in reports[reports.index(report) + 1 :]:
-                    rest.update(state=report["state"], why=report["why"])
+            FamilyWarmer(connection, job, report, source, checkpoints, report_progress, get_stop_reason, probe).run()
+            if report.state in ("interrupted", "full"):
+                for rest in reports[number + 1 :]:
+                    rest.state, rest.reason = report.state, report.reason
                 break
         # The eviction count is optional, and a restart resets the server's counter.
         with contextlib.suppress(OSError, ErrorReply, KeyError, ValueError):
-            result["evicted"] = max(0, int(connection.info("stats")["evicted_keys"]) - before)
-    finally:
-        connection.close()
-    return result
+            return dataclasses.replace(result, evicted=max(0, _count_evictions(connection) - evicted_before))
+        return result
 
 
-def preview_warming(job, samples):
+def _count_evictions(connection: Connection) -> int:
+    return int(connection.info("stats")["evicted_keys"])
+
+
+def preview_warming(job: Job, samples: Mapping[str, Sample]) -> list[Estimate] | None:
     """Estimate what cache warming would load, for check mode. Return None on a replica.
 
-    Otherwise return one dict per cache key family:
-
-    * family: its name
-    * rows: the number of rows in its data source
-    * certain: whether that number is exact
-    * probed: how many of its keys were looked up in Redis
-    * missing: how many of those do not exist
-    * why: an error message, or ""
-
-    If a family's source file is not on this host, pass its row count and keys in `samples`, as {family: {rows, keys}}.
+    `samples` has the families whose source file is not on this host.
     """
-    connection, found = connect_to_instance(job), []
-    try:
+    with connect_to_instance(job) as connection:
         if not connection.is_primary():
             return None
         slots = Slots(connection)
-        for name, family in job["families"].items():
-            counts = {"family": name, "rows": 0, "certain": False, "probed": 0, "missing": 0, "why": ""}
-            found.append(counts)
-            try:
-                if name in samples:
-                    counts["rows"], counts["certain"] = samples[name]["rows"], True
-                    keys = [key.encode() for key in samples[name]["keys"]]
-                else:
-                    source = sources.open_row_source(family, job["database"])
-                    counts["rows"], counts["certain"] = source.count_rows()
-                    keys = list(build_keys_for_first_rows(source, family))
-                if connection.is_idle():
-                    connection.reconnect_if_closed()
-                keys = [key for key in keys if slots.owns_key(key)]
-                counts.update(probed=len(keys), missing=count_missing_keys(connection, keys))
-            except sources.Failed as error:
-                counts["why"] = str(error)
-    finally:
-        connection.close()
-    return found
+        return [_estimate_family(connection, slots, job, name, samples.get(name)) for name in job.families]
 
 
-def build_keys_for_first_rows(source, family, count=200):
+def _estimate_family(connection: Connection, slots: Slots, job: Job, name: str, sample: Sample | None) -> Estimate:
+    if sample:
+        rows, is_certain, keys = sample.rows, True, [key.encode() for key in sample.keys]
+    else:
+        try:
+            source = sources.open_row_source(job, name)
+            rows, is_certain = source.count_rows()
+            keys = list(build_keys_for_first_rows(source, job.families[name]))
+        except sources.Failed as error:
+            return Estimate(name, error=error.finding)
+    if connection.is_idle():
+        connection.reconnect_if_closed()
+    keys = [key for key in keys if slots.owns_key(key)]
+    return Estimate(name, rows, is_certain, probed=len(keys), missing=count_missing_keys(connection, keys))
+
+
+def sample_data_file(family: Family, path: str) -> Sample:
+    source = sources.File(path)
+    return Sample(source.count_rows()[0], [key.decode() for key in build_keys_for_first_rows(source, family)])
+
+
+def build_keys_for_first_rows(source: sources.Source, family: Family, count: int = 200) -> Iterator[bytes]:
     """Yield the Redis keys for the first `count` rows of a warming source."""
     packer = Packer(family)
     with contextlib.closing(source.iter_rows()) as rows:
         for number, (row, _position) in enumerate(rows):
             if number >= count:
                 return
-            if row.__class__ is dict and row.get("value") is not None:
+            if not isinstance(row, Finding) and row.get("value") is not None:
                 with contextlib.suppress(InvalidRow, UnicodeEncodeError):
                     yield packer.build_key_for_row(row)
+
+
+def describe_unexpected_error(subject: str, error: Exception) -> Finding:
+    return Finding("CACHE_WARM_INTERNAL_ERROR", f"{subject} because of a bug in Cistern: {type(error).__name__}: {error}")

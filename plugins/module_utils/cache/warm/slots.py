@@ -1,5 +1,9 @@
 """Select the keys to warm on a server: all keys, or in Redis Cluster the keys of its slots."""
 
+from __future__ import annotations
+from ...redis.connection import Connection
+from .sources import Source
+
 from ...redis.cluster import nodes
 from ...redis.cluster.slots import COUNT, compute_key_slot, convert_to_ranges
 
@@ -7,7 +11,7 @@ from ...redis.cluster.slots import COUNT, compute_key_slot, convert_to_ranges
 class Slots:
     """The hash slots that a server owns when warming starts. `divided` is true in Redis Cluster."""
 
-    def __init__(self, connection):
+    def __init__(self, connection: Connection) -> None:
         self.divided = connection.info("cluster").get("cluster_enabled") == "1"
         self._own = (
             nodes.parse_slot_ownership(connection.call("CLUSTER", "NODES").decode()).own
@@ -15,14 +19,14 @@ class Slots:
             else frozenset()
         )
 
-    def format_ranges(self):
+    def format_ranges(self) -> list[str]:
         """Return the slot ranges in CLUSTER NODES syntax. A server outside a cluster has all slots."""
         return convert_to_ranges(self._own) if self.divided else convert_to_ranges(range(COUNT))
 
-    def owns_key(self, key):
+    def owns_key(self, key: bytes) -> bool:
         return not self.divided or compute_key_slot(key) in self._own
 
-    def build_checkpoint_id(self, source):
+    def build_checkpoint_id(self, source: Source) -> str:
         """Return a string that identifies the cache warming's data source and this node's hash slots.
 
         The string is saved with the progress. If it differs at the next run, warming starts over instead of resuming,
@@ -30,6 +34,6 @@ class Slots:
         """
         return " ".join([source.digest, *convert_to_ranges(self._own)])
 
-    def is_migration_error(self, text):
+    def is_migration_error(self, text: str) -> bool:
         """Return whether an error means that the key's slot has migrated or is migrating."""
         return self.divided and text.startswith(("MOVED ", "ASK "))

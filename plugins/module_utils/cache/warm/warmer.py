@@ -1,11 +1,14 @@
 """Load one key family (keys that share a pattern) into Redis in resumable batches, within rate and memory limits."""
 
+from __future__ import annotations
+
 import collections
 import time
-import typing
+from collections.abc import Callable
 
-from ...host.codes import add_context_to_message, add_default_error_code
-from ...redis.connection import ErrorReply
+from ...host.findings import Finding
+from ...redis.connection import Connection, ErrorReply
+from .checkpoint import Checkpoint
 from .commands import (
     SCRIPT,
     EmptyRow,
@@ -14,11 +17,11 @@ from .commands import (
     Packer,
     RateLimiter,
     classify_fatal_error,
-    compute_min_ttl,
     count_missing_keys,
 )
 from .slots import Slots
-from .sources import Failed, SourceLost, UnreadableRow
+from .sources import Failed, Position, Source, SourceLost
+from .spec import Job, Outcome, Report
 
 BATCH, BATCH_BYTES = 1000, 1 << 18
 # After a restart or failover, a family counts as warm if this many leading keys all exist.
@@ -30,95 +33,95 @@ STOP_CHECK_ROWS = 1000
 MAX_ERROR_EXAMPLES = 3
 
 
-class Stopped(Exception):
-    """The run was cancelled or timed out."""
+class _FamilyStopped(Exception):
+    """Stops the warming of the current cache key family."""
 
-
-def create_progress_report(name):
-    """Return the initial progress report, with all counters at zero, for warming a cache key family."""
-    counts = dict.fromkeys(("read", "written", "kept", "others", "moved", "empty", "failed"), 0)
-    return {"family": name, "state": "waiting", "why": "", **counts, "from": 0, "seconds": 0.0, "wrong": []}
+    def __init__(self, outcome: Outcome) -> None:
+        super().__init__(outcome)
+        self.outcome = outcome
 
 
 class FamilyWarmer:
-    """Loads the keys of one cache key family into Redis.
+    """Loads the keys of the family that `report` names into Redis, and updates `report`.
 
-    `on_report(report)` receives progress, and `stops()` returns a reason to stop, or "".
+    `on_progress()` is called twice a second, and `stops()` returns a reason to stop, or None.
     """
 
-    def __init__(self, connection, report, family, options, checkpoint=None, on_report=None, stops=None, probe=False):
-        self._connection, self.report, self._family = connection, report, family
-        self._checkpoint, self._on_report, self._stops, self._probe = checkpoint, on_report, stops, probe
-        self._memory, self._pace = MemoryBudget(connection, options["memory"]), RateLimiter(options["rate"])
-        self._size = self._pace.compute_batch_size(BATCH)
-        self._batch, self._cost, self._bytes = [], 0, 0
-        # (command count, source position) of each batch whose replies have not been read.
-        self._sent: collections.deque = collections.deque()
-        self._saved_at = time.monotonic()
-        self._source: typing.Any = None
-        self._slots: typing.Any = None
-        self._position, self._can_advance, self._first = None, True, []
+    _slots: Slots
 
-    def load_source_into_redis(self, source):
-        """Load the source's rows into Redis. Return the report, whose `state` and `why` give the outcome."""
-        report, began = self.report, time.monotonic()
-        report["state"] = "filling"
+    def __init__(
+        self,
+        connection: Connection,
+        job: Job,
+        report: Report,
+        source: Source,
+        checkpoint: Checkpoint,
+        on_progress: Callable[[], None] | None = None,
+        stops: Callable[[], Finding | None] | None = None,
+        probe: bool = False,
+    ) -> None:
+        self._connection, self.report, self._source = connection, report, source
+        self._family = job.families[report.family]
+        self._checkpoint, self._on_progress, self._stops, self._probe = checkpoint, on_progress, stops, probe
+        self._memory, self._pace = MemoryBudget(connection, job.maxmemory_ratio), RateLimiter(job.rate)
+        self._size = self._pace.compute_batch_size(BATCH)
+        self._batch: list[bytes] = []
+        self._cost, self._bytes = 0, 0
+        # (command count, source position) of each batch whose replies have not been read.
+        self._sent: collections.deque[tuple[int, Position | None]] = collections.deque()
+        self._saved_at = time.monotonic()
+        self._position: Position | None = None
+        self._can_advance = True
+        self._first: list[str] = []
+
+    def run(self) -> None:
+        """Load the source's rows into Redis. The report's `state` and `reason` give the outcome."""
+        began = time.monotonic()
+        self.report.state = "filling"
         try:
-            self._source = source
             self._load_rows()
-            end = ("done", "")
-        except SourceLost as error:
-            end = ("interrupted", str(error))
+            outcome = Outcome("done")
         except Failed as error:
-            end = ("failed", str(error))
-        except Stopped as error:
-            end = ("interrupted", str(error))
+            outcome = Outcome("interrupted" if isinstance(error, SourceLost) else "failed", error.finding)
         except OSError as error:
-            end = ("interrupted", f"[CACHE_WARM_CONNECTION_LOST] the connection to the server was lost ({error})")
+            lost = Finding("CACHE_WARM_CONNECTION_LOST", f"the connection to the server was lost ({error})")
+            outcome = Outcome("interrupted", lost)
         except ErrorReply as error:
-            end = classify_fatal_error(str(error)) or (
-                "failed",
-                f"[CACHE_WARM_COMMAND_REJECTED] Redis rejected a cache warming command: {error}",
-            )
-        except _FamilyStopped as ended:
-            end = ended.args
+            outcome = classify_fatal_error(str(error)) or Outcome("failed", _describe_rejection(str(error)))
+        except _FamilyStopped as stopped:
+            outcome = stopped.outcome
         finally:
             self._drain_replies()
-        self._record_final_state(*end)
-        report["seconds"] = round(time.monotonic() - began, 3)
-        return report
+        self._record_outcome(outcome)
+        self.report.seconds = round(time.monotonic() - began, 3)
 
-    def _load_rows(self):
+    def _load_rows(self) -> None:
         family, report = self._family, self.report
         self._reconnect_if_idle()
         slots = self._slots = Slots(self._connection)
-        script = "" if family["type"] == "string" else self._connection.call("SCRIPT", "LOAD", SCRIPT).decode()
-        packer = Packer(family, family["warm"].get("existing", "keep"), script)
+        script = "" if family.type == "string" else self._connection.call("SCRIPT", "LOAD", SCRIPT).decode()
+        packer = Packer(family, script)
         pack, first = packer.encode_row_as_write_command, self._first
         self._raise_if_stopped()
         start = position = self._find_resume_position()
-        report["from"] = start[0] if start else 0
-        for row, position in self._source.iter_rows(start):  # noqa: B007 - the last one is needed
-            report["read"] += 1
-            if not report["read"] % STOP_CHECK_ROWS:
+        report.resumed_at = start[0] if start else 0
+        for row, position in self._source.iter_rows(start):
+            report.read += 1
+            if not report.read % STOP_CHECK_ROWS:
                 # Check here too, because skipped rows never trigger a send.
                 self._raise_if_stopped()
             try:
-                if row.__class__ is UnreadableRow:
+                if isinstance(row, Finding):
                     raise InvalidRow(row)
                 if slots.divided and not slots.owns_key(packer.build_key_for_row(row)):
-                    report["others"] += 1
+                    report.others += 1
                     continue
                 command, cost = pack(row)
             except EmptyRow:
-                report["empty"] += 1
+                report.empty += 1
                 continue
             except (InvalidRow, UnicodeEncodeError) as error:
-                self._record_failure(
-                    add_context_to_message(
-                        f"row {position[0]}", add_default_error_code("[CACHE_ROW_INVALID_ENCODING]", error)
-                    )
-                )
+                self._record_failure(Finding.from_error("CACHE_ROW_INVALID_ENCODING", error).about(f"row {position[0]}"))
                 continue
             if len(first) < CHECKPOINT_KEYS:
                 first.append(packer.build_key_for_row(row).decode())
@@ -130,45 +133,36 @@ class FamilyWarmer:
         self._send_batch(position)
         self._read_replies()
 
-    def _find_resume_position(self):
+    def _find_resume_position(self) -> Position | None:
         """Return the position in the data source at which an interrupted warming resumes, or None to start over.
 
         Warming starts over if keys that it wrote earlier are gone, for example after FLUSHDB.
         """
-        checkpoints, name = self._checkpoint, self.report["family"]
-        if not checkpoints:
-            return None
-        start = checkpoints.get_resume_position(
-            name, self._slots.build_checkpoint_id(self._source), compute_min_ttl(self._family)
-        )
-        first = checkpoints.get_first_warmed_keys(name) if start else []
+        checkpoint, name = self._checkpoint, self.report.family
+        digest = self._slots.build_checkpoint_id(self._source)
+        start = checkpoint.get_resume_position(name, digest, self._family.shortest_ttl)
+        first = checkpoint.get_first_warmed_keys(name) if start else []
         if first and not count_missing_keys(self._connection, first):
             return start
-        checkpoints.reset_progress_of_key_family(name)
+        checkpoint.reset_progress_of_key_family(name)
         return None
 
-    def _reconnect_if_idle(self):
+    def _reconnect_if_idle(self) -> None:
         """Reconnect if the server's `timeout` closed the idle connection during a slow source query."""
         if not self._connection.is_idle():
             return
         self._read_replies()
-        checkpoints = self._checkpoint
-        if (
-            self._connection.reconnect_if_closed()
-            and checkpoints
-            and self._connection.info("server")["run_id"] != checkpoints.server
-        ):
-            raise _FamilyStopped(
-                "interrupted",
-                "[CACHE_WARM_SERVER_RESTARTED] the server restarted; the next run warms the cache from the beginning",
+        if self._connection.reconnect_if_closed() and self._connection.info("server")["run_id"] != self._checkpoint.server:
+            restarted = Finding(
+                "CACHE_WARM_SERVER_RESTARTED", "the server restarted; the next run warms the cache from the beginning"
             )
+            raise _FamilyStopped(Outcome("interrupted", restarted))
 
-    def _raise_if_stopped(self):
-        why = self._stops() if self._stops else ""
-        if why:
-            raise Stopped(why)
+    def _raise_if_stopped(self) -> None:
+        if self._stops and (reason := self._stops()):
+            raise _FamilyStopped(Outcome("interrupted", reason))
 
-    def _send_batch(self, position):
+    def _send_batch(self, position: Position | None) -> None:
         """Send the current batch of commands to Redis, then read the replies to the previous batch.
 
         The server thus works while the next rows are encoded.
@@ -180,9 +174,8 @@ class FamilyWarmer:
                 self._read_replies()
                 self._memory.refresh_memory_usage()
             if not self._memory.try_reserve_memory(self._cost):
-                raise _FamilyStopped(
-                    "full", f"[CACHE_WARM_MEMORY_LIMIT] cache warming stopped at its memory limit: {self._memory.text}"
-                )
+                problem = f"cache warming stopped at its memory limit: {self._memory.text}"
+                raise _FamilyStopped(Outcome("full", Finding("CACHE_WARM_MEMORY_LIMIT", problem)))
             count = len(self._batch)
             self._connection.send(b"".join(self._batch))
             self._sent.append((count, position))
@@ -192,18 +185,19 @@ class FamilyWarmer:
         if time.monotonic() - self._saved_at > 0.5:
             self._save_progress()
 
-    def _read_replies(self, left=0):
+    def _read_replies(self, left: int = 0) -> None:
         """Read Redis' replies to the pipelined command batches, until at most `left` batches still await replies."""
         while len(self._sent) > left:
             self._count_replies(*self._sent.popleft())
-            if self._probe and not self.report["written"] and self.report["kept"] >= WARM_PROBE_KEYS:
-                raise _FamilyStopped(
-                    "warm",
-                    f"[CACHE_ALREADY_WARM] the first {self.report['kept']} keys are already present, so the key "
-                    "family is considered warm and its remaining keys are skipped",
+            if self._probe and not self.report.written and self.report.kept >= WARM_PROBE_KEYS:
+                present = Finding(
+                    "CACHE_ALREADY_WARM",
+                    f"the first {self.report.kept} keys are already present, so the key family is considered warm and "
+                    "its remaining keys are skipped",
                 )
+                raise _FamilyStopped(Outcome("warm", present))
 
-    def _drain_replies(self):
+    def _drain_replies(self) -> None:
         """Read all outstanding pipeline replies, so that the next command does not receive a stale reply."""
         while self._sent:
             try:
@@ -214,13 +208,13 @@ class FamilyWarmer:
             except OSError:
                 self._sent.clear()
 
-    def _count_replies(self, count, position):
+    def _count_replies(self, count: int, position: Position | None) -> None:
         """Count the written and already present keys in a batch's replies. Raises _FamilyStopped on a fatal error."""
         replies = self._connection.read_replies(count)
         written = replies.count(b"OK") + replies.count(1)
         kept = replies.count(None) + replies.count(0)
-        self.report["written"] += written
-        self.report["kept"] += kept
+        self.report.written += written
+        self.report.kept += kept
         if written + kept < count:
             for reply in replies:
                 if isinstance(reply, ErrorReply):
@@ -228,40 +222,40 @@ class FamilyWarmer:
         if self._can_advance:
             self._position = position
 
-    def _handle_error_reply(self, text):
+    def _handle_error_reply(self, text: str) -> None:
         if self._slots.is_migration_error(text):
-            self.report["moved"] += 1
+            self.report.moved += 1
             return
-        end = classify_fatal_error(text)
-        if end:
+        if outcome := classify_fatal_error(text):
             # Later replies are still counted, but the next run resumes before the rejected batch.
             self._can_advance = False
-            raise _FamilyStopped(*end)
-        self._record_failure(f"[CACHE_WARM_COMMAND_REJECTED] Redis rejected a cache warming command: {text}")
-        if self.report["failed"] >= BATCH and not self.report["written"] + self.report["kept"]:
-            raise _FamilyStopped("failed", f"[CACHE_WARM_ALL_KEYS_REJECTED] the server rejects every key: {text}")
+            raise _FamilyStopped(outcome)
+        self._record_failure(_describe_rejection(text))
+        if self.report.failed >= BATCH and not self.report.written + self.report.kept:
+            rejected = Finding("CACHE_WARM_ALL_KEYS_REJECTED", f"the server rejects every key: {text}")
+            raise _FamilyStopped(Outcome("failed", rejected))
 
-    def _record_failure(self, text):
-        self.report["failed"] += 1
-        if len(self.report["wrong"]) < MAX_ERROR_EXAMPLES:
-            self.report["wrong"].append(text)
+    def _record_failure(self, error: Finding) -> None:
+        self.report.failed += 1
+        if len(self.report.errors) < MAX_ERROR_EXAMPLES:
+            self.report.errors.append(error)
 
-    def _save_progress(self):
+    def _save_progress(self) -> None:
         self._saved_at = time.monotonic()
-        if self._checkpoint and self._position and getattr(self._source, "is_resumable", True):
+        if self._position and self._source.is_resumable:
             digest = self._slots.build_checkpoint_id(self._source)
-            self._checkpoint.save_resume_position(self.report["family"], digest, self._position, self._first)
-        if self._on_report:
-            self._on_report(self.report)
+            self._checkpoint.save_resume_position(self.report.family, digest, self._position, self._first)
+        if self._on_progress:
+            self._on_progress()
 
-    def _record_final_state(self, state, why=""):
+    def _record_outcome(self, outcome: Outcome) -> None:
         """Record the final warming state, and delete the checkpoint unless warming was interrupted."""
-        if state == "interrupted":
+        if outcome.state == "interrupted":
             self._save_progress()
-        elif self._checkpoint:
-            self._checkpoint.discard_resume_position(self.report["family"])
-        self.report.update(state=state, why=why)
+        else:
+            self._checkpoint.discard_resume_position(self.report.family)
+        self.report.state, self.report.reason = outcome.state, outcome.reason
 
 
-class _FamilyStopped(Exception):
-    """Stops the warming of the current cache key family. The arguments are (state, message)."""
+def _describe_rejection(reply: str) -> Finding:
+    return Finding("CACHE_WARM_COMMAND_REJECTED", f"Redis rejected a cache warming command: {reply}")

@@ -4,53 +4,61 @@ Polling detects every cause (a crash, a reboot, Sentinel, a manual switchover) w
 Sentinel's script hooks to the operator.
 """
 
-import os
-import time
+from __future__ import annotations
 
+import math
+import os
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from ...host import wait
 from ...redis.connection import ErrorReply
+from ..policy import Trigger
 from . import checkpoint
-from . import job as warm_job
+from .job import connect_to_instance
+from .spec import Job
 
 POLL_SECONDS = 2
 
 
-def query_run_id_and_role(connection):
-    """Return the Redis server's run ID and whether it is a primary, as {run_id, primary}."""
-    return {"run_id": connection.info("server")["run_id"], "primary": connection.is_primary()}
+@dataclass(frozen=True)
+class ServerState:
+    run_id: str
+    primary: bool
 
 
-def detect_restart_or_failover(before, now):
-    """Compare two observations of a server, and return the event that triggers warming: restart, failover or None.
-
-    Always None for a replica.
-    """
-    if not now["primary"] or not before:
+def detect_restart_or_failover(before: ServerState | None, now: ServerState) -> Trigger | None:
+    """Compare two observations of a server, and return the event that triggers warming. Always None for a replica."""
+    if not now.primary or not before:
         return None
-    if not before["primary"]:
+    if not before.primary:
         return "failover"
-    return "restart" if before["run_id"] != now["run_id"] else None
+    return "restart" if before.run_id != now.run_id else None
 
 
-def watch_for_restart_or_failover(job, directory, fill, stops=lambda: False, sleep=time.sleep):
+def watch_for_restart_or_failover(
+    job: Job, directory: str, fill: Callable[[Trigger], bool], stops: Callable[[], bool]
+) -> None:
     """Poll the Redis server, and call `fill(trigger)` to warm the cache after each restart or failover.
 
     These events are detected by comparing the server's run ID and role with values saved on disk. The saved values are
     updated once `fill` returns True. An interrupted warming is therefore repeated, even after a reboot.
     """
     path, connection = os.path.join(directory, "seen.json"), None
-    before = checkpoint.read_json_file(path)
-    while not stops():
+    before = checkpoint.read_record(path, ServerState)
+    for _ in wait.poll(math.inf, POLL_SECONDS):
+        if stops():
+            return
         try:
-            connection = connection or warm_job.connect_to_instance(job)
-            now = query_run_id_and_role(connection)
+            connection = connection or connect_to_instance(job)
+            now = ServerState(str(connection.info("server")["run_id"]), connection.is_primary())
             if now != before:
                 trigger = detect_restart_or_failover(before, now)
                 if trigger is None or fill(trigger):
                     before = now
-                    checkpoint.write_json_file(path, now)
+                    checkpoint.write_record(path, now)
         except (OSError, ErrorReply):
             # The server is down or loading. Other services report that.
             if connection:
                 connection.close()
             connection = None
-        sleep(POLL_SECONDS)

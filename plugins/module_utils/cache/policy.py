@@ -1,0 +1,67 @@
+"""The cache policy of a deployment: its key families (keys that share a pattern), TTLs and invalidation events."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import Literal
+
+KeyType = Literal["string", "hash", "list", "set", "zset", "stream", "any"]
+Trigger = Literal["restart", "failover"]
+Existing = Literal["keep", "replace"]
+
+
+@dataclass(frozen=True)
+class Warming:
+    """The source of a family's keys, which is either `sql` or `file`, and when they are loaded."""
+
+    sql: str = ""
+    parameters: dict[str, object] = field(default_factory=dict)
+    # A path on the controller.
+    file: str = ""
+    # A systemd time span.
+    every: str = ""
+    after: list[Trigger] = field(default_factory=list)
+    existing: Existing = "keep"
+
+
+@dataclass(frozen=True)
+class Family:
+    key: str
+    # In seconds.
+    ttl: int
+    type: KeyType = "any"
+    # The maximum percentage by which warming shortens the TTL.
+    jitter: int = 0
+    description: str = ""
+    # {event: the key patterns that it deletes}
+    invalidated_by: dict[str, list[str]] = field(default_factory=dict)
+    warm: Warming | None = None
+
+    @property
+    def shortest_ttl(self) -> float:
+        """The shortest TTL, in seconds, that jitter can give a key."""
+        return self.ttl * (100 - self.jitter) / 100
+
+    @property
+    def replaces_existing_keys(self) -> bool:
+        return self.warm is not None and self.warm.existing == "replace"
+
+
+@dataclass(frozen=True)
+class Policy:
+    deployment: str
+    families: dict[str, Family] = field(default_factory=dict)
+    # {name in the .env file: seconds}
+    ttls: dict[str, int] = field(default_factory=dict)
+    # {event: its arguments}
+    events: dict[str, list[str]] = field(default_factory=dict)
+
+    @property
+    def warming(self) -> dict[str, Warming]:
+        """The settings of the families that are warmed."""
+        return {name: family.warm for name, family in self.families.items() if family.warm}
+
+    @property
+    def data_files(self) -> dict[str, str]:
+        """The path on the controller for each family that is warmed from a file."""
+        return {name: warm.file for name, warm in self.warming.items() if warm.file}
