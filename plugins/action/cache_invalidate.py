@@ -1,34 +1,32 @@
 """Resolve an invalidation request to a deployment and key patterns, then run the module of the same name."""
 
-from ..plugin_utils.cache import invalidation
+from __future__ import annotations
+
+from ..module_utils.host import records
+from ..plugin_utils.ansible_compat import TaskData, Variables
+from ..plugin_utils.cache import deployments, invalidation
+from ..plugin_utils.cache.spec import CacheCheck
 from ..plugin_utils.common.action import ReportingAction
 
 
 class ActionModule(ReportingAction):
     """Deletes the cache keys that the run's variables select by event, key family or flush.
 
-    Takes `policies` and `instances` from cache_check.
-
-    Contacts only the hosts of the selected deployment, and only if the whole request is valid.
+    Takes `check`, the result of cache_check. Contacts only the hosts of the selected deployment, and only if the whole
+    request is valid.
     """
 
-    def execute(self, args, task_vars):
-        policies, instances = args.pop("policies"), args.pop("instances")
-        arguments = invalidation.list_event_arguments(policies)
-        variables = {name: self._read_variable(name, task_vars) for name in {*invalidation.VARIABLES, *arguments}}
-        request, errors = invalidation.resolve_key_patterns_to_delete(variables, policies)
-        if errors:
-            return {
-                "failed": True,
-                "msg": "\n".join(["[CACHE_REQUEST_INVALID] No keys were deleted.", *[f"- {text}" for text in errors]]),
-            }
-        instance = instances.get(task_vars["inventory_hostname"], {})
-        if instance.get("deployment") != request["deployment"]:
-            return {"changed": False, "skipped": True, "role": "", "dropped": {}}
+    def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
+        check = records.load(CacheCheck, args.pop("check"), ignore_unknown=True)
+        names = {*invalidation.VARIABLES, *invalidation.list_event_arguments(check.policies)}
+        variables = {name: self._templar.template(task_vars[name]) for name in names if name in task_vars}
+        request = invalidation.resolve_key_patterns_to_delete(variables, check.policies)
+        if request.errors:
+            return {"failed": True, "msg": deployments.format_invalid_request("No keys were deleted.", request.errors)}
+        instance = check.instances.get(task_vars["inventory_hostname"])
+        if not instance or instance.deployment != request.deployment:
+            return {"changed": False, "skipped": True}
         args.update(
-            targets=request["targets"], flush=request["flush"], addresses=instance["addresses"], port=instance["port"]
+            targets=records.dump(request.targets), flush=request.flush, addresses=instance.addresses, port=instance.port
         )
-        return self._execute_module(module_args=args, task_vars=task_vars)
-
-    def _read_variable(self, name, task_vars):
-        return self._templar.template(task_vars[name]) if name in task_vars else None
+        return super().execute(args, task_vars)

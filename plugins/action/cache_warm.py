@@ -1,27 +1,25 @@
 """Run the module of the same name until cache warming finishes, and print its progress."""
 
+from __future__ import annotations
+
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ..module_utils.cache.warm import sources
-from ..module_utils.cache.warm.job import build_keys_for_first_rows
+from ..module_utils.cache.policy import Family
+from ..module_utils.cache.warm.job import sample_data_files
+from ..module_utils.host import records
+from ..plugin_utils.ansible_compat import TaskData, Variables
 from ..plugin_utils.common.polling import PollingAction
 
 
 class ActionModule(PollingAction):
     """Runs the cache_warm module repeatedly until cache warming finishes.
 
-    Takes the module's options. `files` is {family: path on the controller}; the host already has copies.
+    Takes the module's options, which may also be nested in `request`. The host already has copies of the source files.
     """
 
-    def execute(self, args, task_vars):
+    def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
+        args = {**args.pop("request", {}), **args}
         if self._task.check_mode and not boolean(args.get("stop", False)):
             # In check mode, send only the row count and the first keys to the host.
-            args["samples"] = {
-                name: _sample_warming_data_file(args["families"][name], path) for name, path in args["files"].items()
-            }
+            args["samples"] = records.dump(sample_data_files(records.load(dict[str, Family], args["families"])))
         return super().execute(args, task_vars)
-
-
-def _sample_warming_data_file(family, path):
-    source = sources.File(path)
-    return {"rows": source.count_rows()[0], "keys": [key.decode() for key in build_keys_for_first_rows(source, family)]}

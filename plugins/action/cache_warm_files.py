@@ -1,5 +1,8 @@
 """Upload the cache warming data files that are missing or outdated on a host."""
 
+from __future__ import annotations
+from ..plugin_utils.ansible_compat import TaskData, Variables
+
 from ..module_utils.cache.warm.sources import hash_file
 from ..plugin_utils.common.action import ReportingAction
 
@@ -10,7 +13,7 @@ class ActionModule(ReportingAction):
     Takes the module's options. Each file has `file`, its path on the controller, instead of `sha256`.
     """
 
-    def execute(self, args, task_vars):
+    def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
         paths = {file["family"]: file["file"] for file in args["files"]}
         try:
             args["files"] = [{"family": family, "sha256": hash_file(path)} for family, path in paths.items()]

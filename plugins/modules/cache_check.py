@@ -25,8 +25,9 @@ EXAMPLES = r"""
 """
 RETURN = r"""
 policies: {description: The policy of each deployment that has one., type: dict, returned: success}
+members: {description: The hosts of each of these deployments., type: dict, returned: success}
 instances:
-  description: "For each host, C(deployment), C(name), C(addresses), C(port), and in C(at) the endpoint for its peers."
+  description: "For each host, C(deployment), C(addresses), C(port), and in C(node) the endpoint for its peers."
   type: dict
   returned: success
 databases: {description: "For each host, the source database for cache warming.", type: dict, returned: success}

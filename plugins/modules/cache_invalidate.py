@@ -1,15 +1,10 @@
 #!/usr/bin/python
 """Delete cached keys by pattern on the primary of a deployment."""
 
-import os
-
-from ..module_utils.cache import invalidate, node
-from ..module_utils.cache.inspect.survey import list_databases
-from ..module_utils.cache.key_patterns import Pattern
-from ..module_utils.host.converge import report_changed_on_failure
+from ..module_utils.cache import invalidate
+from ..module_utils.host.findings import Finding
 from ..module_utils.host.module import AnsibleModule, run_main
 from ..module_utils.redis import connection
-from ..module_utils.redis.cluster import slots
 
 DOCUMENTATION = r"""
 module: cache_invalidate
@@ -58,90 +53,17 @@ slots:
 moved: {description: Whether slot ownership changed during the operation., type: bool, returned: by a primary}
 """
 
-# Timeout in seconds for one command, such as FLUSHDB.
-TIMEOUT = 120
-
-SPEC = {
-    "targets": {
-        "type": "list",
-        "elements": "dict",
-        "default": [],
-        "options": {
-            "family": {"type": "str", "required": True},
-            "pattern": {"type": "str", "required": True},
-            "values": {"type": "dict", "default": {}},
-        },
-    },
-    "flush": {"type": "bool", "default": False},
-    "addresses": {"type": "list", "elements": "str", "required": True},
-    "port": {"type": "int", "required": True},
-    "password": {"type": "str", "required": True, "no_log": True},
-}
+OPTIONS = invalidate.Request
 
 
-def invalidate_cache_keys(module):
-    options = module.params
-
-    def connect_to_redis_database(number):
-        # Replies are not decoded, because keys are arbitrary bytes.
-        connection_args = options["addresses"], options["port"], options["password"]
-        return connection.connect_to_first_address(*connection_args, db=number, seconds=TIMEOUT)
-
-    client = connect_to_redis_database(0)
-    ownership = node.query_slot_ownership(client)
-    if client.execute_command("ROLE")[0] != b"master":
-        module.exit_json(changed=False, steps=[], role="replica", dropped={})
-    steps, dropped = [], {}
-    if options["flush"]:
-        keys = client.dbsize()
-        steps = [f"[CACHE_FLUSH_DATABASE] FLUSHDB: delete all {keys} keys"] if keys else []
-        dropped = {"*": keys} if keys else {}
-        if keys and not module.check_mode:
-            report_changed_on_failure(module)
-            client.flushdb(asynchronous=True)
-    targets = options["targets"]
-    for database in list_databases(client) if targets else ():
-        client = node.Node(client, ownership) if ownership else connect_to_redis_database(database)
-        for index, target in enumerate(targets):
-            if module.check_mode:
-                number, examples = invalidate.count_keys(client, target, targets[:index])
-            else:
-                report_changed_on_failure(module)
-                number, examples = invalidate.delete_keys(client, target)
-            if number:
-                dropped[target["family"]] = dropped.get(target["family"], 0) + number
-                steps.append(
-                    f"[CACHE_DELETE_KEYS] {target['family']}: delete {number} key(s) matching "
-                    f"{describe_invalidation_target(target, database)}: {format_example_keys(number, examples)}"
-                )
-    module.exit_json(
-        changed=bool(dropped),
-        steps=steps,
-        role="primary",
-        dropped=dropped,
-        slots=slots.convert_to_ranges(ownership.own if ownership else range(slots.COUNT)),
-        moved=not module.check_mode and ownership != node.query_slot_ownership(connect_to_redis_database(0)),
-    )
-
-
-def describe_invalidation_target(target, database):
-    text = Pattern(target["pattern"]).substitute(target["values"])
-    return f"{text} in database {database}" if database else text
-
-
-def format_example_keys(number, examples):
-    return ", ".join(key.decode(errors="backslashreplace") for key in examples) + (", ..." if number > 3 else "")
-
-
-def main():
-    os.umask(0o022)  # A stricter session umask would make new files unreadable for services.
-    module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
+def main() -> None:
+    module = AnsibleModule(OPTIONS, supports_check_mode=True)
     if connection.redis is None:
-        module.fail_json(msg=connection.LIBRARY_MISSING_MESSAGE, steps=[])
+        module.fail_json(connection.LIBRARY_MISSING, steps=[])
     try:
-        invalidate_cache_keys(module)
+        module.exit_json(invalidate.invalidate_keys(module.options, module.check_mode, module.begin_changes))
     except (connection.redis.RedisError, OSError) as error:
-        module.fail_json(msg=f"[CACHE_SERVER_UNAVAILABLE] Cannot query the Redis server: {error}", steps=[])
+        module.fail_json(Finding("CACHE_SERVER_UNAVAILABLE", f"Cannot query the Redis server: {error}"), steps=[])
 
 
 if __name__ == "__main__":

@@ -10,8 +10,7 @@ description:
 author: Cistern (@cistern)
 version_added: 0.1.0
 options:
-  policies: {description: The policies returned by M(cistern.core.cache_check)., type: dict, required: true}
-  instances: {description: The instances returned by M(cistern.core.cache_check)., type: dict, required: true}
+  check: {description: The result of M(cistern.core.cache_check)., type: dict, required: true}
   deployment:
     description: The deployment to report on. May be empty if only one deployment has key families.
     type: str
@@ -23,8 +22,7 @@ options:
 EXAMPLES = r"""
 - name: Write the report
   cistern.core.cache_pages:
-    policies: "{{ __cache_check.policies }}"
-    instances: "{{ __cache_check.instances }}"
+    check: "{{ __cache_check }}"
     deployment: cache
     results: {cache1: "{{ hostvars.cache1.__cache_reported }}"}
     template: cache_report.html.j2

@@ -1,17 +1,21 @@
 """Entry point of the cache services that systemd runs: `python3 -m cistern.cache OPERATION ...`."""
 
-import importlib
 import sys
 
-# The module that implements each operation.
-OPERATIONS = {"warm": "warm.program", "warm-watch": "warm.program", "metrics": "inspect.metrics"}
+from .inspect import metrics
+from .warm import program
 
 
 def main() -> None:
     operation, arguments = (sys.argv[1:2] or [""])[0], sys.argv[2:]
-    if operation not in OPERATIONS:
-        sys.exit(f"usage: python3 -m cistern.cache {'|'.join(OPERATIONS)} ...")
-    importlib.import_module(f".{OPERATIONS[operation]}", __package__).main(operation, arguments)
+    if operation == "metrics":
+        metrics.main()
+    elif operation == "warm":
+        sys.exit(0 if program.warm_cache_once(arguments) else 1)
+    elif operation == "warm-watch":
+        program.warm_cache_after_restart_or_failover()
+    else:
+        sys.exit("usage: python3 -m cistern.cache warm|warm-watch|metrics ...")
 
 
 if __name__ == "__main__":

@@ -1,24 +1,28 @@
 """Access keys on a single Redis Cluster node, which serves only the slots that it currently owns."""
 
+from __future__ import annotations
+from collections.abc import Iterable, Sequence
+from ..redis import connection
+from ..redis.connection import LibraryClient, Reply
+
 import re
 
 from ..redis.cluster import nodes, slots
-from ..redis.connection import redis
 
 
-def query_slot_ownership(client):
+def query_slot_ownership(client: LibraryClient) -> nodes.SlotOwnership | None:
     """Return the hash slots that a node owns, is migrating and is importing, or None if cluster mode is disabled."""
-    if not int(client.info("cluster").get("cluster_enabled", 0)):
+    if not connection.query_info(client, "cluster").is_set("cluster_enabled"):
         return None
     return nodes.parse_slot_ownership(client.execute_command("CLUSTER", "NODES").decode())
 
 
-def is_redirect(error):
+def is_redirect(error: object) -> bool:
     """Return whether an error is MOVED or ASK. Newer redis-py versions strip that prefix from the message."""
     return type(error).__name__ in ("MovedError", "AskError") or bool(re.search(r"\b(MOVED|ASK) \d+ ", str(error)))
 
 
-def run_key_commands(client, commands):
+def run_key_commands(client: LibraryClient, commands: Iterable[Sequence[object]]) -> list[Reply]:
     """Run single-key commands and return their replies, with None for keys on another Redis Cluster node.
 
     READONLY is sent first to allow reads on a replica, and ASKING to allow access to a slot that is being imported.
@@ -31,7 +35,7 @@ def run_key_commands(client, commands):
         pipeline.execute_command(*words)
     replies = [None if is_redirect(each) else each for each in pipeline.execute(raise_on_error=False)[2::2]]
     for each in replies:
-        if isinstance(each, redis.RedisError):
+        if isinstance(each, connection.redis.RedisError):
             raise each
     return replies
 
@@ -42,15 +46,15 @@ class Node:
     It ignores orphaned keys that a failed migration left in slots that the node neither owns nor imports.
     """
 
-    def __init__(self, client, ownership):
+    def __init__(self, client: LibraryClient, ownership: nodes.SlotOwnership) -> None:
         self._client, self._slots = client, ownership.own | ownership.getting
 
-    def exists(self, key):
+    def exists(self, key: bytes) -> int:
         return sum(each or 0 for each in run_key_commands(self._client, [("EXISTS", key)]))
 
-    def scan(self, **options):
-        cursor, keys = self._client.scan(**options)
+    def scan(self, cursor: int, match: str, count: int) -> tuple[int, list[bytes]]:
+        cursor, keys = self._client.scan(cursor=cursor, match=match, count=count)
         return cursor, [key for key in keys if slots.compute_key_slot(key) in self._slots]
 
-    def unlink(self, *keys):
+    def unlink(self, *keys: bytes) -> int:
         return sum(each or 0 for each in run_key_commands(self._client, [("UNLINK", key) for key in keys]))

@@ -82,3 +82,12 @@ def _explain_unwarmed_deployment(deployment: str, known: list[str]) -> Finding:
 
 def format_invalid_request(consequence: str, errors: Collection[Finding]) -> str:
     return "\n".join([str(Finding("CACHE_REQUEST_INVALID", consequence)), *(f"- {error}" for error in errors)])
+
+
+def validate_report_limits(rate: object, sample_seconds: object) -> list[Finding]:
+    limits = (("cache_report_rate", rate, 1000), ("cache_report_sample_seconds", sample_seconds, 1))
+    return [
+        Finding("VAR_OUT_OF_RANGE", f"must be an integer of at least {minimum}, not {value!r}", subject=name)
+        for name, value, minimum in limits
+        if isinstance(value, bool) or not isinstance(value, int) or value < minimum
+    ]

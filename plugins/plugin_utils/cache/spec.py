@@ -134,3 +134,17 @@ def resolve_source_database(declared: Mapping[object, object], citus: SourceData
         base = citus
     values = {key: declared.get(key, default) for key, default in vars(base).items()}
     return SourceDatabase(**{key: "" if value is None else str(value) for key, value in values.items()})
+
+
+def build_check(deployments: Mapping[str, list[CacheSpec]], citus: SourceDatabase | None) -> CacheCheck:
+    policies = {name: first.policy for name, (first, *_) in deployments.items() if first.policy}
+    return CacheCheck(
+        policies=policies,
+        members={name: [each.instance.name for each in deployments[name]] for name in policies},
+        instances={each.instance.name: each.location for members in deployments.values() for each in members},
+        databases={
+            each.instance.name: resolve_source_database(each.settings.warm_database, citus)
+            for name in policies
+            for each in deployments[name]
+        },
+    )

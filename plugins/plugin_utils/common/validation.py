@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import datetime
 import ipaddress
 import re
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 
 from ...module_utils.host import secrets
@@ -61,6 +62,22 @@ class Declared:
         """Return "name (file:line)" for an error message, or only the name if its origin is unknown."""
         origin = self.origins.get(key)
         return f"{name or key} ({origin})" if origin else f"{name or key}"
+
+
+def name_hosts(finding: Finding, hosts: Iterable[str]) -> Finding:
+    """Return a finding whose text ends with the affected hosts in brackets."""
+    suffix = f" [{', '.join(dict.fromkeys(hosts))}]"
+    if finding.remedy:
+        return dataclasses.replace(finding, remedy=finding.remedy + suffix)
+    return dataclasses.replace(finding, problem=finding.problem + suffix)
+
+
+def merge_by_host(found: Iterable[tuple[Finding, str]], host_count: int = 0) -> list[Finding]:
+    """Return each finding once, with its hosts. These are omitted if they are all of `host_count` and more than one."""
+    hosts: dict[Finding, dict[str, None]] = {}
+    for finding, host in found:
+        hosts.setdefault(finding, {})[host] = None
+    return [each if len(names) == host_count > 1 else name_hosts(each, names) for each, names in hosts.items()]
 
 
 def parse_integer_or_default(value: Unchecked, default: int) -> int:

@@ -88,12 +88,13 @@ def list_installed_python_module_globs(directory: str) -> list[str]:
 
 
 @functools.cache
-def build_python_package_file_specs(directory: str, package: str) -> list[FileTemplate]:
+def build_python_package_file_specs(directory: str, package: str, entry: str = "**/*.py") -> list[FileTemplate]:
     """Return the file specifications that copy a module_utils package and its imports to a directory on the host.
 
+    `entry` selects the package's files that the program needs, apart from those that they import.
     Do not put that directory on sys.path: its `redis` package would hide redis-py.
     """
-    files = _add_imported_files(PROGRAMS.glob(f"{package}/**/*.py"))
+    files = _add_imported_files(PROGRAMS.glob(f"{package}/{entry}"))
     return [build_file_spec(f"{directory}/{file.relative_to(PROGRAMS)}", source=str(file)) for file in files]
 
 

@@ -1,20 +1,36 @@
 """The desired state of the cache role on one Redis instance, and the arguments of the role's operations."""
 
-import functools
+from __future__ import annotations
+
+import dataclasses
 import os
 import re
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from functools import cached_property
 
 from ansible.errors import AnsibleError
 
-from ...module_utils.redis import flavors
+from ...module_utils.cache import invalidate
+from ...module_utils.cache.inspect.metrics import MetricsJob
+from ...module_utils.cache.inspect.survey import InstanceResult
+from ...module_utils.cache.policy import Family, Policy
+from ...module_utils.cache.warm import control
+from ...module_utils.cache.warm.spec import Database, Job
+from ...module_utils.host.facts import Facts
+from ...module_utils.host.findings import Finding, format_all
 from ...module_utils.redis.cluster import slots as redis_slots
+from ...module_utils.units.spec import Unit, UnitsSpec
 from ..cache import deployments, shards
-from ..cache.policy import select_key_families_with_warming
+from ..cache.spec import CacheCheck, read_cache
+from ..citus.spec import read_node
 from ..common.certificates import read_trusted_cas
-from ..common.locking import list_hosts_that_can_store_lock
-from ..common.validation import parse_integer_or_default
+from ..common.hostvars import HostVariables
+from ..common.locking import LockHost, list_lock_hosts
+from ..common.rendering import FileTemplate
+from ..common.results import Register
 from ..redis import certificates
-from ..redis.instance import format_service_name
+from ..redis.spec import OFF
 from .base import (
     Model,
     build_file_spec,
@@ -27,58 +43,74 @@ PROGRAM_DIRECTORY = get_python_package_install_directory("cache")
 UNIT_DIRECTORY = "/etc/systemd/system"
 # The textfile directory of the packaged node exporter.
 METRICS_DIRECTORY = "/var/lib/prometheus/node-exporter"
-USER_FILES = {
-    "cistern-warm": "etc/sysusers.d/cistern-warm.conf",
-    "cistern-report": "etc/sysusers.d/cistern-report.conf",
-}
+WARM_USER, REPORT_USER = "cistern-warm", "cistern-report"
 PEM_CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----")
 
 
+@dataclass(frozen=True)
+class DataFile:
+    family: str
+    # The path on the controller.
+    file: str
+
+
+@dataclass(frozen=True)
+class DataFiles:
+    """The options of the action cache_warm_files."""
+
+    directory: str
+    files: list[DataFile]
+
+
+@dataclass(frozen=True)
+class WarmingConditions:
+    errors: list[str]
+    # Whether this host belongs to the deployment to warm.
+    applies: bool
+    has_files: bool
+    locks: list[LockHost]
+
+
 class Cache(Model):
-    """The cache configuration of one Redis instance, from the result of the cache_check action."""
+    """The cache configuration of one Redis instance."""
 
-    @functools.cached_property
-    def check(self):
-        return self.require_registered_result("__cache_check")
+    def __init__(self, variables: HostVariables) -> None:
+        super().__init__(variables)
+        self.spec = read_cache(variables)
+        self.instance = self.spec.instance
 
-    @functools.cached_property
-    def instance(self):
-        """This host's Redis instance as {deployment, name, addresses, port, at}, or {} if the host has none.
+    @cached_property
+    def check(self) -> CacheCheck:
+        return self.results.require(Register.CACHE_CHECK, CacheCheck)
 
-        Local clients connect to `addresses` and `port`. Other hosts connect to `at`, which is {address, port}.
-        """
-        return self.check["instances"].get(self.host, {})
-
-    @property
-    def deployment(self):
-        return self.instance.get("deployment", "")
-
-    @property
-    def name(self):
-        return format_service_name(self.instance.get("name"))
-
-    @functools.cached_property
-    def families(self):
-        return self.check["policies"].get(self.deployment, {}).get("families", {})
+    @cached_property
+    def policy(self) -> Policy:
+        """It has no families if the host has no Redis instance, or if the deployment is not a cache."""
+        location = self.check.instances.get(self.host)
+        return (self.check.policies.get(location.deployment) if location else None) or Policy("")
 
     @property
-    def data_directory(self):
+    def name(self) -> str:
+        return self.instance.service_name
+
+    @property
+    def data_directory(self) -> str:
         return f"/var/lib/cistern/cache-warm-data/{self.name}"
 
-    @functools.cached_property
-    def database(self):
-        """The database connection options for cache warming, without password and CA, or {} if no SQL query is used."""
-        if not any("sql" in family["warm"] for family in select_key_families_with_warming(self.families).values()):
-            return {}
-        options = {key: value for key, value in self.check["databases"][self.host].items() if key != "sslrootcert"}
-        return {**options, "seconds": parse_integer_or_default(self["cache_warm_query_timeout"], 0)}
+    @cached_property
+    def database(self) -> Database | None:
+        """The source of cache warming, without password and CA, or None if no SQL query is used."""
+        if not any(warm.sql for warm in self.policy.warming.values()):
+            return None
+        source, timeout = self.check.databases[self.host], self.spec.settings.warm_query_timeout
+        return Database(source.host, source.port, source.name, source.user, source.sslmode, timeout)
 
     @property
-    def ca_path(self):
+    def ca_path(self) -> str:
         """The controller path of the CA certificate of the cache warming database, or "" if there is none."""
-        return self.check["databases"][self.host]["sslrootcert"] if self.database else ""
+        return self.check.databases[self.host].sslrootcert if self.database else ""
 
-    def read_database_ca_certificates(self, may_be_missing=False):
+    def read_database_ca_certificates(self, may_be_missing: bool = False) -> str:
         """Return the PEM CA certificates for verifying the database that cache warming reads from, or "" without a CA.
 
         The result includes the certificates in the trusted/ directory next to the CA file. Raises AnsibleError if the
@@ -94,86 +126,82 @@ class Cache(Model):
             certificate = ""
         return f"{certificate}\n{read_trusted_cas(os.path.dirname(self.ca_path))}"
 
-    def _read_citus_ca_certificate(self):
+    def _read_citus_ca_certificate(self) -> str:
         """Return citus_ca_certificate as PEM if cache warming verifies its database with the Citus CA, or else ""."""
         for name in self.groups["citus_coordinator"][:1]:
-            node = self.inventory[name]
-            if node["citus_ca_certificate"] and self.ca_path == f"{node['citus_ca_dir']}/ca.crt":
+            authority = read_node(self.inventory[name]).authority
+            if self.ca_path == f"{authority.dir}/ca.crt":
                 # This role can run without the validation of Citus, and must not copy a misplaced key to hosts.
-                return "\n".join(PEM_CERTIFICATE.findall(str(node["citus_ca_certificate"])))
+                return "\n".join(PEM_CERTIFICATE.findall(authority.certificate))
         return ""
 
-    def is_cache_role_needed(self):
+    def is_cache_role_needed(self) -> bool:
         """Whether the cache role has work on this host: cache key families to set up, or old services to remove."""
-        observed = self.get_registered_result("__redis_observed") or self.get_registered_result("__observed")
-        programs = observed.get("facts", {}).get("programs", ["unknown"])
-        return bool(self.instance and (self.families or any("redis-backup" not in path for path in programs)))
+        if self.host not in self.check.instances or self.policy.families:
+            return self.host in self.check.instances
+        facts = self.results.get_first((Register.REDIS_OBSERVED, Register.OBSERVED), Facts, part="facts")
+        return not facts or any("redis-backup" not in path for path in facts.programs)
 
-    def describe_warming_data_files(self):
-        """Return the cache_warm_files arguments: the warming data files to upload and their directory on the host."""
-        files = [{"family": name, "file": path} for name, path in find_warming_data_files(self.families).items()]
-        return {"directory": self.data_directory, "files": files}
+    def describe_warming_data_files(self) -> DataFiles:
+        return DataFiles(self.data_directory, [DataFile(name, path) for name, path in self.policy.data_files.items()])
 
 
 class Services(Cache):
     """The systemd services that warm the cache and export its metrics. Unwanted services are marked absent."""
 
-    @functools.cached_property
-    def automatically_warmed_families(self):
-        """The cache key families that are warmed on a timer or after a restart or failover, as {name: family}.
+    @cached_property
+    def automatically_warmed_families(self) -> dict[str, Family]:
+        """The cache key families that are warmed on a timer or after a restart or failover."""
+        warming = self.policy.warming
+        return {name: self.policy.families[name] for name, warm in warming.items() if warm.every or warm.after}
 
-        Each family's `warm.path` is set to the path of its warming data file on the host.
-        """
-        return {
-            name: {**family, "warm": {**family["warm"], "path": f"{self.data_directory}/{name}.jsonl"}}
-            for name, family in select_key_families_with_warming(self.families).items()
-            if family["warm"].get("every") or family["warm"].get("after")
-        }
+    @cached_property
+    def is_monitored(self) -> bool:
+        return bool(self.policy.families and self.groups["monitoring"])
 
-    @functools.cached_property
-    def is_monitored(self):
-        return bool(self.families and self.groups["monitoring"])
-
-    def describe_systemd_units(self, ca_may_be_missing=False):
+    def describe_systemd_units(self, ca_may_be_missing: bool = False) -> UnitsSpec:
         """Return the systemd_units arguments that install or remove the cache warming and metrics services."""
         warm_files, warm_units = self._describe_warming_services(ca_may_be_missing)
         metrics_files, metrics_units = self._describe_metrics_service()
         files = [*warm_files, *metrics_files]
-        users = ["cistern-warm"] if self.automatically_warmed_families else []
-        users += ["cistern-report"] if self.is_monitored else []
+        users = [WARM_USER] if self.automatically_warmed_families else []
+        users += [REPORT_USER] if self.is_monitored else []
         sweep = [f"{UNIT_DIRECTORY}/cistern-cache-warm-{self.name}@*.timer"]
-        if not find_warming_data_files(self.families):
+        if not self.policy.data_files:
             sweep.append(f"{self.data_directory}/*.jsonl")
         if users:
-            files += build_python_package_file_specs(PROGRAM_DIRECTORY, "cache")
+            files += list_program_files()
             sweep += list_installed_python_module_globs(PROGRAM_DIRECTORY)
         # The instances of a machine share these files, so no instance removes them.
-        shared = [USER_FILES[user] for user in users]
+        shared = [f"etc/sysusers.d/{user}.conf" for user in users]
         shared += ["etc/tmpfiles.d/cistern-report.conf"] if self.is_monitored else []
         files += [build_file_spec(f"/{path}", template=f"{path}.j2") for path in shared]
         if not self.is_monitored:
             files.append(build_file_spec(self._metrics_path, absent=True))
         # The playbooks that warm, invalidate and report need redis-py even if no service is installed.
-        packages = [*(["python3-redis"] if self.families else []), *(["python3-psycopg2"] if self.database else [])]
+        packages = ["python3-redis"] if self.policy.families else []
+        packages += ["python3-psycopg2"] if self.database else []
         packages += ["python3-prometheus-client"] if self.is_monitored else []
-        units = [*warm_units, *metrics_units]
-        return {"files": files, "users": users, "units": units, "remove_unlisted": sweep, "packages": packages}
+        return UnitsSpec(files, users, [*warm_units, *metrics_units], remove_unlisted=sweep, packages=packages)
 
-    def _describe_warming_services(self, ca_may_be_missing):
-        """Return (file specifications, systemd units) for the cache warming services."""
+    def _describe_warming_services(self, ca_may_be_missing: bool) -> tuple[list[FileTemplate], list[Unit]]:
         families, conf = self.automatically_warmed_families, f"/etc/cistern/cache-warm-{self.name}"
         service, watcher = f"cistern-cache-warm-{self.name}@", f"cistern-cache-watch-{self.name}.service"
-        is_watched = any(family["warm"].get("after") for family in families.values())
-        options = {"conf": conf, "has_database": bool(self.database), "has_ca": bool(self.ca_path)}
-        options["timeout"] = self["cache_warm_timeout"]
+        is_watched, settings = any(warm.after for warm in self.policy.warming.values()), self.spec.settings
+        options = {
+            "conf": conf,
+            "has_database": bool(self.database),
+            "has_ca": bool(self.ca_path),
+            "timeout": settings.warm_timeout,
+        }
         credentials = [
-            self._describe_job_config_file(
+            _describe_job_config_file(
                 f"{conf}.json", "cache-warm.json", "0600", self._build_warming_job() if families else None
             ),
             build_file_spec(
                 f"{conf}.database-password",
                 "0600",
-                content=f"{self['cache_warm_password']}\n",
+                content=f"{settings.warm_password}\n",
                 secret=True,
                 absent=not (families and self.database),
             ),
@@ -189,196 +217,212 @@ class Services(Cache):
         ]
         timers = [
             self._build_unit_file_spec(
-                f"{service}{name}.timer", "cistern-cache-warm@.timer", True, family_name=name, every=every
+                f"{service}{name}.timer", "cistern-cache-warm@.timer", True, family_name=name, every=warm.every
             )
-            for name, family in families.items()
-            if (every := family["warm"].get("every"))
+            for name, warm in self.policy.warming.items()
+            if warm.every
         ]
         watcher_files = [
-            *(file["path"] for file in credentials),
-            "/etc/cistern/cistern-warm.password",
-            certificates.get_client_certificate_paths(self.deployment)["certificate"],
+            *(file.path for file in credentials),
+            f"/etc/cistern/{WARM_USER}.password",
+            certificates.get_client_certificate_paths(self.instance.deployment).certificate,
             f"{UNIT_DIRECTORY}/{watcher}",
-            *(file["path"] for file in build_python_package_file_specs(PROGRAM_DIRECTORY, "cache")),
+            *(file.path for file in list_program_files()),
         ]
-        units = [{"name": watcher, "files": watcher_files, "absent": not is_watched}]
-        units += [{"name": os.path.basename(timer["path"]), "files": [timer["path"]]} for timer in timers]
+        units = [Unit(watcher, watcher_files, absent=not is_watched)]
+        units += [Unit(os.path.basename(timer.path), [timer.path]) for timer in timers]
         return [*credentials, *services, *timers], units
 
-    def _build_warming_job(self):
-        return {
-            "name": self.name,
-            "deployment": self.deployment,
-            "host": self.instance["addresses"][0],
-            "port": self.instance["port"],
-            "user": "cistern-warm",
-            "rate": parse_integer_or_default(self["cache_warm_rate"], 0),
-            "memory": float(self["cache_warm_maxmemory_ratio"]),
-            "seconds": parse_integer_or_default(self["cache_warm_timeout"], 0),
-            "families": self.automatically_warmed_families,
-            "database": {**self.database, "ca": bool(self.ca_path)} if self.database else {},
-        }
+    def _build_warming_job(self) -> Job:
+        settings = self.spec.settings
+        return Job(
+            deployment=self.instance.deployment,
+            name=self.name,
+            host=self.instance.bind[0],
+            port=self.instance.local_port,
+            families=self.automatically_warmed_families,
+            data_dir=self.data_directory,
+            rate=settings.warm_rate,
+            maxmemory_ratio=settings.warm_maxmemory_ratio,
+            timeout=settings.warm_timeout,
+            user=WARM_USER,
+            database=self.database,
+            ca_file="database.crt" if self.ca_path else "",
+        )
 
-    def _describe_metrics_service(self):
-        """Return (file specifications, systemd units) for the service that exports cache metrics."""
+    def _describe_metrics_service(self) -> tuple[list[FileTemplate], list[Unit]]:
         unit, conf = f"cistern-cache-metrics-{self.name}", f"/etc/cistern/cache-metrics-{self.name}.json"
-        wanted, every = self.is_monitored, self["cache_metrics_interval"]
+        wanted, every = self.is_monitored, self.spec.settings.metrics_interval
         files = [
-            self._describe_job_config_file(
-                conf, "cache-metrics.json", "0644", self._build_metrics_job() if wanted else None
-            ),
+            _describe_job_config_file(conf, "cache-metrics.json", "0644", self._build_metrics_job() if wanted else None),
             self._build_unit_file_spec(
                 f"{unit}.service", "cistern-cache-metrics.service", wanted, conf=conf, directory=METRICS_DIRECTORY
             ),
             self._build_unit_file_spec(f"{unit}.timer", "cistern-cache-metrics.timer", wanted, every=every),
         ]
-        return files, [{"name": f"{unit}.timer", "files": [f"{UNIT_DIRECTORY}/{unit}.timer"], "absent": not wanted}]
+        return files, [Unit(f"{unit}.timer", [f"{UNIT_DIRECTORY}/{unit}.timer"], absent=not wanted)]
 
-    def _build_metrics_job(self):
-        families = {name: {key: each[key] for key in ("key", "type", "ttl")} for name, each in self.families.items()}
-        return {
-            "host": self.host,
-            "addresses": self.instance["addresses"],
-            "port": self.instance["port"],
-            "user": "cistern-report",
-            "nodes": deployments.list_nodes(self.deployment, self.check["instances"]),
-            "rate": parse_integer_or_default(self["cache_metrics_rate"], 0),
-            "file": self._metrics_path,
-            "policy": {"deployment": self.deployment, "families": families},
-        }
+    def _build_metrics_job(self) -> MetricsJob:
+        # Every user can read the job's file, so it omits the warming queries and their parameters.
+        families = {name: Family(each.key, each.ttl, each.type) for name, each in self.policy.families.items()}
+        return MetricsJob(
+            host=self.host,
+            addresses=self.instance.bind,
+            port=self.instance.local_port,
+            user=REPORT_USER,
+            nodes=self.check.list_nodes(self.policy.deployment),
+            rate=self.spec.settings.metrics_rate,
+            file=self._metrics_path,
+            policy=Policy(self.policy.deployment, families),
+        )
 
     @property
-    def _metrics_path(self):
+    def _metrics_path(self) -> str:
         return f"{METRICS_DIRECTORY}/cistern-cache-{self.name}.prom"
 
-    def _describe_job_config_file(self, path, template, mode, job):
-        return build_file_spec(path, mode, template=f"etc/cistern/{template}.j2", vars={"job": job}, absent=not job)
-
-    def _build_unit_file_spec(self, name, template, is_wanted, **own):
-        uses_mtls = self["redis_tls_clients"] != "password" and self["redis_tls"] in ("both", "required")
+    def _build_unit_file_spec(self, name: str, template: str, is_wanted: bool, **own: object) -> FileTemplate:
+        instance = self.instance
+        uses_mtls = instance.tls_clients != "password" and instance.tls != OFF
         own.update(
-            deployment=self.deployment,
-            server_unit=flavors.get_flavor_by_name(self["redis_flavor"]).format_unit_name(self.instance["name"]),
-            client_key=certificates.get_client_certificate_paths(self.deployment)["key"] if uses_mtls else "",
+            deployment=instance.deployment,
+            server_unit=instance.unit,
+            client_key=certificates.get_client_certificate_paths(instance.deployment).key if uses_mtls else "",
         )
         template = f"etc/systemd/system/{template}.j2"
         return build_file_spec(f"{UNIT_DIRECTORY}/{name}", template=template, vars=own, absent=not is_wanted)
 
-    def build_host_inspection_options(self):
-        """Return the observe module's options for inspecting the cache services, or {} without a Redis instance."""
-        if self.host not in self.get_registered_result("__cache_check").get("instances", {}):
+    def build_host_inspection_options(self) -> dict[str, object]:
+        """Return a request for the action observe, which is empty on a host without a Redis instance."""
+        check = self.results.get(Register.CACHE_CHECK, CacheCheck)
+        if not check or self.host not in check.instances:
             return {}
         # The Citus role may create the CA later in the same run, so a missing CA is only a difference here.
         units = self.describe_systemd_units(ca_may_be_missing=True)
-        return {"cache": units, "needs_changes": {"cache": {"has_files": bool(find_warming_data_files(self.families))}}}
+        return {"cache": units, "needs_changes": {"cache": {"has_files": bool(self.policy.data_files)}}}
+
+
+def list_program_files() -> list[FileTemplate]:
+    return build_python_package_file_specs(PROGRAM_DIRECTORY, "cache", "__main__.py")
+
+
+def _describe_job_config_file(path: str, template: str, mode: str, job: Job | MetricsJob | None) -> FileTemplate:
+    return build_file_spec(path, mode, template=f"etc/cistern/{template}.j2", vars={"job": job}, absent=not job)
 
 
 class Operations(Cache):
-    """The requests and results of the cache_warm.yml and cache_invalidate.yml playbooks."""
+    """The requests and results of the cache_warm.yml, cache_invalidate.yml and cache_report.yml playbooks."""
 
-    @functools.cached_property
-    def _request(self):
-        deployment, names = (self.variables.get(name, "") for name in ("cistern_target", "cache_warm_families"))
-        return deployments.resolve_cache_warming_request(self.check["policies"], deployment, names)
+    @property
+    def _target(self) -> str:
+        return str(self.variables.get("cistern_target") or "")
 
-    def describe_cache_warming_request(self):
-        """Return the validated cache warming request, as {errors, deployment, families, files, locks, applies}.
+    @cached_property
+    def _request(self) -> deployments.WarmingRequest:
+        names = str(self.variables.get("cache_warm_families", ""))
+        return deployments.resolve_cache_warming_request(self.check.policies, self._target, names)
 
-        `applies` is true if this host belongs to the Redis deployment to warm.
-        """
-        deployment = self._request["deployment"]
-        return {
-            **self._request,
-            "files": find_warming_data_files(self._request["families"]),
-            "locks": self.list_deployment_lock_hosts(deployment),
-            "applies": bool(deployment) and deployment == self.deployment,
-        }
-
-    def build_cache_warming_connection_args(self):
-        """Return the Redis and database connection arguments of the cache_warm module for this host."""
-        secrets = {"password": self["cache_warm_password"], "ca": self.read_database_ca_certificates()}
-        return {
-            "name": self.name,
-            "host": self.instance["addresses"][0],
-            "port": self.instance["port"],
-            "database": {**self.database, **secrets} if self.database else {},
-        }
-
-    def list_deployment_lock_hosts(self, target):
-        return list_hosts_that_can_store_lock(self.check["members"], "redis", [target])
-
-    def list_lock_hosts_for_cache_flush(self):
-        """Return the hosts that store the deployment lock for a full cache flush, or [] for any other invalidation."""
-        deployment, _errors = deployments.select_deployment(
-            self.variables.get("cistern_target"), self.check["policies"]
+    def compute_warming_conditions(self) -> WarmingConditions:
+        request = self._request
+        return WarmingConditions(
+            errors=format_all(request.errors),
+            applies=bool(request.deployment) and request.deployment == self.policy.deployment,
+            has_files=bool(Policy(request.deployment, request.families).data_files),
+            locks=self._list_lock_hosts(request.deployment),
         )
-        return self.list_deployment_lock_hosts(deployment) if deployment and self.is_enabled("cache_flush") else []
 
-    def find_warming_problem(self):
-        """Return an error message if cache warming skipped cluster slots whose primary did not respond, or ""."""
-        results = [
-            result for result in self.collect_registered_results("__cache_warmed").values() if "skipped" not in result
-        ]
-        # A failed result has no slots, and its own error has been reported.
-        slots = [result.get("slots", [f"0-{redis_slots.COUNT - 1}"]) for result in results]
+    def build_warming_options(self) -> control.Request:
+        """Return the options of the cache_warm module for this host."""
+        settings, database = self.spec.settings, self.database
+        if database:
+            ca = self.read_database_ca_certificates()
+            database = dataclasses.replace(database, password=settings.warm_password, ca=ca)
+        return control.Request(
+            deployment=self._request.deployment,
+            name=self.name,
+            host=self.instance.bind[0],
+            port=self.instance.local_port,
+            password=self.instance.password,
+            families=self._request.families,
+            data_dir=self.data_directory,
+            rate=settings.warm_rate,
+            maxmemory_ratio=settings.warm_maxmemory_ratio,
+            timeout=settings.warm_timeout,
+            database=database,
+            stop=self.is_enabled("cache_warm_stop"),
+        )
+
+    def _list_lock_hosts(self, deployment: str) -> list[LockHost]:
+        return list_lock_hosts("redis", {deployment: self.check.members.get(deployment, [])})
+
+    def list_lock_hosts_for_cache_flush(self) -> list[LockHost]:
+        """Return the hosts that store the deployment lock for a full cache flush, or [] for any other invalidation."""
+        deployment = deployments.select_deployment(self._target, self.check.policies)
+        return self._list_lock_hosts(deployment) if isinstance(deployment, str) and self.is_enabled("cache_flush") else []
+
+    def find_warming_problem(self) -> Finding | None:
+        """Return an error if cache warming skipped cluster slots whose primary did not respond."""
+        slots = []
+        for host in self["ansible_play_hosts_all"]:
+            if result := self.results.get_even_if_failed(Register.CACHE_WARMED, control.Result, host):
+                # A host that failed before it queried its slots has reported its own error.
+                slots.append([f"0-{redis_slots.COUNT - 1}"] if result.slots is None else result.slots)
         return _describe_slots_without_primary(slots, "warmed")
 
-    def find_invalidation_problem(self):
-        """Return an error message if stale keys may remain after a cache invalidation, or ""."""
-        results = self.collect_registered_results("__cache_invalidated").values()
-        primaries = [result for result in results if result.get("role") == "primary"]
-        problem = _describe_slots_without_primary([result["slots"] for result in primaries], "deleted")
-        if not problem and any(result["moved"] for result in primaries):
-            return (
-                "[CACHE_SLOTS_MOVED] Cluster slots migrated during the run, so stale keys may remain in them. Run "
-                "the playbook again."
-            )
+    def find_invalidation_problem(self) -> Finding | None:
+        """Return an error if stale keys may remain after a cache invalidation."""
+        results = self.results.collect(Register.CACHE_INVALIDATED, invalidate.Result).values()
+        primaries = [result for result in results if result.role == "primary"]
+        problem = _describe_slots_without_primary([result.slots for result in primaries], "deleted")
+        if not problem and any(result.moved for result in primaries):
+            moved = "Cluster slots migrated during the run, so stale keys may remain in them"
+            return Finding("CACHE_SLOTS_MOVED", moved, "Run the playbook again.")
         return problem
 
+    def collect_reports(self) -> dict[str, InstanceResult]:
+        """Return the results of cache_report. For a host that is unreachable or failed, the result is the reason."""
+        reports = self.results.collect(Register.CACHE_REPORTED, InstanceResult)
+        for host in self["ansible_play_hosts_all"]:
+            status = self.results.get_status(Register.CACHE_REPORTED, host)
+            if status and status.unreachable:
+                reports[host] = InstanceResult(Finding("HOST_UNREACHABLE", "the host is unreachable over SSH"))
+            elif status and status.failed:
+                reports[host] = InstanceResult(Finding("CACHE_SCAN_FAILED", str(status.msg or "the module failed")))
+        return reports
 
-def describe_service_removal(variables):
+
+def describe_service_removal(variables: HostVariables) -> UnitsSpec:
     """Return the systemd_units arguments that remove the cache services of an instance. Needs no cache_check."""
     services = Services(variables)
-    services.instance = {"deployment": variables["redis_deployment"], "name": variables["redis_instance"]}
-    services.families = {}
-    options = services.describe_systemd_units()
-    checkpoints = f"/var/lib/cistern/cache-warm/{services.name}/*"
-    return {**options, "remove_unlisted": [*options["remove_unlisted"], checkpoints]}
+    services.policy = Policy(services.instance.deployment)
+    units, checkpoints = services.describe_systemd_units(), f"/var/lib/cistern/cache-warm/{services.name}/*"
+    return dataclasses.replace(units, remove_unlisted=[*units.remove_unlisted, checkpoints])
 
 
-def find_warming_data_files(families):
-    """Return {name: data file path on the controller} for the cache key families that are warmed from a file."""
-    return {
-        name: each["warm"]["file"]
-        for name, each in select_key_families_with_warming(families).items()
-        if "file" in each["warm"]
-    }
-
-
-def _describe_slots_without_primary(slots, action):
-    """Return an error message if the primary of some cluster slots did not respond, or "".
+def _describe_slots_without_primary(slots: Sequence[list[str]], action: str) -> Finding | None:
+    """Return an error if the primary of some cluster slots did not respond.
 
     `slots` contains a list of slot ranges for each instance that responded.
     """
     missing = shards.format_uncovered_slots(slots)
     if not missing:
-        return ""
+        return None
     scope, keys = (f" for {missing}", "their keys were not") if any(slots) else ("", "no keys were")
-    return (
-        f"[CACHE_NO_PRIMARY] No primary responded{scope}, so {keys} {action}. "
-        "Find the primary with playbooks/doctor.yml, then run this playbook again."
+    return Finding(
+        "CACHE_NO_PRIMARY",
+        f"No primary responded{scope}, so {keys} {action}",
+        "Find the primary with playbooks/doctor.yml, then run this playbook again.",
     )
 
 
-SPECS = {
+SPECS: dict[str, Callable[[HostVariables], object]] = {
     "is_needed": lambda variables: Cache(variables).is_cache_role_needed(),
     "data_files": lambda variables: Cache(variables).describe_warming_data_files(),
     "units": lambda variables: Services(variables).describe_systemd_units(),
     "observation": lambda variables: Services(variables).build_host_inspection_options(),
-    "warm_request": lambda variables: Operations(variables).describe_cache_warming_request(),
-    "warm_connection": lambda variables: Operations(variables).build_cache_warming_connection_args(),
-    "warm_problem": lambda variables: Operations(variables).find_warming_problem(),
+    "warm_request": lambda variables: Operations(variables).compute_warming_conditions(),
+    "warm_options": lambda variables: Operations(variables).build_warming_options(),
+    "warm_problem": lambda variables: str(Operations(variables).find_warming_problem() or ""),
     "flush_locks": lambda variables: Operations(variables).list_lock_hosts_for_cache_flush(),
-    "invalidate_problem": lambda variables: Operations(variables).find_invalidation_problem(),
-    "reports": lambda variables: Model(variables).collect_registered_results("__cache_reported"),
+    "invalidate_problem": lambda variables: str(Operations(variables).find_invalidation_problem() or ""),
+    "reports": lambda variables: Operations(variables).collect_reports(),
 }

@@ -13,8 +13,7 @@
 
 - name: Delete the keys on the primaries
   cistern.core.cache_invalidate:
-    policies: "{{ __cache_check.policies }}"
-    instances: "{{ __cache_check.instances }}"
+    check: "{{ __cache_check }}"
     password: "{{ redis_password }}"
   register: __cache_invalidated
   tags: [cache, cache_invalidate]

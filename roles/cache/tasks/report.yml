@@ -8,8 +8,7 @@
 
 - name: Query the instances and scan the keys
   cistern.core.cache_report:
-    policies: "{{ __cache_check.policies }}"
-    instances: "{{ __cache_check.instances }}"
+    check: "{{ __cache_check }}"
     deployment: "{{ cistern_target | default('') }}"
     rate: "{{ cache_report_rate | default(20000) | int(default=0) }}"
     sample_seconds: "{{ cache_report_sample_seconds | default(5) | int(default=0) }}"
@@ -21,10 +20,9 @@
 
 - name: Write the cache report
   cistern.core.cache_pages:
-    policies: "{{ __cache_check.policies }}"
+    check: "{{ __cache_check }}"
     deployment: "{{ cistern_target | default('') }}"
     results: "{{ lookup('cistern.core.spec', 'cache.reports') }}"
-    instances: "{{ __cache_check.instances }}"
     template: cache_report.html.j2
     # Ansible would try to parse a report inside the inventory directory.
     dir: "{{ cache_report_dir | default('', true) or playbook_dir ~ '/../reports/' ~ (inventory_dir | default('', true) | basename) }}"

@@ -24,24 +24,12 @@
   cistern.core.cache_warm_files:
     directory: "{{ __cache_data_files.directory }}"
     files: "{{ __cache_data_files.files }}"
-  when: __cache_warm_request.applies and __cache_warm_request.files != {}
+  when: __cache_warm_request.applies and __cache_warm_request.has_files
   tags: [cache, cache_warm]
 
 - name: Warm the cache on the primaries
   cistern.core.cache_warm:
-    deployment: "{{ __cache_warm_request.deployment }}"
-    name: "{{ __cache_warm_connection.name }}"
-    host: "{{ __cache_warm_connection.host }}"
-    port: "{{ __cache_warm_connection.port }}"
-    password: "{{ redis_password }}"
-    families: "{{ __cache_warm_request.families }}"
-    files: "{{ __cache_warm_request.files }}"
-    database: "{{ __cache_warm_connection.database }}"
-    data_dir: "{{ __cache_data_files.directory }}"
-    rate: "{{ cache_warm_rate }}"
-    maxmemory_ratio: "{{ cache_warm_maxmemory_ratio }}"
-    timeout: "{{ cache_warm_timeout }}"
-    stop: "{{ cache_warm_stop | default(false) }}"
+    request: "{{ lookup('cistern.core.spec', 'cache.warm_options') }}"
   register: __cache_warmed
   when: __cache_warm_request.applies
   tags: [cache, cache_warm]

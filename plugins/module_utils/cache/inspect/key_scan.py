@@ -4,11 +4,20 @@ Each page is one call of a read-only script that returns the keys with their TTL
 denied, pipelined commands are used instead.
 """
 
+from __future__ import annotations
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from typing import Literal
+from ...host import versions
+from ...redis import connection
+from ...redis.connection import LibraryClient, query_info
+from ..policy import Policy
+from .key_stats import DatabaseStats, ScannedKey, Tally
+
 import hashlib
 import struct
 import time
 
-from ...redis.connection import redis
 from .. import node
 
 # Keys per page. A client waits for at most one page, about 50 us. Mean client latency rises by 2% with 8 keys and by 5%
@@ -21,6 +30,8 @@ MEASURE_INTERVAL_SECONDS = 0.5
 MAX_CATCH_UP_SECONDS = 0.25
 # The minimum pause between pages, as a multiple of the server time per page.
 MIN_PAUSE_FACTOR = 2
+# Divisor for the scan rate on a primary, which also serves the application.
+PRIMARY_RATE_DIVISOR = 4
 TYPES = ("none", "string", "hash", "list", "set", "zset", "stream", "other")
 UNKNOWN_COMMAND_ERRORS = ("unknown command", "ERR unknown command")
 # Script error in Redis Cluster if another node owns the key, or if this node is a replica.
@@ -50,27 +61,93 @@ SHA = hashlib.sha1(SCRIPT.encode(), usedforsecurity=False).hexdigest()
 RECORD = struct.Struct("<qQII")
 
 
+# How keys are inspected: with a Lua script or with plain commands.
+Method = Literal["script", "commands"]
+
+
+@dataclass(frozen=True)
+class ScanStats:
+    keys: int
+    pages: int
+    seconds: float
+    # The limit, in keys per second.
+    rate: float
+    # The server's time for all pages, and for one.
+    server_seconds: float
+    page_seconds: float
+    method: Method
+
+
+@dataclass(frozen=True)
+class Keyspace:
+    scan: ScanStats
+    databases: list[DatabaseStats]
+
+
+def limit_rate(rate: int, role: str) -> float:
+    return rate / (PRIMARY_RATE_DIVISOR if role == "primary" else 1)
+
+
+def scan_databases(
+    connect: Callable[[int], LibraryClient], policy: Policy, rate: float, by: Method = "script"
+) -> Keyspace:
+    """Scan the keys of all non-empty databases, and return statistics per database and cache key family.
+
+    `connect(number)` returns a client for a database. `rate` is in keys per second.
+    """
+    client = connect(0)
+    scan, databases = Scan(client, rate, by), []
+    for number in list_databases(client):
+        tally = Tally(policy)
+        for page in scan.iter_key_batches(connect(number)):
+            tally.add_scanned_keys(page)
+        databases.append(tally.summarize(number))
+    stats = ScanStats(
+        keys=scan.keys,
+        pages=scan.pages,
+        seconds=round(scan.seconds, 3),
+        rate=rate,
+        server_seconds=round(scan.busy, 3),
+        page_seconds=round(scan.busy / scan.pages, 6) if scan.pages else 0,
+        method=scan.by,
+    )
+    return Keyspace(stats, databases)
+
+
+def list_databases(client: LibraryClient) -> list[int]:
+    """Return the numbers of the non-empty databases, always including 0."""
+    return sorted({0, *query_info(client, "keyspace").keyspace})
+
+
+@dataclass(frozen=True)
+class _Measurement:
+    """The server's total time for the commands of a method, after a number of pages."""
+
+    method: Method
+    seconds: float
+    pages: int
+
+
 class Scan:
     """A rate-limited SCAN of a Redis keyspace.
 
     Its statistics are `keys`, `pages`, elapsed `seconds`, and `busy` seconds of server time.
     """
 
-    def __init__(self, client, rate, by="script", share=SHARE, page=PAGE):
-        self.client, self.rate, self.by, self.share, self.page = client, rate, by, share, page
+    def __init__(self, client: LibraryClient, rate: float, by: Method = "script", share: float = SHARE, page: int = PAGE) -> None:
+        self.client, self.rate, self.share, self.page = client, rate, share, page
+        self.by: Method = by
         self.keys, self.pages, self.busy, self.seconds = 0, 0, 0.0, 0.0
-        version = client.info("server")["redis_version"]
+        version = query_info(client, "server").get_text("redis_version")
         # EVAL_RO and EVALSHA_RO require Redis 7.0.
-        self.suffix = "_RO" if int(version.split(".")[0]) >= 7 else ""
+        self.suffix = "_RO" if versions.parse(version) >= (7,) else ""
         # An estimate, until commandstats provides a measurement.
         self._page_seconds = page * 5e-6
-        self._measured_at = self._stats = None
+        self._measured_at: float | None = None
+        self._measured: _Measurement | None = None
 
-    def iter_key_batches(self, client):
-        """Scan the keys of one Redis database, and yield one list per SCAN page.
-
-        Each entry is (key, TTL, memory usage in bytes, type). The TTL is in milliseconds, or -1 if the key has none.
-        """
+    def iter_key_batches(self, client: LibraryClient) -> Iterator[list[ScannedKey]]:
+        """Scan the keys of one Redis database, and yield one list per SCAN page."""
         scan_start = next_page_at = time.perf_counter()
         cursor = 0
         while True:
@@ -89,28 +166,28 @@ class Scan:
         self.seconds += time.perf_counter() - scan_start
         self._measure_server_time_per_scan_page(None)
 
-    def _measure_server_time_per_scan_page(self, now):
+    def _measure_server_time_per_scan_page(self, now: float | None) -> None:
         """Periodically measure how much time Redis spends on one batch of scanned keys, from INFO commandstats."""
         if now is not None and self._measured_at is not None and now - self._measured_at < MEASURE_INTERVAL_SECONDS:
             return
-        records = self.client.info("commandstats")
-        scan_stats = [records[f"cmdstat_{name}"] for name in COMMANDS[self.by] if f"cmdstat_{name}" in records]
-        spent, pages = sum(each["usec"] for each in scan_stats) / 1e6, self.pages
-        if self._stats and self._stats[0] == self.by and pages > self._stats[2]:
-            used = max(0.0, spent - self._stats[1])
-            self._page_seconds = used / (pages - self._stats[2])
+        stats = query_info(self.client, "commandstats")
+        spent = sum(stats.get_group(f"cmdstat_{name}").get_int("usec", 0) for name in COMMANDS[self.by]) / 1e6
+        last = self._measured
+        if last and last.method == self.by and self.pages > last.pages:
+            used = max(0.0, spent - last.seconds)
+            self._page_seconds = used / (self.pages - last.pages)
             self.busy += used
-        self._measured_at, self._stats = now, (self.by, spent, pages)
+        self._measured_at, self._measured = now, _Measurement(self.by, spent, self.pages)
 
-    def _scan_page(self, client, cursor):
+    def _scan_page(self, client: LibraryClient, cursor: int) -> tuple[int, list[ScannedKey]]:
         if self.by == "script":
             try:
                 return self._scan_with_script(client, cursor)
-            except redis.ResponseError as error:
+            except connection.redis.ResponseError as error:
                 if NON_LOCAL_KEY_ERROR in str(error):
                     return self._scan_with_commands(client, cursor)
                 # Denied by the ACL, or disabled with rename-command.
-                refused = isinstance(error, redis.exceptions.NoPermissionError) or str(error).startswith(
+                refused = isinstance(error, connection.redis.exceptions.NoPermissionError) or str(error).startswith(
                     UNKNOWN_COMMAND_ERRORS
                 )
                 if not refused:
@@ -118,11 +195,11 @@ class Scan:
                 self.by = "commands"
         return self._scan_with_commands(client, cursor)
 
-    def _scan_with_script(self, client, cursor):
+    def _scan_with_script(self, client: LibraryClient, cursor: int) -> tuple[int, list[ScannedKey]]:
         words = (0, cursor, self.page)
         try:
             cursor, keys, records = client.execute_command(f"EVALSHA{self.suffix}", SHA, *words)
-        except redis.exceptions.NoScriptError:
+        except connection.redis.exceptions.NoScriptError:
             cursor, keys, records = client.execute_command(f"EVAL{self.suffix}", SCRIPT, *words)
         found, offset = [], 0
         for ttl, size, kind, length in RECORD.iter_unpack(records):
@@ -130,14 +207,14 @@ class Scan:
             offset += length
         return int(cursor), found
 
-    def _scan_with_commands(self, client, cursor):
+    def _scan_with_commands(self, client: LibraryClient, cursor: int) -> tuple[int, list[ScannedKey]]:
         cursor, names = client.scan(cursor, count=self.page)
         pipeline = client.pipeline(transaction=False)
         for name in names:
             pipeline.pttl(name).memory_usage(name).type(name)
         try:
             replies = iter(pipeline.execute())
-        except redis.ResponseError as error:
+        except connection.redis.ResponseError as error:
             if not node.is_redirect(error):
                 raise
             # Retry with READONLY, which allows reads on a replica. Keys that have migrated to another node are omitted.

@@ -1,41 +1,86 @@
-"""Scan all non-empty databases of a server and summarize their keys."""
+"""Collect one instance's part of the cache report: its server statistics and, if it is selected, a key scan."""
 
-from ..key_patterns import Families
-from .key_scan import Scan
-from .key_stats import Tally
+from __future__ import annotations
 
+import os
+import time
+from dataclasses import dataclass
+from typing import Annotated, Literal
 
-def scan_databases(connect, policy, rate, by="script"):
-    """Scan the keys of all non-empty databases, and return statistics per database and cache key family.
-
-    The result is {scan: scan statistics, databases: [key statistics]}. `connect(number)` returns a client for a
-    database. `rate` is in keys per second. `by` selects how keys are inspected: with a Lua "script" or with plain
-    "commands".
-    """
-    client = connect(0)
-    scan = Scan(client, rate, by)
-    families = Families(policy)
-    found = []
-    for number in list_databases(client):
-        tally = Tally(policy, families)
-        for page in scan.iter_key_batches(connect(number)):
-            tally.add_scanned_keys(page)
-        found.append({"db": number, **tally.summary()})
-    return {
-        "scan": {
-            "keys": scan.keys,
-            "pages": scan.pages,
-            "seconds": round(scan.seconds, 3),
-            "rate": rate,
-            "server_seconds": round(scan.busy, 3),
-            "page_seconds": round(scan.busy / scan.pages, 6) if scan.pages else 0,
-            "method": scan.by,
-        },
-        "databases": found,
-    }
+from ...host.findings import Finding
+from ...host.records import OPAQUE, Secret
+from ...redis import connection, job_instance
+from ...redis.topology import Node
+from ..policy import Policy
+from . import server_facts
+from .key_scan import Keyspace, limit_rate, scan_databases
+from .server_facts import ServerFacts
 
 
-def list_databases(client):
-    """Return the numbers of the non-empty databases, always including 0."""
-    found = {int(name[2:]) for name in client.info("keyspace") if name.startswith("db") and name[2:].isdigit()}
-    return sorted({0, *found})
+@dataclass(frozen=True)
+class Request:
+    """The options of the module cache_report, which documents them."""
+
+    policy: Annotated[Policy, OPAQUE]
+    host: str
+    nodes: list[Annotated[Node, OPAQUE]]
+    addresses: list[str]
+    port: int
+    password: Secret
+    rate: int
+    sample_seconds: int
+
+
+@dataclass(frozen=True)
+class ShardSlots:
+    # The primary's endpoint, which identifies the shard.
+    primary: str
+    slots: list[str]
+
+
+@dataclass(frozen=True)
+class InstanceResult:
+    """The result of the module cache_report, which documents it."""
+
+    # Why the instance was or was not scanned. It is a Finding if the instance could not be queried.
+    reason: str | Finding
+    role: Literal["primary", "replica"] | None = None
+    facts: ServerFacts | None = None
+    keyspace: Keyspace | None = None
+    shard: ShardSlots | None = None
+
+
+def survey_instance(request: Request) -> InstanceResult:
+    """Query the local instance. A server that is unavailable is not an error: the report lists it."""
+    if connection.redis is None:
+        return InstanceResult(connection.LIBRARY_MISSING)
+    try:
+        return _query_instance(request)
+    except (connection.redis.RedisError, OSError) as error:
+        return InstanceResult(Finding("CACHE_SERVER_UNAVAILABLE", f"the server does not respond: {error}"))
+
+
+def _query_instance(request: Request) -> InstanceResult:
+    def connect_to_database(number: int) -> connection.LibraryClient:
+        return connection.connect_to_first_address(request.addresses, request.port, request.password, db=number)
+
+    client = connect_to_database(0)
+    started = time.monotonic()
+    before = server_facts.take_sample(client)
+    # Read it first, to exclude the scan's own commands.
+    slow_log = server_facts.read_slow_log(client)
+    shard = job_instance.query_shard_members(client)
+    nodes = job_instance.select_shard_nodes(request.nodes, shard)
+    in_sync = job_instance.make_replica_sync_check(request.password)
+    selection, keyspace = job_instance.select_job_instance(before.info, request.host, nodes, in_sync), None
+    if selection.is_selected:
+        os.nice(10)
+        keyspace = scan_databases(connect_to_database, request.policy, limit_rate(request.rate, selection.role))
+    time.sleep(max(0, started + request.sample_seconds - time.monotonic()))
+    return InstanceResult(
+        reason=selection.reason,
+        role=selection.role,
+        facts=server_facts.gather_facts(client, before, slow_log),
+        keyspace=keyspace,
+        shard=ShardSlots(shard.primary, list(shard.slots)) if shard else None,
+    )

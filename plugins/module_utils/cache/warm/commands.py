@@ -226,7 +226,8 @@ class MemoryBudget:
 
     def refresh_memory_usage(self) -> None:
         info = self._connection.info("memory")
-        limit, used = int(info["maxmemory"]), int(info["used_memory"]) - int(info.get("mem_not_counted_for_evict", 0))
+        limit = info.get_int("maxmemory")
+        used = info.get_int("used_memory") - info.get_int("mem_not_counted_for_evict", 0)
         self._refreshed_at = self._now()
         self._budget = (int(limit * self._share) - used) // 2 if limit else 1 << 62
         self.text = f"{used >> 10} KB of {limit >> 10} KB are in use, and cache_warm_maxmemory_ratio is {self._share}"

@@ -101,7 +101,7 @@ def warm_all_key_families(
         report_progress = (lambda: on_progress(result)) if on_progress else None
         evicted_before = _count_evictions(connection)
         checkpoints = checkpoint.Checkpoint(
-            os.path.join(directory, "checkpoint.json"), str(connection.info("server")["run_id"])
+            os.path.join(directory, "checkpoint.json"), connection.info("server").get_text("run_id")
         )
         for number, report in enumerate(reports):
             try:
@@ -121,7 +121,7 @@ def warm_all_key_families(
 
 
 def _count_evictions(connection: Connection) -> int:
-    return int(connection.info("stats")["evicted_keys"])
+    return connection.info("stats").get_int("evicted_keys")
 
 
 def preview_warming(job: Job, samples: Mapping[str, Sample]) -> list[Estimate] | None:
@@ -152,9 +152,15 @@ def _estimate_family(connection: Connection, slots: Slots, job: Job, name: str, 
     return Estimate(name, rows, is_certain, probed=len(keys), missing=count_missing_keys(connection, keys))
 
 
-def sample_data_file(family: Family, path: str) -> Sample:
-    source = sources.File(path)
-    return Sample(source.count_rows()[0], [key.decode() for key in build_keys_for_first_rows(source, family)])
+def sample_data_files(families: Mapping[str, Family]) -> dict[str, Sample]:
+    """Read the source files on the controller."""
+    samples = {}
+    for name, family in families.items():
+        if family.warm and family.warm.file:
+            source = sources.File(family.warm.file)
+            keys = [key.decode() for key in build_keys_for_first_rows(source, family)]
+            samples[name] = Sample(source.count_rows()[0], keys)
+    return samples
 
 
 def build_keys_for_first_rows(source: sources.Source, family: Family, count: int = 200) -> Iterator[bytes]:

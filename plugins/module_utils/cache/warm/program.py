@@ -118,10 +118,3 @@ def warm_cache_after_restart_or_failover() -> None:
         return not signals.stops
 
     watch.watch_for_restart_or_failover(job, directory, warm_cache_for_trigger, lambda: signals.stops)
-
-
-def main(operation: str, arguments: Sequence[str]) -> None:
-    if operation == "warm-watch":
-        warm_cache_after_restart_or_failover()
-    elif not warm_cache_once(arguments):
-        sys.exit(1)

@@ -12,7 +12,7 @@ class Slots:
     """The hash slots that a server owns when warming starts. `divided` is true in Redis Cluster."""
 
     def __init__(self, connection: Connection) -> None:
-        self.divided = connection.info("cluster").get("cluster_enabled") == "1"
+        self.divided = connection.info("cluster").is_set("cluster_enabled")
         self._own = (
             nodes.parse_slot_ownership(connection.call("CLUSTER", "NODES").decode()).own
             if self.divided

@@ -152,7 +152,7 @@ class FamilyWarmer:
         if not self._connection.is_idle():
             return
         self._read_replies()
-        if self._connection.reconnect_if_closed() and self._connection.info("server")["run_id"] != self._checkpoint.server:
+        if self._connection.reconnect_if_closed() and self._connection.info("server").get_text("run_id") != self._checkpoint.server:
             restarted = Finding(
                 "CACHE_WARM_SERVER_RESTARTED", "the server restarted; the next run warms the cache from the beginning"
             )

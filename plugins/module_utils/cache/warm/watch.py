@@ -51,7 +51,7 @@ def watch_for_restart_or_failover(
             return
         try:
             connection = connection or connect_to_instance(job)
-            now = ServerState(str(connection.info("server")["run_id"]), connection.is_primary())
+            now = ServerState(connection.info("server").get_text("run_id"), connection.is_primary())
             if now != before:
                 trigger = detect_restart_or_failover(before, now)
                 if trigger is None or fill(trigger):
