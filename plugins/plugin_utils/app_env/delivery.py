@@ -1,24 +1,41 @@
 """Determine which applications have received their .env file during a password rotation."""
 
-# The registered result of the restart task, which a host reaches only after its file is written.
-RESTART_REGISTER = "__app_env_restarted"
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+from ..common.hostvars import Inventory
+from ..common.results import Register
 
 
-def check_env_files_are_deployed(inventory, deployments=None):
+@dataclass(frozen=True)
+class Delivery:
+    # The hosts that did not receive the file.
+    missing: list[str]
+    # Whether all applications were restarted.
+    restarted: bool
+
+
+@dataclass(frozen=True)
+class CommandResult:
+    rc: int | None = None
+
+
+def check_env_files_are_deployed(inventory: Inventory, deployments: Iterable[str] | None = None) -> Delivery:
     """Check that the application hosts received their .env file in this run and were restarted.
 
-    Return {missing: the hosts that did not receive the file, restarted: whether all applications were restarted}. If
-    `deployments` is given, check only the applications that use these Redis deployments.
+    If `deployments` is given, check only the applications that use these Redis deployments.
     """
-    hosts = inventory.groups["app"]
+    hosts, results = inventory.groups["app"], inventory.results
     if deployments is not None:
         # An application that names no deployment uses the only one.
         names = {"", *deployments}
         hosts = [host for host in hosts if (inventory[host]["app_env_deployment"] or "") in names]
-    results = {host: inventory.get_registered_result(host, RESTART_REGISTER) for host in hosts}
-    return {
-        "missing": [
-            host for host, last in results.items() if not last or last.get("failed") or last.get("unreachable")
-        ],
-        "restarted": bool(hosts) and all(last.get("rc") == 0 for last in results.values()),
-    }
+    # A host reaches the restart task only after its file is written.
+    statuses = {host: results.get_status(Register.APP_ENV_RESTARTED, host) for host in hosts}
+    restarts = [results.get(Register.APP_ENV_RESTARTED, CommandResult, host) for host in hosts]
+    return Delivery(
+        missing=[host for host, status in statuses.items() if not status or status.failed or status.unreachable],
+        restarted=bool(hosts) and all(each and each.rc == 0 for each in restarts),
+    )

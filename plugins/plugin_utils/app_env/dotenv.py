@@ -1,5 +1,8 @@
 """Quote .env values so that python-dotenv, dash and bash all read the same string."""
 
+from __future__ import annotations
+from collections.abc import Mapping
+
 import re
 
 from ...module_utils.host.findings import Finding
@@ -16,7 +19,7 @@ SHELL_VARIABLES = re.compile(
 PLAIN = re.compile(r"[A-Za-z0-9_.:/@%+,=-]+")
 
 
-def format_lines(values):
+def format_lines(values: Mapping[str, object]) -> list[str]:
     """Convert {key: value} to the KEY=value lines of an .env file.
 
     Some characters, such as $, are hard to quote. The first lines define them as variables, such as CISTERN_DOLLAR='$',
@@ -31,7 +34,7 @@ def format_lines(values):
     return [f"{HELPERS[char]}='{char}'" for char in used] + [f"{key}={text}" for key, text in quoted.items()]
 
 
-def quote_value(text):
+def quote_value(text: str) -> str:
     """Quote a string for use as the value in a KEY=value line of an .env file."""
     if PLAIN.fullmatch(text):
         return text
@@ -44,17 +47,17 @@ def quote_value(text):
     return f'"{out}{end}"'
 
 
-def _escape_character(char):
+def _escape_character(char: str) -> str:
     if char in HELPERS:
         return _format_character_as_variable_reference(char)
     return "\\" + char if char in '"\\' else char
 
 
-def _format_character_as_variable_reference(char):
+def _format_character_as_variable_reference(char: str) -> str:
     return f"${{{HELPERS[char]}}}"
 
 
-def format_value(value):
+def format_value(value: object) -> str:
     """Convert an inventory scalar to an .env string. Raises ValueError without showing the possibly secret value."""
     if isinstance(value, bool):
         return "true" if value else "false"
@@ -78,21 +81,21 @@ def format_value(value):
     return text
 
 
-def validate_value(value):
+def validate_value(value: object) -> Finding | None:
     """Return the reason why a value cannot be written to an .env file, or None."""
     try:
         format_value(value)
     except ValueError as error:
-        return str(error)
+        return error.args[0]
     return None
 
 
-def validate_variable_name(key):
+def validate_variable_name(key: object) -> Finding | None:
     """Return the reason why a variable name is invalid, or None."""
     if not isinstance(key, str) or not re.fullmatch(r"[A-Za-z_][A-Za-z0-9_]*", key):
-        return "[APP_ENV_NAME_INVALID] is not a valid name; use letters, digits and _, and do not start with a digit"
+        return Finding("APP_ENV_NAME_INVALID", "is not a valid name; use letters, digits and _, and do not start with a digit")
     if key in HELPERS.values():
-        return "[APP_ENV_NAME_RESERVED] is reserved for quoting in the .env file; use another name"
+        return Finding("APP_ENV_NAME_RESERVED", "is reserved for quoting in the .env file; use another name")
     if SHELL_VARIABLES.fullmatch(key):
-        return "[APP_ENV_SHELL_VARIABLE] is a special shell variable that an .env file cannot set; use another name"
+        return Finding("APP_ENV_SHELL_VARIABLE", "is a special shell variable that an .env file cannot set; use another name")
     return None

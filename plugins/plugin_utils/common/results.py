@@ -66,6 +66,7 @@ class Register(str, enum.Enum):
 
     FIREWALL_CHECK = "__firewall_check"
     FIREWALL_OBSERVED = "__firewall_observed"
+    FIREWALL_TICKET = "__firewall_ticket"
     MONITORING_CHECK = "__monitoring_check"
     MONITORING_CONFIGURED = "__monitoring_configured"
 

@@ -1,155 +1,194 @@
 """The desired state of the app_env role on one application host."""
 
-import functools
-import os
+from __future__ import annotations
 
+import functools
+from collections.abc import Callable
+from dataclasses import dataclass, field
+
+from ...module_utils.host import records
+from ...module_utils.host.files import File
+from ...module_utils.host.findings import Finding, format_all
 from ..app_env import database, dotenv, env_file
-from ..common.certificates import read_ca_settings, read_signing_ca, read_trusted_cas
+from ..app_env.delivery import CommandResult
+from ..app_env.spec import Services
+from ..cache.spec import CacheCheck
+from ..citus.result import CitusCheck
+from ..citus.spec import Member, Node, read_node
+from ..common.certificates import Authority, read_signing_ca, read_trusted_cas
+from ..common.hostvars import HostVariables
+from ..common.results import Register
 from ..redis import certificates
+from ..redis.deployments import Deployment, Deployments
+from ..redis.result import CheckResult
+from ..redis.spec import Host, Instance
 from .base import Model, build_file_spec
 
 CERTIFICATE_DAYS = 397
 LONGEST_COMMON_NAME = 64
 
 
+@dataclass(frozen=True)
+class Products:
+    """Whether the inventory has Redis hosts and Citus hosts."""
+
+    redis: bool
+    citus: bool
+
+
+@dataclass(frozen=True)
+class LoopResult:
+    results: list[object] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class Login:
+    """The PostgreSQL role that the application uses, as one coordinator has reported it to citus_password."""
+
+    role: str = ""
+    is_primary: bool = False
+
+
+@dataclass(frozen=True)
+class SigningRequest:
+    """The variable certificates_server of the role certificates."""
+
+    key: str
+    certificate: str
+    owner: str
+    names: list[str]
+    common_name: str
+    days: int
+
+
+@dataclass(frozen=True)
+class ClientCertificate:
+    server: SigningRequest
+    authority: Authority
+    # The PEM certificate of the signing CA.
+    issuer: str
+    # Whether the operator requested a new certificate with redis_rotate_certificates.
+    rotate: bool
+
+
 class Client(Model):
     """A host that uses the Redis deployments and the Citus cluster of the inventory without managing them."""
 
-    def detect_redis_and_citus_in_inventory(self):
-        """Return {redis: bool, citus: bool}: whether the inventory has Redis hosts and Citus hosts."""
-        return {service: bool(self.groups[service]) for service in ("redis", "citus")}
+    def detect_redis_and_citus_in_inventory(self) -> Products:
+        return Products(redis=bool(self.groups["redis"]), citus=bool(self.groups["citus"]))
 
-    def get_validation_result(self, service, register):
-        """Return the registered result of the Redis or Citus inventory validation, or {} if there are no such hosts."""
-        return self.require_registered_result(register) if self.groups[service] else {}
-
-    @property
-    def deployments(self):
-        return self.get_validation_result("redis", "__redis_check").get("deployments", {})
+    @functools.cached_property
+    def redis_check(self) -> CheckResult:
+        return self.results.require(Register.REDIS_CHECK, CheckResult) if self.groups["redis"] else CheckResult()
 
     @property
-    def cluster(self):
-        return self.get_validation_result("citus", "__citus_check")
+    def deployments(self) -> Deployments:
+        return self.redis_check.deployments
 
-    def list_coordinators_to_query(self):
+    @functools.cached_property
+    def cluster(self) -> CitusCheck | None:
+        return self.results.require(Register.CITUS_CHECK, CitusCheck) if self.groups["citus"] else None
+
+    def list_coordinators_to_query(self) -> list[Member]:
         """Return the coordinator's primary and standbys. Hosts within --limit come first, as others may be down."""
         nodes = database.list_coordinators(self.cluster) if self.cluster else []
-        return sorted(nodes, key=lambda node: node["host"] not in self["ansible_play_hosts_all"])
+        return sorted(nodes, key=lambda node: node.host not in self["ansible_play_hosts_all"])
 
     @property
-    def database_login(self):
-        """The citus_password module's report of the PostgreSQL login role that the application uses.
-
-        The report comes from the primary coordinator, or else from a standby. It is {} if no coordinator responded.
-        """
-        results = self.get_registered_result("__app_env_login").get("results", [])
-        return max((each for each in results if each.get("role")), key=lambda each: each["is_primary"], default={})
-
-    def find_primary_coordinator(self):
-        """Return the node that responded as the primary coordinator, or else one of the coordinator's other nodes."""
-        return self.database_login.get("__app_env_coordinator") or self.list_coordinators_to_query()[0]
+    def reported_database_role(self) -> str:
+        """The application's login role according to the primary coordinator, or else a standby. "" if none responded."""
+        loop = self.results.get_even_if_failed(Register.APP_ENV_LOGIN, LoopResult) or LoopResult()
+        logins = [records.load(Login, each, ignore_unknown=True) for each in loop.results]
+        return max((each for each in logins if each.role), key=lambda each: each.is_primary, default=Login()).role
 
 
 class Application(Client):
     """The desired state of an application's .env file, and of the certificates and cache policy that it refers to."""
 
     @functools.cached_property
-    def _env_file_args(self):
-        """The arguments that env_file.build_env_file() and env_file.find_env_variable_errors() have in common."""
-        cluster = self.cluster
-        if cluster:
+    def services(self) -> Services:
+        role = ""
+        if self.cluster:
             # Password rotation alternates between two roles. If the server is down, keep the role of the current file.
-            uses_second = self.get_registered_result("__app_env_present").get("rc") == 0
-            cluster = {**cluster, "role": self.database_login.get("role") or cluster["roles"][uses_second]}
-        policies = self.get_validation_result("redis", "__cache_check").get("policies", {})
-        return self.inventory, self.deployments, env_file.BASELINE, cluster, policies
+            search = self.results.get(Register.APP_ENV_PRESENT, CommandResult)
+            role = self.reported_database_role or self.cluster.roles[bool(search and search.rc == 0)]
+        caches = self.results.require(Register.CACHE_CHECK, CacheCheck) if self.groups["redis"] else CacheCheck()
+        return Services(self.deployments, self.cluster, caches.policies, role)
 
     @functools.cached_property
-    def env(self):
-        return env_file.build_env_file(self.host, *self._env_file_args)
-
-    @property
-    def coordinator(self):
-        """The HostVariables of the Citus coordinator."""
-        return self.inventory[self.cluster["coordinator"]["host"]]
+    def env(self) -> env_file.EnvFile:
+        return env_file.build_env_file(self.variables, self.services)
 
     @functools.cached_property
-    def tls_deployment(self):
-        """The application's Redis deployment if it connects with TLS, or {}."""
-        path = self.env["values"].get("REDIS_TLS_CA")
-        return self.deployments[os.path.basename(os.path.dirname(path))] if path else {}
+    def coordinator(self) -> Node | None:
+        return read_node(self.inventory[self.cluster.coordinator.host]) if self.cluster else None
 
     @property
-    def redis_authority(self):
-        return read_ca_settings(self.inventory[self.tls_deployment["nodes"][0]["host"]], "redis")
+    def database_password(self) -> str:
+        return self.coordinator.password if self.coordinator else ""
 
-    def find_errors(self):
-        """Validate the .env variables of all application hosts, and return the errors."""
-        if not any(self.detect_redis_and_citus_in_inventory().values()):
-            return ["[APP_NO_DATA_SERVICES] The inventory has no Redis or Citus hosts for the .env file to refer to"]
-        return env_file.find_env_variable_errors(self.groups["app"], *self._env_file_args)
+    def get_redis_authority(self, deployment: Deployment) -> Authority:
+        return Instance(self.inventory[deployment.nodes[0].host]).authority
 
-    def find_missing_ca_certificates(self):
+    def find_errors(self) -> list[Finding]:
+        """Validate the .env variables of all application hosts."""
+        if not (self.groups["redis"] or self.groups["citus"]):
+            problem = "The inventory has no Redis or Citus hosts for the .env file to refer to"
+            return [Finding("APP_NO_DATA_SERVICES", problem)]
+        return env_file.find_env_variable_errors(self.groups["app"], self.inventory, self.services)
+
+    def find_missing_ca_certificates(self) -> list[str]:
         """Return the paths of the CA certificates that the application needs and the controller lacks."""
-        authorities = [self.redis_authority] if self.tls_deployment else []
-        authorities += [read_ca_settings(self.coordinator, "citus")] if self.env["ca"] else []
-        return [f"{ca['dir']}/ca.crt" for ca in authorities if not read_signing_ca(ca["dir"], ca["certificate"])]
+        authorities = [self.get_redis_authority(self.env.tls_deployment)] if self.env.tls_deployment else []
+        authorities += [self.coordinator.authority] if self.env.ca and self.coordinator else []
+        return [f"{ca.dir}/ca.crt" for ca in authorities if not read_signing_ca(ca.dir, ca.certificate)]
 
-    def build_file_specs(self):
+    def build_file_specs(self) -> list[File]:
         """Return the file specifications for the .env file (listed first), the CA certificates and the cache policy."""
         env = self.env
-        describe = functools.partial(build_file_spec, owner=env["owner"], group=env["group"])
-        text = {"notes": env["notes"], "lines": dotenv.format_lines(env["values"])}
-        files = [describe(env["path"], "0600", template="app.env.j2", vars=text, secret=True)]
-        if env["ca"]:
-            directory = self.coordinator["citus_ca_dir"]
-            certificate = read_signing_ca(directory, self.coordinator["citus_ca_certificate"])
-            files.append(describe(env["ca"], content=certificate + read_trusted_cas(directory)))
-        if env["policy"]:
+        describe = functools.partial(build_file_spec, owner=env.settings.owner, group=env.settings.group)
+        text = {"notes": env.notes, "lines": dotenv.format_lines(env.values)}
+        files: list[File] = [describe(env.settings.path, "0600", template="app.env.j2", vars=text, secret=True)]
+        if env.ca and self.coordinator:
+            ca = self.coordinator.authority
+            files.append(describe(env.ca, content=read_signing_ca(ca.dir, ca.certificate) + read_trusted_cas(ca.dir)))
+        if env.policy:
             # Other users have no need to read the key names.
-            files.append(describe(env["policy"]["path"], "0640", content=env["policy"]["content"]))
-        if self.tls_deployment:
-            files += certificates.list_ca_bundle_and_tls_endpoint_files(self.tls_deployment, self.redis_authority)
+            files.append(describe(env.policy.path, "0640", content=env.policy.content))
+        if deployment := env.tls_deployment:
+            files += certificates.list_ca_bundle_and_tls_endpoint_files(deployment, self.get_redis_authority(deployment))
         return files
 
-    def describe_client_certificate(self):
-        """Return the options for issuing the application's Redis client certificate, or {} if Redis requires none.
-
-        The result has these keys:
-
-        * server: the certificate's paths, owner, common name and validity in days.
-        * authority: the CA settings.
-        * issuer: the PEM certificate of the signing CA.
-        * rotate: whether the operator requested a new certificate with redis_rotate_certificates.
-        """
-        values = self.env["values"]
-        if "REDIS_TLS_KEY" not in values:
-            return {}
-        server = {
-            "key": values["REDIS_TLS_KEY"],
-            "certificate": values["REDIS_TLS_CERT"],
-            "owner": self.env["owner"],
-            "names": [],
-            # Redis can authenticate a user by the common name.
-            "common_name": (self["app_env_redis_user"] or f"application of {self.host}")[:LONGEST_COMMON_NAME],
-            "days": CERTIFICATE_DAYS,
-        }
-        return {
-            "server": server,
-            "authority": self.redis_authority,
+    def describe_client_certificate(self) -> ClientCertificate | None:
+        """Return the application's Redis client certificate, or None if Redis requires none."""
+        values, settings, deployment = self.env.values, self.env.settings, self.env.tls_deployment
+        if not deployment or "REDIS_TLS_KEY" not in values:
+            return None
+        authority = self.get_redis_authority(deployment)
+        return ClientCertificate(
+            server=SigningRequest(
+                key=str(values["REDIS_TLS_KEY"]),
+                certificate=str(values["REDIS_TLS_CERT"]),
+                owner=settings.owner,
+                names=[],
+                # Redis can authenticate a user by the common name.
+                common_name=(settings.redis_user or f"application of {self.host}")[:LONGEST_COMMON_NAME],
+                days=CERTIFICATE_DAYS,
+            ),
+            authority=authority,
             # Only the signing CA counts. Another trusted CA may be about to be removed.
-            "issuer": read_signing_ca(self.redis_authority["dir"], self.redis_authority["certificate"]),
-            "rotate": self.variables.get("redis_rotate_certificates") == self.tls_deployment["name"],
-        }
+            issuer=read_signing_ca(authority.dir, authority.certificate),
+            rotate=Host(self.variables).rotate_certificates == deployment.name,
+        )
 
 
-SPECS = {
+SPECS: dict[str, Callable[[HostVariables], object]] = {
     "services": lambda variables: Client(variables).detect_redis_and_citus_in_inventory(),
-    "errors": lambda variables: Application(variables).find_errors(),
+    "errors": lambda variables: format_all(Application(variables).find_errors()),
     "missing_authorities": lambda variables: Application(variables).find_missing_ca_certificates(),
     "coordinators": lambda variables: Client(variables).list_coordinators_to_query(),
-    "database_role": lambda variables: Client(variables).database_login.get("role", ""),
-    "database_password": lambda variables: Application(variables).coordinator["citus_password"],
+    "database_role": lambda variables: Client(variables).reported_database_role,
+    "database_password": lambda variables: Application(variables).database_password,
     "files": lambda variables: Application(variables).build_file_specs(),
-    "certificate": lambda variables: Application(variables).describe_client_certificate(),
+    "certificate": lambda variables: Application(variables).describe_client_certificate() or {},
 }

@@ -115,18 +115,5 @@ def _add_imported_files(files: Iterable[Path]) -> list[Path]:
     return sorted(found)
 
 
-@dataclass(frozen=True)
-class Release:
-    path: str
-    files: list[FileTemplate]
 
 
-def build_release_file_specs(directory: str, sources: Iterable[str | Path]) -> Release:
-    """Describe how to copy `sources` (controller files and directories) to `directory`/<content hash> on a host."""
-    files = {}
-    for source in map(Path, sources):
-        below = sorted(path for path in source.rglob("*") if path.is_file() and path.parent.name != "__pycache__")
-        files.update({path.relative_to(source.parent): path for path in below or [source]})
-    text = "".join(f"{name}\0{path.read_text(encoding='utf-8')}\0" for name, path in files.items())
-    release = f"{directory}/{hashlib.sha256(text.encode()).hexdigest()[:12]}"
-    return Release(release, [build_file_spec(f"{release}/{name}", source=str(at)) for name, at in files.items()])

@@ -137,10 +137,10 @@ class Cache(Model):
 
     def is_cache_role_needed(self) -> bool:
         """Whether the cache role has work on this host: cache key families to set up, or old services to remove."""
-        if self.host not in self.check.instances or self.policy.families:
-            return self.host in self.check.instances
+        if self.host not in self.check.instances:
+            return False
         facts = self.results.get_first((Register.REDIS_OBSERVED, Register.OBSERVED), Facts, part="facts")
-        return not facts or any("redis-backup" not in path for path in facts.programs)
+        return bool(self.policy.families) or not facts or any("redis-backup" not in path for path in facts.programs)
 
     def describe_warming_data_files(self) -> DataFiles:
         return DataFiles(self.data_directory, [DataFile(name, path) for name, path in self.policy.data_files.items()])

@@ -1,9 +1,19 @@
 """The desired state of the nftables rules on one machine."""
 
+from __future__ import annotations
+
 import hashlib
 import json
+from collections.abc import Callable
+from dataclasses import dataclass
 
+from ...module_utils.host import records
 from ...module_utils.host.facts import FIREWALL
+from ...module_utils.host.findings import format_all
+from ...module_utils.units.spec import Check, Unit, UnitsSpec
+from ..common.hostvars import HostVariables
+from ..common.results import Register
+from ..firewall.spec import FirewallCheck, read_settings
 from ..host import opt_in
 from .base import Model, build_file_spec
 
@@ -11,86 +21,101 @@ PROGRAM = "/usr/local/lib/cistern/firewall.py"
 RULES = "/etc/cistern/firewall.nft"
 CONFIRMED_RULES = "/var/lib/cistern/firewall.nft"
 # Any of these registers may contain the facts of the machine.
-OBSERVATIONS = ("__firewall_observed", "__observed", "__redis_observed", "__citus_observed")
+OBSERVATIONS = (Register.FIREWALL_OBSERVED, Register.OBSERVED, Register.REDIS_OBSERVED, Register.CITUS_OBSERVED)
+
+
+@dataclass(frozen=True)
+class Conditions:
+    """Decides which firewall tasks run on a host."""
+
+    is_needed: bool
+    needs_inspection: bool
+    has_rules: bool
+    program: str = PROGRAM
+
+
+@dataclass(frozen=True)
+class Election:
+    # A hash of the machine and its rules.
+    ticket: str
+    # Whether this host applies the rules.
+    is_winner: bool
 
 
 class Firewall(Model):
-    def __init__(self, variables):
+    def __init__(self, variables: HostVariables) -> None:
         super().__init__(variables)
-        self.machines = self.require_registered_result("__firewall_check")["machines"]
-        # One entry per protected port of the machine.
-        self.ports = self.machines.get(self.host, {}).get("protected_ports", [])
+        self.machines = self.results.require(Register.FIREWALL_CHECK, FirewallCheck).machines
+        self.ports = self.machines[self.host].protected_ports if self.host in self.machines else []
 
-    def compute_task_conditions(self):
-        """Return the flags, such as is_needed and has_rules, that decide which firewall tasks run on this host."""
+    def compute_task_conditions(self) -> Conditions:
         programs = opt_in.find_installed_service_paths(self.inventory, self.host, OBSERVATIONS)
         is_undecided = any(self.variables.get_optional_boolean(name) is None for name in opt_in.FEATURES)
         has_work = bool(self.ports) or programs is None or FIREWALL in programs
-        return {
-            "is_needed": self.host in self.machines and has_work,
-            "needs_inspection": programs is None and is_undecided,
-            "has_rules": bool(self.ports),
-            "program": PROGRAM,
-        }
+        return Conditions(
+            is_needed=self.host in self.machines and has_work,
+            needs_inspection=programs is None and is_undecided,
+            has_rules=bool(self.ports),
+        )
 
-    def find_missing_opt_in_error(self):
+    def find_missing_opt_in_error(self) -> str:
         """Return an error if Cistern's firewall or exporters are installed but not enabled or disabled, or "".
 
         The firewall's setting is cistern_firewall, and the exporters' setting is cistern_monitoring.
         """
-        return "\n".join(opt_in.find_services_installed_without_opt_in(self.inventory, [self.host], OBSERVATIONS))
+        errors = opt_in.find_services_installed_without_opt_in(self.inventory, [self.host], OBSERVATIONS)
+        return "\n".join(format_all(errors))
 
-    def elect_host_to_apply_rules(self):
+    def elect_host_to_apply_rules(self) -> Election:
         """Choose which inventory host applies the firewall rules when several hosts share a machine.
 
-        Return {ticket, is_winner}. `is_winner` is true if this host applies the rules. `ticket` is a hash of the
-        machine and its rules, which the caller must store in the fact __firewall_ticket. The first host that has stored
-        the same hash is chosen.
+        The role stores the result as a fact, and then calls this again. The first host that has stored the same ticket
+        is chosen.
         """
-        ticket = hashlib.sha256(
-            json.dumps([self.inventory.get_ssh_address_and_port(self.host), self.ports]).encode()
-        ).hexdigest()
-        holders = (name for name in self.machines if self.get_registered_result("__firewall_ticket", name) == ticket)
-        return {"ticket": ticket, "is_winner": next(holders, None) == self.host}
+        machine = self.inventory.get_ssh_address_and_port(self.host)
+        ticket = hashlib.sha256(json.dumps(records.dump([machine, self.ports])).encode()).hexdigest()
+        stored = ((name, self.results.get(Register.FIREWALL_TICKET, Election, name)) for name in self.machines)
+        holders = (name for name, election in stored if election and election.ticket == ticket)
+        return Election(ticket, is_winner=next(holders, None) == self.host)
 
-    def describe_systemd_units(self):
+    def describe_systemd_units(self) -> UnitsSpec:
         """Return the systemd_units module's options that install or remove the firewall service and its rules.
 
         With these options, the module installs nothing until the nftables package is present.
         """
-        unit = {
-            "name": "cistern-firewall.service",
-            # Never restart the unit: all ports would be open between its stop and its start.
-            "files": [],
-            "reloads": [RULES, PROGRAM, FIREWALL],
-            "check_command": ["python3", PROGRAM, "intact"],
-            "absent": not self.ports,
-        }
+        # Never restart the unit: all ports would be open between its stop and its start.
+        unit = Unit(
+            "cistern-firewall.service",
+            reloads=[RULES, PROGRAM, FIREWALL],
+            check_command=["python3", PROGRAM, "intact"],
+            absent=not self.ports,
+        )
         if not self.ports:
             files = [build_file_spec(path, absent=True) for path in (PROGRAM, FIREWALL, RULES, CONFIRMED_RULES)]
-            return {"files": files, "units": [unit], "checks": [], "packages": [], "requires_packages": True}
+            return UnitsSpec(files, units=[unit], requires_packages=True)
         files = [
             *(build_file_spec(path, "0755") for path in ("/etc/cistern", "/usr/local/lib/cistern")),
             *(build_file_spec(path, source=path[1:]) for path in (PROGRAM, FIREWALL)),
             build_file_spec(RULES, template=f"{RULES[1:]}.j2", vars={"ports": self.ports}),
         ]
         # Checks the syntax of the new rules, and that they admit the connected clients.
-        command = ["python3", "{root}" + PROGRAM, "check", self["firewall_on_blocked_clients"], "{root}" + RULES]
-        checks = [{"command": command, "files": [RULES, PROGRAM]}]
-        return {"files": files, "units": [unit], "checks": checks, "packages": ["nftables"], "requires_packages": True}
+        on_blocked_clients = read_settings(self.variables).on_blocked_clients
+        check = Check(["python3", "{root}" + PROGRAM, "check", on_blocked_clients, "{root}" + RULES], [RULES, PROGRAM])
+        return UnitsSpec(files, units=[unit], checks=[check], packages=["nftables"], requires_packages=True)
 
 
-def _build_host_inspection_options(variables):
-    """Return the observe action's options for inspecting the firewall, or {} if the firewall was not validated."""
-    machine = Model(variables).get_registered_result("__firewall_check").get("machines", {}).get(variables.name)
-    if machine and not machine["protected_ports"]:
+def _build_host_inspection_options(variables: HostVariables) -> dict[str, object]:
+    """Return a request for the action observe, which is empty if the firewall was not validated."""
+    check = variables.inventory.results.get(Register.FIREWALL_CHECK, FirewallCheck)
+    machine = check.machines.get(variables.name) if check else None
+    if machine and not machine.protected_ports:
         return {"needs_changes": {"firewall_left": {}}}
-    if machine and machine["is_owner"]:
+    if machine and machine.is_owner:
         return {"firewall": Firewall(variables).describe_systemd_units(), "needs_changes": {"firewall": {}}}
     return {}
 
 
-def _is_firewall_variable_set(variables):
+def _is_firewall_variable_set(variables: HostVariables) -> bool:
     """Whether any server sets cistern_firewall, to true or false.
 
     Call it with run_once, because it may evaluate the variables of all servers.
@@ -100,7 +125,7 @@ def _is_firewall_variable_set(variables):
     return any(inventory[name].get_optional_boolean("cistern_firewall") is not None for name in hosts)
 
 
-SPECS = {
+SPECS: dict[str, Callable[[HostVariables], object]] = {
     "is_enabled": _is_firewall_variable_set,
     "state": lambda variables: Firewall(variables).compute_task_conditions(),
     "refusal": lambda variables: Firewall(variables).find_missing_opt_in_error(),

@@ -1,9 +1,25 @@
 """The desired state of the exporters, Prometheus and Alertmanager on one machine."""
 
+from __future__ import annotations
+
+import dataclasses
 import json
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass
 from pathlib import Path
 
+from ...module_utils.host import records
+from ...module_utils.host.findings import Finding
+from ...module_utils.host.formatting import format_count
+from ...module_utils.units.apply import UnitsResult
+from ...module_utils.units.spec import Check, Unit, UnitsSpec
 from ..common import role_files
+from ..common.hostvars import HostVariables
+from ..common.rendering import FileTemplate
+from ..common.results import Register
+from ..monitoring import services
+from ..monitoring.services import MonitoringCheck, PrometheusCheck
+from ..monitoring.spec import THRESHOLDS, read_settings
 from .base import (
     Model,
     build_file_spec,
@@ -12,7 +28,6 @@ from .base import (
     list_installed_python_module_globs,
 )
 
-THRESHOLDS = role_files.load_yaml_file(Path(__file__).parents[1] / "monitoring/data/thresholds.yml")
 
 NODE_EXPORTER = "prometheus-node-exporter.service"
 REDIS_EXPORTER = "prometheus-redis-exporter.service"
@@ -28,7 +43,7 @@ TARGETS = "/etc/prometheus/targets"
 DASHBOARDS = "/usr/local/share/cistern/dashboards"
 CERTIFICATES = f"{UNITS}/cistern-certificates"
 SYSUSERS = "/etc/sysusers.d/cistern-exporter.conf"
-REDIS_PASSWORD = "/etc/cistern/cistern-exporter.password"
+REDIS_PASSWORD = services.REDIS_PASSWORD.path
 REDIS_WRAPPER = f"{LIBRARY}/redis-exporter-passwords"
 CITUS_QUERIES = "/etc/cistern/postgres-exporter-citus.yml"
 CITUS_HA_QUERIES = "/etc/cistern/postgres-exporter-citus-ha.yml"
@@ -37,46 +52,42 @@ ALERTMANAGER_CONFIG = "/etc/prometheus/alertmanager.yml"
 # Files that match these patterns and are no longer declared are removed.
 SWEEP = [f"{RULES}/*.yml", f"{RULES}/own/*", f"{TARGETS}/*.json", f"{DASHBOARDS}/*.json"]
 CHECKS = [
-    {
-        "command": ["promtool", "check", "config", "{root}" + PROMETHEUS_CONFIG],
-        "files": [PROMETHEUS_CONFIG, f"{RULES}/", f"{TARGETS}/"],
-    },
-    {"command": ["amtool", "check-config", "{root}" + ALERTMANAGER_CONFIG], "files": [ALERTMANAGER_CONFIG]},
+    Check(["promtool", "check", "config", "{root}" + PROMETHEUS_CONFIG], [PROMETHEUS_CONFIG, f"{RULES}/", f"{TARGETS}/"]),
+    Check(["amtool", "check-config", "{root}" + ALERTMANAGER_CONFIG], [ALERTMANAGER_CONFIG]),
 ]
 
+Component = tuple[list[FileTemplate], list[Unit]]
 
-def _format_drop_in_path(unit):
+
+def _format_drop_in_path(unit: str) -> str:
     return f"{UNITS}/{unit}.d/cistern.conf"
 
 
-def _build_template_file_spec(path, values=None, **options):
+def _build_template_file_spec(path: str, values: Mapping[str, object] | None = None) -> FileTemplate:
     """Return a file specification that renders the role's templates/<path>.j2 to `path` on the host."""
-    return build_file_spec(path, template=f"{path[1:]}.j2", vars=values or {}, **options)
+    return build_file_spec(path, template=f"{path[1:]}.j2", vars=values)
 
 
-def _build_static_file_spec(path, mode="0644"):
+def _build_static_file_spec(path: str, mode: str = "0644") -> FileTemplate:
     return build_file_spec(path, mode, source=path[1:])
 
 
-def _build_copied_file_specs(sources, directory):
+def _build_copied_file_specs(sources: Iterable[object], directory: str) -> list[FileTemplate]:
     return [build_file_spec(f"{directory}/{Path(path).name}", source=path) for path in sorted(map(str, sources))]
 
 
-def _bracket_ipv6(address):
+def _bracket_ipv6(address: str) -> str:
     return f"[{address}]" if ":" in address else address
 
 
-def _build_unit_removal_options(units, *paths):
+def _build_unit_removal_options(units: Iterable[str], *paths: str) -> UnitsSpec:
     """Return the systemd_units module's options for removing `units` and then deleting `paths` in order.
 
     The module removes nothing unless the last entry of `paths` exists, because only the monitoring role creates that
     file.
     """
-    return {
-        "units": [{"name": name, "absent": True} for name in units],
-        "remove_unlisted": list(paths),
-        "only_if_exists": paths[-1],
-    }
+    absent = [Unit(name, absent=True) for name in units]
+    return UnitsSpec(files=[], units=absent, remove_unlisted=list(paths), only_if_exists=paths[-1])
 
 
 REDIS_EXPORTER_REMOVAL = _build_unit_removal_options(
@@ -86,7 +97,7 @@ CERTIFICATE_METRICS_REMOVAL = _build_unit_removal_options(
     ["cistern-certificates.timer"],
     "/var/lib/prometheus/node-exporter/cistern-certificates.prom",
     *list_installed_python_module_globs(PROGRAM_DIRECTORY),
-    *(f"{LIBRARY}/certificates", f"{CERTIFICATES}.service", f"{CERTIFICATES}.timer"),
+    *(f"{CERTIFICATES}.service", f"{CERTIFICATES}.timer"),
 )
 NODE_EXPORTER_REMOVAL = _build_unit_removal_options([NODE_EXPORTER], SYSUSERS, _format_drop_in_path(NODE_EXPORTER))
 REMOVALS = [
@@ -110,178 +121,179 @@ REMOVALS = [
 class Monitoring(Model):
     """The desired state of the exporters, Prometheus and Alertmanager on one machine.
 
-    One inventory host, the owner, acts for its machine. Each component method returns (files, units).
+    One inventory host, the owner, acts for its machine.
     """
 
-    def __init__(self, variables):
+    def __init__(self, variables: HostVariables) -> None:
         super().__init__(variables)
-        self.check = self.require_registered_result("__monitoring_check")
-        # Empty on a host of the play that is in none of the monitored groups.
-        self.machine = self.check["machines"].get(self.host, {})
-        self.has_redis, self.has_postgresql = bool(self.machine.get("redis")), bool(self.machine.get("postgresql"))
+        self.check = self.results.require(Register.MONITORING_CHECK, MonitoringCheck)
 
-    def compute_task_conditions(self):
-        """Return {is_owner}: whether this inventory host configures monitoring for its machine."""
-        return {"is_owner": self.machine.get("is_owner", False)}
+    @property
+    def is_owner(self) -> bool:
+        """False also on a host of the play that is in none of the monitored groups."""
+        return self.host in self.check.machines and self.machine.is_owner
 
-    def describe_prerequisites(self):
-        """Return the systemd_units module's options for checking that a machine is ready for monitoring.
+    @property
+    def machine(self) -> services.MachineServices:
+        return self.check.machines[self.host]
 
-        They list the packages that must be installed, and the ports and unit names that must be free.
-        """
-        packages = {
-            "prometheus-node-exporter": True,
-            "python3-prometheus-client": self.has_redis or self.has_postgresql,
-            "prometheus-redis-exporter": self.has_redis,
-            "prometheus-postgres-exporter": self.has_postgresql,
-            **dict.fromkeys(("prometheus", "prometheus-alertmanager"), self.machine["watches"]),
-        }
-        claims = self.check["claims"][self.host]
-        # In check mode, the Redis role has not created the exporter's password file.
-        if self["ansible_check_mode"] or not self.has_redis:
-            claims = {**claims, "needs": []}
-        return {
-            "packages": [name for name, wanted in packages.items() if wanted],
-            "requires_packages": True,
-            "claims": claims,
-        }
-
-    def describe_systemd_units(self):
+    def describe_systemd_units(self) -> UnitsSpec:
         """Return the systemd_units options that install this machine's exporters, Prometheus and Alertmanager."""
-        has_server, has_prometheus = self.has_redis or self.has_postgresql, self.machine["watches"]
+        machine = self.machine
+        has_server = bool(machine.redis or machine.postgresql)
         components = (
             (self._describe_node_exporter, True),
             (self._describe_certificate_metrics_service, has_server),
-            (self._describe_redis_exporter, self.has_redis),
-            (self._describe_postgres_exporter, self.has_postgresql),
-            (self._describe_prometheus, has_prometheus),
+            (self._describe_redis_exporter, machine.redis),
+            (self._describe_postgres_exporter, machine.postgresql),
+            (self._describe_prometheus, machine.runs_prometheus),
         )
         present = [component() for component, wanted in components if wanted]
-        return {
-            "files": [file for files, _units in present for file in files],
-            "users": ["cistern-exporter"] if has_server else [],
-            "units": [unit for _files, units in present for unit in units],
-            "remove_unlisted": SWEEP if has_prometheus else [],
-            "checks": CHECKS,
-            "checks_exporters": not self.variables.get_optional_boolean("cistern_firewall"),
-            **({"ownership_marker": _format_drop_in_path(PROMETHEUS)} if has_prometheus else {}),
-        }
-
-    def format_resource_conflicts(self):
-        """Return one error message that lists the resource conflicts on all machines of the play, or ""."""
-        results = self.collect_registered_results("__monitoring_configured").values()
-        errors = [text for result in results for text in result.get("refused", [])]
-        summary = (
-            f"[INVENTORY_INVALID] The inventory has {len(errors)} error{'s' if len(errors) > 1 else ''}. "
-            "The affected machines were not changed, and no packages were installed."
+        return UnitsSpec(
+            files=[file for files, _units in present for file in files],
+            users=["cistern-exporter"] if has_server else [],
+            units=[unit for _files, units in present for unit in units],
+            remove_unlisted=SWEEP if machine.runs_prometheus else [],
+            checks=CHECKS,
+            checks_exporters=not self.variables.get_optional_boolean("cistern_firewall"),
+            ownership_marker=_format_drop_in_path(PROMETHEUS) if machine.runs_prometheus else None,
         )
-        return "\n".join([summary, *(f"- {text}" for text in errors)]) if errors else ""
 
-    def build_uninstall_options(self):
+    def describe_guarded_units(self) -> UnitsSpec:
+        """Like describe_systemd_units(), but nothing is changed while a package is missing or a port is in use."""
+        claims = self.check.claims[self.host]
+        # In check mode, the Redis role has not created the exporter's password file.
+        if self["ansible_check_mode"]:
+            claims = dataclasses.replace(claims, prerequisites=[])
+        units = self.describe_systemd_units()
+        return dataclasses.replace(units, packages=self.list_packages(), requires_packages=True, claims=claims)
+
+    def list_packages(self) -> list[str]:
+        machine = self.machine
+        packages = {
+            "prometheus-node-exporter": True,
+            "python3-prometheus-client": machine.redis or machine.postgresql,
+            "prometheus-redis-exporter": machine.redis,
+            "prometheus-postgres-exporter": machine.postgresql,
+            **dict.fromkeys(("prometheus", "prometheus-alertmanager"), machine.runs_prometheus),
+        }
+        return [name for name, wanted in packages.items() if wanted]
+
+    def format_resource_conflicts(self) -> str:
+        """Return one error message that lists the resource conflicts on all machines of the play, or ""."""
+        results = self.results.collect(Register.MONITORING_CONFIGURED, UnitsResult).values()
+        errors = [text for result in results for text in result.refused]
+        summary = Finding(
+            "INVENTORY_INVALID",
+            f"The inventory has {format_count(len(errors), 'error')}. The affected machines were not changed, and no "
+            "packages were installed.",
+        )
+        return "\n".join([str(summary), *(f"- {text}" for text in errors)]) if errors else ""
+
+    def build_uninstall_options(self) -> list[UnitsSpec]:
         """Return the systemd_units options that uninstall each component, if cistern_target selects this host."""
         target = self["cistern_target"]
-        return REMOVALS if target == self.host or (target == "all" and self.machine.get("is_owner")) else []
+        return REMOVALS if target == self.host or (target == "all" and self.is_owner) else []
 
-    def _describe_exporter(self, unit, kind, other_files=(), other_addresses=()):
+    def _describe_exporter(
+        self, unit: str, endpoint: str, other_files: Sequence[str] = (), other_addresses: Sequence[str] = ()
+    ) -> tuple[FileTemplate, Unit]:
         """Return an exporter's systemd drop-in and unit. Changes to the drop-in or `other_files` cause a restart."""
-        allowed = ["localhost", self.machine["address"], *self.check["prometheus_addresses"], *other_addresses]
+        allowed = ["localhost", self.machine.address, *self.check.prometheus_addresses, *other_addresses]
         drop_in = _build_template_file_spec(
             _format_drop_in_path(unit), {"machine": self.machine, "allowed": " ".join(dict.fromkeys(allowed))}
         )
-        ready = f"http://{self.machine['listen'][kind]}/metrics"
-        return drop_in, {"name": unit, "files": [*other_files, drop_in["path"]], "ready": ready}
+        return drop_in, Unit(unit, [*other_files, drop_in.path], ready=f"http://{endpoint}/metrics")
 
-    def _describe_node_exporter(self):
-        drop_in, unit = self._describe_exporter(NODE_EXPORTER, "node")
+    def _describe_node_exporter(self) -> Component:
+        drop_in, unit = self._describe_exporter(NODE_EXPORTER, self.machine.listen.node)
         return [drop_in], [unit]
 
-    def _describe_certificate_metrics_service(self):
+    def _describe_certificate_metrics_service(self) -> Component:
         files = [
             _build_static_file_spec(SYSUSERS),
             _build_template_file_spec("/etc/tmpfiles.d/cistern-report.conf"),
             build_file_spec(LIBRARY, "0755"),
             *build_python_package_file_specs(PROGRAM_DIRECTORY, "monitoring"),
-            _build_template_file_spec(f"{UNITS}/cistern-certificates.service"),
+            _build_template_file_spec(f"{CERTIFICATES}.service"),
             _build_template_file_spec(f"{CERTIFICATES}.timer"),
-            # Earlier versions installed a shell script.
-            build_file_spec(f"{LIBRARY}/certificates", absent=True),
         ]
-        return files, [{"name": "cistern-certificates.timer", "files": [f"{CERTIFICATES}.timer"]}]
+        return files, [Unit("cistern-certificates.timer", [f"{CERTIFICATES}.timer"])]
 
-    def _describe_redis_exporter(self):
-        drop_in, unit = self._describe_exporter(REDIS_EXPORTER, "redis", [REDIS_WRAPPER], self.machine["redis_hosts"])
+    def _describe_redis_exporter(self) -> Component:
+        machine = self.machine
+        drop_in, unit = self._describe_exporter(REDIS_EXPORTER, machine.listen.redis, [REDIS_WRAPPER], machine.redis_hosts)
         # The exporter reads its credentials only at startup.
-        unit["files"] += [REDIS_PASSWORD, "/etc/ssl/cistern-redis/*/ca.crt", "/etc/ssl/cistern-redis/*/client.crt"]
+        credentials = [REDIS_PASSWORD, "/etc/ssl/cistern-redis/*/ca.crt", "/etc/ssl/cistern-redis/*/client.crt"]
+        unit = dataclasses.replace(unit, files=[*unit.files, *credentials])
         return [_build_static_file_spec(REDIS_WRAPPER, "0755"), drop_in], [unit]
 
-    def _describe_postgres_exporter(self):
-        drop_in, unit = self._describe_exporter(POSTGRES_EXPORTER, "postgresql", [CITUS_QUERIES])
-        queries = _build_static_file_spec(CITUS_QUERIES)
-        if self.machine["postgresql"].get("group") is not None:
+    def _describe_postgres_exporter(self) -> Component:
+        drop_in, unit = self._describe_exporter(POSTGRES_EXPORTER, self.machine.listen.postgresql, [CITUS_QUERIES])
+        queries, server = _build_static_file_spec(CITUS_QUERIES), self.machine.postgresql
+        if server and server.group is not None:
             # The exporter reads only one file.
             sources = (role_files.ROLES / f"monitoring/files{path}" for path in (CITUS_QUERIES, CITUS_HA_QUERIES))
             queries = build_file_spec(CITUS_QUERIES, content="".join(each.read_text("utf-8") for each in sources))
         return [build_file_spec("/etc/cistern", "0755"), queries, drop_in], [unit]
 
-    def _describe_prometheus(self):
-        bind, shipped = self["monitoring_bind"], role_files.ROLES / "monitoring/files"
+    def _describe_prometheus(self) -> Component:
+        check, settings = self.results.require(Register.MONITORING_CHECK, PrometheusCheck), read_settings(self.variables)
+        bind, shipped = settings.bind, role_files.ROLES / "monitoring/files"
         local = _bracket_ipv6({"0.0.0.0": "127.0.0.1", "::": "::1"}.get(bind, bind))
-        targets, deployments = self.check["targets"], self.check["deployments"]
-        declared = {key: self.check[key] for key in ("deployments", "instances", "families", "backs_up_citus")}
-        thresholds = {**THRESHOLDS, **self["monitoring_thresholds"]}
+        expected = {
+            "thresholds": {**THRESHOLDS, **{str(name): value for name, value in settings.thresholds.items()}},
+            "deployments": check.deployments,
+            "instances": check.instances,
+            "families": check.families,
+            "backs_up_citus": check.backs_up_citus,
+        }
         files = [
             *(build_file_spec(path, "0755") for path in (RULES, TARGETS, DASHBOARDS)),
             _build_template_file_spec(
-                PROMETHEUS_CONFIG, {"local_address": local, "jobs": list(targets), "deployments": deployments}
+                PROMETHEUS_CONFIG,
+                {"local_address": local, "jobs": list(check.targets), "deployments": check.deployments},
             ),
-            _build_template_file_spec(f"{RULES}/thresholds.yml", {"thresholds": thresholds, **declared}),
-            _build_template_file_spec(ALERTMANAGER_CONFIG, mode="0600", owner="prometheus", secret=True),
+            _build_template_file_spec(f"{RULES}/thresholds.yml", expected),
+            build_file_spec(
+                ALERTMANAGER_CONFIG, "0600", "prometheus", template=f"{ALERTMANAGER_CONFIG[1:]}.j2", secret=True
+            ),
             *(
                 _build_template_file_spec(_format_drop_in_path(unit), {"listen_address": _bracket_ipv6(bind)})
                 for unit in (PROMETHEUS, ALERTMANAGER)
             ),
             *(
-                build_file_spec(f"{TARGETS}/{job}.json", content=json.dumps(targets[job], indent=2) + "\n")
-                for job in sorted(targets)
+                build_file_spec(f"{TARGETS}/{job}.json", content=json.dumps(records.dump(targets), indent=2) + "\n")
+                for job, targets in sorted(check.targets.items())
             ),
             *_build_copied_file_specs(shipped.glob("rules/*.yml"), RULES),
-            *_build_copied_file_specs(self["monitoring_rules"], f"{RULES}/own"),
+            *_build_copied_file_specs(settings.rules, f"{RULES}/own"),
             *_build_copied_file_specs(shipped.glob("dashboards/*.json"), DASHBOARDS),
         ]
         # Prometheus rereads target files without a reload.
-        rules = [file["path"] for file in files if file["path"].startswith(f"{RULES}/")]
-        services = (
-            (ALERTMANAGER, [ALERTMANAGER_CONFIG], self["monitoring_alertmanager_port"]),
-            (PROMETHEUS, [PROMETHEUS_CONFIG, RULES, f"{RULES}/own", *rules], self["monitoring_prometheus_port"]),
-        )
+        rules = [file.path for file in files if file.path.startswith(f"{RULES}/")]
         return files, [
-            {
-                "name": unit,
-                "files": [_format_drop_in_path(unit)],
-                "reloads": reloads,
-                "ready": f"http://{local}:{port}/-/ready",
-            }
-            for unit, reloads, port in services
+            Unit(unit, [_format_drop_in_path(unit)], reloads, ready=f"http://{local}:{port}/-/ready")
+            for unit, reloads, port in (
+                (ALERTMANAGER, [ALERTMANAGER_CONFIG], settings.alertmanager_port),
+                (PROMETHEUS, [PROMETHEUS_CONFIG, RULES, f"{RULES}/own", *rules], settings.prometheus_port),
+            )
         ]
 
 
-def _build_host_inspection_options(variables):
-    """Return the observe action's options for inspecting the exporters, or {} if monitoring was not validated."""
-    if not Model(variables).get_registered_result("__monitoring_check").get("machines"):
+def _build_host_inspection_options(variables: HostVariables) -> dict[str, object]:
+    """Return a request for the action observe, which is empty if monitoring was not validated."""
+    status = variables.inventory.results.get_status(Register.MONITORING_CHECK)
+    if not (status and status.succeeded and (model := Monitoring(variables)).is_owner):
         return {}
-    model = Monitoring(variables)
-    if not model.compute_task_conditions()["is_owner"]:
-        return {}
-    return {
-        "exporters": {**model.describe_systemd_units(), **model.describe_prerequisites()},
-        "needs_changes": {"exporters": {}},
-    }
+    return {"exporters": model.describe_guarded_units(), "needs_changes": {"exporters": {}}}
 
 
-SPECS = {
-    "is_enabled": lambda variables: bool(variables["groups"]["monitoring"]),
-    "state": lambda variables: Monitoring(variables).compute_task_conditions(),
-    "prerequisites": lambda variables: Monitoring(variables).describe_prerequisites(),
+SPECS: dict[str, Callable[[HostVariables], object]] = {
+    "is_enabled": lambda variables: bool(variables.inventory.groups["monitoring"]),
+    "is_owner": lambda variables: Monitoring(variables).is_owner,
+    "packages": lambda variables: Monitoring(variables).list_packages(),
+    "guarded_units": lambda variables: Monitoring(variables).describe_guarded_units(),
     "units": lambda variables: Monitoring(variables).describe_systemd_units(),
     "conflicts": lambda variables: Monitoring(variables).format_resource_conflicts(),
     "removals": lambda variables: Monitoring(variables).build_uninstall_options(),

@@ -27,7 +27,7 @@
 
     - name: Register this host, so that only one inventory host per machine configures the firewall
       ansible.builtin.set_fact:
-        __firewall_ticket: "{{ __firewall_election.ticket }}"
+        __firewall_ticket: "{{ __firewall_election }}"
 
     - name: Skip all but one inventory host per machine
       ansible.builtin.meta: end_role

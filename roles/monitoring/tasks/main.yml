@@ -26,11 +26,11 @@
   block:
     - name: Skip all but one inventory host per machine
       ansible.builtin.meta: end_role
-      when: not __monitoring_state.is_owner
+      when: not lookup('cistern.core.spec', 'monitoring.is_owner')
 
     - name: Configure the monitoring services
       cistern.core.systemd_units:
-        service: "{{ __monitoring_units | combine(__monitoring_prerequisites) }}"
+        service: "{{ lookup('cistern.core.spec', 'monitoring.guarded_units') }}"
       register: __monitoring_configured
 
     - name: Report conflicts with services that Cistern does not manage
@@ -45,7 +45,7 @@
 
     - name: Install the packages without starting their services
       ansible.builtin.apt:
-        name: "{{ __monitoring_prerequisites.packages }}"
+        name: "{{ __monitoring_packages }}"
         update_cache: true
         # Reuse recent package lists if they contain the packages.
         cache_valid_time: "{{ 3600 if __monitoring_configured.versions_unknown_reason == '' else 0 }}"
@@ -59,10 +59,10 @@
       ansible.builtin.debug:
         msg: >-
           [APT_VERSIONS_UNKNOWN] {{ inventory_hostname }}: the versions of
-          {{ __monitoring_prerequisites.packages | join(', ') }} are not known yet: {{ __monitoring_configured.versions_unknown_reason }}
+          {{ __monitoring_packages | join(', ') }} are not known yet: {{ __monitoring_configured.versions_unknown_reason }}
       when: ansible_check_mode and __monitoring_configured.versions_unknown_reason != ''
 
     - name: Configure the services after installing the packages
       cistern.core.systemd_units:
-        service: "{{ __monitoring_units }}"
+        service: "{{ lookup('cistern.core.spec', 'monitoring.units') }}"
       register: __monitoring_configured

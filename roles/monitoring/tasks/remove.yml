@@ -23,7 +23,6 @@
 - name: Stop the services and remove their files
   cistern.core.systemd_units:
     service: "{{ __monitoring_removal }}"
-    files: []
   loop: "{{ lookup('cistern.core.spec', 'monitoring.removals') }}"
   loop_control:
     loop_var: __monitoring_removal

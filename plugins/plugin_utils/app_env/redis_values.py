@@ -1,0 +1,232 @@
+"""The .env values with which an application connects and logs in to its Redis deployment."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, field
+from urllib.parse import quote
+
+from ...module_utils.host.endpoint import Endpoint, is_loopback
+from ...module_utils.host.findings import Finding
+from ...module_utils.host.formatting import format_spelling_hint
+from ...module_utils.redis import modes
+from ...module_utils.redis.topology import Node
+from ..common.hostvars import HostVariables, Inventory
+from ..redis import certificates
+from ..redis.deployments import Deployment, Deployments
+from ..redis.spec import Instance, Sentinel
+from .spec import InvalidVariables, Settings, locate, require_writable
+
+# Clients that connect to a fixed address. Sentinel and cluster clients are redirected to the plain-text port for as
+# long as the servers have one.
+DIRECT_CLIENTS = (modes.SERVER, modes.PRIMARY)
+# The name of the application's client certificate.
+APPLICATION = "application"
+
+
+@dataclass(frozen=True)
+class RedisValues:
+    values: dict[str, str] = field(default_factory=dict, repr=False)
+    notes: list[str] = field(default_factory=list)
+    # The deployment, if the application connects to it with TLS.
+    tls_deployment: Deployment | None = None
+
+
+def build_redis_values(variables: HostVariables, settings: Settings, deployments: Deployments) -> RedisValues:
+    """Raises InvalidVariables."""
+    deployment, inventory = deployments[_select_deployment(settings.deployment, deployments)], variables.inventory
+    # TLS is preferred as soon as it is usable.
+    uses_tls = deployment.has_tls_between_servers or (deployment.has_tls and deployment.traits.client in DIRECT_CLIENTS)
+    if uses_tls and not deployment.has_tls_between_servers:
+        deployment = dataclasses.replace(deployment, nodes=list(map(_use_tls_port, deployment.nodes)))
+    build = {
+        modes.SERVER: _build_standalone_values,
+        modes.PRIMARY: _build_replication_values,
+        modes.SENTINELS: _build_sentinel_values,
+        modes.NODES: _build_cluster_values,
+    }[deployment.traits.client]
+    found = build(deployment, variables, settings.primary)
+    values, notes = _add_tls_values(found.values, deployment) if uses_tls else found.values, found.notes
+    values = _add_credentials(values, settings.redis_user, Instance(inventory[deployment.nodes[0].host]))
+    if settings.redis_user:
+        _reject_admin_passwords(settings.redis_user, values, inventory, deployments)
+    if "REDIS_PASSWORD" not in values:
+        notes = [*notes, f"REDIS_TLS_CERT authenticates the application as the Redis user {settings.redis_user}."]
+    return RedisValues(values, notes, deployment if uses_tls else None)
+
+
+def _select_deployment(name: str, deployments: Deployments) -> str:
+    known = ", ".join(deployments)
+    if name in deployments or (not name and len(deployments) == 1):
+        return name or known
+    if not name:
+        problem = f"is required with several deployments; set it to one of {known}"
+        raise InvalidVariables(Finding("VAR_MISSING", problem, subject="app_env_deployment"))
+    hint = format_spelling_hint(name, deployments) or "."
+    problem = f"there is no deployment {name}{hint} The inventory has these deployments: {known}"
+    raise InvalidVariables(Finding("APP_DEPLOYMENT_UNKNOWN", problem, subject=locate("app_env_deployment", name)))
+
+
+# -- Addresses. `chosen` is app_env_primary.
+
+
+def _build_standalone_values(deployment: Deployment, variables: HostVariables, chosen: str) -> RedisValues:
+    hosts = deployment.instance_hosts
+    if not chosen and len(hosts) > 1:
+        problem = f"is required because {deployment.name} has several standalone servers; set it to one of {', '.join(hosts)}"
+        raise InvalidVariables(Finding("VAR_MISSING", problem, subject="app_env_primary"))
+    node = _resolve_reachable_address(variables, _find_node(deployment, chosen or hosts[0]))
+    return RedisValues(_build_url_and_password(node, variables.inventory))
+
+
+def _build_replication_values(deployment: Deployment, variables: HostVariables, chosen: str) -> RedisValues:
+    node = _find_node(deployment, chosen or deployment.initial_primary)
+    replicas = _format_endpoints(other for other in deployment.nodes if other != node)
+    notes = [
+        f"REDIS_URL points to {node.host}, the primary according to the inventory. After a switchover, regenerate",
+        "this file with app_env_primary. With redis_mode: sentinel, the application finds the primary automatically.",
+    ]
+    return RedisValues({**_build_url_and_password(node, variables.inventory), "REDIS_REPLICAS": replicas}, notes)
+
+
+def _build_sentinel_values(deployment: Deployment, variables: HostVariables, chosen: str) -> RedisValues:
+    _reject_chosen_primary(chosen, f"the primary of {deployment.name} through Sentinel")
+    endpoints, secret = _format_endpoints(deployment.sentinels), _read_password(variables.inventory, deployment.nodes[0])
+    sentinel = Sentinel(variables.inventory[deployment.sentinels[0].host])
+    # A host without redis_password has no default for redis_sentinel_password.
+    discovery = "" if sentinel.anonymous_discovery else sentinel.password or secret
+    label = f"{locate('redis_sentinel_password', discovery)} of {sentinel.name}"
+    return RedisValues(
+        {
+            "REDIS_URL": f"redis+sentinel://{endpoints}/{quote(deployment.monitor_name, safe='')}/0",
+            "REDIS_PASSWORD": secret,
+            "REDIS_SENTINELS": endpoints,
+            "REDIS_SENTINEL_MASTER": deployment.monitor_name,
+            "REDIS_SENTINEL_PASSWORD": require_writable(discovery, label),
+        }
+    )
+
+
+def _build_cluster_values(deployment: Deployment, variables: HostVariables, chosen: str) -> RedisValues:
+    _reject_chosen_primary(chosen, f"the primaries of {deployment.name} through the cluster nodes")
+    values = {
+        "REDIS_CLUSTER_NODES": _format_endpoints(deployment.nodes),
+        "REDIS_PASSWORD": _read_password(variables.inventory, deployment.nodes[0]),
+    }
+    notes = [
+        "A Redis Cluster client connects to any of REDIS_CLUSTER_NODES and discovers the other nodes. All keys of a",
+        "command or transaction must be in one slot, so give related keys a hash tag, as in cart:{7}:items.",
+    ]
+    return RedisValues(values, notes)
+
+
+def _reject_chosen_primary(chosen: str, discovered: str) -> None:
+    if chosen:
+        problem = f"the application finds {discovered}; remove this variable"
+        raise InvalidVariables(Finding("APP_PRIMARY_NOT_APPLICABLE", problem, subject=locate("app_env_primary", chosen)))
+
+
+def _format_endpoints(nodes: Iterable[Node]) -> str:
+    return ",".join(str(Endpoint(node.address, node.port)) for node in nodes)
+
+
+def _read_password(inventory: Inventory, node: Node) -> str:
+    secret = Instance(inventory[node.host]).password
+    return require_writable(secret, f"{locate('redis_password', secret)} of {node.host}")
+
+
+def _build_url_and_password(node: Node, inventory: Inventory) -> dict[str, str]:
+    return {"REDIS_URL": f"redis://{_format_endpoints([node])}/0", "REDIS_PASSWORD": _read_password(inventory, node)}
+
+
+def _find_node(deployment: Deployment, host: str) -> Node:
+    hosts = deployment.instance_hosts
+    if host in hosts:
+        return deployment.get_node(host)
+    problem = f"{host} is not in the deployment {deployment.name}; set it to one of {', '.join(hosts)}"
+    raise InvalidVariables(Finding("APP_PRIMARY_UNKNOWN", problem, subject=locate("app_env_primary", host)))
+
+
+def _resolve_reachable_address(application: HostVariables, node: Node) -> Node:
+    """Return the Redis node with an address that the application can reach.
+
+    Raises InvalidVariables if the node is on another machine and listens only on loopback.
+    """
+    instance = Instance(application.inventory[node.host])
+    local = [address.lstrip("-") for address in instance.bind]
+    if not all(map(is_loopback, local)):
+        return node
+    if application.inventory.get_ssh_address_and_port(application.name) == instance.machine:
+        return dataclasses.replace(node, address=local[0])
+    problem = f"has only loopback addresses, which {application.name} cannot reach; add {node.address} to redis_bind"
+    label = f"{instance.locate('redis_bind')} of {node.host}"
+    raise InvalidVariables(Finding("APP_REDIS_LOOPBACK_ONLY", problem, subject=label))
+
+
+# -- TLS
+
+
+def _use_tls_port(node: Node) -> Node:
+    return dataclasses.replace(node, port=int(node.other.rsplit(" ", 1)[1])) if node.other else node
+
+
+def _add_tls_values(values: dict[str, str], deployment: Deployment) -> dict[str, str]:
+    """Return the .env values with Redis TLS added: rediss:// URL, CA bundle and, for mTLS, a client certificate."""
+    values = {**values, "REDIS_TLS_CA": certificates.get_ca_path(deployment.name)}
+    if "REDIS_URL" in values:
+        values["REDIS_URL"] = values["REDIS_URL"].replace("redis", "rediss", 1)
+    if deployment.clients != "no":
+        client = certificates.get_client_certificate_paths(deployment.name, APPLICATION)
+        values |= {"REDIS_TLS_CERT": client.certificate, "REDIS_TLS_KEY": client.key}
+    return values
+
+
+# -- The application's ACL user
+
+
+def _add_credentials(values: dict[str, str], name: str, instance: Instance) -> dict[str, str]:
+    """Return the .env values with the credentials of the ACL user `name`, if there is one.
+
+    A user who logs in with a client certificate has neither name nor password, so that the client sends no AUTH.
+    Raises InvalidVariables if the application cannot log in as this user.
+    """
+    if not name and instance.default_user:
+        return values
+    if not name:
+        problem = f"is required because redis_default_user of {instance.name} is false; set it to a user in redis_users"
+        raise InvalidVariables(Finding("VAR_MISSING", problem, subject="app_env_redis_user"))
+    users, label = {user.name: user for user in instance.present_users}, locate("app_env_redis_user", name)
+    if name not in users:
+        hint = format_spelling_hint(name, users) or "; add the user there, or choose an existing user"
+        problem = f"{name} is not in redis_users of {instance.name}{hint}"
+        raise InvalidVariables(Finding("APP_REDIS_USER_UNKNOWN", problem, subject=label))
+    if users[name].password:
+        secret = require_writable(users[name].password, f"{label}: the password of {name} in redis_users")
+        return {**values, "REDIS_USERNAME": name, "REDIS_PASSWORD": secret}
+    if "REDIS_TLS_CERT" not in values:
+        problem = (
+            f"{name} has no password, and the deployment does not accept client certificates yet; run "
+            "playbooks/redis.yml again to finish enabling them, or set a password for the user"
+        )
+        raise InvalidVariables(Finding("APP_REDIS_USER_NO_CREDENTIALS", problem, subject=label))
+    return {key: value for key, value in values.items() if key != "REDIS_PASSWORD"}
+
+
+def _reject_admin_passwords(name: str, values: dict[str, str], inventory: Inventory, deployments: Deployments) -> None:
+    """Raise InvalidVariables if the .env settings `values` of the ACL user `name` contain any redis_password."""
+    label = locate("app_env_redis_user", name)
+    for deployment, each in deployments.items():
+        secret = Instance(inventory[each.nodes[0].host]).password
+        if secret and secret == values.get("REDIS_SENTINEL_PASSWORD"):
+            problem = (
+                f"the Sentinels use the redis_password of {deployment}, so the .env file would reveal that "
+                "administrator password to the application; set a separate redis_sentinel_password"
+            )
+            raise InvalidVariables(Finding("APP_SENTINEL_PASSWORD_SHARED", problem, subject=label))
+        if secret and secret == values.get("REDIS_PASSWORD"):
+            problem = (
+                f"the password of {name} is the redis_password of {deployment}, which grants all permissions; use a "
+                "separate password"
+            )
+            raise InvalidVariables(Finding("ACL_ADMIN_PASSWORD_REUSED", problem, subject=label))

@@ -1,0 +1,123 @@
+"""The variables of an application host, and the services that its .env file refers to."""
+
+from __future__ import annotations
+
+import dataclasses
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+
+from ansible.errors import AnsibleError
+
+from ...module_utils.cache.policy import Policy
+from ...module_utils.host.findings import Finding
+from ...module_utils.host.formatting import format_spelling_hint
+from ..ansible_compat import Unchecked, Variables, format_source_location
+from ..citus.result import CitusCheck
+from ..common import role_files
+from ..common.hostvars import DEFAULTS, HostVariables, describe_template_error
+from ..redis.deployments import Deployments
+from . import dotenv
+
+OPTIONS = role_files.load_role_argument_spec("app_env")
+# {variable: (pattern, description)}
+FORMATS = {
+    "app_env_path": (r"(/[^/\0\n]+)+", f"the absolute path of a file, such as {DEFAULTS['app_env_path']}"),
+    "app_env_owner": (r"[A-Za-z_][\w.-]*", "the name of a user on the host"),
+    "app_env_group": (r"[A-Za-z_][\w.-]*", "the name of a group on the host"),
+}
+
+
+class InvalidVariables(ValueError):
+    """Raised for invalid inventory variables. Each argument is a Finding."""
+
+
+@dataclass(frozen=True)
+class Settings:
+    """The app_env_* variables that determine the file. The dictionary app_env is read by read_entries()."""
+
+    deployment: str
+    primary: str
+    redis_user: str
+    path: str
+    owner: str
+    group: str
+    database_sslmode: str
+
+    @property
+    def directory(self) -> str:
+        return self.path.rpartition("/")[0]
+
+
+@dataclass(frozen=True)
+class Services:
+    """The results of redis_check, citus_check and cache_check. An inventory may lack Redis or Citus."""
+
+    deployments: Deployments = field(default_factory=dict)
+    citus: CitusCheck | None = None
+    policies: Mapping[str, Policy] = field(default_factory=dict)
+    # The PostgreSQL role that the application logs in as, if that is not the owner of the database.
+    database_role: str = ""
+
+
+def _read_variable(variables: HostVariables, name: str) -> Unchecked:
+    """Return a variable, or its default if it is null. Raises InvalidVariables."""
+    try:
+        value = variables.get(name)
+    except AnsibleError as error:
+        raise InvalidVariables(describe_template_error(error).about(f"{name} of {variables.name}")) from error
+    return DEFAULTS[name] if value is None else value
+
+
+def read_settings(variables: HostVariables) -> Settings:
+    """Raises InvalidVariables if any app_env_* variable cannot be evaluated."""
+    values = {name: _read_variable(variables, name) for name in OPTIONS if name != "app_env"}
+    own = (values[f"app_env_{each.name}"] for each in dataclasses.fields(Settings))
+    # str() would discard the file and line of a string.
+    return Settings(*(value if isinstance(value, str) else str(value or "") for value in own))
+
+
+def validate_settings(variables: HostVariables) -> Iterator[Finding]:
+    """Yield an error for each unknown variable, and for an invalid path, owner or group."""
+    for name in variables.select_user_defined_variables(("app_env",)):
+        if name not in OPTIONS:
+            problem = f"there is no such variable{format_spelling_hint(name, OPTIONS)}"
+            yield Finding("VAR_UNKNOWN", problem, subject=locate(name, name))
+    for name, (pattern, rule) in FORMATS.items():
+        value = _read_variable(variables, name)
+        if not isinstance(value, str) or not re.fullmatch(pattern, value):
+            yield Finding("VAR_INVALID_FORMAT", f"must be {rule}", subject=locate(name, value))
+
+
+def read_entries(variables: HostVariables) -> tuple[Variables, dict[str, Finding]]:
+    """Evaluate the templates in a host's app_env dictionary, and return (values, {key: template error}).
+
+    A key whose template fails has the value None. Raises InvalidVariables if app_env is not a dictionary.
+    """
+    raw = variables.select_user_defined_variables(("app_env",)).get("app_env")
+    if not isinstance(raw, dict):
+        if isinstance(value := _read_variable(variables, "app_env"), dict):
+            return value, {}
+        problem = "must be a mapping of keys and values"
+        raise InvalidVariables(Finding("VAR_WRONG_TYPE", problem, subject=locate("app_env", value)))
+    values: dict[str, object] = {}
+    errors = {}
+    for key, value in raw.items():
+        try:
+            values |= variables.evaluate({key: value})
+        except AnsibleError as error:
+            values[key], errors[key] = None, describe_template_error(error)
+    return values, errors
+
+
+def require_writable(secret: str, label: str) -> str:
+    """Return a secret. Raises InvalidVariables if an .env file cannot contain it."""
+    if error := dotenv.validate_value(secret):
+        raise InvalidVariables(error.about(label))
+    return secret
+
+
+def locate(name: str, *values: object) -> str:
+    """Return the name of a variable, with the file and line of its value if they are known."""
+    location = format_source_location(*values)
+    return f"{name} ({location})" if ":" in location else name

@@ -1,0 +1,162 @@
+"""The ports of each host and their clients, from the specs of Redis, Citus and monitoring."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+
+from ..citus import spec as citus
+from ..common.hostvars import HostVariables, Inventory, Machine
+from ..common.validation import Declared
+from ..monitoring import spec as monitoring
+from ..redis import claims
+from ..redis import spec as redis
+
+
+@dataclass(frozen=True)
+class Settings:
+    """The role's variables. The entries of the lists are networks, once they have been validated."""
+
+    allow: list[object]
+    source_addresses: list[object]
+    on_blocked_clients: str
+
+
+@dataclass(frozen=True)
+class Port:
+    variable: str
+    number: int
+    # The inventory hosts, and the further networks, that may connect.
+    clients: Sequence[str] = ()
+    networks: Sequence[str] = ()
+    # Whether it may be unused now, such as the TLS port before TLS is enabled.
+    is_spare: bool = False
+
+
+@dataclass(frozen=True)
+class Host:
+    name: str
+    machine: Machine
+    # Its addresses in the inventory.
+    addresses: list[str]
+    ports: list[Port]
+    # cistern_firewall
+    is_enabled: bool
+    settings: Settings
+    declared: Declared = field(repr=False)
+
+    @property
+    def protected_ports(self) -> list[Port]:
+        return self.ports if self.is_enabled else []
+
+
+@dataclass(frozen=True)
+class PortRule:
+    port: int
+    description: str
+    # The allowed sources, as {"ip" or "ip6": networks}.
+    networks: dict[str, list[str]]
+
+
+@dataclass(frozen=True)
+class MachineRules:
+    # True for the one host that applies the rules on its machine.
+    is_owner: bool
+    protected_ports: list[PortRule]
+
+
+@dataclass(frozen=True)
+class FirewallCheck:
+    """The result of the action firewall_check: the rules for the machine of each server."""
+
+    machines: Mapping[str, MachineRules]
+
+
+def read_settings(variables: HostVariables) -> Settings:
+    return variables.load(Settings, "firewall")
+
+
+def read_hosts(inventory: Inventory) -> list[Host]:
+    """Return all servers and applications, regardless of --limit. Other checks report the errors of other roles."""
+    groups, services = inventory.groups, _Services(inventory)
+    keys = ("redis", "redis_sentinel", "citus", "app", "monitoring", "citus_etcd")
+    # A host that is being uninstalled is in no group. It has no ports, so the role removes its rules.
+    names = dict.fromkeys([*(name for key in keys for name in groups[key]), *inventory.firewall_hosts])
+    return [
+        Host(
+            name=name,
+            machine=inventory.get_ssh_address_and_port(name),
+            addresses=[inventory.get_ssh_address_and_port(name)[0], *services.list_addresses(name)],
+            ports=list(services.list_ports(name)),
+            is_enabled=bool(inventory[name].get_optional_boolean("cistern_firewall")),
+            settings=read_settings(inventory[name]),
+            declared=inventory.read(name, "firewall", ("firewall_",)),
+        )
+        for name in names
+    ]
+
+
+class _Services:
+    """The services of all hosts."""
+
+    def __init__(self, inventory: Inventory) -> None:
+        self._inventory, self._groups = inventory, inventory.groups
+        self._redis, cluster = redis.Spec.read(inventory), citus.read_cluster(inventory)
+        self._claims = claims.list_claims(self._redis)
+        # A node that is being removed keeps serving until it is drained.
+        self._nodes = {node.host: node for node in cluster.nodes}
+        self._etcd_members = {member.name: member for member in cluster.etcd_members}
+        self._sentinel_peers: dict[str, list[str]] = {}
+        for deployment in self._redis.deployments.values():
+            for sentinel in deployment.sentinels:
+                self._sentinel_peers.setdefault(sentinel.name, []).extend(deployment.hosts)
+        monitored = [*self._claims, *self._nodes, *self._groups["monitoring"]] if self._groups["monitoring"] else []
+        self._monitoring = {name: monitoring.read_settings(inventory[name]) for name in monitored}
+        self._redis_machines = set(map(inventory.get_ssh_address_and_port, self._claims))
+        self._citus_machines = {node.machine for node in cluster.nodes}
+
+    def list_addresses(self, name: str) -> Iterator[str]:
+        if name in self._redis.hosts:
+            instance = self._redis.instances.get(name) or redis.Instance(self._inventory[name])
+            yield from (instance.address, str(instance.directives.get("bind-source-addr") or ""))
+        if name in self._etcd_members:
+            yield self._etcd_members[name].address
+        if name in self._monitoring:
+            yield self._monitoring[name].address
+        if name in self._nodes:
+            yield self._nodes[name].address
+
+    def list_ports(self, name: str) -> Iterator[Port]:
+        groups = self._groups
+        if name in self._claims:
+            yield from self._list_redis_ports(name)
+        if member := self._etcd_members.get(name):
+            yield Port("etcd_client_port", member.client_port, [*groups["citus"], *groups["citus_etcd"]])
+            yield Port("etcd_peer_port", member.peer_port, groups["citus_etcd"])
+        if settings := self._monitoring.get(name):
+            machine = self._inventory.get_ssh_address_and_port(name)
+            for each in settings.list_exporters(machine in self._redis_machines, machine in self._citus_machines):
+                yield Port(each.variable, each.port, groups["monitoring"])
+        if node := self._nodes.get(name):
+            yield Port("citus_port", node.port, groups["citus"], node.admitted_networks)
+            if node.patroni:
+                yield Port("citus_patroni_port", node.patroni.port, groups["citus"])
+            if node.pgbouncer:
+                yield Port("citus_pgbouncer_port", node.pgbouncer.port, networks=node.client_networks)
+
+    def _list_redis_ports(self, name: str) -> Iterator[Port]:
+        instance, sentinel = self._redis.instances.get(name), self._redis.sentinels.get(name)
+        deployment = self._redis.deployments.get(instance.deployment) if instance else None
+        of_instance = [*(deployment.hosts if deployment else ()), *self._groups["app"]]
+        of_sentinel = [*self._sentinel_peers.get(name, ()), *self._groups["app"]]
+        clients = {
+            **dict.fromkeys(("redis_port", "redis_tls_port", "tls-port"), of_instance),
+            "cluster-port": deployment.instance_hosts if deployment else [],
+            **dict.fromkeys(("redis_sentinel_port", "redis_sentinel_tls_port"), of_sentinel),
+        }
+        yield from (Port(each.variable, each.port, clients[each.variable]) for each in self._claims[name].ports)
+        # Protect both the plain and the TLS port: a server may use either while TLS is being enabled or disabled.
+        if instance:
+            yield Port("redis_tls_port", instance.tls_port, of_instance, is_spare=True)
+        if sentinel:
+            yield Port("redis_sentinel_tls_port", sentinel.tls_port, of_sentinel, is_spare=True)

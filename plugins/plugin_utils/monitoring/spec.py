@@ -1,0 +1,264 @@
+"""The monitoring settings and monitored servers of each host, from the specs of Redis, Citus and the cache."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from ...module_utils.host.endpoint import Endpoint, convert_to_connect_address, is_loopback
+from ...module_utils.redis.inspection.spec import RedisObservation
+from ..cache.spec import CacheSpec
+from ..citus.spec import Node, read_cluster
+from ..common import role_files
+from ..common.hostvars import HostVariables, Inventory, Machine
+from ..common.results import Register
+from ..common.validation import Declared, parse_integer_or_default
+from ..redis import certificates, directives, schema
+from ..redis.deployments import Deployment, build_deployments, list_sentinels
+from ..redis.spec import DeploymentSpec, Instance, Sentinel
+from ..redis.spec import Spec as RedisSpec
+
+THRESHOLDS: dict[str, float] = role_files.load_yaml_file(Path(__file__).with_name("data") / "thresholds.yml")
+# The keys of these variables have their own locations in errors.
+LAYERS = ("monitoring_thresholds", "monitoring_route")
+
+
+@dataclass(frozen=True)
+class Service:
+    """A monitoring program. Its package and its unit have the same name."""
+
+    program: str
+    variable: str
+    port: int
+
+    @property
+    def unit(self) -> str:
+        return f"{self.program}.service"
+
+
+@dataclass(frozen=True)
+class Settings:
+    """The role's variables."""
+
+    # "" unless it is set; see Host.address.
+    address: str
+    node_exporter_port: int
+    redis_exporter_port: int
+    postgresql_exporter_port: int
+    scrape_sentinels: bool
+    bind: str
+    prometheus_port: int
+    alertmanager_port: int
+    scrape_interval: str
+    retention: str
+    retention_size: str
+    thresholds: dict[object, object]
+    rules: list[object]
+    # In Alertmanager's format.
+    receivers: list[object] = field(repr=False)
+    route: dict[object, object] = field(repr=False)
+
+    def list_exporters(self, has_redis: bool = True, has_postgresql: bool = True) -> list[Service]:
+        node = Service("prometheus-node-exporter", "monitoring_node_exporter_port", self.node_exporter_port)
+        redis = Service("prometheus-redis-exporter", "monitoring_redis_exporter_port", self.redis_exporter_port)
+        postgresql = Service(
+            "prometheus-postgres-exporter", "monitoring_postgresql_exporter_port", self.postgresql_exporter_port
+        )
+        return [node, *([redis] if has_redis else []), *([postgresql] if has_postgresql else [])]
+
+    def list_prometheus_services(self) -> list[Service]:
+        return [
+            Service("prometheus", "monitoring_prometheus_port", self.prometheus_port),
+            Service("prometheus-alertmanager", "monitoring_alertmanager_port", self.alertmanager_port),
+        ]
+
+
+@dataclass(frozen=True)
+class RedisTarget:
+    host: str
+    deployment: str
+    uri: str
+    max_clients: int
+    # 1 if snapshots are enabled, or else 0.
+    snapshots: int
+
+
+@dataclass(frozen=True)
+class PostgresqlTarget:
+    port: int
+    database: str
+    has_backup: bool = False
+    # None without high availability.
+    group: int | None = None
+    is_synchronous: bool = False
+
+
+@dataclass(frozen=True)
+class Host:
+    name: str
+    machine: Machine
+    # The address at which Prometheus scrapes the machine's exporters.
+    address: str
+    settings: Settings
+    declared: Declared = field(repr=False)
+    runs_prometheus: bool = False
+    instance: RedisTarget | None = None
+    # The URI of its Sentinel, if that is scraped.
+    sentinel: str = ""
+    node: PostgresqlTarget | None = None
+    # The path of the Redis exporter's client certificate and key without their extensions, or "".
+    client_certificate: str = ""
+
+
+@dataclass(frozen=True)
+class ExpectedDeployment:
+    """The values that the alert rules compare a deployment with."""
+
+    name: str
+    # Matches the labels "instance;master_name" of a monitor that is not named after its deployment.
+    monitor_pattern: str
+    replicas: int
+    # These two are 0 outside cluster mode.
+    nodes: int
+    shard_replicas: int
+    min_replicas: int
+    max_lag: int
+    # 0 unless all are scraped.
+    sentinels: int
+    backup: bool
+
+
+@dataclass(frozen=True)
+class ExpectedFamily:
+    deployment: str
+    family: str
+    ttl: int
+
+
+@dataclass(frozen=True)
+class Spec:
+    """All monitored hosts, regardless of --limit."""
+
+    hosts: list[Host]
+    deployments: list[ExpectedDeployment] = field(default_factory=list)
+    families: list[ExpectedFamily] = field(default_factory=list)
+
+
+def read_settings(variables: HostVariables) -> Settings:
+    return variables.load(Settings, "monitoring")
+
+
+def read_spec(inventory: Inventory) -> Spec:
+    """The exporter's URIs follow the TLS level of this run. Other checks report the errors of other roles."""
+    redis, registers = RedisSpec.read(inventory), (Register.REDIS_OBSERVED, Register.OBSERVED)
+    observed = {host: inventory.results.get_first(registers, RedisObservation, host) for host in redis.hosts}
+    deployments = build_deployments(redis, {host: each for host, each in observed.items() if each})
+    sentinels, nodes = list_sentinels(deployments), {node.host: node for node in read_cluster(inventory).nodes}
+    prometheus_hosts, hosts = set(inventory.groups["monitoring"]), {}
+    for name in inventory.servers:
+        settings, instance = read_settings(inventory[name]), redis.instances.get(name)
+        own = deployments.get(instance.deployment) if instance else None
+        monitored = [deployments[each] for each in sentinels[name].deployments] if name in sentinels else []
+        is_sentinel_scraped = monitored and settings.scrape_sentinels
+        hosts[name] = Host(
+            name=name,
+            machine=inventory.get_ssh_address_and_port(name),
+            address=settings.address or _find_default_address(inventory[name]),
+            settings=settings,
+            declared=inventory.read(name, "monitoring", ("monitoring_",), LAYERS),
+            runs_prometheus=name in prometheus_hosts,
+            instance=_describe_instance(instance, own) if instance and own else None,
+            sentinel=_format_uri(redis.sentinels[name], monitored[0]) if is_sentinel_scraped else "",
+            node=_describe_node(nodes[name]) if name in nodes and nodes[name].is_present else None,
+            client_certificate=certificates.find_client_certificate(name, deployments),
+        )
+    return Spec(
+        hosts=list(hosts.values()),
+        deployments=[
+            _describe_deployment(each, all(hosts[sentinel.name].sentinel for sentinel in each.sentinels))
+            for each in redis.deployments.values()
+        ],
+        families=[
+            ExpectedFamily(name, family, each.ttl)
+            for name in sorted(redis.deployments)
+            if (policy := CacheSpec(redis.deployments[name].first).policy)
+            for family, each in policy.families.items()
+        ],
+    )
+
+
+def _find_default_address(variables: HostVariables) -> str:
+    names = ("redis_address", "citus_address")
+    defined = variables.select_user_defined_variables(names)
+    addresses = [variables[name] for name in names if name in defined]
+    return str(next(filter(None, addresses), variables.inventory.get_ssh_address_and_port(variables.name)[0]))
+
+
+def select_connect_address(bind: Sequence[str]) -> str:
+    """Return the address at which a local client reaches a server."""
+    return convert_to_connect_address(bind[0] if bind else "127.0.0.1")
+
+
+def _format_uri(server: Instance | Sentinel, deployment: Deployment) -> str:
+    if not deployment.has_tls_between_servers:
+        return f"redis://{Endpoint(select_connect_address(server.bind), server.port)}"
+    # The server's certificate must list the address.
+    address = select_connect_address(server.bind if all(map(is_loopback, server.bind)) else [server.address])
+    return f"rediss://{Endpoint(address, server.tls_port)}"
+
+
+def _describe_instance(instance: Instance, deployment: Deployment) -> RedisTarget:
+    return RedisTarget(
+        host=instance.name,
+        deployment=deployment.name,
+        uri=_format_uri(instance, deployment),
+        max_clients=instance.get_integer("maxclients"),
+        snapshots=int(instance.directives.get("save") not in (None, "", [])),
+    )
+
+
+def _describe_node(node: Node) -> PostgresqlTarget:
+    is_synchronous = bool(node.patroni and node.patroni.failover.synchronous_mode)
+    return PostgresqlTarget(node.port, node.database, bool(node.backup), node.group, is_synchronous)
+
+
+def _describe_deployment(deployment: DeploymentSpec, are_sentinels_scraped: bool) -> ExpectedDeployment:
+    first, mode, known = deployment.first, deployment.mode, schema.load_directives()
+    settings = {directives.get_canonical_name(name, known): value for name, value in first.directives.items()}
+
+    def get_integer(directive: str) -> int:
+        return parse_integer_or_default(settings.get(directive), first.get_integer(directive))
+
+    renamed = deployment.sentinels if deployment.monitor != deployment.name else []
+    return ExpectedDeployment(
+        name=deployment.name,
+        monitor_pattern="|".join(re.escape(f"{each.name};{deployment.monitor}") for each in renamed),
+        replicas=len(deployment.instances) - 1 if mode.replicated else 0,
+        nodes=len(deployment.instances) if mode.has_slots else 0,
+        shard_replicas=first.cluster_replicas if mode.has_slots else 0,
+        min_replicas=get_integer("min-replicas-to-write"),
+        max_lag=get_integer("min-replicas-max-lag"),
+        sentinels=len(deployment.sentinels) if are_sentinels_scraped else 0,
+        backup=bool(first.backup),
+    )
+
+
+def group_by_machine(hosts: Iterable[Host]) -> list[list[Host]]:
+    """Return the inventory hosts of each machine, in the order of the inventory."""
+    found: dict[Machine, list[Host]] = {}
+    for host in hosts:
+        found.setdefault(host.machine, []).append(host)
+    return list(found.values())
+
+
+def list_redis_uris(members: Sequence[Host]) -> list[str]:
+    """Return the URIs of the instances and Sentinels of a machine's hosts."""
+    uris = [*(host.instance.uri for host in members if host.instance), *(host.sentinel for host in members)]
+    return list(dict.fromkeys(filter(None, uris)))
+
+
+def list_machine_exporters(host: Host, members: Sequence[Host]) -> list[Service]:
+    """Return the exporters that the machine of `members` needs, with the settings of `host`."""
+    return host.settings.list_exporters(bool(list_redis_uris(members)), any(each.node for each in members))
