@@ -43,6 +43,7 @@ build_ignore:
   - mkdocs.yml
   - molecule
   - pki
+  - playbooks/app.yml
   - pyproject.toml
   - reports
   - requirements.in

@@ -118,7 +118,6 @@ nav:
           - reference/citus.md
           - reference/cache.md
           - reference/app-env.md
-          - reference/app-example.md
           - reference/monitoring.md
           - reference/etcd.md
           - reference/firewall.md

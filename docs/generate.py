@@ -27,7 +27,6 @@ def render_pages():
         "citus.md": render_variables("citus") + render_settings(),
         "cache.md": render_variables("cache") + render_default_policy(),
         "app-env.md": render_variables("app_env") + render_default_keys(),
-        "app-example.md": render_variables("app_example"),
         "doctor.md": render_variables("doctor"),
         "monitoring.md": render_variables("monitoring"),
         "etcd.md": render_variables("etcd"),

@@ -4,7 +4,7 @@
 #   ansible-playbook -i inventories/<environment> playbooks/app.yml
 #
 # Requires `app_example: true`. Run site.yml first.
-# Variables: docs/reference/app-example.md. Page: docs/application.md.
+# The role is in examples/, so this playbook needs a Cistern checkout. Page: docs/application.md.
 # Tags: app.
 
 - name: Check the inventory groups
@@ -18,12 +18,25 @@
   tasks:
     - name: Fail if no host is set to run the example application
       ansible.builtin.assert:
-        that: groups.app | default([]) | intersect(lookup('cistern.core.spec', 'app_example.hosts')) != []
+        that: groups.app | default([]) | map('extract', hostvars) | selectattr('app_example', 'defined') | map(attribute='app_example') | map('bool') is any
         fail_msg: >-
           [APP_EXAMPLE_NOT_ENABLED] The example is not enabled on any host.
           Add a host to the group app and set app_example: true for it. No host was touched.
         quiet: true
       run_once: true
+
+- name: Validate all application hosts before the first one is changed
+  hosts: app
+  gather_facts: false
+  any_errors_fatal: true
+  tags: [app]
+  tasks:
+    - name: Validate the example application's variables
+      ansible.builtin.import_role:
+        name: ../examples/roles/app_example
+        tasks_from: validate
+        rolespec_validate: false
+      when: app_example | default(false) | bool
 
 - name: Deploy the example application
   hosts: app
@@ -36,6 +49,6 @@
   tasks:
     - name: Apply the example application role
       ansible.builtin.import_role:
-        name: cistern.core.app_example
+        name: ../examples/roles/app_example
         rolespec_validate: false
       when: app_example | default(false) | bool

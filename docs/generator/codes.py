@@ -26,7 +26,13 @@ them may change, so scripts should match the code. [Doctor findings](../doctor.m
 def find_code_sources():
     """Return {code: relative paths of the files that emit it}, sorted by code."""
     found = {}
-    for pattern in ("plugins/**/*.py", "plugins/**/data/*.yml", "roles/*/[tv]*/**/*.yml", "playbooks/*.yml"):
+    for pattern in (
+        "plugins/**/*.py",
+        "plugins/**/data/*.yml",
+        "roles/*/[tv]*/**/*.yml",
+        "examples/roles/*/[tv]*/**/*.*",
+        "playbooks/*.yml",
+    ):
         for path in sorted(ROOT.glob(pattern)):
             text = path.read_text(encoding="utf-8")
             for code in {*CODE.findall(text), *CODE_FIELD.findall(text)}:

@@ -1,9 +1,9 @@
 """Upload the cache warming data files that are missing or outdated on a host."""
 
 from __future__ import annotations
-from ..plugin_utils.ansible_compat import TaskData, Variables
 
 from ..module_utils.cache.warm.sources import hash_file
+from ..plugin_utils.ansible_compat import TaskData, Variables
 from ..plugin_utils.common.action import ReportingAction
 
 

@@ -27,7 +27,6 @@ ALLOWED_IMPORTS = {
     "plugin_utils/app_env": {"redis"},  # Client settings depend on the deployment mode.
     "plugin_utils/firewall": {"redis", "citus"},
     "plugin_utils/doctor": {"redis", "citus", "app_env"},  # The doctor checks an application's .env.
-    "plugin_utils/app_example": {"app_env"},
     # The models are the top layer. No domain imports them.
     "plugin_utils/model": {
         "redis",
@@ -36,7 +35,6 @@ ALLOWED_IMPORTS = {
         "cache",
         "backup",
         "app_env",
-        "app_example",
         "doctor",
         "monitoring",
     },

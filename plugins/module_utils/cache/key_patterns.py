@@ -6,14 +6,14 @@ bytes.
 """
 
 from __future__ import annotations
-from collections.abc import Iterator, Mapping, Sequence
-from typing import Literal, NamedTuple
-from .policy import Policy
 
 import re
 from collections import deque
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Literal, NamedTuple
 
 from ..host.findings import Finding
+from .policy import Policy
 
 PLACEHOLDER = re.compile(r"\{([a-z][a-z0-9_]*)\}")
 TAG = re.compile(r"\{<([a-z][a-z0-9_]*)>\}")
@@ -145,7 +145,9 @@ def _build_pattern_automaton(pattern: Pattern) -> list[_State]:
     return states
 
 
-def _find_transitions_shared_by_automata(steps: Sequence[Sequence[_State]], left: int, right: int) -> Iterator[tuple[str, list[tuple[int, int]]]]:
+def _find_transitions_shared_by_automata(
+    steps: Sequence[Sequence[_State]], left: int, right: int
+) -> Iterator[tuple[str, list[tuple[int, int]]]]:
     if left >= len(steps[0]) or right >= len(steps[1]):
         return
     (one, one_colon, one_repeats), (other, other_colon, other_repeats) = steps[0][left], steps[1][right]

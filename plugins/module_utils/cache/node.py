@@ -1,13 +1,13 @@
 """Access keys on a single Redis Cluster node, which serves only the slots that it currently owns."""
 
 from __future__ import annotations
-from collections.abc import Iterable, Sequence
-from ..redis import connection
-from ..redis.connection import LibraryClient, Reply
 
 import re
+from collections.abc import Iterable, Sequence
 
+from ..redis import connection
 from ..redis.cluster import nodes, slots
+from ..redis.connection import LibraryClient, Reply
 
 
 def query_slot_ownership(client: LibraryClient) -> nodes.SlotOwnership | None:

@@ -26,7 +26,9 @@ def read_expiry(path: str) -> float:
 
 
 def write_metrics(target: str, directory: str = "/etc/ssl") -> None:
-    samples = [textfile.Sample(METRIC, DESCRIPTION, {"path": path}, read_expiry(path)) for path in list_certificates(directory)]
+    samples = [
+        textfile.Sample(METRIC, DESCRIPTION, {"path": path}, read_expiry(path)) for path in list_certificates(directory)
+    ]
     fs.write_text(target, textfile.format_gauges(samples))
 
 

@@ -34,7 +34,11 @@ def get_ca_path(settings: Settings) -> str:
 
 def build_database_url(variables: HostVariables, settings: Settings, cluster: CitusCheck, role: str) -> str:
     """Raises InvalidVariables."""
-    mode, choices, inventory = settings.database_sslmode, OPTIONS["app_env_database_sslmode"]["choices"], variables.inventory
+    mode, choices, inventory = (
+        settings.database_sslmode,
+        OPTIONS["app_env_database_sslmode"]["choices"],
+        variables.inventory,
+    )
     if mode not in choices:
         problem = f"must be {' or '.join(choices)}, not {mode!r}"
         raise InvalidVariables(Finding("VAR_INVALID_CHOICE", problem, subject=locate("app_env_database_sslmode", mode)))
@@ -53,7 +57,9 @@ def build_database_url(variables: HostVariables, settings: Settings, cluster: Ci
     label = f"{coordinator.declared.locate('citus_password')} of {coordinator.host}"
     credentials = ":".join(quote(text, safe="") for text in (role, require_writable(coordinator.password, label)))
     ca = get_ca_path(settings)
-    options = f"?sslmode={mode}" + (f"&sslrootcert={quote(ca)}" if ca else "") + (FAILOVER_OPTIONS if cluster.ha else "")
+    options = (
+        f"?sslmode={mode}" + (f"&sslrootcert={quote(ca)}" if ca else "") + (FAILOVER_OPTIONS if cluster.ha else "")
+    )
     endpoints = ",".join(
         str(Endpoint(node.address, cluster.pgbouncer_ports.get(node.host, node.port)))
         for node in list_coordinators(cluster)

@@ -1,9 +1,9 @@
 """Quote .env values so that python-dotenv, dash and bash all read the same string."""
 
 from __future__ import annotations
-from collections.abc import Mapping
 
 import re
+from collections.abc import Mapping
 
 from ...module_utils.host.findings import Finding
 from ..common.validation import describe_type
@@ -93,9 +93,13 @@ def validate_value(value: object) -> Finding | None:
 def validate_variable_name(key: object) -> Finding | None:
     """Return the reason why a variable name is invalid, or None."""
     if not isinstance(key, str) or not re.fullmatch(r"[A-Za-z_][A-Za-z0-9_]*", key):
-        return Finding("APP_ENV_NAME_INVALID", "is not a valid name; use letters, digits and _, and do not start with a digit")
+        return Finding(
+            "APP_ENV_NAME_INVALID", "is not a valid name; use letters, digits and _, and do not start with a digit"
+        )
     if key in HELPERS.values():
         return Finding("APP_ENV_NAME_RESERVED", "is reserved for quoting in the .env file; use another name")
     if SHELL_VARIABLES.fullmatch(key):
-        return Finding("APP_ENV_SHELL_VARIABLE", "is a special shell variable that an .env file cannot set; use another name")
+        return Finding(
+            "APP_ENV_SHELL_VARIABLE", "is a special shell variable that an .env file cannot set; use another name"
+        )
     return None

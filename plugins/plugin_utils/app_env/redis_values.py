@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 from dataclasses import dataclass, field
 from urllib.parse import quote
 
@@ -74,7 +74,9 @@ def _select_deployment(name: str, deployments: Deployments) -> str:
 def _build_standalone_values(deployment: Deployment, variables: HostVariables, chosen: str) -> RedisValues:
     hosts = deployment.instance_hosts
     if not chosen and len(hosts) > 1:
-        problem = f"is required because {deployment.name} has several standalone servers; set it to one of {', '.join(hosts)}"
+        problem = (
+            f"is required because {deployment.name} has several standalone servers; set it to one of {', '.join(hosts)}"
+        )
         raise InvalidVariables(Finding("VAR_MISSING", problem, subject="app_env_primary"))
     node = _resolve_reachable_address(variables, _find_node(deployment, chosen or hosts[0]))
     return RedisValues(_build_url_and_password(node, variables.inventory))
@@ -92,7 +94,10 @@ def _build_replication_values(deployment: Deployment, variables: HostVariables, 
 
 def _build_sentinel_values(deployment: Deployment, variables: HostVariables, chosen: str) -> RedisValues:
     _reject_chosen_primary(chosen, f"the primary of {deployment.name} through Sentinel")
-    endpoints, secret = _format_endpoints(deployment.sentinels), _read_password(variables.inventory, deployment.nodes[0])
+    endpoints, secret = (
+        _format_endpoints(deployment.sentinels),
+        _read_password(variables.inventory, deployment.nodes[0]),
+    )
     sentinel = Sentinel(variables.inventory[deployment.sentinels[0].host])
     # A host without redis_password has no default for redis_sentinel_password.
     discovery = "" if sentinel.anonymous_discovery else sentinel.password or secret
@@ -124,7 +129,9 @@ def _build_cluster_values(deployment: Deployment, variables: HostVariables, chos
 def _reject_chosen_primary(chosen: str, discovered: str) -> None:
     if chosen:
         problem = f"the application finds {discovered}; remove this variable"
-        raise InvalidVariables(Finding("APP_PRIMARY_NOT_APPLICABLE", problem, subject=locate("app_env_primary", chosen)))
+        raise InvalidVariables(
+            Finding("APP_PRIMARY_NOT_APPLICABLE", problem, subject=locate("app_env_primary", chosen))
+        )
 
 
 def _format_endpoints(nodes: Iterable[Node]) -> str:

@@ -1,11 +1,12 @@
 """Build ACL SETUSER rules for access to the key families of a cache."""
 
 from __future__ import annotations
+
 from collections.abc import Iterable
-from ...module_utils.cache.policy import Family
-from ...module_utils.host.findings import Finding
 
 from ...module_utils.cache.key_patterns import Pattern
+from ...module_utils.cache.policy import Family
+from ...module_utils.host.findings import Finding
 from ...module_utils.redis import modes
 from . import policy
 

@@ -153,7 +153,7 @@ def check_invalidation(host: str, facts: ServerFacts) -> Iterator[Advice]:
     calls = {name: each.calls for name, each in facts.by_command.items()}
     by_keys = calls.get("keys", 0)
     if by_keys:
-        mean_usec = facts.by_command.keys.usec / by_keys
+        mean_usec = facts.by_command["keys"].usec / by_keys
         yield Advice(
             "keys_command",
             "high",
@@ -199,10 +199,7 @@ def check_connections(host: str, facts: ServerFacts) -> Iterator[Advice]:
         evidence.append(f"{format_count(clients)} of {format_count(max_clients)} connections are open")
         do.append("Check the number of application processes. Each has a pool of REDIS_MAX_CONNECTIONS.")
     new_connections = interval.connections
-    if (
-        new_connections >= CONNECTIONS
-        and new_connections > CONNECTIONS_RATIO * interval.commands
-    ):
+    if new_connections >= CONNECTIONS and new_connections > CONNECTIONS_RATIO * interval.commands:
         used = f"{format_count(interval.commands)} commands in {interval.seconds} s"
         evidence.append(f"{format_count(new_connections)} new connections for {used}")
         do.append("Use one connection pool per process. Opening a connection costs more than a command.")
@@ -226,9 +223,7 @@ def check_persistence(host: str, facts: ServerFacts) -> Iterator[Advice]:
         )
     evidence = []
     if facts.fork_usec and facts.fork_usec > FORK_USEC and (snapshots or facts.aof):
-        evidence.append(
-            f"the last fork for a snapshot blocked all clients for {format_microseconds(facts.fork_usec)}"
-        )
+        evidence.append(f"the last fork for a snapshot blocked all clients for {format_microseconds(facts.fork_usec)}")
     if facts.aof:
         evidence.append("the append-only file is enabled, so every write goes to disk")
     if evidence:

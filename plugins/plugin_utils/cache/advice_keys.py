@@ -61,9 +61,7 @@ def _check_key_family_ttls_and_types(database: DatabaseStats, where: str) -> Ite
             )
             over.append(f"{name}: {text}{_format_example_key(family, 'over_ttl')}")
         if family.wrong_type:
-            kinds = ", ".join(
-                f"{format_count(n)} {kind}" for kind, n in family.types.items() if kind != family.type
-            )
+            kinds = ", ".join(f"{format_count(n)} {kind}" for kind, n in family.types.items() if kind != family.type)
             types.append(f"{name}: {kinds} instead of {family.type}{_format_example_key(family, 'wrong_type')}")
     if without:
         do = [
@@ -113,17 +111,13 @@ def _check_key_sizes(database: DatabaseStats, where: str) -> Iterator[Advice]:
             )
         kinds = part.types.keys() - {"string"} if isinstance(part, FamilyStats) else set()
         if kinds and largest.bytes >= COLLECTION_BYTES and part.without_ttl:
-            unbounded.append(
-                f"{name}: {largest.key} uses {format_size(largest.bytes)} ({', '.join(sorted(kinds))})"
-            )
+            unbounded.append(f"{name}: {largest.key} uses {format_size(largest.bytes)} ({', '.join(sorted(kinds))})")
     if values:
         do = [
             "Cache only the fields that are needed, use smaller pages, and prefer JSON to pickle.",
             "Compress large values, for example with zstd. This saves memory and bandwidth but costs CPU time.",
         ]
-        yield Advice(
-            "big_values", "medium", f"Large values{where} are slow to serialize and transfer", values, do
-        )
+        yield Advice("big_values", "medium", f"Large values{where} are slow to serialize and transfer", values, do)
     if unbounded:
         do = [
             "Limit the size of collections when writing: LTRIM, ZREMRANGEBYRANK, XADD MAXLEN.",

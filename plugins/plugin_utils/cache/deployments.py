@@ -60,7 +60,9 @@ def resolve_cache_warming_request(policies: Mapping[str, Policy], deployment: st
         for name in wanted
         if name not in policy.warming
     ]
-    return WarmingRequest(deployment, {name: policy.families[name] for name in wanted if name in policy.warming}, errors)
+    return WarmingRequest(
+        deployment, {name: policy.families[name] for name in wanted if name in policy.warming}, errors
+    )
 
 
 def _explain_unwarmed_deployment(deployment: str, known: list[str]) -> Finding:

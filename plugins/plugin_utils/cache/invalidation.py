@@ -41,7 +41,9 @@ def _select_policy(name: str, policies: Mapping[str, Policy]) -> Policy | Findin
         return policies[name]
     remedy = f"; specify a deployment with key families ({', '.join(policies) or 'none has key families'})"
     if name:
-        error = Finding("CACHE_DEPLOYMENT_UNKNOWN", f"unknown cache {name}{format_spelling_hint(name, policies)}{remedy}")
+        error = Finding(
+            "CACHE_DEPLOYMENT_UNKNOWN", f"unknown cache {name}{format_spelling_hint(name, policies)}{remedy}"
+        )
     elif policies:
         error = Finding("CACHE_DEPLOYMENT_REQUIRED", f"is required{remedy}")
     else:

@@ -110,10 +110,7 @@ def format_report(data: Report) -> Iterator[str]:
     """Yield the lines of the cache report as plain text for a terminal."""
     yield ""
     yield f"Cache {data.deployment}, {data.time.replace('T', ' ').replace('Z', ' UTC')}"
-    yield (
-        f"{format_count(data.total.keys)} keys, {format_size(data.total.bytes)}. "
-        f"{summarize_key_scan(data.scan)}"
-    )
+    yield (f"{format_count(data.total.keys)} keys, {format_size(data.total.bytes)}. {summarize_key_scan(data.scan)}")
     for database in data.databases:
         yield ""
         if len(data.databases) > 1:
@@ -130,9 +127,7 @@ def summarize_key_scan(scanned: shards.ScanSummary) -> str:
     """Return a one-line summary of the key scan: host, duration and keys per second."""
     rate = scanned.keys / scanned.seconds if scanned.seconds else 0
     each = (
-        f", {format_microseconds(scanned.page_seconds * 1e6)} of server time per page"
-        if scanned.page_seconds
-        else ""
+        f", {format_microseconds(scanned.page_seconds * 1e6)} of server time per page" if scanned.page_seconds else ""
     )
     slower = " (a primary is scanned more slowly)" if scanned.role == "primary" else ""
     where = _explain(f"Scanned {scanned.host}", scanned.reason) + slower
@@ -179,9 +174,7 @@ def _format_keys_without_family(unknown: UnknownKeyStats) -> Iterator[str]:
     if unknown.patterns:
         yield ""
         yield "Keys without a family"
-        rows = [
-            (each.pattern, format_count(each.keys), format_size(each.bytes)) for each in unknown.patterns
-        ]
+        rows = [(each.pattern, format_count(each.keys), format_size(each.bytes)) for each in unknown.patterns]
         yield from format_table(("pattern", "keys", "memory"), rows)
 
 
@@ -208,8 +201,7 @@ def _format_instance_statistics(instances: Mapping[str, InstanceResult]) -> Iter
                 format_ratio(interval.hit_rate),
                 format_count(reported.evicted),
                 format_count(reported.expired),
-                f"{format_count(reported.clients)}/"
-                f"{format_count(reported.maxclients) if reported.maxclients else '?'}",
+                f"{format_count(reported.clients)}/{format_count(reported.maxclients) if reported.maxclients else '?'}",
                 format_count(reported.rejected),
                 format_count(reported.slow_log.entries),
                 format_microseconds(reported.latency.ping_usec),

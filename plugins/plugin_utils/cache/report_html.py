@@ -1,13 +1,14 @@
 """Render the cache report as a self-contained HTML page without scripts."""
 
 from __future__ import annotations
+
 from dataclasses import dataclass
 from typing import Literal
-from ...module_utils.cache.inspect.key_stats import DatabaseStats, FamilyStats, KeyStats
-from ...module_utils.host import records
 
 import jinja2
 
+from ...module_utils.cache.inspect.key_stats import DatabaseStats, FamilyStats, KeyStats
+from ...module_utils.host import records
 from . import formatting, report
 
 # Number of family colours in the template. Further families are grey.
@@ -50,12 +51,12 @@ def render_page(data: report.Report, template: str) -> str:
         usec=formatting.format_microseconds,
     )
     environment.globals.update(
-        share=formatting.format_percentage,
-        plural=formatting.format_quantity,
-        percent=report.format_ratio,
+        share=formatting.format_percentage, plural=formatting.format_quantity, percent=report.format_ratio
     )
     return environment.from_string(source).render(
-        report=report.export_report(data), scan_summary=report.summarize_key_scan(data.scan), parts=records.dump([build_memory_chart_segments(each) for each in data.databases])
+        report=report.export_report(data),
+        scan_summary=report.summarize_key_scan(data.scan),
+        parts=records.dump([build_memory_chart_segments(each) for each in data.databases]),
     )
 
 

@@ -40,7 +40,9 @@ def validate_caches(deployments: Mapping[str, Sequence[CacheSpec]], citus: Sourc
     options, errors = role_files.load_role_argument_spec("cache"), []
     for cache in itertools.chain(*deployments.values()):
         # Null is valid here, and means that the deployment is not a cache.
-        values = {name: each for name, each in cache.declared.values.items() if (name, each) != ("cache_families", None)}
+        values = {
+            name: each for name, each in cache.declared.values.items() if (name, each) != ("cache_families", None)
+        }
         found = validation.validate_variables(
             replace(cache.declared, values=values), options, home="group_vars/<deployment>/cache.yml"
         )
@@ -81,7 +83,9 @@ def validate_policy(declared: Declared, policy: UncheckedPolicy) -> Iterator[Fin
     patterns: dict[str, Pattern] = {}
     for name in policy.families:
         own = as_mapping(declared.values.get("cache_families")).get(name)
-        yield from (each.about(locate("cache_families", name)) for each in _validate_family(name, own, policy, patterns))
+        yield from (
+            each.about(locate("cache_families", name)) for each in _validate_family(name, own, policy, patterns)
+        )
     for (name, one), (other_name, other) in itertools.combinations(patterns.items(), 2):
         if (key := find_key_matching_both_patterns(one, other)) is not None:
             yield Finding(
@@ -108,7 +112,9 @@ def _validate_positive_seconds(value: object) -> Finding | None:
     return Finding("VAR_OUT_OF_RANGE", f"is {value}, but must be at least 1") if value < 1 else None
 
 
-def _validate_family(name: str, own: object, policy: UncheckedPolicy, patterns: dict[str, Pattern]) -> Iterator[Finding]:
+def _validate_family(
+    name: str, own: object, policy: UncheckedPolicy, patterns: dict[str, Pattern]
+) -> Iterator[Finding]:
     """`own` is the family's entry in cache_families. If its key pattern is valid, it is added to `patterns`."""
     if own is not None and not isinstance(own, dict):
         yield Finding("VAR_WRONG_TYPE", f"must be a mapping with {', '.join(KEYS)}, or null")
@@ -213,7 +219,9 @@ def list_cross_slot_events(policy: Policy) -> list[str]:
     """Return the invalidation events whose keys can be in several slots, which Redis Cluster rejects in one command."""
     found = []
     for event in policy.events:
-        patterns = [Pattern(text) for family in policy.families.values() for text in family.invalidated_by.get(event, ())]
+        patterns = [
+            Pattern(text) for family in policy.families.values() for text in family.invalidated_by.get(event, ())
+        ]
         tags = {tuple(pattern.get_hash_tag_parts()) for pattern in patterns}
         several = len(patterns) > 1 or any(WILDCARD in pattern.parts for pattern in patterns)
         if several and (len(tags) > 1 or WILDCARD in next(iter(tags))):

@@ -82,7 +82,10 @@ def validate_firewall_variables(hosts: Sequence[Host]) -> list[Finding]:
 
 def _find_invalid_networks(host: Host) -> Iterator[Finding]:
     settings = host.settings
-    for variable, values in (("firewall_allow", settings.allow), ("firewall_source_addresses", settings.source_addresses)):
+    for variable, values in (
+        ("firewall_allow", settings.allow),
+        ("firewall_source_addresses", settings.source_addresses),
+    ):
         for each in values:
             if _parse_network(str(each)) is None:
                 problem, remedy = f"{each!r} is not a valid network", f"Use {_suggest_valid_cidr(str(each))}"
@@ -146,10 +149,11 @@ def build_port_rules(hosts: Sequence[Host], play_hosts: Collection[str]) -> dict
 
 
 def _group_networks_by_ip_version(texts: Iterable[str]) -> dict[str, list[str]]:
-    networks = {_parse_network(each) for text in texts for each in EVERYWHERE.get(text, (text,))}
+    parsed = {_parse_network(each) for text in texts for each in EVERYWHERE.get(text, (text,))}
+    networks: list[Network] = [each for each in parsed if each]
     found: dict[str, list[str]] = {}
-    covered = {version: -1 for version in FAMILIES}
-    for each in sorted(filter(None, networks), key=lambda each: (each.version, int(each[0]), each.prefixlen)):
+    covered = dict.fromkeys(FAMILIES, -1)
+    for each in sorted(networks, key=lambda each: (each.version, int(each[0]), each.prefixlen)):
         # nftables rejects a set with overlapping networks. In this order, a network follows those that contain it.
         if int(each[0]) > covered[each.version]:
             covered[each.version] = int(each[-1])

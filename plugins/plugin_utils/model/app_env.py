@@ -6,6 +6,7 @@ import functools
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
+from ...module_utils.citus.password.spec import PasswordResult
 from ...module_utils.host import records
 from ...module_utils.host.files import File
 from ...module_utils.host.findings import Finding, format_all
@@ -39,14 +40,6 @@ class Products:
 @dataclass(frozen=True)
 class LoopResult:
     results: list[object] = field(default_factory=list)
-
-
-@dataclass(frozen=True)
-class Login:
-    """The PostgreSQL role that the application uses, as one coordinator has reported it to citus_password."""
-
-    role: str = ""
-    is_primary: bool = False
 
 
 @dataclass(frozen=True)
@@ -96,10 +89,12 @@ class Client(Model):
 
     @property
     def reported_database_role(self) -> str:
-        """The application's login role according to the primary coordinator, or else a standby. "" if none responded."""
+        """The application's role according to the primary coordinator, or else a standby. "" if none responded."""
         loop = self.results.get_even_if_failed(Register.APP_ENV_LOGIN, LoopResult) or LoopResult()
-        logins = [records.load(Login, each, ignore_unknown=True) for each in loop.results]
-        return max((each for each in logins if each.role), key=lambda each: each.is_primary, default=Login()).role
+        logins = [records.load(PasswordResult, each, ignore_unknown=True) for each in loop.results]
+        return max(
+            (each for each in logins if each.role), key=lambda each: each.is_primary, default=PasswordResult()
+        ).role
 
 
 class Application(Client):
@@ -156,7 +151,9 @@ class Application(Client):
             # Other users have no need to read the key names.
             files.append(describe(env.policy.path, "0640", content=env.policy.content))
         if deployment := env.tls_deployment:
-            files += certificates.list_ca_bundle_and_tls_endpoint_files(deployment, self.get_redis_authority(deployment))
+            files += certificates.list_ca_bundle_and_tls_endpoint_files(
+                deployment, self.get_redis_authority(deployment)
+            )
         return files
 
     def describe_client_certificate(self) -> ClientCertificate | None:

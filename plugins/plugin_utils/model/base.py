@@ -6,10 +6,8 @@ A model is pure Python over a hostvars.HostVariables. Tasks read it through the 
 from __future__ import annotations
 
 import functools
-import hashlib
 import re
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
 from pathlib import Path
 
 from ansible.module_utils.common.validation import check_type_list
@@ -113,7 +111,3 @@ def _add_imported_files(files: Iterable[Path]) -> list[Path]:
                 *(base / f"{name}.py" for name in re.findall(r"(\w+)(?: as \w+)?", names)),
             ]
     return sorted(found)
-
-
-
-

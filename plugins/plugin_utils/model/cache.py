@@ -254,7 +254,9 @@ class Services(Cache):
         unit, conf = f"cistern-cache-metrics-{self.name}", f"/etc/cistern/cache-metrics-{self.name}.json"
         wanted, every = self.is_monitored, self.spec.settings.metrics_interval
         files = [
-            _describe_job_config_file(conf, "cache-metrics.json", "0644", self._build_metrics_job() if wanted else None),
+            _describe_job_config_file(
+                conf, "cache-metrics.json", "0644", self._build_metrics_job() if wanted else None
+            ),
             self._build_unit_file_spec(
                 f"{unit}.service", "cistern-cache-metrics.service", wanted, conf=conf, directory=METRICS_DIRECTORY
             ),
@@ -357,7 +359,9 @@ class Operations(Cache):
     def list_lock_hosts_for_cache_flush(self) -> list[LockHost]:
         """Return the hosts that store the deployment lock for a full cache flush, or [] for any other invalidation."""
         deployment = deployments.select_deployment(self._target, self.check.policies)
-        return self._list_lock_hosts(deployment) if isinstance(deployment, str) and self.is_enabled("cache_flush") else []
+        return (
+            self._list_lock_hosts(deployment) if isinstance(deployment, str) and self.is_enabled("cache_flush") else []
+        )
 
     def find_warming_problem(self) -> Finding | None:
         """Return an error if cache warming skipped cluster slots whose primary did not respond."""

@@ -5,7 +5,6 @@ from __future__ import annotations
 import dataclasses
 import json
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass
 from pathlib import Path
 
 from ...module_utils.host import records
@@ -27,7 +26,6 @@ from .base import (
     get_python_package_install_directory,
     list_installed_python_module_globs,
 )
-
 
 NODE_EXPORTER = "prometheus-node-exporter.service"
 REDIS_EXPORTER = "prometheus-redis-exporter.service"
@@ -52,7 +50,9 @@ ALERTMANAGER_CONFIG = "/etc/prometheus/alertmanager.yml"
 # Files that match these patterns and are no longer declared are removed.
 SWEEP = [f"{RULES}/*.yml", f"{RULES}/own/*", f"{TARGETS}/*.json", f"{DASHBOARDS}/*.json"]
 CHECKS = [
-    Check(["promtool", "check", "config", "{root}" + PROMETHEUS_CONFIG], [PROMETHEUS_CONFIG, f"{RULES}/", f"{TARGETS}/"]),
+    Check(
+        ["promtool", "check", "config", "{root}" + PROMETHEUS_CONFIG], [PROMETHEUS_CONFIG, f"{RULES}/", f"{TARGETS}/"]
+    ),
     Check(["amtool", "check-config", "{root}" + ALERTMANAGER_CONFIG], [ALERTMANAGER_CONFIG]),
 ]
 
@@ -222,7 +222,9 @@ class Monitoring(Model):
 
     def _describe_redis_exporter(self) -> Component:
         machine = self.machine
-        drop_in, unit = self._describe_exporter(REDIS_EXPORTER, machine.listen.redis, [REDIS_WRAPPER], machine.redis_hosts)
+        drop_in, unit = self._describe_exporter(
+            REDIS_EXPORTER, machine.listen.redis, [REDIS_WRAPPER], machine.redis_hosts
+        )
         # The exporter reads its credentials only at startup.
         credentials = [REDIS_PASSWORD, "/etc/ssl/cistern-redis/*/ca.crt", "/etc/ssl/cistern-redis/*/client.crt"]
         unit = dataclasses.replace(unit, files=[*unit.files, *credentials])
@@ -238,7 +240,10 @@ class Monitoring(Model):
         return [build_file_spec("/etc/cistern", "0755"), queries, drop_in], [unit]
 
     def _describe_prometheus(self) -> Component:
-        check, settings = self.results.require(Register.MONITORING_CHECK, PrometheusCheck), read_settings(self.variables)
+        check, settings = (
+            self.results.require(Register.MONITORING_CHECK, PrometheusCheck),
+            read_settings(self.variables),
+        )
         bind, shipped = settings.bind, role_files.ROLES / "monitoring/files"
         local = _bracket_ipv6({"0.0.0.0": "127.0.0.1", "::": "::1"}.get(bind, bind))
         expected = {

@@ -72,9 +72,13 @@ def _find_port_conflicts(members: Sequence[Host]) -> Iterator[Finding]:
         services = [node_exporter, *(host.settings.list_prometheus_services() if has_prometheus else []), *others]
         by_host.append([(host, service) for service in services])
     for choices in zip(*by_host, strict=True):
-        host, service = next(((host, each) for host, each in choices if each.variable in host.declared.values), choices[0])
+        host, service = next(
+            ((host, each) for host, each in choices if each.variable in host.declared.values), choices[0]
+        )
         if service.port in used:
-            problem = f"port {service.port} is already used by {used[service.port]} on this machine; choose another port"
+            problem = (
+                f"port {service.port} is already used by {used[service.port]} on this machine; choose another port"
+            )
             yield Finding("MONITORING_PORT_CONFLICT", problem, subject=host.declared.locate(service.variable))
         used.setdefault(service.port, service.variable)
 
@@ -91,7 +95,9 @@ def _validate_host(host: Host) -> Iterator[Finding]:
         yield Finding("MONITORING_ADDRESS_LOOPBACK", problem, subject=locate("monitoring_address"))
     for each in [*settings.list_prometheus_services(), *settings.list_exporters()]:
         if not 1 <= each.port <= 65535:
-            yield Finding("VAR_OUT_OF_RANGE", f"must be from 1 to 65535, not {each.port}", subject=locate(each.variable))
+            yield Finding(
+                "VAR_OUT_OF_RANGE", f"must be from 1 to 65535, not {each.port}", subject=locate(each.variable)
+            )
     for variable, value, pattern, example in (
         ("monitoring_scrape_interval", settings.scrape_interval, TIME, "15s"),
         ("monitoring_retention", settings.retention, TIME, "30d"),

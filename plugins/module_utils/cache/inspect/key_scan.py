@@ -5,20 +5,20 @@ denied, pipelined commands are used instead.
 """
 
 from __future__ import annotations
-from collections.abc import Callable, Iterator
-from dataclasses import dataclass
-from typing import Literal
-from ...host import versions
-from ...redis import connection
-from ...redis.connection import LibraryClient, query_info
-from ..policy import Policy
-from .key_stats import DatabaseStats, ScannedKey, Tally
 
 import hashlib
 import struct
 import time
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from typing import Literal
 
+from ...host import versions
+from ...redis import connection
+from ...redis.connection import LibraryClient, query_info
 from .. import node
+from ..policy import Policy
+from .key_stats import DatabaseStats, ScannedKey, Tally
 
 # Keys per page. A client waits for at most one page, about 50 us. Mean client latency rises by 2% with 8 keys and by 5%
 # with 16 (bench/cache_report.py).
@@ -134,7 +134,9 @@ class Scan:
     Its statistics are `keys`, `pages`, elapsed `seconds`, and `busy` seconds of server time.
     """
 
-    def __init__(self, client: LibraryClient, rate: float, by: Method = "script", share: float = SHARE, page: int = PAGE) -> None:
+    def __init__(
+        self, client: LibraryClient, rate: float, by: Method = "script", share: float = SHARE, page: int = PAGE
+    ) -> None:
         self.client, self.rate, self.share, self.page = client, rate, share, page
         self.by: Method = by
         self.keys, self.pages, self.busy, self.seconds = 0, 0, 0.0, 0.0

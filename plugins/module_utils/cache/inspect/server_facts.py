@@ -192,7 +192,9 @@ def compare_samples(before: Sample, after: Sample) -> Interval:
     if min(changes) < 0:  # The server was restarted.
         changes = [0] * len(changes)
     change, seconds = Counters(*changes), max(after.at - before.at, 1e-3)
-    cpu = sum(after.info.get_float(name, 0) - before.info.get_float(name, 0) for name in ("used_cpu_user", "used_cpu_sys"))
+    cpu = sum(
+        after.info.get_float(name, 0) - before.info.get_float(name, 0) for name in ("used_cpu_user", "used_cpu_sys")
+    )
     return Interval(
         **vars(change),
         seconds=round(seconds, 1),

@@ -1,20 +1,19 @@
 """Convert rows from a file or SQL query into Redis commands for cache warming, and limit their rate and memory use."""
 
 from __future__ import annotations
-from collections.abc import Callable, Sequence
-from ...redis.connection import Connection
-from ..policy import Family
-from .sources import Row
-from .spec import Outcome
 
 import json
 import random
 import re
 import time
+from collections.abc import Callable, Sequence
 
 from ...host.findings import Finding
-from ...redis.connection import pack_command
+from ...redis.connection import Connection, pack_command
 from ..key_patterns import Pattern
+from ..policy import Family
+from .sources import Row
+from .spec import Outcome
 
 # Writes a collection and its TTL atomically, keeping or replacing an existing key. A Lua call accepts only a few
 # thousand arguments, so long collections are written in chunks.
@@ -42,8 +41,6 @@ class InvalidRow(Exception):
 
 class EmptyRow(Exception):
     """A row from the warming source has no value to cache. It is skipped and does not count as an error."""
-
-
 
 
 class Packer:
@@ -187,7 +184,9 @@ def count_missing_keys(connection: Connection, keys: Sequence[bytes | str]) -> i
 class RateLimiter:
     """Limits the rate to `rate` keys per second. 0 is unlimited."""
 
-    def __init__(self, rate: int, now: Callable[[], float] = time.monotonic, sleep: Callable[[float], object] = time.sleep) -> None:
+    def __init__(
+        self, rate: int, now: Callable[[], float] = time.monotonic, sleep: Callable[[float], object] = time.sleep
+    ) -> None:
         self._rate, self._now, self._sleep = rate, now, sleep
         self._began, self._count = now(), 0
 
@@ -241,13 +240,36 @@ class MemoryBudget:
 # Server errors that stop warming a family, by prefix.
 FATAL_ERRORS = {
     "OOM": Outcome("full", Finding("CACHE_WARM_OUT_OF_MEMORY", "the server is out of memory and rejects writes (OOM)")),
-    "READONLY": Outcome("interrupted", Finding("CACHE_WARM_PRIMARY_DEMOTED", "this server became a replica; cache warming runs only on the primary")),
-    "NOREPLICAS": Outcome("interrupted", Finding("CACHE_WARM_TOO_FEW_REPLICAS", "the server has too few replicas to accept writes (min-replicas-to-write)")),
+    "READONLY": Outcome(
+        "interrupted",
+        Finding("CACHE_WARM_PRIMARY_DEMOTED", "this server became a replica; cache warming runs only on the primary"),
+    ),
+    "NOREPLICAS": Outcome(
+        "interrupted",
+        Finding(
+            "CACHE_WARM_TOO_FEW_REPLICAS", "the server has too few replicas to accept writes (min-replicas-to-write)"
+        ),
+    ),
     "LOADING": Outcome("interrupted", Finding("CACHE_WARM_SERVER_LOADING", "the server is still loading its data")),
-    "MASTERDOWN": Outcome("interrupted", Finding("CACHE_WARM_PRIMARY_DOWN", "this server is a replica that has lost its primary")),
-    "NOSCRIPT": Outcome("interrupted", Finding("CACHE_WARM_SCRIPT_FLUSHED", "the Lua script that writes the keys was removed from the server (SCRIPT FLUSH)")),
-    "MISCONF": Outcome("failed", Finding("CACHE_WARM_PERSISTENCE_FAILED", "the server cannot save its data and rejects writes (MISCONF); see its log")),
-    "NOPERM": Outcome("failed", Finding("CACHE_WARM_PERMISSION_DENIED", "the Redis user lacks a required ACL permission")),
+    "MASTERDOWN": Outcome(
+        "interrupted", Finding("CACHE_WARM_PRIMARY_DOWN", "this server is a replica that has lost its primary")
+    ),
+    "NOSCRIPT": Outcome(
+        "interrupted",
+        Finding(
+            "CACHE_WARM_SCRIPT_FLUSHED",
+            "the Lua script that writes the keys was removed from the server (SCRIPT FLUSH)",
+        ),
+    ),
+    "MISCONF": Outcome(
+        "failed",
+        Finding(
+            "CACHE_WARM_PERSISTENCE_FAILED", "the server cannot save its data and rejects writes (MISCONF); see its log"
+        ),
+    ),
+    "NOPERM": Outcome(
+        "failed", Finding("CACHE_WARM_PERMISSION_DENIED", "the Redis user lacks a required ACL permission")
+    ),
     "NOAUTH": Outcome("failed", Finding("CACHE_WARM_AUTH_REQUIRED", "the server requires a password")),
     "MOVED": Outcome("failed", Finding("CACHE_WARM_KEY_MOVED", "a key belongs to another cluster node")),
 }

@@ -159,7 +159,9 @@ def _finish_timed_out_job(directory: str, name: str) -> Result:
         state = worker.poll_job_state(directory, name, 10)
     if state.ended:
         return _summarize_ended_job(state)
-    reason = "cache_warm_timeout expired; the job was signalled to stop but is still waiting for its source or for Redis"
+    reason = (
+        "cache_warm_timeout expired; the job was signalled to stop but is still waiting for its source or for Redis"
+    )
     return Result(error=Finding("CACHE_WARM_STOP_TIMEOUT", f"Warming did not finish: {reason}."))
 
 

@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-import dataclasses
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 
-from ...host.findings import Finding
 from .spec import Estimate, Job, Report
 
 OUTCOMES = {"full": "stopped", "warm": "skipped", "interrupted": "interrupted", "failed": "failed"}

@@ -176,4 +176,6 @@ def build_keys_for_first_rows(source: sources.Source, family: Family, count: int
 
 
 def describe_unexpected_error(subject: str, error: Exception) -> Finding:
-    return Finding("CACHE_WARM_INTERNAL_ERROR", f"{subject} because of a bug in Cistern: {type(error).__name__}: {error}")
+    return Finding(
+        "CACHE_WARM_INTERNAL_ERROR", f"{subject} because of a bug in Cistern: {type(error).__name__}: {error}"
+    )

@@ -1,11 +1,11 @@
 """Select the keys to warm on a server: all keys, or in Redis Cluster the keys of its slots."""
 
 from __future__ import annotations
-from ...redis.connection import Connection
-from .sources import Source
 
 from ...redis.cluster import nodes
 from ...redis.cluster.slots import COUNT, compute_key_slot, convert_to_ranges
+from ...redis.connection import Connection
+from .sources import Source
 
 
 class Slots:

@@ -5,19 +5,19 @@ source does.
 """
 
 from __future__ import annotations
-from collections.abc import Generator, Iterator, Mapping
-from typing import TYPE_CHECKING, Protocol
-from .spec import Database, Job
-from ..policy import Warming
 
 import contextlib
 import hashlib
 import json
 import re
+from collections.abc import Generator, Iterator, Mapping
+from typing import TYPE_CHECKING, Protocol
 
 from ...host import fs
 from ...host.findings import Finding
 from ..key_patterns import Pattern
+from ..policy import Warming
+from .spec import Database, Job
 
 if TYPE_CHECKING:
     import psycopg2.extensions

@@ -121,7 +121,9 @@ class FamilyWarmer:
                 report.empty += 1
                 continue
             except (InvalidRow, UnicodeEncodeError) as error:
-                self._record_failure(Finding.from_error("CACHE_ROW_INVALID_ENCODING", error).about(f"row {position[0]}"))
+                self._record_failure(
+                    Finding.from_error("CACHE_ROW_INVALID_ENCODING", error).about(f"row {position[0]}")
+                )
                 continue
             if len(first) < CHECKPOINT_KEYS:
                 first.append(packer.build_key_for_row(row).decode())
@@ -152,7 +154,10 @@ class FamilyWarmer:
         if not self._connection.is_idle():
             return
         self._read_replies()
-        if self._connection.reconnect_if_closed() and self._connection.info("server").get_text("run_id") != self._checkpoint.server:
+        if (
+            self._connection.reconnect_if_closed()
+            and self._connection.info("server").get_text("run_id") != self._checkpoint.server
+        ):
             restarted = Finding(
                 "CACHE_WARM_SERVER_RESTARTED", "the server restarted; the next run warms the cache from the beginning"
             )

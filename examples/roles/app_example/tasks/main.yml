@@ -1,20 +1,31 @@
 ---
 - name: Validate the example application's variables
-  ansible.builtin.assert:
-    that: __app_example_errors == []
-    fail_msg: "[APP_EXAMPLE_INVALID] The example application's variables have errors. No host was changed.\n- {{ __app_example_errors | join('\n- ') }}"
-    quiet: true
-  run_once: true
+  ansible.builtin.import_tasks: validate.yml
 
 - name: Validate the variables of the .env file
   ansible.builtin.import_role:
-    name: app_env
+    name: cistern.core.app_env
     tasks_from: validate
     rolespec_validate: false
 
 - name: Install the example application's files
   cistern.core.systemd_units:
-    service: "{{ lookup('cistern.core.spec', 'app_example.installation') }}"
+    files: "{{ [__app_example_file | combine({'path': '/etc/sysusers.d/chat.conf', 'template': 'etc/sysusers.d/chat.conf.j2'})] + __app_example_files }}"
+    users: ["{{ app_env_owner }}"]
+    # The doctor connects to Redis from this host.
+    packages: [python3-venv, python3-redis]
+    checks:
+      - command: [python3, -c, "import sys; sys.exit(sys.version_info < (3, 11) and '[APP_PYTHON_TOO_OLD] The example needs Python 3.11 or later.')"]
+        files: ["{{ __app_example_dir }}/"]
+    # The port and the unit names must be free.
+    claims:
+      host: "{{ inventory_hostname }}"
+      managed_units: [chat.service, chat.socket]
+      ports:
+        - {label: app_example_port, variable: app_example_port, port: "{{ app_example_port | int }}", addresses: [0.0.0.0, '::']}
+      units:
+        - {label: app_example, unit: chat.service, program: uvicorn}
+        - {label: app_example, unit: chat.socket, program: systemd}
   register: __app_example_written
 
 - name: Fail if the host cannot run the example application
@@ -41,7 +52,7 @@
 
 - name: Write the .env file
   ansible.builtin.import_role:
-    name: app_env
+    name: cistern.core.app_env
     tasks_from: write
     rolespec_validate: false
   vars:
@@ -51,7 +62,8 @@
 # This uses the application's database role and host, so missing permissions show before the service starts.
 - name: Create missing tables
   ansible.builtin.command:
-    argv: "{{ lookup('cistern.core.spec', 'app_example.migration') }}"
+    argv: [env, --chdir, "{{ app_env_path | dirname }}", runuser, --user, "{{ app_env_owner }}", --,
+           "{{ __app_example_release }}/venv/bin/python", "{{ __app_example_release }}/migrate.py", "{{ __app_example_release }}/chat.sql"]
   register: __app_example_migrated
   changed_when: __app_example_migrated.stdout | default('') != ''
 
@@ -59,12 +71,20 @@
   cistern.core.citus_table:
     database: "{{ __citus_check.database }}"
     port: "{{ __app_example_coordinator.port }}"
-    tables: "{{ lookup('cistern.core.spec', 'app_example.tables') }}"
+    tables: "{{ hostvars[__app_example_coordinator.host].citus_tables | default({}) }}"
   delegate_to: "{{ __app_example_coordinator.host }}"
 
+# systemd keeps the socket open while the service restarts, so new connections wait instead of failing.
 - name: Install and start the application's systemd units
   cistern.core.systemd_units:
-    service: "{{ lookup('cistern.core.spec', 'app_example.units') }}"
+    files:
+      - {path: /etc/systemd/system/chat.socket, template: etc/systemd/system/chat.socket.j2, owner: root, group: root, mode: '0644'}
+      - {path: /etc/systemd/system/chat.service, template: etc/systemd/system/chat.service.j2, owner: root, group: root, mode: '0644'}
+    units:
+      - {name: chat.socket, files: [/etc/systemd/system/chat.socket]}
+      - name: chat.service
+        files: "{{ ['/etc/systemd/system/chat.service', __app_example_release ~ '/venv/pyvenv.cfg'] + __app_env_files | map(attribute='path') }}"
+        ready: http://127.0.0.1:{{ app_example_port }}/health
   register: __app_example_run
 
 - name: Remove previous releases of the example application

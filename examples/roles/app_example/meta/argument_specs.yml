@@ -1,5 +1,4 @@
 ---
-# `make docs` generates docs/reference/app-example.md from this file.
 argument_specs:
   main:
     short_description: Deploy the example application
