@@ -66,7 +66,7 @@
           when: __site_has.redis
 
         - name: Compare the Citus variables with the current state of the hosts
-          cistern.core.citus_check: {machines: true, observed: __observed, confirm: "{{ cistern_confirm | default([]) }}"}
+          cistern.core.citus_check: {machines: true, observed: __observed}
           run_once: true
           when: __site_has.citus
 

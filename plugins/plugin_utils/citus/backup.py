@@ -243,6 +243,10 @@ def get_local_directory(backup: Backup) -> str:
     return str(backup.repository.get("path") or "") if _get_type(backup.repository) == "posix" else ""
 
 
+def get_spool_directory(backup: Backup) -> str:
+    return str(backup.options.get("spool-path", "/var/spool/pgbackrest"))
+
+
 def describe_repository(backup: Backup) -> str:
     """Return the repository's location for display, without secrets."""
     kind = _get_type(backup.repository)

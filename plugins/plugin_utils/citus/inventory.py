@@ -10,7 +10,7 @@ import dataclasses
 import itertools
 from collections.abc import Iterator, Sequence
 
-from ...module_utils.citus.tables.validate import validate_tables
+from ...module_utils.citus.tables.spec import validate_tables
 from ...module_utils.host.endpoint import convert_to_connect_address, is_loopback, normalize_host_name
 from ...module_utils.host.findings import Finding
 from ..common import certificates, external_certificates, validation

@@ -1,253 +1,261 @@
-"""Select the restore point for a cluster and the base backup for each node. Pure.
+"""Select the restore point for a cluster and the base backup for each node. Pure."""
 
-points    [{name, at, of, nodes: {group: [stanza, timeline, LSN, history]}}], newest first; `of` is the coordinator
-backups   {stanza: [{label, at, timeline, lsn, bytes}]}
-nodes     [{host, address, port, is_coordinator, stanza}], from the inventory. With high availability, one member
-          of each group, which also has `group` and `standbys`, the other members' host names
-"""
+from __future__ import annotations
 
-from ansible.module_utils.common.validation import check_type_list
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
 
-from ...module_utils.backup import shrink
 from ...module_utils.backup.citus.base_backup import find_base_backup, find_restore_points_after_size_drop
 from ...module_utils.backup.errors import BackupFailed
+from ...module_utils.backup.shrink import SizeDrop
 from ...module_utils.backup.timestamps import format_timestamp, parse_timestamp
-from ...module_utils.citus.restore.contract import FORMER, are_client_connections_allowed
-from ...module_utils.citus.restore.describe import PHASES
-from ...module_utils.citus.restore.hazards import STEP_HAZARDS
-from ...module_utils.host import safety
-from ...module_utils.host.codes import add_context_to_message
+from ...module_utils.citus.restore.journal import Journal
+from ...module_utils.citus.restore.points import BaseBackup, RestorePoint
+from ...module_utils.citus.restore.spec import FORMER, Disk, RestorePlan
+from ...module_utils.citus.restore.steps import RestoreState, refuse_unsafe_restore
 from ...module_utils.host.errors import LosesData
 from ...module_utils.host.findings import Finding
 from ...module_utils.host.formatting import format_spelling_hint
 
 LATEST = "latest"
 PREVIOUS = "previous"
+VARIABLE = "citus_restore_to"
 
 
-def plan_cluster_restore(to, found, nodes, journals, source="", database="", confirm=None):
-    """Plan a Citus restore: select the restore point and each node's base backup.
+@dataclass(frozen=True)
+class Target:
+    """A node that restores a backup. With high availability, it is one member of its group."""
 
-    Return {errors, point: the restore point's name, nodes: {host: Plan}}. The main arguments are:
+    host: str
+    address: str
+    port: int
+    is_coordinator: bool
+    stanza: str
+    # With high availability: the group's number, and its other members.
+    group: int | None = None
+    standbys: list[str] = field(default_factory=list)
 
-    * to: the value of citus_restore_to: "latest", "previous", a restore point's name, or a timestamp.
-    * found: {points, backups, disks, repository_error}, as reported by the nodes.
-    * journals: {host: Journal}, the progress that each node saved during an earlier restore.
-    """
-    to = str(to)  # YAML parses a timestamp into a datetime.
-    if to == FORMER:
-        return _build_failed_restore_plan(
-            f"[VAR_REPLACED] citus_restore_to: no longer accepts '{FORMER}'; use {PREVIOUS}"
-        )
-    to = FORMER if to == PREVIOUS else to
-    unfinished = {each["point"] for each in journals.values() if not are_client_connections_allowed(each)}
-    if (
-        unfinished
-        and to not in (LATEST, *unfinished)
-        and not _is_target_of_unfinished_restore(to, unfinished, found["points"])
-    ):
-        name = PREVIOUS if min(unfinished) == FORMER else min(unfinished)
-        return _build_failed_restore_plan(
-            f"[RESTORE_IN_PROGRESS] citus_restore_to: an unfinished restore to {name} is blocking clients; "
-            f"specify {name} to resume it"
-        )
-    if unfinished:
-        to = min(unfinished)
-    ended = any(each.get("state") == "done" and each["point"] == to for each in journals.values())
-    progress = {"is_resumed": bool(unfinished), "admits_clients": bool(unfinished) and ended}
-    if to == FORMER or (
-        unfinished and all(_has_downloaded_backup(journals.get(node["host"], {}), to) for node in nodes)
-    ):
-        # The nodes already have the data, so this works even if the repository is unreachable.
-        return {"errors": [], "point": to, "nodes": {node["host"]: {"point": to, **progress} for node in nodes}}
-    if found.get("repository_error"):
-        return _build_failed_restore_plan(add_context_to_message("citus_restore_to", found["repository_error"]))
+
+@dataclass(frozen=True)
+class Request:
+    # citus_restore_to: "latest", "previous", a restore point's name, or a timestamp.
+    to: str
+    nodes: list[Target]
+    # citus_restore_source, citus_database and cistern_confirm.
+    source: str = ""
+    database: str = ""
+    confirmed: list[str] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class Repository:
+    """The backups that the nodes have reported."""
+
+    # Newest first.
+    points: list[RestorePoint]
+    # By stanza.
+    backups: dict[str, list[BaseBackup]]
+    # Why it cannot be read.
+    error: Finding | None = None
+
+
+@dataclass(frozen=True)
+class ClusterRestore:
+    """The plan of each node, by host. It must not be applied if there are errors."""
+
+    nodes: dict[str, RestorePlan] = field(default_factory=dict)
+    errors: list[Finding] = field(default_factory=list)
+
+
+def plan_cluster_restore(
+    request: Request, repository: Repository, journals: Mapping[str, Journal], disks: Mapping[str, Disk]
+) -> ClusterRestore:
+    """Select the restore point and each node's base backup. `journals` has the progress of an earlier restore."""
+    unfinished = {journal.point for journal in journals.values() if not journal.admits_clients}
     try:
-        points = _select_restore_points_of_cluster(found["points"], nodes, source)
-        if to == LATEST:
-            points = select_restore_points_with_backups({**found, "points": points}) or points
-        point = select_restore_point(to, points)
-    except BackupFailed as error:
-        return _build_failed_restore_plan(add_context_to_message("citus_restore_to", error))
-    groups = map_citus_groups_to_nodes(point, nodes)
-    if len(groups) != len(point["nodes"]) or len(groups) != len(nodes):
-        stanzas = ", ".join(each[0] for each in point["nodes"].values())
-        return _build_failed_restore_plan(
-            f"[RESTORE_NODE_COUNT_MISMATCH] citus_restore_to: restore point {point['name']} has {len(point['nodes'])} "
-            f"nodes ({stanzas}), but the inventory has {len(nodes)} ({', '.join(node['host'] for node in nodes)}); a "
-            "restore needs the same number of nodes"
-        )
-    if any(str(node.get("group", group)) != group for group, node in groups.items()):
-        return _build_failed_restore_plan(
-            f"[RESTORE_GROUP_MISMATCH] citus_restore_to: {point['name']} has the Citus node groups "
-            f"{', '.join(sorted(groups, key=int))}, but the inventory has different ones. Restore it to a cluster "
-            "with the same values of citus_group"
-        )
-    addresses = {group: [node["address"], node["port"]] for group, node in groups.items()}
-    plans, errors = {}, []
-    for group, node in groups.items():
-        stanza, timeline, _lsn, _history = point["nodes"][group]
-        backup = find_base_backup(point["nodes"][group], found["backups"].get(stanza, []), point["at"])
-        if not backup:
-            errors.append(
-                f"[RESTORE_BASE_BACKUP_MISSING] citus_restore_to: the repository has no backup of {stanza} that can "
-                f"be recovered to {point['name']}"
-            )
-            continue
-        plans[node["host"]] = {
-            "point": point["name"],
-            "label": backup["label"],
-            "bytes": backup["bytes"],
-            "timeline": timeline,
-            "group": int(group),
-            "addresses": addresses,
-            "stanza": stanza,
-            **progress,
-        }
-    want = {"database": database, "confirm": list(map(str, check_type_list(confirm or [])))}
+        to = _resolve_target(request.to, unfinished, repository.points)
+        has_ended = any(journal.state == "done" and journal.point == to for journal in journals.values())
+        resumed = RestorePlan(to, is_resumed=bool(unfinished), admits_clients=bool(unfinished) and has_ended)
+        have_data = all(_has_downloaded_backup(journals.get(node.host, Journal()), to) for node in request.nodes)
+        if to == FORMER or (unfinished and have_data):
+            # The nodes already have the data, so this works even if the repository is unreachable.
+            return ClusterRestore({node.host: resumed for node in request.nodes})
+        point = _find_point(to, request, repository)
+        groups = _assign_groups(point, request.nodes)
+    except BackupFailed as refusal:
+        return ClusterRestore(errors=[refusal.args[0].about(VARIABLE)])
+    plan = _select_base_backups(point, groups, repository, resumed)
     # A standby needs as much space for its new copy as the restored member does.
-    copies = {host: plans[node["host"]] for node in nodes if node["host"] in plans for host in node.get("standbys", ())}
-    errors += _find_data_safety_errors({**plans, **copies}, want, found, journals, point["of"])
-    return {"errors": errors, "point": point["name"], "nodes": plans}
-
-
-def _find_data_safety_errors(plans, want, found, journals, cluster):
-    """Return the errors that make a restore unsafe, such as insufficient disk space.
-
-    Disk space is not checked on nodes that are resuming an interrupted restore.
-    """
-    steps = [{**each, "do": phase, "host": host} for phase in PHASES for host, each in plans.items()]
-    disks = {
-        host: disk
-        for host, disk in found.get("disks", {}).items()
-        if are_client_connections_allowed(journals.get(host, {}))
-    }
+    copies = {host: plan.nodes[node.host] for node in request.nodes if node.host in plan.nodes for host in node.standbys}
+    # Disk space is not checked on nodes that are resuming an interrupted restore.
+    checked = {host: disk for host, disk in disks.items() if journals.get(host, Journal()).admits_clients}
+    state = RestoreState(request.database, checked, _find_size_drops(repository, point.cluster))
     try:
-        safety.refuse_unconfirmed_risks(
-            steps, STEP_HAZARDS, want, {"disks": disks, "shrunk": _find_restore_points_with_size_drop(found, cluster)}
-        )
+        refuse_unsafe_restore(plan.nodes | copies, state, request.confirmed)
     except LosesData as refusal:
-        return list(dict.fromkeys(refusal.args))
-    return []
+        return ClusterRestore(plan.nodes, [*plan.errors, *refusal.args])
+    return plan
 
 
-def _find_restore_points_with_size_drop(found, cluster):
-    return find_restore_points_after_size_drop([each for each in found["points"] if each["of"] == cluster])[0]
+def _resolve_target(to: str, unfinished: Collection[str], points: Sequence[RestorePoint]) -> str:
+    """Return the point of an unfinished restore, or else `to`. Raises BackupFailed if they contradict each other."""
+    if to == FORMER:
+        problem = f"'{FORMER}' is reserved"
+        raise BackupFailed(Finding("VAR_INVALID_CHOICE", problem, f"For the data before the last restore, use {PREVIOUS}"))
+    to = FORMER if to == PREVIOUS else to
+    if unfinished and to not in (LATEST, *unfinished) and not _is_time_of_any(to, unfinished, points):
+        name = PREVIOUS if min(unfinished) == FORMER else min(unfinished)
+        problem = f"an unfinished restore to {name} is blocking clients"
+        raise BackupFailed(Finding("RESTORE_IN_PROGRESS", problem, f"Specify {name} to resume it"))
+    return min(unfinished, default=to)
 
 
-def _is_target_of_unfinished_restore(to, begun, points):
-    """Whether `to` is a timestamp that selects the restore point that an earlier, unfinished restore was using."""
+def _is_time_of_any(to: str, names: Collection[str], points: Sequence[RestorePoint]) -> bool:
+    """Whether `to` is a timestamp that selects one of the restore points in `names`."""
     try:
-        return parse_timestamp(to) is not None and select_restore_point(to, points)["name"] in begun
+        return parse_timestamp(to) is not None and select_restore_point(to, points).name in names
     except BackupFailed:
         return False
 
 
-def _has_downloaded_backup(journal, point):
-    """Whether a node has finished downloading the backup for a restore point."""
-    return journal.get("point") == point and journal["state"] != "fetching"
+def _has_downloaded_backup(journal: Journal, point: str) -> bool:
+    return journal.point == point and journal.state != "fetching"
 
 
-def _select_restore_points_of_cluster(points, nodes, source):
+def _find_point(to: str, request: Request, repository: Repository) -> RestorePoint:
+    if repository.error:
+        raise BackupFailed(repository.error)
+    points = _select_restore_points_of_cluster(repository.points, request)
+    usable = _select_points_with_backups(points, repository) if to == LATEST else []
+    return select_restore_point(to, usable or points)
+
+
+def _select_restore_points_of_cluster(points: Sequence[RestorePoint], request: Request) -> list[RestorePoint]:
     """Return one Citus cluster's restore points from a backup repository that may contain several clusters.
 
-    `source` names the cluster. It defaults to the inventory's cluster, or else to the only cluster in the repository.
-    Raises BackupFailed if the choice is ambiguous.
+    It is the request's source, the inventory's cluster, or else the only cluster in the repository. Raises BackupFailed
+    if the choice is ambiguous.
     """
-    known = sorted({each["of"] for each in points})
-    own = [node["stanza"] for node in nodes if node["is_coordinator"] and node["stanza"] in known]
-    if not source and not own and len(known) > 1:
-        raise BackupFailed(
-            Finding(
-                "RESTORE_SOURCE_AMBIGUOUS",
-                f"the repository contains backups of several clusters; set citus_restore_source: {' or '.join(known)}",
-            )
-        )
-    wanted = source or (own or known or [""])[0]
-    return [each for each in points if each["of"] == wanted]
+    known = sorted({point.cluster for point in points})
+    own = [node.stanza for node in request.nodes if node.is_coordinator and node.stanza in known]
+    if not request.source and not own and len(known) > 1:
+        problem = "the repository contains backups of several clusters"
+        raise BackupFailed(Finding("RESTORE_SOURCE_AMBIGUOUS", problem, f"Set citus_restore_source: {' or '.join(known)}"))
+    wanted = request.source or (own or known or [""])[0]
+    return [point for point in points if point.cluster == wanted]
 
 
-def _build_failed_restore_plan(text):
-    return {"errors": [text], "point": "", "nodes": {}}
-
-
-def map_citus_groups_to_nodes(point, nodes):
-    """Decide which inventory node restores the data of each Citus node group, and return {group ID: node}.
-
-    Group 0 always goes to the coordinator. Other groups go to their original host if possible, and otherwise to the
-    remaining hosts in order. With high availability, each group goes to the node with its citus_group.
-    """
-    workers = [node for node in nodes if not node["is_coordinator"]]
-    by_number = {str(node["group"]): node for node in nodes if "group" in node}
-    if by_number.keys() == point["nodes"].keys():
-        return by_number
-    by_stanza = {node["stanza"]: node for node in workers}
-    groups = sorted(point["nodes"], key=int)
-    found = dict(zip([group for group in groups if group == "0"], [node for node in nodes if node["is_coordinator"]]))
-    for group in groups:
-        stanza = point["nodes"][group][0]
-        if group != "0" and stanza in by_stanza:
-            found[group] = by_stanza[stanza]
-    unassigned = [node for node in workers if node not in found.values()]
-    return {**found, **dict(zip([group for group in groups if group not in found], unassigned))}
-
-
-def select_restore_point(to, points):
+def select_restore_point(to: str, points: Sequence[RestorePoint]) -> RestorePoint:
     """Return the restore point that `to` selects, or raise BackupFailed.
 
-    `to` is "latest", a restore point's name, or a timestamp. A timestamp selects the last restore point up to that
-    time.
+    `to` is "latest", a restore point's name, or a timestamp, which selects the last restore point up to that time.
     """
     if not points:
         raise BackupFailed(Finding("RESTORE_NO_POINTS", "the repository has no restore point"))
     if to == LATEST:
         return points[0]
-    named = [each for each in points if each["name"] == to]
-    if named:
+    if named := [point for point in points if point.name == to]:
         return named[0]
     until = parse_timestamp(to)
     if until is None:
-        raise BackupFailed(
-            Finding(
-                "RESTORE_POINT_NOT_FOUND",
-                f"restore point {to} does not exist{format_spelling_hint(to, [each['name'] for each in points])}",
-            )
-        )
-    before = [each for each in points if each["at"] <= until]
-    if not before:
-        raise BackupFailed(
-            Finding(
-                "RESTORE_TIME_TOO_EARLY",
-                f"no restore point was created at or before {to}; the oldest is "
-                f"{points[-1]['name']} from {format_timestamp(points[-1]['at'])}",
-            )
-        )
-    return before[0]
+        hint = format_spelling_hint(to, [point.name for point in points])
+        raise BackupFailed(Finding("RESTORE_POINT_NOT_FOUND", f"restore point {to} does not exist{hint}"))
+    if before := [point for point in points if point.at <= until]:
+        return before[0]
+    oldest = f"{points[-1].name} from {format_timestamp(points[-1].at)}"
+    problem = f"no restore point was created at or before {to}; the oldest is {oldest}"
+    raise BackupFailed(Finding("RESTORE_TIME_TOO_EARLY", problem))
 
 
-def select_restore_points_with_backups(found):
-    """Return the restore points for which every node has a base backup, newest first."""
+def _assign_groups(point: RestorePoint, nodes: Sequence[Target]) -> dict[str, Target]:
+    """Return {group ID: the node that restores its data}. Raises BackupFailed if the nodes do not match the point."""
+    groups = _map_groups_to_nodes(point, nodes)
+    if len(groups) != len(point.nodes) or len(groups) != len(nodes):
+        problem = (
+            f"restore point {point.name} has {len(point.nodes)} nodes ({_list_stanzas(point)}), but the inventory has "
+            f"{len(nodes)} ({', '.join(node.host for node in nodes)}); a restore needs the same number of nodes"
+        )
+        raise BackupFailed(Finding("RESTORE_NODE_COUNT_MISMATCH", problem))
+    if any(node.group is not None and str(node.group) != group for group, node in groups.items()):
+        problem = (
+            f"{point.name} has the Citus node groups {', '.join(sorted(groups, key=int))}, but the inventory has "
+            "different ones"
+        )
+        remedy = "Restore it to a cluster with the same values of citus_group"
+        raise BackupFailed(Finding("RESTORE_GROUP_MISMATCH", problem, remedy))
+    return groups
+
+
+def _map_groups_to_nodes(point: RestorePoint, nodes: Sequence[Target]) -> dict[str, Target]:
+    """Decide which inventory node restores the data of each Citus node group.
+
+    Group 0 always goes to the coordinator. Other groups go to their original host if possible, and otherwise to the
+    remaining hosts in order. With high availability, each group goes to the node with its citus_group.
+    """
+    by_number = {str(node.group): node for node in nodes if node.group is not None}
+    if by_number.keys() == point.nodes.keys():
+        return by_number
+    workers = [node for node in nodes if not node.is_coordinator]
+    by_stanza = {node.stanza: node for node in workers}
+    groups = sorted(point.nodes, key=int)
+    found = dict(zip([group for group in groups if group == "0"], [node for node in nodes if node.is_coordinator]))
+    for group in groups:
+        if group != "0" and point.nodes[group].stanza in by_stanza:
+            found[group] = by_stanza[point.nodes[group].stanza]
+    unassigned = [node for node in workers if node not in found.values()]
+    return {**found, **dict(zip([group for group in groups if group not in found], unassigned))}
+
+
+def _select_base_backups(
+    point: RestorePoint, groups: Mapping[str, Target], repository: Repository, resumed: RestorePlan
+) -> ClusterRestore:
+    addresses = {group: (node.address, node.port) for group, node in groups.items()}
+    plans, errors = {}, []
+    for group, node in groups.items():
+        position = point.nodes[group]
+        backup = find_base_backup(position, repository.backups.get(position.stanza, []), point.at)
+        if not backup:
+            problem = f"the repository has no backup of {position.stanza} that can be recovered to {point.name}"
+            errors.append(Finding("RESTORE_BASE_BACKUP_MISSING", problem, subject=VARIABLE))
+            continue
+        plans[node.host] = RestorePlan(
+            point=point.name,
+            label=backup.label,
+            bytes=backup.bytes,
+            timeline=position.timeline,
+            group=int(group),
+            addresses=addresses,
+            stanza=position.stanza,
+            is_resumed=resumed.is_resumed,
+            admits_clients=resumed.admits_clients,
+        )
+    return ClusterRestore(plans, errors)
+
+
+def _find_size_drops(repository: Repository, cluster: str) -> dict[str, SizeDrop]:
+    return find_restore_points_after_size_drop([point for point in repository.points if point.cluster == cluster])[0]
+
+
+def _select_points_with_backups(points: Iterable[RestorePoint], repository: Repository) -> list[RestorePoint]:
+    """Return the restore points for which every node has a base backup."""
     return [
-        each
-        for each in found["points"]
-        if all(find_base_backup(node, found["backups"].get(node[0], []), each["at"]) for node in each["nodes"].values())
+        point
+        for point in points
+        if all(find_base_backup(each, repository.backups.get(each.stanza, []), point.at) for each in point.nodes.values())
     ]
 
 
-def format_restore_points(found):
+def _list_stanzas(point: RestorePoint) -> str:
+    return ", ".join(position.stanza for position in point.nodes.values())
+
+
+def format_restore_points(repository: Repository) -> list[str]:
     """Return one line for each usable restore point, newest first."""
-    if found.get("repository_error"):
-        return [found["repository_error"]]
-    shrunk = {
-        cluster: _find_restore_points_with_size_drop(found, cluster)
-        for cluster in {each["of"] for each in found["points"]}
-    }
-    return [
-        _format_restore_point(each, shrunk[each["of"]].get(each["name"]))
-        for each in select_restore_points_with_backups(found)
-    ] or ["[RESTORE_NO_USABLE_POINTS] no restore point has a base backup for every node"]
-
-
-def _format_restore_point(point, drop):
-    line = f"{point['name']}  {format_timestamp(point['at'])}  {', '.join(node[0] for node in point['nodes'].values())}"
-    return f"{line}  shrunk: {shrink.describe_size_drop(drop)}" if drop else line
+    if repository.error:
+        return [str(repository.error)]
+    drops = {cluster: _find_size_drops(repository, cluster) for cluster in {each.cluster for each in repository.points}}
+    lines = []
+    for point in _select_points_with_backups(repository.points, repository):
+        line, drop = f"{point.name}  {format_timestamp(point.at)}  {_list_stanzas(point)}", drops[point.cluster].get(point.name)
+        lines.append(f"{line}  shrunk: {drop}" if drop else line)
+    return lines or [str(Finding("RESTORE_NO_USABLE_POINTS", "no restore point has a base backup for every node"))]

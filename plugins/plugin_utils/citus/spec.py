@@ -12,7 +12,12 @@ import re
 from dataclasses import dataclass, field
 from typing import Literal
 
-from ...module_utils.citus.roles import derive_role_names
+from ...module_utils.citus.password.spec import derive_role_names
+from ...module_utils.citus import spec as module_spec
+from ...module_utils.citus.patroni import spec as patroni_spec
+from ...module_utils.citus.server import spec as server_spec
+from ...module_utils.citus.spec import Presence
+from ...module_utils.etcd.spec import Peer
 from ...module_utils.host import records
 from ...module_utils.host.endpoint import Endpoint
 from ..ansible_compat import Unchecked, Variables
@@ -21,7 +26,6 @@ from ..common.certificates import Authority
 from ..common.hostvars import DEFAULTS, HostVariables, Inventory, Machine
 from ..common.validation import Declared, convert_value, validate_value
 
-Presence = Literal["present", "absent"]
 
 # Loaded on import, before Ansible forks its workers.
 OPTIONS = role_files.load_role_argument_spec("citus")
@@ -29,7 +33,7 @@ ETCD_OPTIONS = role_files.load_role_argument_spec("etcd")
 # The variables with PostgreSQL settings, in increasing precedence.
 LAYERS = ("citus_config", "citus_group_config", "citus_host_config")
 
-SOCKET_DIR = "/var/run/postgresql"
+SOCKET_DIR = module_spec.SOCKET_DIR
 TLS_DIR = "/etc/ssl/cistern-citus"
 CA_FILE, CERTIFICATE_FILE, KEY_FILE = f"{TLS_DIR}/ca.crt", f"{TLS_DIR}/node.crt", f"{TLS_DIR}/node.key"
 # The common name in every certificate that the role's CA signs.
@@ -53,6 +57,15 @@ class Member:
     @property
     def is_present(self) -> bool:
         return self.state == "present"
+
+    @property
+    def location(self) -> module_spec.Node:
+        """The node as the modules identify it."""
+        return module_spec.Node(self.host, self.address, self.port)
+
+    @property
+    def endpoint(self) -> str:
+        return self.location.endpoint
 
 
 @dataclass(frozen=True)
@@ -232,20 +245,20 @@ class Node(Member):
 
     @property
     def config_dir(self) -> str:
-        return f"/etc/postgresql/{self.postgresql_version}/{self.cluster}"
+        return f"{server_spec.CONFIG_ROOT}/{self.postgresql_version}/{self.cluster}"
 
     @property
     def log_file(self) -> str:
         """The server's log. It is "" with citus_ha, because PostgreSQL then logs to the journal of Patroni's unit."""
-        return "" if self.has_ha else f"/var/log/postgresql/postgresql-{self._instance}.log"
+        return "" if self.has_ha else server_spec.format_log_path(self.postgresql_version, self.cluster)
 
     @property
     def postgresql_unit(self) -> str:
-        return f"postgresql@{self._instance}.service"
+        return server_spec.format_unit_name(self.postgresql_version, self.cluster)
 
     @property
     def patroni_unit(self) -> str:
-        return f"patroni@{self._instance}.service"
+        return patroni_spec.format_unit_name(self.postgresql_version, self.cluster)
 
     @property
     def unit(self) -> str:
@@ -254,7 +267,7 @@ class Node(Member):
 
     @property
     def patroni_config_file(self) -> str:
-        return f"/etc/patroni/{self._instance}.yml"
+        return f"/etc/patroni/{self.postgresql_version}-{self.cluster}.yml"
 
     @property
     def pgbouncer_unit(self) -> str:
@@ -268,10 +281,6 @@ class Node(Member):
     @property
     def backup_state_dir(self) -> str:
         return f"/var/lib/cistern/citus-backup/{self.cluster}"
-
-    @property
-    def _instance(self) -> str:
-        return f"{self.postgresql_version}-{self.cluster}"
 
     def format_stanza_name(self, member: Member) -> str:
         """Return the pgBackRest stanza of a member of this node's cluster: its inventory name, in valid characters.
@@ -295,12 +304,10 @@ class EtcdMember:
         return str(Endpoint(self.address, self.client_port))
 
     @property
-    def client_url(self) -> str:
-        return f"https://{self.client_endpoint}"
-
-    @property
-    def peer_url(self) -> str:
-        return f"https://{Endpoint(self.address, self.peer_port)}"
+    def peer(self) -> Peer:
+        """The member with its URLs, as the modules take it."""
+        urls = (f"https://{Endpoint(self.address, port)}" for port in (self.client_port, self.peer_port))
+        return Peer(self.name, self.address, self.client_port, self.peer_port, *urls)
 
 
 @dataclass(frozen=True)
@@ -398,9 +405,10 @@ def read_node(variables: HostVariables) -> Node:
     )
 
 
-def load_backup(value: Variables | None) -> Backup | None:
+def load_backup(value: object) -> Backup | None:
     """Return the value of citus_backup or citus_restore_backup as a record, or None if it is empty."""
-    return records.load(Backup, _select_valid_parts(value, OPTIONS["citus_backup"])) if value else None
+    is_set = isinstance(value, dict) and bool(value)
+    return records.load(Backup, _select_valid_parts(value, OPTIONS["citus_backup"])) if is_set else None
 
 
 def format_series(version: str) -> str:

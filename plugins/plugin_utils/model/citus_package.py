@@ -1,159 +1,160 @@
 """The packages of a Citus node, their repositories, and the changes that an upgrade makes."""
 
-import re
+from __future__ import annotations
 
-from ..citus import groups, pending_changes, schema
+import dataclasses
+import pathlib
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+
+from ...module_utils.citus.server.spec import Upgrade
+from ...module_utils.host import versions
+from ...module_utils.host.files import File
+from ...module_utils.host.findings import Finding
+from ...module_utils.host.packages import Package
+from ..citus import high_availability
+from ..citus.observation import Packages
 from ..common import certificates, repositories
+from ..common.repositories import Repository
+from ..common.results import Register
 from .base import build_file_spec
-from .citus_catalog import CatalogModel
 from .citus_cluster import ClusterModel
 
 SOURCES_FILE = "/etc/apt/sources.list.d/cistern-citus.sources"
 CREATECLUSTER_FILE = "/etc/postgresql-common/createcluster.d/cistern.conf"
+#APT#
+
+@dataclass(frozen=True)
+class PackageChanges:
+    """The packages to install, upgrade and hold, and the APT files to write."""
+
+    missing: list[str]
+    # Otherwise the candidates are not queried, because installing them would upgrade a running server.
+    is_server_missing: bool
+    files: list[File]
+    # Arguments of the apt module.
+    install: list[str]
+    # The packages that need the dpkg selection `selection`.
+    wrongly_held: list[str]
+    selection: str
+    upgrades: dict[str, Upgrade]
+    downgrades: list[str]
+    # The installed Citus extensions.
+    extensions: list[str]
 
 
-def attach_signing_key(source):
-    """Return an APT repository with its signing key added: `key_url`, or `key_content` for a controller file."""
-    if repositories.is_url(source["key"]):
-        return {**source, "key_url": source["key"]}
-    return {**source, "key_content": certificates.read_text_file(source["key"])}
-
-
-def find_upgrades(offered, installed):
-    """Return the packages whose version would change, as {package: {"has": installed version, "gets": new version}}.
-
-    `offered` lists APT's candidates as "name=version" strings. `installed` is {package: {version}}.
-    """
+def find_upgrades(offered: Iterable[str], installed: Mapping[str, Package]) -> dict[str, Upgrade]:
+    """Return the packages whose version would change. `offered` lists APT's candidates as "name=version" strings."""
     upgrades = {}
-    for candidate in offered:
-        name, _sign, version = candidate.partition("=")
-        has = installed.get(name, {}).get("version", "")
-        if has != version:
-            upgrades[name] = {"has": has, "gets": version}
+    for name, _sign, version in (candidate.partition("=") for candidate in offered):
+        current = installed[name].version if name in installed else ""
+        if current != version:
+            upgrades[name] = Upgrade(current, version)
     return upgrades
 
 
-def find_downgrades(upgrades):
+def find_downgrades(upgrades: Mapping[str, Upgrade]) -> list[str]:
     """Return "name version" for the installed packages that are newer than their candidates."""
     return [
-        f"{name} {change['has']}"
+        f"{name} {change.installed}"
         for name, change in upgrades.items()
-        if _parse_upstream_version(change["gets"]) < _parse_upstream_version(change["has"])
+        if versions.parse(change.candidate) < versions.parse(change.installed)
     ]
 
 
-def _parse_upstream_version(version):
-    """Return the upstream part of a Debian version: [13, 2, 1] for 13.2.1.citus-1."""
-    found = re.match(r"(?:\d+:)?([\d.]*\d)", version)
-    return [int(part) for part in found[1].split(".")] if found else []
+def list_packages(model: ClusterModel) -> Packages:
+    node = model.node
+    names = [*node.server_packages, "python3-psycopg2", "python3-cryptography"]
+    if model.has_ha:
+        # Patroni's etcd3 driver needs python3-etcd, which is only one of the package's alternative dependencies.
+        names += ["patroni", "python3-etcd"]
+    if model.is_backed_up:
+        names += ["pgbackrest", "acl", "python3-prometheus-client"] if model.is_monitored else ["pgbackrest"]
+    names += sorted({extension.package for extension in node.extensions} - {"", *names})
+    return Packages(names, node.server_packages, node.package_hold)
 
 
-class PackageModel(ClusterModel):
-    @property
-    def server_packages(self):
-        """The PostgreSQL package and the Citus package. citus_package_hold applies to these."""
-        postgresql = self["postgresql_version"]
-        return [
-            f"postgresql-{postgresql}",
-            schema.format_package_name(self["citus_package"], postgresql, self["citus_version"]),
-        ]
+def list_repositories(model: ClusterModel) -> dict[str, Repository]:
+    """Return the APT repositories by name."""
+    node, release = model.node, model.facts.release
+    pgdg = dataclasses.replace(
+        repositories.PGDG_KEY, uri="https://apt.postgresql.org/pub/repos/apt", suite=f"{release}-pgdg", components=["main"]
+    )
+    community = dataclasses.replace(
+        repositories.CITUS_KEY,
+        uri=f"https://repos.citusdata.com/community/{model.facts.distribution.lower()}/",
+        suite=release,
+        components=["main"],
+    )
+    vendors = {
+        "postgresql": pgdg if node.postgresql_package_source == "pgdg" else None,
+        "citus": None if node.apt_repositories["citus_apt_repository"].get("uri") else community,
+    }
+    if node.postgresql_package_source == "distribution":
+        del vendors["postgresql"]
+    return {
+        name: repositories.describe(f"{name}_apt_repository", node.apt_repositories[f"{name}_apt_repository"], vendor)
+        for name, vendor in vendors.items()
+    }
 
-    @property
-    def citus_prefix(self):
-        """The package name prefix that all Citus releases for this PostgreSQL version share."""
-        return f"postgresql-{self['postgresql_version']}-citus"
 
-    @property
-    def apt(self):
-        """The APT packages of a Citus node, as a dictionary with three keys.
+def describe_source(name: str, repository: Repository) -> Source:
+    """Return an APT repository with its signing key, which is a URL or a file on the controller."""
+    is_url = repositories.is_url(repository.key)
+    return Source(
+        name=name,
+        uri=repository.uri,
+        suite=repository.suite,
+        components=repository.components.split() if isinstance(repository.components, str) else repository.components,
+        key_path=f"/etc/apt/keyrings/cistern-{name}.asc",
+        key_url=repository.key if is_url else "",
+        key_content="" if is_url else certificates.read_text_file(pathlib.Path(repository.key)),
+        fingerprints=repository.fingerprints,
+        variable=repository.variable,
+    )
 
-        * packages: the names of all packages to install.
-        * held: the names of the PostgreSQL and Citus packages.
-        * hold: true if `apt-mark hold` must protect those two packages from upgrades (citus_package_hold).
-        """
-        packages = [*self.server_packages, "python3-psycopg2", "python3-cryptography"]
-        if self.has_ha:
-            # Patroni's etcd3 driver needs python3-etcd, which is only one of the package's alternative dependencies.
-            packages += ["patroni", "python3-etcd"]
-        if self.is_backed_up:
-            packages += ["pgbackrest", "acl", "python3-prometheus-client"] if self.is_monitored else ["pgbackrest"]
-        packages += sorted({each["package"] for each in CatalogModel(self.variables).extensions} - {"", *packages})
-        return {"packages": packages, "held": self.server_packages, "hold": self.is_enabled("citus_package_hold")}
 
-    def list_apt_repositories(self):
-        """Return the APT repositories, each {name, uri, suite, components, key, fingerprints, variable, key_path}."""
-        release, distribution = self.report["facts"]["release"], self.report["facts"]["distribution"].lower()
-        pgdg = {
-            "uri": "https://apt.postgresql.org/pub/repos/apt",
-            "suite": f"{release}-pgdg",
-            "components": ["main"],
-            **repositories.PGDG_KEY,
-        }
-        community = {
-            "uri": f"https://repos.citusdata.com/community/{distribution}/",
-            "suite": release,
-            "components": ["main"],
-            **repositories.CITUS_KEY,
-        }
-        vendors = {
-            "postgresql": pgdg if self["postgresql_package_source"] == "pgdg" else None,
-            "citus": None if (self["citus_apt_repository"] or {}).get("uri") else community,
-        }
-        if self["postgresql_package_source"] == "distribution":
-            del vendors["postgresql"]
-        return [
-            {
-                **repositories.describe(f"{name}_apt_repository", self[f"{name}_apt_repository"], vendor),
-                "name": name,
-                "key_path": f"/etc/apt/keyrings/cistern-{name}.asc",
-            }
-            for name, vendor in vendors.items()
-        ]
+def _list_sources(model: ClusterModel) -> list[Source]:
+    return [describe_source(name, repository) for name, repository in list_repositories(model).items()]
 
-    def build_apt_candidates_args(self):
-        """Return the apt_candidates module arguments that look up the available PostgreSQL and Citus versions."""
-        postgresql, citus = self.server_packages
-        return {
-            "sources": [attach_signing_key(source) for source in self.list_apt_repositories()],
-            "packages": [
-                {"name": postgresql, "suggest_prefix": "postgresql-"},
-                {"name": citus, "version": self["citus_version"], "suggest_prefix": self.citus_prefix},
-            ],
-        }
 
-    def check_patroni_candidate(self):
-        """Return an error if the Patroni version that APT would install is too old, or else ""."""
-        [candidate] = self.require_registered_result("__citus_patroni_offered")["install"]
-        return groups.check_patroni_version(self.host, candidate.partition("=")[2])
+def build_apt_query(model: ClusterModel) -> Query:
+    """Return the options of the module apt_candidates that look up the available PostgreSQL and Citus versions."""
+    node = model.node
+    postgresql, citus = node.server_packages
+    packages = [
+        Wanted(name=postgresql, suggest_prefix="postgresql-"),
+        Wanted(name=citus, suggest_prefix=node.citus_package_prefix, version=node.citus_version),
+    ]
+    return Query(_list_sources(model), packages)
 
-    def plan_package_changes(self):
-        """Return the packages to install, upgrade and hold, and the APT files to write.
 
-        The result is complete only after the apt_candidates module has looked up the available versions.
-        """
-        installed, offered, apt = (
-            self.report["facts"]["packages"],
-            self.get_registered_result("__citus_offered"),
-            self.apt,
-        )
-        missing = [name for name in apt["packages"] if name not in installed]
-        candidates = offered.get("install", [])
-        upgrades = find_upgrades(candidates, installed)
-        extensions = self.report["database"].get("extensions", {})
-        sources = {"sources": self.list_apt_repositories()}
-        return {
-            "missing": missing,
-            # Otherwise the candidates are not queried, because installing them would upgrade a running server.
-            "is_server_missing": any(name in missing for name in apt["held"]),
-            "files": [
-                build_file_spec(SOURCES_FILE, template="etc/apt/sources.list.d/repository.sources.j2", vars=sources),
-                build_file_spec(CREATECLUSTER_FILE, template="etc/postgresql-common/createcluster.d/cistern.conf.j2"),
-                *offered.get("key_files", []),
-            ],
-            "install": [*candidates, *(name for name in missing if name not in apt["held"])],
-            "wrongly_held": pending_changes.find_apt_hold_mismatches(installed, apt["held"], apt["hold"]),
-            "selection": "hold" if apt["hold"] else "install",
-            "upgrades": upgrades,
-            "downgrades": find_downgrades(upgrades),
-            "extensions": [name for name, extension in extensions.items() if extension.get("has")],
-        }
+def check_patroni_candidate(model: ClusterModel) -> Finding | None:
+    """Return an error if the Patroni version that APT would install is too old."""
+    [candidate] = model.results.require(Register.PATRONI_OFFERED, Offer).install
+    return high_availability.check_patroni_version(model.host, candidate.partition("=")[2])
+
+
+def plan_package_changes(model: ClusterModel) -> PackageChanges:
+    """The result is complete only after the module apt_candidates has looked up the available versions."""
+    installed, packages = model.facts.packages, list_packages(model)
+    offered = model.results.get(Register.CITUS_OFFERED, Offer)
+    candidates, missing = offered.install if offered else [], packages.find_missing(installed)
+    upgrades = find_upgrades(candidates, installed)
+    # A key file on the controller is needed only if the repositories are queried.
+    sources = {"sources": _list_sources(model) if offered else []}
+    return PackageChanges(
+        missing=missing,
+        is_server_missing=any(name in missing for name in packages.held),
+        files=[
+            build_file_spec(SOURCES_FILE, template="etc/apt/sources.list.d/repository.sources.j2", vars=sources),
+            build_file_spec(CREATECLUSTER_FILE, template="etc/postgresql-common/createcluster.d/cistern.conf.j2"),
+            *(offered.key_files if offered else []),
+        ],
+        install=[*candidates, *(name for name in missing if name not in packages.held)],
+        wrongly_held=packages.find_hold_mismatches(installed),
+        selection="hold" if packages.hold else "install",
+        upgrades=upgrades,
+        downgrades=find_downgrades(upgrades),
+        extensions=[name for name, each in model.report.database.extensions.items() if each.installed_version],
+    )

@@ -1,58 +1,48 @@
 """The PgBouncer service of a coordinator member."""
 
-from ..citus import pending_changes
+from __future__ import annotations
+
+from ...module_utils.host.certificate import Pair
+from ...module_utils.units.spec import Unit, UnitsSpec
+from ..citus import observation, spec
 from .base import build_file_spec
-from .citus_cluster import SOCKET_DIR, ClusterModel
+from .citus_cluster import ClusterModel
 
 
-class PgBouncerModel(ClusterModel):
-    """On a node that runs no PgBouncer, the files and the unit are marked absent."""
+def is_wanted(model: ClusterModel) -> bool:
+    return model.is_present and model.node.pgbouncer is not None
 
-    @property
-    def is_wanted(self):
-        return self.is_enabled("citus_pgbouncer") and self.is_present and self.members[0]["is_coordinator"]
 
-    @property
-    def service(self):
-        return f"cistern-pgbouncer-{self['citus_cluster']}.service"
+def needs_tasks(model: ClusterModel) -> bool:
+    """Whether this node has a PgBouncer service to configure or to remove."""
+    return is_wanted(model) or observation.has_unit_installed(model.facts, model.node.pgbouncer_unit)
 
-    @property
-    def needs_tasks(self):
-        """Whether this node has a PgBouncer service to configure or to remove."""
-        return self.is_wanted or pending_changes.has_unit_installed(self.report, self.service)
 
-    def build_systemd_units_args(self, tls):
-        """Return the systemd_units arguments that install or remove PgBouncer. `tls` has the certificate paths."""
-        prefix, is_absent = f"/etc/pgbouncer/cistern-{self['citus_cluster']}", not self.is_wanted
-        unit, script = f"/etc/systemd/system/{self.service}", f"{prefix}.sh"
-        config, hba = f"{prefix}.ini", f"{prefix}-hba.conf"
-        values = {
-            "config_path": config,
-            "hba_path": hba,
-            "script_path": script,
-            "bin_dir": f"/usr/lib/postgresql/{self['postgresql_version']}/bin",
-            "socket_dir": SOCKET_DIR,
-            "auth_user": "postgres",
-            "addresses": ",".join(map(str, self["citus_bind"])),
-            "application_roles": self.check["roles"],
-            "tls": {key: tls[key] for key in ("certificate", "key")},
-        }
-        templates = {
-            config: "etc/pgbouncer/cistern.ini.j2",
-            hba: "etc/pgbouncer/cistern-hba.conf.j2",
-            script: "etc/pgbouncer/cistern.sh.j2",
-            unit: "etc/systemd/system/cistern-pgbouncer.service.j2",
-        }
-        files = [
-            build_file_spec(path, template=name, vars=values, absent=is_absent) for path, name in templates.items()
-        ]
-        if is_absent:
-            return {"files": files, "units": [{"name": self.service, "absent": True}]}
-        return {
-            "packages": ["pgbouncer"],
-            "files": files,
-            "units": [
-                {"name": "pgbouncer.service", "absent": True},
-                {"name": self.service, "files": [unit, script], "reloads": [config, hba, tls["certificate"]]},
-            ],
-        }
+def build_units_spec(model: ClusterModel) -> UnitsSpec:
+    """Return PgBouncer's files and unit. On a node that runs no PgBouncer, they are marked absent."""
+    node, is_absent = model.node, not is_wanted(model)
+    prefix, service = f"/etc/pgbouncer/cistern-{node.cluster}", node.pgbouncer_unit
+    unit, script = f"/etc/systemd/system/{service}", f"{prefix}.sh"
+    config, hba = f"{prefix}.ini", f"{prefix}-hba.conf"
+    values = {
+        "config_path": config,
+        "hba_path": hba,
+        "script_path": script,
+        "bin_dir": node.bin_dir,
+        "socket_dir": spec.SOCKET_DIR,
+        "auth_user": "postgres",
+        "addresses": ",".join(node.bind),
+        "application_roles": node.roles,
+        "tls": Pair(spec.CERTIFICATE_FILE, spec.KEY_FILE),
+    }
+    templates = {
+        config: "etc/pgbouncer/cistern.ini.j2",
+        hba: "etc/pgbouncer/cistern-hba.conf.j2",
+        script: "etc/pgbouncer/cistern.sh.j2",
+        unit: "etc/systemd/system/cistern-pgbouncer.service.j2",
+    }
+    files = [build_file_spec(path, template=name, vars=values, absent=is_absent) for path, name in templates.items()]
+    if is_absent:
+        return UnitsSpec(files, units=[Unit(service, absent=True)])
+    own = Unit(service, files=[unit, script], reloads=[config, hba, spec.CERTIFICATE_FILE])
+    return UnitsSpec(files, units=[Unit("pgbouncer.service", absent=True), own], packages=["pgbouncer"])

@@ -8,7 +8,7 @@
     login_db: "{{ citus_database }}"
     login_unix_socket: "{{ __citus_node.socket_dir }}"
     login_port: "{{ citus_port }}"
-  loop: "{{ __citus_catalog.access_roles }}"
+  loop: "{{ __citus_catalog.changes.access_roles }}"
   loop_control:
     loop_var: __citus_name
 
@@ -20,7 +20,7 @@
     login_db: "{{ citus_database }}"
     login_unix_socket: "{{ __citus_node.socket_dir }}"
     login_port: "{{ citus_port }}"
-  loop: "{{ __citus_catalog.users }}"
+  loop: "{{ __citus_catalog.changes.users }}"
   loop_control:
     loop_var: __citus_name
 
@@ -32,7 +32,7 @@
     login_db: "{{ citus_database }}"
     login_unix_socket: "{{ __citus_node.socket_dir }}"
     login_port: "{{ citus_port }}"
-  loop: "{{ __citus_catalog.users }}"
+  loop: "{{ __citus_catalog.changes.users }}"
   loop_control:
     loop_var: __citus_name
 
@@ -44,7 +44,7 @@
     login_db: "{{ citus_database }}"
     login_unix_socket: "{{ __citus_node.socket_dir }}"
     login_port: "{{ citus_port }}"
-  loop: "{{ __citus_catalog.dropped }}"
+  loop: "{{ __citus_catalog.changes.dropped }}"
   loop_control:
     loop_var: __citus_name
 
@@ -56,6 +56,6 @@
     login_db: "{{ citus_database }}"
     login_unix_socket: "{{ __citus_node.socket_dir }}"
     login_port: "{{ citus_port }}"
-  loop: "{{ __citus_catalog.extensions }}"
+  loop: "{{ __citus_catalog.changes.extensions }}"
   loop_control:
     loop_var: __citus_name

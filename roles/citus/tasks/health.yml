@@ -5,7 +5,7 @@
   cistern.core.citus_health:
     database: "{{ citus_database }}"
     port: "{{ citus_port }}"
-    nodes: "{{ __citus_check.nodes }}"
+    nodes: "{{ __citus_node.endpoints }}"
   register: __citus_verified
   when: (__citus_verifies and not ansible_check_mode) if __citus_verifies is defined else inventory_hostname == __citus_verifier
   tags: [always, health]

@@ -8,9 +8,6 @@
 - name: Validate the inventory against the observed state
   cistern.core.citus_check:
     machines: true
-    upgrading: "{{ __citus_upgrading | default(false) }}"
-    rotating: "{{ __citus_rotating | default(false) }}"
-    confirm: "{{ cistern_confirm | default([]) }}"
   register: __citus_validated
   run_once: true
   check_mode: false

@@ -8,7 +8,6 @@
       ansible.builtin.import_tasks: observe.yml
       vars:
         __cistern_operation: citus_rotate
-        __citus_rotating: true
       tags: [always]
 
     - name: Check that the password can be rotated

@@ -8,7 +8,6 @@
       ansible.builtin.import_tasks: observe.yml
       vars:
         __cistern_operation: citus_upgrade
-        __citus_upgrading: true
       tags: [always]
 
     - name: Lock the cluster

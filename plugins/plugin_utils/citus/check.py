@@ -1,0 +1,293 @@
+"""The whole validation of a Citus cluster: first its inventory, then the inventory against the observed hosts."""
+
+from __future__ import annotations
+
+import dataclasses
+import os
+import re
+import uuid
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+
+from ...module_utils.citus.observation import EtcdDrift, NodeDrift
+from ...module_utils.citus.restore import journal
+from ...module_utils.host.claims.spec import Claims
+from ...module_utils.host.findings import Finding, Severity
+from ...module_utils.host.packages import Package
+from ..ansible_compat import Variables
+from ..common import certificates
+from ..common.check import find_hosts_that_skipped_role, list_excluded_hosts, require_removal_confirmation
+from ..common.hostvars import HostVariables
+from ..common.results import Register
+from ..host import opt_in
+from ..host.claims import find_resource_problems
+from . import claims, data_safety, etcd, groups, high_availability, inventory, observation, spec, targets
+from .observation import Observation
+from .result import CitusCheck, EtcdPlan
+from .spec import Cluster, Member, Node
+
+# cistern_confirm does not let these operations continue after a node has lost its data.
+MAINTENANCE = ("citus_remove", "citus_restart", "citus_switchover", "citus_rebuild", "citus_upgrade", "citus_rotate")
+
+
+@dataclass(frozen=True)
+class Request:
+    """What a run asks to have validated."""
+
+    # The name of the operation's playbook, and cistern_target.
+    operation: str = ""
+    target: str = ""
+    confirmed: list[str] = field(default_factory=list)
+    # The register with the hosts' observations, or None to validate only the inventory.
+    observed: Register | None = None
+    # False if another role only reads the result. Its play has other hosts, and may run in batches.
+    is_own_play: bool = True
+    # Whether the run applies the role's tasks, according to --tags and check mode.
+    applies_tasks: bool = True
+
+
+def validate(variables: HostVariables, request: Request) -> tuple[list[Finding], CitusCheck | None]:
+    """Return the errors and warnings, and the validated cluster if there is no error.
+
+    `variables` are those of any host of the play.
+    """
+    cluster = spec.read_cluster(variables.inventory)
+    findings = [*_validate_inventory(cluster, variables, request)]
+    if not cluster.nodes:
+        return findings, None
+    result = _describe_cluster(cluster, request)
+    observed: dict[str, Observation] = {}
+    if request.observed:
+        hosts = _Hosts(cluster, result, variables, request, request.observed)
+        more, result = hosts.validate(has_errors=_has_errors(findings))
+        findings, observed = [*findings, *more], hosts.observed
+    if _has_errors(findings):
+        return findings, None
+    return findings, dataclasses.replace(result, verifier=_select_verifier(result, observed, variables, request))
+
+
+def _has_errors(findings: Iterable[Finding]) -> bool:
+    return any(finding.is_critical for finding in findings)
+
+
+def _validate_inventory(cluster: Cluster, variables: HostVariables, request: Request) -> Iterator[Finding]:
+    yield from inventory.validate_inventory(cluster)
+    if request.is_own_play:
+        yield from check_nodes_share_serial_batch([node.host for node in cluster.nodes], variables)
+    yield from targets.validate_target(cluster, request.operation, request.target, list_excluded_hosts(variables))
+    if request.operation == "citus_remove" and cluster.nodes and request.target == cluster.database:
+        yield from require_removal_confirmation(variables, cluster.database, "citus_remove_data")
+    yield from etcd.validate_members(cluster.etcd_members, variables.inventory)
+
+
+def check_nodes_share_serial_batch(hosts: Sequence[str], variables: Variables) -> Iterator[Finding]:
+    """Yield an error if the play's `serial` keyword splits the Citus nodes in `hosts` into several batches."""
+    active, batch = {*variables["ansible_play_hosts"]}, {*variables["ansible_play_batch"]}
+    others = [host for host in hosts if host in active and host not in batch]
+    if others and not batch.isdisjoint(hosts):
+        yield Finding(
+            "PLAY_SERIAL_UNSUPPORTED",
+            f"this play keyword separates {', '.join(others)} from the other Citus nodes, and the role must configure "
+            "them together",
+            "Remove `serial`; the role already restarts one node at a time",
+            "serial",
+        )
+
+
+def find_failed_hosts(hosts: Iterable[str], variables: Variables) -> list[str]:
+    """Return the `hosts` that Ansible has removed from the play, usually because they failed or were unreachable."""
+    dropped = {*variables["ansible_play_hosts_all"]} - {*variables["ansible_play_hosts"]}
+    return [host for host in hosts if host in dropped]
+
+
+def _describe_cluster(cluster: Cluster, request: Request) -> CitusCheck:
+    first, is_removal = cluster.nodes[0], request.operation == "citus_remove"
+    leaving = {*targets.select_hosts(cluster.nodes, cluster.database, request.target if is_removal else "")}
+    members = [dataclasses.replace(each, state="absent") if each.host in leaving else each for each in cluster.members]
+    return CitusCheck(
+        database=first.database,
+        role=first.user,
+        roles=first.roles,
+        ha=first.has_ha,
+        nodes=members,
+        coordinator=groups.select_primaries(members, {})[0],
+        pgbouncer_ports={node.host: node.pgbouncer.port for node in cluster.nodes if node.pgbouncer},
+        names=inventory.list_external_certificate_common_names(cluster.nodes),
+        etcd_members=cluster.etcd_members,
+        claims={} if is_removal else claims.build_claims(cluster.nodes),
+    )
+
+
+def _select_verifier(
+    result: CitusCheck, observed: Mapping[str, Observation], variables: HostVariables, request: Request
+) -> str:
+    """Return the host that runs the final health check, or "" to skip the check.
+
+    The check runs if this run applies the Citus tasks, or if a node has a health problem that the role cannot repair.
+    """
+    hosts = {*variables["ansible_play_hosts_all"]}
+    in_play = [each for host, each in observed.items() if host in hosts]
+    if not request.applies_tasks and not observation.has_problem_that_role_cannot_repair(in_play):
+        return ""
+    reports = {host: each.node for host, each in observed.items() if each.node}
+    candidates: list[Member] = [*groups.select_primaries(result.nodes, reports), *result.nodes]
+    return observation.choose_health_check_host(candidates, hosts)
+
+
+def find_version_mismatch(node: Node, installed: Mapping[str, Package]) -> str:
+    """Return the name and version of the installed Citus package if it does not match citus_version, or else "".
+
+    Debian suffixes are ignored, so 13.2.1.citus-1 matches 13.2.1.
+    """
+    for name, package in installed.items():
+        if name != node.package and re.fullmatch(rf"{re.escape(node.citus_package_prefix)}(-\d[\d.]*)?", name):
+            return f"{name} {package.version}"
+    current = installed.get(node.package)
+    if current and not re.match(rf"{re.escape(node.citus_version)}(\D|$)", current.version):
+        return f"{node.package} {current.version}"
+    return ""
+
+
+class _Hosts:
+    """Compares the inventory with the observations of the nodes and etcd members."""
+
+    def __init__(
+        self, cluster: Cluster, result: CitusCheck, variables: HostVariables, request: Request, register: Register
+    ) -> None:
+        self.cluster, self.result, self.variables, self.request = cluster, result, variables, request
+        self.register, self.results = register, variables.inventory.results
+        self.hosts = [node.host for node in cluster.nodes]
+        names = dict.fromkeys([*self.hosts, *(member.name for member in cluster.etcd_members)])
+        self.observed = {host: found for host in names if (found := self.results.get(register, Observation, host))}
+        self.reports: dict[str, NodeDrift] = {host: each.node for host, each in self.observed.items() if each.node}
+        self.failed = find_failed_hosts(self.hosts, variables)
+
+    def validate(self, has_errors: bool) -> tuple[list[Finding], CitusCheck]:
+        """Return the findings and the completed result. `has_errors` is whether the inventory is invalid."""
+        errors = [*find_hosts_that_skipped_role(self.variables, self.hosts, self.register)]
+        lost: list[str] = []
+        if not (has_errors or errors):
+            errors = self._check_patroni_groups()
+        if not (has_errors or errors):
+            step = data_safety.Maintain() if self.request.operation in MAINTENANCE else data_safety.Provision()
+            errors, lost = data_safety.check_for_lost_data(self.result.nodes, self.observed, step, self.request.confirmed)
+        # Operations do not change etcd, and their plays lack the hosts that are only etcd members.
+        changes_etcd = not (self.request.operation or has_errors or errors)
+        etcd_reports, plan = self._collect_etcd_reports() if changes_etcd else {}, EtcdPlan()
+        if etcd_reports:
+            plan, errors = self._plan_etcd(etcd_reports)
+        etcd_hosts = {member.name for member in self.cluster.etcd_members} if changes_etcd and not errors else set()
+        findings = [
+            *errors,
+            *self._find_resource_problems(self.result.claims),
+            *self._find_node_errors(),
+            *opt_in.find_services_installed_without_opt_in(
+                self.variables.inventory, self.variables["ansible_play_hosts_all"], [self.register]
+            ),
+            *self._check_authority(etcd_reports, etcd_hosts - etcd_reports.keys()),
+            *(self._check_citus_versions() if self.request.operation != "citus_upgrade" else ()),
+            *self._report_failed_nodes(),
+        ]
+        without_patroni = [
+            host
+            for host in self.reports
+            if self.result.ha and host in self.result.claims and "patroni" not in self._get_packages(host)
+        ]
+        return findings, dataclasses.replace(self.result, lost=lost, etcd=plan, without_patroni=without_patroni)
+
+    def _get_packages(self, host: str) -> dict[str, Package]:
+        return self.observed[host].node_facts.packages
+
+    def _check_patroni_groups(self) -> list[Finding]:
+        """Return the errors in a high availability cluster's primaries, standbys and installed Patroni versions."""
+        if not self.result.ha:
+            return []
+        installed = {host: self._get_packages(host).get("patroni") for host in self.reports}
+        errors = [high_availability.check_patroni_version(host, each.version) for host, each in installed.items() if each]
+        may_restart = all(node.may_restart for node in self.cluster.nodes)
+        return [*filter(None, errors), *groups.find_member_errors(self.result.nodes, self.reports, may_restart)]
+
+    def _collect_etcd_reports(self) -> dict[str, EtcdDrift]:
+        """Return the reports of the etcd members that this play has inspected."""
+        names = [each.name for each in self.cluster.etcd_members if each.name in self.variables["ansible_play_batch"]]
+        return {name: report for name in names if name in self.observed and (report := self.observed[name].etcd)}
+
+    def _plan_etcd(self, reports: Mapping[str, EtcdDrift]) -> tuple[EtcdPlan, list[Finding]]:
+        """Plan the etcd cluster's changes and check that a CA key can sign its certificates."""
+        peers = [member.peer for member in self.cluster.etcd_members]
+        errors = [
+            error for name, each in reports.items() for error in etcd.check_host(name, each, self.observed[name].facts.release)
+        ]
+        # Patroni ignores a recreated cluster that has the previous ID and a lower Raft term.
+        plan, refusals = etcd.plan_cluster(peers, reports, self.request.confirmed, uuid.uuid4().hex)
+        errors += refusals
+        authority = self.cluster.nodes[0].authority
+        has_key = authority.key or os.path.exists(f"{authority.dir}/ca.key")
+        unsigned = ", ".join(name for name, report in reports.items() if report.renewal)
+        if unsigned and not has_key and certificates.read_signing_ca(authority.dir, authority.certificate):
+            problem = f"etcd needs new certificates on {unsigned}, but {authority.dir} has no ca.key"
+            remedy = (
+                "Restore the key or set citus_ca_key. If the CA key is not available, run etcd yourself and list its "
+                "members in citus_etcd_endpoints"
+            )
+            errors.append(Finding("TLS_CA_KEY_MISSING", problem, remedy, "citus_ca_dir"))
+        return EtcdPlan() if self.failed else plan, errors
+
+    def _find_resource_problems(self, claimed: Mapping[str, Claims]) -> list[Finding]:
+        usage = {host: found for host in claimed if host in self.reports and (found := self.observed[host].node_facts.usage)}
+        machines = {node.host: node.machine for node in self.cluster.nodes}
+        servers = claims.list_named_servers([node for node in self.cluster.nodes if node.host in claimed])
+        return find_resource_problems(claimed, usage, machines, servers)
+
+    def _find_node_errors(self) -> Iterator[Finding]:
+        """Yield the errors found while inspecting the nodes, and an error for each node that is being restored."""
+        for host, report in self.reports.items():
+            observed = self.observed[host]
+            for error in [*report.errors, *(observed.catalog.errors if observed.catalog else ())]:
+                yield inventory.name_hosts(error, [host])
+            if any(path.endswith(f"/{journal.CLOSED}") for path in observed.node_facts.files):
+                yield Finding(
+                    "CITUS_RESTORE_IN_PROGRESS",
+                    f"{host} is being restored and rejects clients",
+                    f"Finish the restore: playbooks/citus_restore.yml -e cistern_target={self.cluster.database} "
+                    "-e citus_restore_to=latest",
+                )
+
+    def _check_authority(self, etcd_reports: Mapping[str, EtcdDrift], excluded_members: set[str]) -> Iterator[Finding]:
+        """Yield the findings about a lost, new or replaced CA."""
+        renewals: list[tuple[str, Finding | None]] = []
+        uninspected = []
+        for host in self.result.claims:
+            # site.yml inspects all hosts before it applies the role to some of them.
+            if found := self.observed.get(host) or self.results.get(Register.OBSERVED, Observation, host):
+                renewals.append((host, found.node.tls.renewal if found.node else None))
+            else:
+                uninspected.append(host)
+        renewals += [(name, report.renewal) for name, report in etcd_reports.items()]
+        left_out = sorted(list_excluded_hosts(self.variables) & {*self.result.claims} | excluded_members)
+        yield from certificates.check_ca_change_includes_all_hosts("citus_ca_dir", [why for _, why in renewals], left_out)
+        authority = self.cluster.nodes[0].authority
+        yield from certificates.check_controller_has_ca(
+            authority.dir, "citus_ca_dir", renewals, uninspected, spec.CA_FILE, authority.certificate
+        )
+
+    def _check_citus_versions(self) -> Iterator[Finding]:
+        """Yield an error if an installed Citus version differs from citus_version. Only an upgrade changes it."""
+        for node in self.cluster.nodes:
+            if node.host in self.reports and (other := find_version_mismatch(node, self._get_packages(node.host))):
+                yield Finding(
+                    "CITUS_UPGRADE_REQUIRED",
+                    f"is {node.citus_version}, but {node.host} has {other}",
+                    "Run playbooks/citus_upgrade.yml to upgrade all nodes, or set `citus_version` to the installed "
+                    "version",
+                    node.declared.locate("citus_version"),
+                )
+
+    def _report_failed_nodes(self) -> Iterator[Finding]:
+        if self.failed:
+            yield Finding(
+                "CITUS_NODE_FAILED",
+                f"{', '.join(self.failed)} failed earlier in this play, so the role does not configure any Citus node",
+                "Fix the failure, or exclude the host with --limit",
+                severity=Severity.WARNING,
+            )

@@ -1,0 +1,116 @@
+"""The certificates of the Citus nodes and the etcd members, which share one CA."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+from ...module_utils.host.certificate import Certificate
+from ..citus import spec
+from ..citus.spec import Node
+from ..common import certificates, external_certificates
+from ..common.certificates import Authority
+from ..common.results import Register, Results
+from .citus_cluster import ClusterModel
+
+
+@dataclass(frozen=True)
+class NamedAuthority(Authority):
+    """The variable certificates_authority of the role certificates. It contains the CA's key."""
+
+    name: str = "CA of the Citus nodes"
+
+
+@dataclass(frozen=True)
+class SigningRequest:
+    """The variable certificates_server of the role certificates."""
+
+    key: str
+    names: list[str]
+    owner: str
+    common_name: str
+    days: int
+
+
+@dataclass(frozen=True)
+class Issuance:
+    authority: NamedAuthority
+    server: SigningRequest
+
+
+@dataclass(frozen=True)
+class CertificateTasks(Issuance):
+    """Which certificate tasks a node needs."""
+
+    needs_authority: bool
+    needs_trust: bool
+    needs_issued_key: bool
+    needs_signature: bool
+
+
+@dataclass(frozen=True)
+class _Signed:
+    certificate: str = ""
+
+
+def name_authority(node: Node) -> NamedAuthority:
+    authority = node.authority
+    return NamedAuthority(authority.dir, authority.certificate, authority.key, authority.passphrase)
+
+
+def read_signed_certificate(results: Results) -> str:
+    """Return the certificate that this run has last signed for this host, for any of its services, or ""."""
+    return (results.get(Register.CERTIFICATES_SIGNED, _Signed) or _Signed()).certificate
+
+
+def describe_certificate(node: Node, directory: str, name: str, names: list[str]) -> Certificate:
+    """Return the files `name`.crt and `name`.key in a directory on the host, with the CA settings of `node`."""
+    authority = certificates.read_signing_ca(node.authority.dir, node.authority.certificate)
+    return Certificate(
+        ca=f"{directory}/ca.crt",
+        certificate=f"{directory}/{name}.crt",
+        key=f"{directory}/{name}.key",
+        ca_content=authority + certificates.read_trusted_cas(node.authority.dir),
+        authority=authority,
+        names=names,
+        rotate=node.rotate_certificates,
+        days_left=spec.RENEWAL_DAYS,
+    )
+
+
+def deduplicate_names(names: Iterable[str]) -> list[str]:
+    """Return the names without case-insensitive duplicates, keeping the first of each."""
+    spellings: dict[str, str] = {}
+    for name in names:
+        spellings.setdefault(name.lower(), name)
+    return list(spellings.values())
+
+
+def needs_certificate(model: ClusterModel, host: str) -> bool:
+    return host in model.reports and model.reports[host].tls.renewal is not None
+
+
+def describe_node_certificate(model: ClusterModel) -> Certificate:
+    node = model.node
+    external = external_certificates.read_certificate(node.authority.dir, node.host)
+    # Unless this node needs a certificate, the register belongs to another service on the host.
+    signed = read_signed_certificate(model.results) if needs_certificate(model, node.host) else ""
+    tls = describe_certificate(node, spec.TLS_DIR, "node", deduplicate_names([node.address, *node.certificate_names]))
+    return dataclasses.replace(tls, issued=bool(external), certificate_content=external or signed)
+
+
+def plan_certificates(model: ClusterModel) -> CertificateTasks:
+    tls, applies = describe_node_certificate(model), not model["ansible_check_mode"]
+    any_needs = applies and any(needs_certificate(model, host) for host in model.play_hosts)
+    needs = applies and model.is_present and needs_certificate(model, model.host)
+    # Peers must accept an externally issued name before a node presents it.
+    has_new_names = any_needs and bool(model.check.names)
+    return CertificateTasks(
+        authority=name_authority(model.node),
+        server=SigningRequest(tls.key, tls.names, "postgres", spec.COMMON_NAME, model.node.certificate_days),
+        needs_authority=any_needs and not tls.authority,
+        needs_trust=bool(tls.authority) and (not model.report.tls.is_bundle_current or has_new_names),
+        needs_issued_key=needs and tls.issued,
+        needs_signature=needs and not tls.issued,
+    )
