@@ -86,7 +86,10 @@ class ActionModule(ReportingAction):
         if not of_citus or result.get("failed"):
             return result
         other = self._execute_module("cistern.core.citus_observe", of_citus, task_vars=task_vars)
-        return other if other.get("failed") else {**other, **result, "notes": result["notes"] + other["notes"]}
+        if other.get("failed"):
+            return other
+        # Each product has its own packages, files and claims, so the facts are kept apart.
+        return {**other, **result, "citus_facts": other["facts"], "notes": result["notes"] + other["notes"]}
 
     def _inspect_redis(self, args: TaskData, task_vars: Variables) -> TaskData:
         return self._execute_module("cistern.core.redis_observe", dict(args), task_vars=task_vars)

@@ -7,7 +7,12 @@ from collections.abc import Iterator
 
 from ..module_utils.host import records
 from ..module_utils.host.findings import Finding
-from ..plugin_utils.common.check import InventoryCheck
+from ..plugin_utils.common.check import (
+    InventoryCheck,
+    find_hosts_that_skipped_role,
+    list_excluded_hosts,
+    require_removal_confirmation,
+)
 from ..plugin_utils.model import redis  # noqa: F401 - compiled before forking
 from ..plugin_utils.redis.check import Check, Request
 from ..plugin_utils.redis.deployments import select_linked
@@ -25,16 +30,16 @@ class ActionModule(InventoryCheck):
             operation=self.operation,
             target=str(self.target),
             is_own_play=self.is_own_play,
-            excluded=self.list_excluded_hosts(),
+            excluded=list_excluded_hosts(self.vars),
             applies_changes=self.will_apply_tagged_tasks(("redis", "redis_configure", "redis_sentinel")),
         )
         self._check = Check(self.inventory, request)
         yield from self._check.find_problems()
         for name in sorted(self._check.removal.leaving.deployments):
-            yield from self.require_removal_confirmation(name, "redis_remove_data")
+            yield from require_removal_confirmation(self.vars, name, "redis_remove_data")
         if request.machines:
             members = [host for each in select_linked(self._check.deployments).values() for host in each.instance_hosts]
-            yield from self.find_hosts_that_skipped_role(members, request.observed)
+            yield from find_hosts_that_skipped_role(self.vars, members, request.observed)
 
     def build_result(self) -> CheckResult:
         return self._check.build_result()

@@ -170,7 +170,9 @@ class _Hosts:
             errors = self._check_patroni_groups()
         if not (has_errors or errors):
             step = data_safety.Maintain() if self.request.operation in MAINTENANCE else data_safety.Provision()
-            errors, lost = data_safety.check_for_lost_data(self.result.nodes, self.observed, step, self.request.confirmed)
+            errors, lost = data_safety.check_for_lost_data(
+                self.result.nodes, self.observed, step, self.request.confirmed
+            )
         # Operations do not change etcd, and their plays lack the hosts that are only etcd members.
         changes_etcd = not (self.request.operation or has_errors or errors)
         etcd_reports, plan = self._collect_etcd_reports() if changes_etcd else {}, EtcdPlan()
@@ -203,7 +205,9 @@ class _Hosts:
         if not self.result.ha:
             return []
         installed = {host: self._get_packages(host).get("patroni") for host in self.reports}
-        errors = [high_availability.check_patroni_version(host, each.version) for host, each in installed.items() if each]
+        errors = [
+            high_availability.check_patroni_version(host, each.version) for host, each in installed.items() if each
+        ]
         may_restart = all(node.may_restart for node in self.cluster.nodes)
         return [*filter(None, errors), *groups.find_member_errors(self.result.nodes, self.reports, may_restart)]
 
@@ -216,7 +220,9 @@ class _Hosts:
         """Plan the etcd cluster's changes and check that a CA key can sign its certificates."""
         peers = [member.peer for member in self.cluster.etcd_members]
         errors = [
-            error for name, each in reports.items() for error in etcd.check_host(name, each, self.observed[name].facts.release)
+            error
+            for name, each in reports.items()
+            for error in etcd.check_host(name, each, self.observed[name].facts.release)
         ]
         # Patroni ignores a recreated cluster that has the previous ID and a lower Raft term.
         plan, refusals = etcd.plan_cluster(peers, reports, self.request.confirmed, uuid.uuid4().hex)
@@ -234,7 +240,9 @@ class _Hosts:
         return EtcdPlan() if self.failed else plan, errors
 
     def _find_resource_problems(self, claimed: Mapping[str, Claims]) -> list[Finding]:
-        usage = {host: found for host in claimed if host in self.reports and (found := self.observed[host].node_facts.usage)}
+        usage = {
+            host: found for host in claimed if host in self.reports and (found := self.observed[host].node_facts.usage)
+        }
         machines = {node.host: node.machine for node in self.cluster.nodes}
         servers = claims.list_named_servers([node for node in self.cluster.nodes if node.host in claimed])
         return find_resource_problems(claimed, usage, machines, servers)
@@ -265,7 +273,9 @@ class _Hosts:
                 uninspected.append(host)
         renewals += [(name, report.renewal) for name, report in etcd_reports.items()]
         left_out = sorted(list_excluded_hosts(self.variables) & {*self.result.claims} | excluded_members)
-        yield from certificates.check_ca_change_includes_all_hosts("citus_ca_dir", [why for _, why in renewals], left_out)
+        yield from certificates.check_ca_change_includes_all_hosts(
+            "citus_ca_dir", [why for _, why in renewals], left_out
+        )
         authority = self.cluster.nodes[0].authority
         yield from certificates.check_controller_has_ca(
             authority.dir, "citus_ca_dir", renewals, uninspected, spec.CA_FILE, authority.certificate

@@ -48,7 +48,9 @@ def validate_members(members: Sequence[EtcdMember], inventory: Inventory) -> Ite
         if len(ports) == 1 or not all(0 < port <= MAX_PORT for port in ports):
             problem = f"must differ from etcd_peer_port, and both must be from 1 to {MAX_PORT} on {name}"
             yield Finding("VAR_OUT_OF_RANGE", problem, subject="etcd_client_port")
-        for other in {seen.setdefault(key, name) for key in (inventory.get_ssh_address_and_port(name), address)} - {name}:
+        for other in {seen.setdefault(key, name) for key in (inventory.get_ssh_address_and_port(name), address)} - {
+            name
+        }:
             yield Finding(
                 "ETCD_MEMBERS_SHARE_MACHINE",
                 f"{other} and {name} are on one machine, so a failure of that machine would stop both etcd members",

@@ -102,12 +102,16 @@ def find_member_errors(nodes: Sequence[Member], reports: Reports, may_restart: b
                 f"Cannot remove group {primary.group}: {', '.join(excluded)} is not in this run and may be the "
                 "group's primary. Patroni would then register the group in Citus again"
             )
-            errors.append(Finding("CITUS_PRIMARY_UNKNOWN", problem, "Do not exclude any host of the group with --limit"))
+            errors.append(
+                Finding("CITUS_PRIMARY_UNKNOWN", problem, "Do not exclude any host of the group with --limit")
+            )
         if found and primary.is_present:
             errors += _check_group(primary.host, [node.host for node in members if node.is_present], found)
             is_managed = any(member.is_managed for member in found.values())
             if primary.endpoint in registered and not is_managed and not may_restart:
-                problem = "is `report`, which forbids restarts, but each server must restart once when Patroni takes it over"
+                problem = (
+                    "is `report`, which forbids restarts, but each server must restart once when Patroni takes it over"
+                )
                 remedy = "Rerun with -e citus_restart_policy=rolling"
                 errors.append(Finding("CITUS_HA_NEEDS_RESTART", problem, remedy, "citus_restart_policy"))
     return errors

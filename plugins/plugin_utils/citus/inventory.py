@@ -90,7 +90,9 @@ def _validate_certificate(node: Node) -> Iterator[Finding]:
     name = external_certificates.parse_common_name(text) if text and not errors else None
     if name == "":
         problem = f"the certificate of {node.host} has no common name"
-        yield Finding("CITUS_CERT_NO_COMMON_NAME", problem, "Reissue the certificate with a common name", "citus_ca_dir")
+        yield Finding(
+            "CITUS_CERT_NO_COMMON_NAME", problem, "Reissue the certificate with a common name", "citus_ca_dir"
+        )
     elif name and name not in _list_certificate_names(node):
         problem = f"lacks {name}, the common name in the certificate of {node.host}"
         yield Finding("CITUS_CERT_NAME_NOT_LISTED", problem, "Add it", "citus_certificate_names")
@@ -173,7 +175,9 @@ def _find_conflicts(one: Node, other: Node) -> Iterator[Finding]:
         yield Finding("CITUS_CLUSTER_NAME_DUPLICATE", problem, "Rename one", "citus_cluster")
     elif normalize_path(one.data_dir) == normalize_path(other.data_dir):
         problem = "two nodes on one machine use the same directory"
-        yield Finding("CITUS_DATA_DIR_DUPLICATE", problem, "Change one of them", other.declared.locate("citus_data_dir"))
+        yield Finding(
+            "CITUS_DATA_DIR_DUPLICATE", problem, "Change one of them", other.declared.locate("citus_data_dir")
+        )
 
 
 def _find_warnings(nodes: Sequence[Node]) -> Iterator[tuple[Finding, list[str]]]:
@@ -187,5 +191,7 @@ def _find_warnings(nodes: Sequence[Node]) -> Iterator[tuple[Finding, list[str]]]
         warnings += external_certificates.find_unused_certificates(directory, [node.host for node in nodes], "citus")
     if not any(node.client_networks for node in nodes):
         problem = "is empty, so no application can connect over the network"
-        warnings += [Finding("CITUS_CLIENTS_EMPTY", problem, "Add the networks of your clients", "citus_client_networks")]
+        warnings += [
+            Finding("CITUS_CLIENTS_EMPTY", problem, "Add the networks of your clients", "citus_client_networks")
+        ]
     yield from ((warning, []) for warning in warnings)

@@ -80,7 +80,10 @@ def build_options(action: ActionBase, task_vars: Variables, args: Variables) -> 
     if "node" in args:
         options |= {"node": build_citus_server_args(action, task_vars, args["node"]), **args.get("citus_facts", {})}
     if "etcd" in args:
-        options["etcd"] = {**args["etcd"], "files": render_file_templates(action, task_vars, args["etcd"]["files"], "etcd")}
+        options["etcd"] = {
+            **args["etcd"],
+            "files": render_file_templates(action, task_vars, args["etcd"]["files"], "etcd"),
+        }
     return options
 
 

@@ -86,7 +86,9 @@ def plan_cluster_restore(
         return ClusterRestore(errors=[refusal.args[0].about(VARIABLE)])
     plan = _select_base_backups(point, groups, repository, resumed)
     # A standby needs as much space for its new copy as the restored member does.
-    copies = {host: plan.nodes[node.host] for node in request.nodes if node.host in plan.nodes for host in node.standbys}
+    copies = {
+        host: plan.nodes[node.host] for node in request.nodes if node.host in plan.nodes for host in node.standbys
+    }
     # Disk space is not checked on nodes that are resuming an interrupted restore.
     checked = {host: disk for host, disk in disks.items() if journals.get(host, Journal()).admits_clients}
     state = RestoreState(request.database, checked, _find_size_drops(repository, point.cluster))
@@ -101,7 +103,9 @@ def _resolve_target(to: str, unfinished: Collection[str], points: Sequence[Resto
     """Return the point of an unfinished restore, or else `to`. Raises BackupFailed if they contradict each other."""
     if to == FORMER:
         problem = f"'{FORMER}' is reserved"
-        raise BackupFailed(Finding("VAR_INVALID_CHOICE", problem, f"For the data before the last restore, use {PREVIOUS}"))
+        raise BackupFailed(
+            Finding("VAR_INVALID_CHOICE", problem, f"For the data before the last restore, use {PREVIOUS}")
+        )
     to = FORMER if to == PREVIOUS else to
     if unfinished and to not in (LATEST, *unfinished) and not _is_time_of_any(to, unfinished, points):
         name = PREVIOUS if min(unfinished) == FORMER else min(unfinished)
@@ -140,7 +144,9 @@ def _select_restore_points_of_cluster(points: Sequence[RestorePoint], request: R
     own = [node.stanza for node in request.nodes if node.is_coordinator and node.stanza in known]
     if not request.source and not own and len(known) > 1:
         problem = "the repository contains backups of several clusters"
-        raise BackupFailed(Finding("RESTORE_SOURCE_AMBIGUOUS", problem, f"Set citus_restore_source: {' or '.join(known)}"))
+        raise BackupFailed(
+            Finding("RESTORE_SOURCE_AMBIGUOUS", problem, f"Set citus_restore_source: {' or '.join(known)}")
+        )
     wanted = request.source or (own or known or [""])[0]
     return [point for point in points if point.cluster == wanted]
 
@@ -241,7 +247,9 @@ def _select_points_with_backups(points: Iterable[RestorePoint], repository: Repo
     return [
         point
         for point in points
-        if all(find_base_backup(each, repository.backups.get(each.stanza, []), point.at) for each in point.nodes.values())
+        if all(
+            find_base_backup(each, repository.backups.get(each.stanza, []), point.at) for each in point.nodes.values()
+        )
     ]
 
 
@@ -256,6 +264,9 @@ def format_restore_points(repository: Repository) -> list[str]:
     drops = {cluster: _find_size_drops(repository, cluster) for cluster in {each.cluster for each in repository.points}}
     lines = []
     for point in _select_points_with_backups(repository.points, repository):
-        line, drop = f"{point.name}  {format_timestamp(point.at)}  {_list_stanzas(point)}", drops[point.cluster].get(point.name)
+        line, drop = (
+            f"{point.name}  {format_timestamp(point.at)}  {_list_stanzas(point)}",
+            drops[point.cluster].get(point.name),
+        )
         lines.append(f"{line}  shrunk: {drop}" if drop else line)
     return lines or [str(Finding("RESTORE_NO_USABLE_POINTS", "no restore point has a base backup for every node"))]

@@ -48,7 +48,9 @@ class Availability:
 # Loaded on import, before Ansible forks its workers.
 KNOWN_SETTINGS = {
     name: records.load(Availability, entry)
-    for name, entry in role_files.load_yaml_file(pathlib.Path(__file__).parent / "data/settings.yml")["__citus_settings"].items()
+    for name, entry in role_files.load_yaml_file(pathlib.Path(__file__).parent / "data/settings.yml")[
+        "__citus_settings"
+    ].items()
 }
 
 
@@ -56,7 +58,9 @@ def validate_settings(node: Node) -> Iterator[Finding]:
     """Yield the errors and warnings about citus_config, citus_group_config and citus_host_config."""
     for layer in LAYERS:
         for key, value in (node.declared.values.get(layer) or {}).items():
-            problem = _validate_name(key, node) or _validate_value(key, value) or _check_is_known(key, node.citus_version)
+            problem = (
+                _validate_name(key, node) or _validate_value(key, value) or _check_is_known(key, node.citus_version)
+            )
             if problem:
                 yield problem.about(node.declared.locate((layer, key), f"{key} in {layer}"))
 
@@ -104,7 +108,9 @@ def _check_is_known(name: str, version: str) -> Finding | None:
     """Return an error for an unknown Citus setting, or a warning if a series that is not described may have it."""
     if not name.startswith(("citus.", "columnar.")) or name in KNOWN_SETTINGS:
         return None
-    error = Finding("CITUS_SETTING_UNKNOWN", f"is not a known Citus setting{format_spelling_hint(name, KNOWN_SETTINGS)}")
+    error = Finding(
+        "CITUS_SETTING_UNKNOWN", f"is not a known Citus setting{format_spelling_hint(name, KNOWN_SETTINGS)}"
+    )
     if format_series(version) in SERIES_WITH_KNOWN_SETTINGS or is_misspelling(name, KNOWN_SETTINGS):
         return error
     problem = f"{error.problem} (PostgreSQL ignores it unless Citus {version} has it)"

@@ -12,8 +12,8 @@ import re
 from dataclasses import dataclass, field
 from typing import Literal
 
-from ...module_utils.citus.password.spec import derive_role_names
 from ...module_utils.citus import spec as module_spec
+from ...module_utils.citus.password.spec import derive_role_names
 from ...module_utils.citus.patroni import spec as patroni_spec
 from ...module_utils.citus.server import spec as server_spec
 from ...module_utils.citus.spec import Presence
@@ -25,7 +25,6 @@ from ..common import role_files
 from ..common.certificates import Authority
 from ..common.hostvars import DEFAULTS, HostVariables, Inventory, Machine
 from ..common.validation import Declared, convert_value, validate_value
-
 
 # Loaded on import, before Ansible forks its workers.
 OPTIONS = role_files.load_role_argument_spec("citus")

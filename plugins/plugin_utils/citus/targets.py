@@ -24,7 +24,7 @@ def select_hosts(nodes: Sequence[Member], database: str, target: str) -> list[st
 
 def validate_target(cluster: Cluster, operation: str, target: str, excluded: Collection[str] = ()) -> Iterator[Finding]:
     """Yield the errors in the target of an operation. `excluded` has the hosts that --limit excludes."""
-    database = cluster.database
+    database, is_optional = cluster.database, operation == "citus_rebalance"
     if operation == "citus_remove":
         yield from _validate_removal_target(cluster, target)
     elif operation in ("citus_switchover", "citus_rebuild"):
@@ -36,10 +36,9 @@ def validate_target(cluster: Cluster, operation: str, target: str, excluded: Col
             problem = f"must be the database name {database}, or Citus hosts separated by commas"
             yield Finding("CITUS_TARGET_REQUIRED", problem, subject=TARGET)
         yield from _require_targets_in_play([] if target == database else hosts, excluded)
-    elif operation in ("citus_rotate", "citus_upgrade") or (operation == "citus_rebalance" and target):
-        if target != database:
-            problem = "must name the database of the Citus cluster"
-            yield Finding("CITUS_TARGET_REQUIRED", problem, f"Rerun with -e cistern_target={database}", TARGET)
+    elif target != database and (operation in ("citus_rotate", "citus_upgrade") or (is_optional and target)):
+        problem = "must name the database of the Citus cluster"
+        yield Finding("CITUS_TARGET_REQUIRED", problem, f"Rerun with -e cistern_target={database}", TARGET)
 
 
 def _require_targets_in_play(hosts: Iterable[str], excluded: Collection[str]) -> Iterator[Finding]:

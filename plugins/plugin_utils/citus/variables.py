@@ -209,9 +209,7 @@ def _validate_versions(node: Node) -> Iterator[Finding]:
     citus, postgresql = node.citus_version, node.postgresql_version
     supported = list_supported_postgresql_versions(citus)
     if supported and postgresql not in supported:
-        others = [
-            each for each in ("12.1", "13.2", "14.0") if postgresql in map(str, SUPPORTED_POSTGRESQL[each])
-        ]
+        others = [each for each in ("12.1", "13.2", "14.0") if postgresql in map(str, SUPPORTED_POSTGRESQL[each])]
         alternative = f", or use citus_version {' or '.join(others)}" if others else ""
         yield Finding(
             "CITUS_POSTGRESQL_UNSUPPORTED",

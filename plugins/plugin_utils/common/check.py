@@ -14,6 +14,7 @@ from .. import ansible_compat
 from ..ansible_compat import TaskData, Variables
 from . import hostvars, run_variables
 from .action import Action
+from .hostvars import HostVariables
 from .results import Register
 
 # Every role starts with a check, and Ansible imports its action before it forks the workers of later tasks.
@@ -110,19 +111,6 @@ class InventoryCheck(Action):
         """Return a record with the other fields of the task's result. Called only if the inventory is valid."""
         return None
 
-    def require_removal_confirmation(self, name: str, data_variable: str) -> Iterator[Finding]:
-        """Yield an error unless cistern_confirm names the deployment or database that this run removes entirely.
-
-        `data_variable` is the name of the variable that makes the removal delete the data too.
-        """
-        if name not in [str(each).strip() for each in check_type_list(self.vars.get("cistern_confirm") or [])]:
-            yield Finding(
-                "REMOVAL_UNCONFIRMED",
-                f"this run would remove every server of {name}. The data is kept unless {data_variable} is true",
-                f"To proceed, rerun with -e cistern_confirm={name}",
-                "cistern_target",
-            )
-
     def will_apply_tagged_tasks(self, tags: Iterable[str]) -> bool:
         """Whether tasks with these `tags` will make changes in this run.
 
@@ -131,28 +119,45 @@ class InventoryCheck(Action):
         """
         return will_apply_tagged_tasks(self.vars, {*tags, *self._task.tags} - {"always"})
 
-    def find_hosts_that_skipped_role(self, members: Iterable[str], register: Register) -> Iterator[Finding]:
-        """Yield an error if some hosts of the play skipped the role, and the inventory has no group for that role.
 
-        Without such a group, Cistern treats every host of the play as a database server, so all of them must run the
-        role.
-        """
-        batch = set(self.vars["ansible_play_batch"]) if self.inventory.has_implicit_group else ()
-        results = self.inventory.results
-        if skipped := [name for name in members if name in batch and not results.get_status(register, name)]:
-            yield Finding(
-                "ROLE_SKIPPED_ON_MEMBERS",
-                "these hosts skipped the role, but by default Cistern treats every host of the play as a database "
-                "server",
-                "Put the servers in an inventory group, and name that group in cistern_groups",
-                ", ".join(skipped),
-            )
+def require_removal_confirmation(variables: HostVariables, name: str, data_variable: str) -> Iterator[Finding]:
+    """Yield an error unless cistern_confirm names the deployment or database that this run removes entirely.
 
-    def list_excluded_hosts(self) -> set[str]:
-        """Return the hosts that --limit excludes from this play, unless site.yml has inspected them in this run."""
-        others = {*self.vars["groups"]["all"]} - {*self.vars["ansible_play_hosts_all"]}
-        limited = others if self.vars.get("ansible_limit") else ()
-        return {name for name in limited if not self.inventory.results.get_status(Register.OBSERVED, name)}
+    `data_variable` is the name of the variable that makes the removal delete the data too.
+    """
+    if name not in [str(each).strip() for each in check_type_list(variables.get("cistern_confirm") or [])]:
+        yield Finding(
+            "REMOVAL_UNCONFIRMED",
+            f"this run would remove every server of {name}. The data is kept unless {data_variable} is true",
+            f"To proceed, rerun with -e cistern_confirm={name}",
+            "cistern_target",
+        )
+
+
+def find_hosts_that_skipped_role(
+    variables: HostVariables, members: Iterable[str], register: Register
+) -> Iterator[Finding]:
+    """Yield an error if some hosts of the play skipped the role, and the inventory has no group for that role.
+
+    Without such a group, Cistern treats every host of the play as a database server, so all of them must run the
+    role.
+    """
+    batch = set(variables["ansible_play_batch"]) if variables.inventory.has_implicit_group else ()
+    results = variables.inventory.results
+    if skipped := [name for name in members if name in batch and not results.get_status(register, name)]:
+        yield Finding(
+            "ROLE_SKIPPED_ON_MEMBERS",
+            "these hosts skipped the role, but by default Cistern treats every host of the play as a database server",
+            "Put the servers in an inventory group, and name that group in cistern_groups",
+            ", ".join(skipped),
+        )
+
+
+def list_excluded_hosts(variables: HostVariables) -> set[str]:
+    """Return the hosts that --limit excludes from this play, unless site.yml has inspected them in this run."""
+    others = {*variables["groups"]["all"]} - {*variables["ansible_play_hosts_all"]}
+    limited = others if variables.get("ansible_limit") else ()
+    return {name for name in limited if not variables.inventory.results.get_status(Register.OBSERVED, name)}
 
 
 def will_apply_tagged_tasks(task_vars: Variables, tags: Iterable[str]) -> bool:

@@ -45,7 +45,9 @@ class BackupModel:
         self.settings = self.node.backup if cluster.is_present else None
         prefix = f"/etc/pgbackrest/cistern-{self.node.cluster}"
         self.config_path = f"{prefix}.conf"
-        self.paths = backup.Paths(f"{self.node.backup_state_dir}/pgbackrest", f"{prefix}.ssh-key", f"{prefix}.known-hosts")
+        self.paths = backup.Paths(
+            f"{self.node.backup_state_dir}/pgbackrest", f"{prefix}.ssh-key", f"{prefix}.known-hosts"
+        )
         self.stanza = self.node.format_stanza_name(self.node)
         self._metrics_path = f"{METRICS_DIR}/{self.node.backup_unit}.prom"
 
@@ -75,7 +77,9 @@ class BackupModel:
             key, known_hosts = self.settings.ssh_key, self.settings.known_hosts
         return [
             build_file_spec(self.config_path, "0640", group="postgres", content=config, secret=True, absent=not config),
-            build_file_spec(self.paths.ssh_key, "0600", "postgres", content=f"{key.strip()}\n", secret=True, absent=not key),
+            build_file_spec(
+                self.paths.ssh_key, "0600", "postgres", content=f"{key.strip()}\n", secret=True, absent=not key
+            ),
             build_file_spec(self.paths.known_hosts, content=f"{known_hosts.strip()}\n", absent=not known_hosts),
             *directories,
         ]

@@ -7,11 +7,11 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from functools import cached_property
 
+from ...module_utils.citus import spec as module_spec
 from ...module_utils.citus.nodes.spec import NodesSpec, Worker
 from ...module_utils.citus.observation import NodeDrift
 from ...module_utils.citus.password.spec import Rotation
 from ...module_utils.citus.server.spec import ServerResult
-from ...module_utils.citus import spec as module_spec
 from ...module_utils.host.facts import Facts
 from ..citus import groups, spec, targets
 from ..citus.check import find_failed_hosts
@@ -159,7 +159,9 @@ class ClusterModel(Model):
     @cached_property
     def reports(self) -> dict[str, NodeDrift]:
         """The nodes that were inspected earlier in the run."""
-        found = {node.host: self.results.get(Register.CITUS_OBSERVED, NodeDrift, node.host, "node") for node in self.nodes}
+        found = {
+            node.host: self.results.get(Register.CITUS_OBSERVED, NodeDrift, node.host, "node") for node in self.nodes
+        }
         return {host: report for host, report in found.items() if report}
 
     @cached_property
@@ -196,7 +198,8 @@ class ClusterModel(Model):
         if not self.play_hosts or find_failed_hosts(self.play_hosts, self.variables):
             return False
         decisions = (
-            self.results.get(Register.CITUS_OBSERVED, dict[str, bool], host, "needs_changes") for host in self.play_hosts
+            self.results.get(Register.CITUS_OBSERVED, dict[str, bool], host, "needs_changes")
+            for host in self.play_hosts
         )
         return any((each or {}).get("node", True) for each in decisions) or bool(self.validated.lost)
 
@@ -285,6 +288,8 @@ class ClusterModel(Model):
         """
         return dataclasses.replace(
             self.build_nodes_spec(keeps_patroni_groups),
-            free_bytes={node.endpoint: self.reports[node.host].free_bytes for node in self.nodes if node.host in self.reports},
+            free_bytes={
+                node.endpoint: self.reports[node.host].free_bytes for node in self.nodes if node.host in self.reports
+            },
             verify=any(result.changed for result in self.configured.values()),
         )

@@ -86,7 +86,9 @@ def _build_node_request(model: ServerModel) -> Request:
         ),
         cluster=model.build_nodes_spec() if coordinates else None,
         citus_health=Connection(node.database, node.port) if checks_health else None,
-        tables=TablesSpec(database=node.database, port=node.port, tables=node.tables) if coordinates and node.tables else None,
+        tables=TablesSpec(database=node.database, port=node.port, tables=node.tables)
+        if coordinates and node.tables
+        else None,
         catalog=citus_catalog.build_catalog_spec(model),
         pgbouncer=citus_pgbouncer.build_units_spec(model) if has_pgbouncer else None,
         node_backup=model.backup.build_units_spec() if model.is_backed_up else None,

@@ -75,7 +75,9 @@ class RestoreModel(ServerModel):
         Every node is queried, because each may have its own local backup repository.
         """
         register = Register.CITUS_RESTORE_OBSERVED
-        return {host: found for host in self.present_hosts if (found := self.results.get(register, RestoreResult, host))}
+        return {
+            host: found for host in self.present_hosts if (found := self.results.get(register, RestoreResult, host))
+        }
 
     @cached_property
     def targets(self) -> list[str]:
@@ -116,7 +118,9 @@ class RestoreModel(ServerModel):
             yield Finding("RESTORE_LIMIT_NOT_ALLOWED", "a restore must include all nodes", "Remove --limit", "--limit")
         required = {"repository": self.source.repository, "password": self.source.password} if self.source else {}
         if missing := [key for key, value in required.items() if not value]:
-            yield Finding("VAR_MISSING", f"has no valid `{'` and no `'.join(missing)}` key", subject="citus_restore_backup")
+            yield Finding(
+                "VAR_MISSING", f"has no valid `{'` and no `'.join(missing)}` key", subject="citus_restore_backup"
+            )
         if self.has_ha and self.requested_point:
             yield from self._check_high_availability_prerequisites()
 
@@ -153,7 +157,9 @@ class RestoreModel(ServerModel):
             plan = dataclasses.replace(own, role=self._find_application_role(), has_ha=self.has_ha)
         return RestoreSpec(
             phase="observe",
-            node=RestoreNode(node.postgresql_version, node.cluster, node.data_dir, node.port, node.database, node.roles),
+            node=RestoreNode(
+                node.postgresql_version, node.cluster, node.data_dir, node.port, node.database, node.roles
+            ),
             password=node.password,
             unit=node.backup_unit,
             state=node.backup_state_dir,
@@ -184,7 +190,9 @@ class RestoreModel(ServerModel):
         hosts = self.present_hosts if self.has_ha else []
         fetched = [host for host in hosts if self.results.get(Register.CITUS_RESTORE_FETCHED, RestoreResult, host)]
         return [
-            Finding("RESTORE_PRIMARY_CHANGED", f"{host} became a primary while the backup was fetched; rerun the restore")
+            Finding(
+                "RESTORE_PRIMARY_CHANGED", f"{host} became a primary while the backup was fetched; rerun the restore"
+            )
             for host in self.targets
             if fetched and host not in fetched
         ]
@@ -199,7 +207,9 @@ class RestoreModel(ServerModel):
                 is_coordinator=node.host == self.targets[0],
                 stanza=self.node.format_stanza_name(node),
                 group=node.group,
-                standbys=[each.host for each in members.values() if self.has_ha and each.group == node.group and each != node],
+                standbys=[
+                    each.host for each in members.values() if self.has_ha and each.group == node.group and each != node
+                ],
             )
             for node in (members[host] for host in self.targets)
         ]

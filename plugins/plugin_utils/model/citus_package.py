@@ -5,13 +5,14 @@ from __future__ import annotations
 import dataclasses
 import pathlib
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
 from ...module_utils.citus.server.spec import Upgrade
 from ...module_utils.host import versions
 from ...module_utils.host.files import File
 from ...module_utils.host.findings import Finding
 from ...module_utils.host.packages import Package
+from ...module_utils.host.repositories import Candidates, Query, Source, WantedPackage
 from ..citus import high_availability
 from ..citus.observation import Packages
 from ..common import certificates, repositories
@@ -22,7 +23,7 @@ from .citus_cluster import ClusterModel
 
 SOURCES_FILE = "/etc/apt/sources.list.d/cistern-citus.sources"
 CREATECLUSTER_FILE = "/etc/postgresql-common/createcluster.d/cistern.conf"
-#APT#
+
 
 @dataclass(frozen=True)
 class PackageChanges:
@@ -78,7 +79,10 @@ def list_repositories(model: ClusterModel) -> dict[str, Repository]:
     """Return the APT repositories by name."""
     node, release = model.node, model.facts.release
     pgdg = dataclasses.replace(
-        repositories.PGDG_KEY, uri="https://apt.postgresql.org/pub/repos/apt", suite=f"{release}-pgdg", components=["main"]
+        repositories.PGDG_KEY,
+        uri="https://apt.postgresql.org/pub/repos/apt",
+        suite=f"{release}-pgdg",
+        components=["main"],
     )
     community = dataclasses.replace(
         repositories.CITUS_KEY,
@@ -98,24 +102,28 @@ def list_repositories(model: ClusterModel) -> dict[str, Repository]:
     }
 
 
-def describe_source(name: str, repository: Repository) -> Source:
-    """Return an APT repository with its signing key, which is a URL or a file on the controller."""
-    is_url = repositories.is_url(repository.key)
+def _describe_source(name: str, repository: Repository) -> Source:
     return Source(
         name=name,
         uri=repository.uri,
         suite=repository.suite,
         components=repository.components.split() if isinstance(repository.components, str) else repository.components,
         key_path=f"/etc/apt/keyrings/cistern-{name}.asc",
-        key_url=repository.key if is_url else "",
-        key_content="" if is_url else certificates.read_text_file(pathlib.Path(repository.key)),
+        key=repository.key,
         fingerprints=repository.fingerprints,
         variable=repository.variable,
     )
 
 
+def attach_signing_key(source: Source) -> Source:
+    """Return a repository with `key_url`, or with `key_content` if its key is a file on the controller."""
+    if repositories.is_url(source.key):
+        return dataclasses.replace(source, key_url=source.key)
+    return dataclasses.replace(source, key_content=certificates.read_text_file(pathlib.Path(source.key)))
+
+
 def _list_sources(model: ClusterModel) -> list[Source]:
-    return [describe_source(name, repository) for name, repository in list_repositories(model).items()]
+    return [_describe_source(name, repository) for name, repository in list_repositories(model).items()]
 
 
 def build_apt_query(model: ClusterModel) -> Query:
@@ -123,26 +131,25 @@ def build_apt_query(model: ClusterModel) -> Query:
     node = model.node
     postgresql, citus = node.server_packages
     packages = [
-        Wanted(name=postgresql, suggest_prefix="postgresql-"),
-        Wanted(name=citus, suggest_prefix=node.citus_package_prefix, version=node.citus_version),
+        WantedPackage(name=postgresql, suggest_prefix="postgresql-"),
+        WantedPackage(name=citus, suggest_prefix=node.citus_package_prefix, version=node.citus_version),
     ]
-    return Query(_list_sources(model), packages)
+    return Query([*map(attach_signing_key, _list_sources(model))], packages)
 
 
 def check_patroni_candidate(model: ClusterModel) -> Finding | None:
     """Return an error if the Patroni version that APT would install is too old."""
-    [candidate] = model.results.require(Register.PATRONI_OFFERED, Offer).install
+    [candidate] = model.results.require(Register.PATRONI_OFFERED, Candidates).install
     return high_availability.check_patroni_version(model.host, candidate.partition("=")[2])
 
 
 def plan_package_changes(model: ClusterModel) -> PackageChanges:
     """The result is complete only after the module apt_candidates has looked up the available versions."""
     installed, packages = model.facts.packages, list_packages(model)
-    offered = model.results.get(Register.CITUS_OFFERED, Offer)
+    offered = model.results.get(Register.CITUS_OFFERED, Candidates)
     candidates, missing = offered.install if offered else [], packages.find_missing(installed)
     upgrades = find_upgrades(candidates, installed)
-    # A key file on the controller is needed only if the repositories are queried.
-    sources = {"sources": _list_sources(model) if offered else []}
+    sources = {"sources": _list_sources(model)}
     return PackageChanges(
         missing=missing,
         is_server_missing=any(name in missing for name in packages.held),

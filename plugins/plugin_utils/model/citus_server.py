@@ -111,12 +111,16 @@ class ServerModel(ClusterModel):
 
     def _list_files(self) -> list[FileTemplate]:
         node = self.node
-        quoted_names = [name if name == spec.COMMON_NAME else '"' + name.replace('"', '""') + '"' for name in self.common_names]
+        quoted_names = [
+            name if name == spec.COMMON_NAME else '"' + name.replace('"', '""') + '"' for name in self.common_names
+        ]
         return [
             build_file_spec(spec.CA_FILE, content=self.tls.ca_content),
             self.start_file,
             self.describe_hba_file(),
-            self._describe_config_file("pg_ident.conf", "0640", common_names=quoted_names, mapped_roles=self.mapped_roles),
+            self._describe_config_file(
+                "pg_ident.conf", "0640", common_names=quoted_names, mapped_roles=self.mapped_roles
+            ),
             build_file_spec(
                 f"/etc/needrestart/conf.d/cistern-citus-{node.cluster}.conf",
                 template="etc/needrestart/conf.d/cistern-citus.conf.j2",
@@ -230,7 +234,8 @@ class ServerModel(ClusterModel):
             needs_patroni=is_present and report.member is not None and not report.member.is_managed,
             may_have_new_primaries=any(result.changed for result in self.configured.values()) or bool(pending),
             needs_database=is_present and self.is_primary and has_database_drift,
-            needs_backup_units=self.is_backed_up or observation.has_backup_services_installed(facts, self.node.backup_unit),
+            needs_backup_units=self.is_backed_up
+            or observation.has_backup_services_installed(facts, self.node.backup_unit),
             needs_pgbouncer=citus_pgbouncer.needs_tasks(self),
             needs_stop=not is_present and self.start_file.path in facts.files,
             needs_revert=self.host in pending and any(status.failed for status in statuses if status),
