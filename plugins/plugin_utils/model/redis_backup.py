@@ -3,17 +3,34 @@
 The jobs run as systemd units; module_utils/backup/ contains their code.
 """
 
+from __future__ import annotations
+
 import functools
 import json
+import os
 import time
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
 
-from ...module_utils.backup import shrink
 from ...module_utils.backup.redis import listing
+from ...module_utils.backup.redis.job import Access, AofLocation, Config
+from ...module_utils.backup.timestamps import format_timestamp
 from ...module_utils.cache.key_patterns import Pattern
+from ...module_utils.host import records
+from ...module_utils.host.findings import Finding, format_all
 from ...module_utils.host.formatting import format_spelling_hint
+from ...module_utils.redis import backups
 from ...module_utils.redis.cluster import slots
+from ...module_utils.redis.modules import Modules
+from ...module_utils.redis.restore.spec import RestoreResult
+from ...module_utils.redis.topology import Deployment, Node
+from ...module_utils.units.spec import Check, Unit, UnitsSpec
 from ..cache import policy
-from ..redis import backup
+from ..common.rendering import FileTemplate
+from ..common.results import Register
+from ..common.validation import parse_integer_or_default
+from ..redis import spec
+from ..redis.backup import redact_repository_credentials
 from .base import (
     build_file_spec,
     build_python_package_file_specs,
@@ -22,355 +39,400 @@ from .base import (
 )
 from .redis_instance import RedisInstance
 
-DEFAULTS = {
-    "schedule": "hourly",
-    "keep": {"hourly": 24, "daily": 14, "weekly": 8},
-    "verify": "weekly",
-    "environment": {},
-    "ssh_key": "",
-    "known_hosts": "",
-    "repository": "",
-    "password": "",
-}
 METRICS_DIRECTORY = "/var/lib/prometheus/node-exporter"
 PROGRAM_DIRECTORY = get_python_package_install_directory("backup")
+USER = "cistern-backup"
 # The listing mentions the time between the first and the last shard of a backup if it exceeds this.
 NOTABLE_SPREAD_SECONDS = 600
 
 
-class Backup(RedisInstance):
-    @functools.cached_property
-    def options(self):
-        return {**DEFAULTS, **(self["redis_backup"] or {})}
+@dataclass(frozen=True)
+class BackupTasks:
+    # Whether the host has or needs backup jobs.
+    is_needed: bool
+    # The name prefix of their systemd units, and their state directory.
+    unit: str
+    state: str
 
+
+@dataclass(frozen=True)
+class KeyFilters:
+    """Regular expressions that select the keys of a partial restore."""
+
+    include_patterns: list[str]
+    exclude_patterns: list[str]
+    errors: list[Finding]
+
+
+@dataclass(frozen=True)
+class RestoreTasks:
+    """The options of the module redis_restore for one host, and the conditions of the restore tasks."""
+
+    deployment: Deployment
+    unit: str
+    state: str
+    source: backups.Source | None
+    modules: Modules
+    include_patterns: list[str]
+    exclude_patterns: list[str]
+    sentinel_passwords: list[str]
+    # Whether each member has its own repository, and if so, the backups that each has listed.
+    is_per_member: bool
+    listings: dict[str, list[backups.Backup]] | None
+    prints_listing: bool
+    # Why no host has restored the backup, or "".
+    error: str
+
+
+class Backup(RedisInstance):
     @property
-    def job_unit(self):
+    def job_unit(self) -> str:
         """The name prefix of the systemd units that back up this Redis instance."""
         return f"cistern-redis-backup-{self.name}"
 
     @property
-    def state_directory(self):
+    def state_directory(self) -> str:
         return f"/var/lib/cistern/redis-backup/{self.name}"
 
     @property
-    def has_local_repository(self):
-        return self.options["repository"].startswith("/")
+    def has_local_repository(self) -> bool:
+        return self.spec.backup is not None and self.spec.backup.repository.startswith("/")
 
     @property
-    def nodes(self):
+    def nodes(self) -> list[Node]:
         """All Redis instances of this host's deployment, or only this host's instance in standalone mode."""
-        return self.deployment["nodes"] if self.mode.linked else [self.node]
+        return self.deployment.nodes if self.spec.mode.linked else [self.node]
 
     @property
-    def copies_aof(self):
-        """Whether backups include the AOF for point-in-time recovery: appendonly and aof-timestamp-enabled are on."""
-        values = (self.settings.get(name) for name in ("appendonly", "aof-timestamp-enabled"))
-        return all(str(value).lower() in ("true", "yes") for value in values)
+    def aof(self) -> AofLocation | None:
+        """None unless backups include the AOF for point-in-time recovery: appendonly and its timestamps are on."""
+        settings = self.settings
+        if not all(
+            str(settings.get(name)).lower() in ("true", "yes") for name in ("appendonly", "aof-timestamp-enabled")
+        ):
+            return None
+        directory = f"{self.spec.data_dir}/{settings.get('appenddirname') or 'appendonlydir'}"
+        return AofLocation(directory, str(settings.get("appendfilename") or "appendonly.aof"))
+
+    def describe_job(self, backup: spec.Backup) -> Config:
+        mode, deployment = self.spec.mode, self.deployment
+        return Config(
+            deployment=deployment.name,
+            host=self.host,
+            series=deployment.name if mode.linked or len(deployment.nodes) == 1 else self.host,
+            addresses=self.spec.bind,
+            port=self.port,
+            user=USER,
+            nodes=self.nodes,
+            has_sentinels=mode.has_sentinels,
+            has_slots=mode.has_slots,
+            repository=redact_repository_credentials(backup.repository),
+            modules=self.modules,
+            aof=self.aof,
+            keep={name: parse_integer_or_default(count, 0) for name, count in backup.keep.items()},
+            schedule=backup.schedule,
+            verify=backup.verify,
+            metrics=self._metrics_path if self.is_monitored else "",
+        )
 
     @property
-    def job(self):
-        """The configuration of this instance's backup jobs, without secrets."""
-        is_one_series = self.mode.linked or len(self.deployment["nodes"]) == 1
-        aof = {
-            "folder": f"{self['redis_data_dir']}/{self.settings.get('appenddirname') or 'appendonlydir'}",
-            "file": self.settings.get("appendfilename") or "appendonly.aof",
-        }
-        return {
-            "host": self.host,
-            "deployment": self.deployment_name,
-            "series": self.deployment_name if is_one_series else self.host,
-            "addresses": self["redis_bind"],
-            "port": self.port,
-            "user": "cistern-backup",
-            "nodes": self.nodes,
-            "sentinels": self.mode.has_sentinels,
-            "slots": self.mode.has_slots,
-            "shown": backup.redact_repository_credentials(self.options["repository"]),
-            "modules": self.modules,
-            "aof": aof if self.copies_aof else {},
-            **{key: self.options[key] for key in ("keep", "schedule", "verify")},
-            "metrics": f"{METRICS_DIRECTORY}/{self.job_unit}.prom" if self.is_monitored else "",
-        }
+    def _metrics_path(self) -> str:
+        return f"{METRICS_DIRECTORY}/{self.job_unit}.prom"
 
-    @property
-    def template_vars(self):
-        return {
-            "job": self.job,
-            "name": self.name,
-            "unit": self.job_unit,
-            "server_unit": self.unit,
-            "local_repository": self.options["repository"] if self.has_local_repository else "",
-            "metrics_directory": METRICS_DIRECTORY if self.is_monitored else "",
-            "client_key": self.client_key,
-            "has_ssh_key": self.options["ssh_key"] != "",
-        }
-
-    def describe_systemd_units(self, is_removed=False):
+    def describe_systemd_units(self, is_removed: bool = False) -> UnitsSpec:
         """Return the systemd_units options that install the backup jobs, or remove them if backups are disabled."""
-        options, absent = self.options, is_removed or not self.is_backed_up
-        conf, units = f"/etc/cistern/redis-backup-{self.name}", f"/etc/systemd/system/{self.job_unit}"
-        values = {} if absent else self.template_vars
-        repository = {key: options[key] for key in ("repository", "environment", "known_hosts")}
-        if self.mode.has_slots:
-            repository["cluster_password"] = self.backup_cluster_password
+        backup = None if is_removed else self.spec.backup
+        values = self._build_template_vars(backup) if backup else {}
+        secrets, timers = self._list_secret_files(backup), self._list_timers(backup, values)
+        units = f"/etc/systemd/system/{self.job_unit}"
 
-        def build_template_file_spec(path, name, mode="0644", absent=absent, **more):
-            return build_file_spec(path, mode, template=f"etc/{name}.j2", vars={**values, **more}, absent=absent)
+        def build(path: str, template: str, mode: str = "0644", is_needed: bool = True) -> FileTemplate:
+            return build_file_spec(
+                path, mode, template=f"etc/{template}.j2", vars=values, absent=not (backup and is_needed)
+            )
 
-        def build_secret_file_spec(suffix, content, absent=absent):
-            return build_file_spec(f"{conf}.{suffix}", "0600", content=content, secret=True, absent=absent)
-
-        def build_timer_file_spec(operation, description, calendar, **more):
-            name = "systemd/system/cistern-redis-backup@.timer"
-            more |= {"does": description, "calendar": calendar}
-            return build_template_file_spec(f"{units}@{operation}.timer", name, absent=absent or not calendar, **more)
-
-        secrets = [
-            build_secret_file_spec("password", f"{options['password']}\n"),
-            build_secret_file_spec("repository", json.dumps(repository)),
-            build_secret_file_spec("ssh-key", f"{options['ssh_key'].strip()}\n", absent or options["ssh_key"] == ""),
-        ]
-        timers = [
-            # All shards of a cluster are copied at the same time.
-            build_timer_file_spec(
-                "take", "Take a backup", options["schedule"], spread="0" if self.mode.has_slots else "60s"
-            ),
-            build_timer_file_spec("verify", "Verify the newest backup", options["verify"]),
-        ]
         files = [
-            build_template_file_spec(f"{conf}.json", "cistern/redis-backup.json", "0600"),
+            build(f"/etc/cistern/redis-backup-{self.name}.json", "cistern/redis-backup.json", "0600"),
             *secrets,
-            build_template_file_spec(
+            build(
                 f"/etc/tmpfiles.d/{self.job_unit}.conf",
                 "tmpfiles.d/cistern-redis-backup.conf",
-                absent=absent or not self.has_local_repository,
+                is_needed=self.has_local_repository,
             ),
-            build_template_file_spec(f"{units}@.service", "systemd/system/cistern-redis-backup@.service"),
-            build_template_file_spec(
-                f"{units}-repository.service", "systemd/system/cistern-redis-backup-repository.service"
-            ),
-            build_template_file_spec(f"{units}-clean.service", "systemd/system/cistern-redis-backup-clean.service"),
+            build(f"{units}@.service", "systemd/system/cistern-redis-backup@.service"),
+            build(f"{units}-repository.service", "systemd/system/cistern-redis-backup-repository.service"),
+            build(f"{units}-clean.service", "systemd/system/cistern-redis-backup-clean.service"),
             *timers,
         ]
         # The instances of a machine share these files, so they are never removed.
-        if not absent:
-            files += [build_template_file_spec("/etc/sysusers.d/cistern-backup.conf", "sysusers.d/cistern-backup.conf")]
+        if backup:
+            files.append(build("/etc/sysusers.d/cistern-backup.conf", "sysusers.d/cistern-backup.conf"))
             files += build_python_package_file_specs(PROGRAM_DIRECTORY, "backup")
-        if self.is_monitored and not absent:
-            files += [build_template_file_spec("/etc/tmpfiles.d/cistern-report.conf", "tmpfiles.d/cistern-report.conf")]
+        if backup and self.is_monitored:
+            files.append(build("/etc/tmpfiles.d/cistern-report.conf", "tmpfiles.d/cistern-report.conf"))
         else:
-            files += [build_file_spec(f"{METRICS_DIRECTORY}/{self.job_unit}.prom", absent=True)]
+            files.append(build_file_spec(self._metrics_path, absent=True))
         # The first unit creates the repository. If it fails, no timer starts.
         services = [
-            {"name": f"{self.job_unit}-repository.service", "files": [f["path"] for f in secrets], "absent": absent},
-            *({"name": f["path"].rpartition("/")[2], "files": [f["path"]], "absent": f["absent"]} for f in timers),
+            Unit(f"{self.job_unit}-repository.service", [file.path for file in secrets], absent=not backup),
+            *(Unit(os.path.basename(file.path), [file.path], absent=file.absent) for file in timers),
         ]
-        if absent:
-            return {"files": files, "units": services, "users": [], "remove_unlisted": [], "checks": [], "packages": []}
-        optional = {"openssh-client": options["repository"].startswith("sftp:"), "acl": self.is_monitored}
-        optional["python3-prometheus-client"] = self.is_monitored
-        return {
-            "files": files,
-            "units": services,
-            "users": ["cistern-backup"],
-            "remove_unlisted": list_installed_python_module_globs(PROGRAM_DIRECTORY),
-            "checks": [
-                {"command": ["systemd-analyze", "calendar", f["vars"]["calendar"] or "weekly"], "files": [f["path"]]}
-                for f in timers
+        if not backup:
+            return UnitsSpec(files, units=services)
+        packages = ["restic", "python3-redis", *(["openssh-client"] if backup.repository.startswith("sftp:") else [])]
+        return UnitsSpec(
+            files,
+            users=[USER],
+            units=services,
+            remove_unlisted=list_installed_python_module_globs(PROGRAM_DIRECTORY),
+            checks=[
+                Check(["systemd-analyze", "calendar", calendar or "weekly"], [file.path])
+                for file, calendar in zip(timers, (backup.schedule, backup.verify))
             ],
-            "packages": ["restic", "python3-redis", *(name for name, is_needed in optional.items() if is_needed)],
-        }
+            packages=packages + (["acl", "python3-prometheus-client"] if self.is_monitored else []),
+        )
 
-    def build_backup_task_options(self):
-        """Return whether the backup tasks must run, and the redis_backup module's unit name and state directory."""
-        # Without an observation, the module has to look for jobs of a previous configuration.
-        programs = self.observed.get("facts", {}).get("programs", [f"{self.job_unit}@"])
-        has_jobs = self.is_backed_up or any(f"{self.job_unit}@" in path for path in programs)
+    def _build_template_vars(self, backup: spec.Backup) -> dict[str, object]:
         return {
-            "is_needed": has_jobs and not (self.plan and self.is_halted),
+            "job": records.dump(self.describe_job(backup)),
+            "name": self.name,
             "unit": self.job_unit,
-            "state": self.state_directory,
+            "server_unit": self.spec.unit,
+            "local_repository": backup.repository if self.has_local_repository else "",
+            "metrics_directory": METRICS_DIRECTORY if self.is_monitored else "",
+            "client_key": self.client_key,
+            "has_ssh_key": backup.ssh_key != "",
         }
 
-    # Requests
+    def _list_secret_files(self, backup: spec.Backup | None) -> list[FileTemplate]:
+        password = repository = ssh_key = ""
+        if backup:
+            source = build_source(backup)
+            cluster_password = self.backup_cluster_password if self.spec.mode.has_slots else ""
+            access = Access(source.repository, source.environment, source.known_hosts, cluster_password)
+            password, repository = source.password, json.dumps(records.dump(access))
+            ssh_key = f"{backup.ssh_key.strip()}\n" if backup.ssh_key else ""
+        prefix = f"/etc/cistern/redis-backup-{self.name}"
+        return [
+            build_file_spec(f"{prefix}.{suffix}", "0600", content=content, secret=True, absent=not content)
+            for suffix, content in (("password", password), ("repository", repository), ("ssh-key", ssh_key))
+        ]
 
-    @functools.cached_property
-    def deployments_with_backups(self):
-        members = self.check["members"].items()
-        return [name for name, each in members if any(self.inventory[one]["redis_backup"] for one in each["instances"])]
-
-    def validate_backup_request(self):
-        """Return an error unless cistern_target names a Redis deployment that has backups configured."""
-        target, choices = self["cistern_target"], self.deployments_with_backups
-        if not choices:
-            return ["[BACKUP_NOT_CONFIGURED] No deployment has redis_backup; set it in the deployment's group_vars"]
-        problem = f"'{target}' is not a deployment with redis_backup; use {' or '.join(choices)}"
-        return [] if target in choices else [f"[BACKUP_TARGET_INVALID] cistern_target: {problem}"]
-
-    def validate_restore_request(self):
-        """Return the errors in a restore request: in cistern_target and in the redis_restore_* variables."""
-        choices, external = self.deployments_with_backups, self.variables.get("redis_restore_backup")
-        source, errors = self.variables.get("redis_restore_source"), self._select_key_families_to_restore()["errors"]
-        if self["cistern_target"] not in choices:
-            errors.append(
-                f"[BACKUP_NOT_CONFIGURED] cistern_target: {self['cistern_target']} has no redis_backup setting. Set "
-                "it and run playbooks/redis_backup.yml, which installs the programs that a restore needs"
+    def _list_timers(self, backup: spec.Backup | None, values: Mapping[str, object]) -> list[FileTemplate]:
+        def build(operation: str, calendar: str, **more: str) -> FileTemplate:
+            return build_file_spec(
+                f"/etc/systemd/system/{self.job_unit}@{operation}.timer",
+                template="etc/systemd/system/cistern-redis-backup@.timer.j2",
+                vars={**values, **more, "calendar": calendar},
+                absent=not calendar,
             )
-        if external and (missing := [key for key in ("repository", "password") if key not in external]):
-            errors.append(f"[VAR_MISSING] redis_restore_backup: has no `{'` and no `'.join(missing)}` key")
-        if source and not external and source not in choices:
-            errors.append(
-                f"[RESTORE_SOURCE_INVALID] redis_restore_source: {source} is not a deployment with redis_backup; "
-                f"use {' or '.join(choices)}"
-            )
-        return errors
 
-    def validate_restore_test_request(self):
-        """Return the errors in a restore test request: in cistern_target and in redis_restore_test_source."""
-        target, source = (self.variables.get("cistern_target", ""), self.variables.get("redis_restore_test_source", ""))
-        hosts = [host for host in self.groups["redis"] if self.inventory[host]["redis_deployment"] == target]
-        if not hosts:
-            return [
-                "[RESTORE_TARGET_INVALID] cistern_target: is missing or not a deployment; name a Redis deployment "
-                "whose data the restore test may overwrite"
-            ]
-        if others := [host for host in hosts if host not in self.groups["redis_restore_test"]]:
-            return [
-                f"[RESTORE_TARGET_NOT_DISPOSABLE] cistern_target: {', '.join(others)} is not in the group "
-                "redis_restore_test. A restore test overwrites the data of its target, so it runs only on hosts in "
-                "that group"
-            ]
-        if source in ("", target):
-            return [
-                "[RESTORE_SOURCE_INVALID] redis_restore_test_source: is missing or equals cistern_target; "
-                "name the deployment "
-                "whose backup is tested"
-            ]
-        return []
+        # All shards of a cluster are copied at the same time.
+        spread = "0" if self.spec.mode.has_slots else "60s"
+        return [
+            build("take", backup.schedule if backup else "", does="Take a backup", spread=spread),
+            build("verify", backup.verify if backup else "", does="Verify the newest backup"),
+        ]
 
-    def _select_key_families_to_restore(self):
-        return build_partial_restore_key_filters(self.variables.get("redis_restore_families"), self["cache_families"])
+    def build_backup_task_options(self) -> BackupTasks:
+        # Without an observation, the module has to look for jobs of a previous configuration.
+        has_jobs = (
+            self.spec.backup is not None
+            or not self.observed
+            or any(f"{self.job_unit}@" in path for path in self.observed.facts.programs)
+        )
+        return BackupTasks(has_jobs and not (self.plan and self.is_halted), self.job_unit, self.state_directory)
+
+    # -- Requests
 
     @property
-    def restore_source(self):
-        """The repository settings for restoring another deployment's backup, or None to use the usual repository."""
-        options, name = self.variables.get("redis_restore_backup"), self.variables.get("redis_restore_source")
-        if not options and name and name != self.deployment_name:
-            options = self.inventory[self.check["members"][name]["instances"][0]]["redis_backup"]
-        return build_restore_source_option(options) if options else None
+    def _target(self) -> str:
+        return self.variables.get("cistern_target", "")
 
-    def build_restore_task_options(self):
-        """Return the redis_restore module's options for this host, and the conditions of the restore tasks."""
-        if self.mode.linked:
-            deployment = {**self.deployment, "me": self.node["endpoint"]}
-        else:
-            # A standalone instance may listen on loopback only.
-            node = {"host": self.host, "address": self["redis_bind"][0].removeprefix("-"), "port": self.port}
-            endpoint = "{address} {port}".format(**node)
-            deployment = {"name": self.deployment_name, "mode": self["redis_mode"], "nodes": [node], "sentinels": []}
-            deployment |= {"me": endpoint, "initial": endpoint}
-        members = [node["host"] for node in self.deployment["nodes"] if node["host"] in self["ansible_play_hosts_all"]]
-        results = {host: self.get_registered_result("__redis_restored", host) for host in members}
-        source, families = self.restore_source, self._select_key_families_to_restore()
+    def _get_instance(self, host: str) -> spec.Instance:
+        return spec.Instance(self.inventory[host])
+
+    @functools.cached_property
+    def deployments_with_backups(self) -> list[str]:
+        members = self.check.members.items()
+        return [name for name, each in members if any(self._get_instance(host).backup for host in each.instances)]
+
+    def validate_backup_request(self) -> list[str]:
+        """Return an error unless cistern_target names a Redis deployment that has backups configured."""
+        choices = self.deployments_with_backups
+        if not choices:
+            problem = "No deployment has redis_backup; set it in the deployment's group_vars"
+            return [str(Finding("BACKUP_NOT_CONFIGURED", problem))]
+        problem = f"'{self._target}' is not a deployment with redis_backup; use {' or '.join(choices)}"
+        return (
+            []
+            if self._target in choices
+            else [str(Finding("BACKUP_TARGET_INVALID", problem, subject="cistern_target"))]
+        )
+
+    def validate_restore_request(self) -> list[str]:
+        """Return the errors in a restore request: in cistern_target and in the redis_restore_* variables."""
+        return format_all(self._find_restore_errors())
+
+    def _find_restore_errors(self) -> Iterator[Finding]:
+        choices, external, source = self.deployments_with_backups, self.spec.restore_backup, self.spec.restore_source
+        yield from self._key_filters.errors
+        if self._target not in choices:
+            yield Finding(
+                "BACKUP_NOT_CONFIGURED",
+                f"{self._target} has no redis_backup setting",
+                "Set it and run playbooks/redis_backup.yml, which installs the programs that a restore needs",
+                "cistern_target",
+            )
+        if external:
+            required = {"repository": external.repository, "password": external.password}
+            if missing := [key for key, value in required.items() if not value]:
+                yield Finding(
+                    "VAR_MISSING", f"has no `{'` and no `'.join(missing)}` key", subject="redis_restore_backup"
+                )
+        elif source and source not in choices:
+            problem = f"{source} is not a deployment with redis_backup; use {' or '.join(choices)}"
+            yield Finding("RESTORE_SOURCE_INVALID", problem, subject="redis_restore_source")
+
+    def validate_restore_test_request(self) -> list[str]:
+        """Return the errors in a restore test request: in cistern_target and in redis_restore_test_source."""
+        return format_all(self._find_restore_test_errors())
+
+    def _find_restore_test_errors(self) -> Iterator[Finding]:
+        hosts = [host for host in self.groups["redis"] if self._get_instance(host).deployment == self._target]
+        if not hosts:
+            problem = (
+                "is missing or not a deployment; name a Redis deployment whose data the restore test may overwrite"
+            )
+            yield Finding("RESTORE_TARGET_INVALID", problem, subject="cistern_target")
+        elif others := [host for host in hosts if host not in self.groups["redis_restore_test"]]:
+            yield Finding(
+                "RESTORE_TARGET_NOT_DISPOSABLE",
+                f"{', '.join(others)} is not in the group redis_restore_test. A restore test overwrites the data of "
+                "its target, so it runs only on hosts in that group",
+                subject="cistern_target",
+            )
+        elif self.spec.restore_test_source in ("", self._target):
+            problem = "is missing or equals cistern_target; name the deployment whose backup is tested"
+            yield Finding("RESTORE_SOURCE_INVALID", problem, subject="redis_restore_test_source")
+
+    @property
+    def _key_filters(self) -> KeyFilters:
+        return build_key_filters(self.spec.restore_families, self["cache_families"])
+
+    @property
+    def restore_source(self) -> backups.Source | None:
+        """The repository from which to restore another deployment's backup, or None to use the usual repository."""
+        backup, name = self.spec.restore_backup, self.spec.restore_source
+        if not backup and name and name != self.spec.deployment:
+            backup = self._get_instance(self.check.members[name].instances[0]).backup
+        return build_source(backup) if backup else None
+
+    @property
+    def _restored_deployment(self) -> Deployment:
+        if self.spec.mode.linked:
+            return self.deployment.for_module(self.node.endpoint)
+        # A standalone instance may listen on loopback only.
+        node = Node(self.host, self.spec.bind[0].removeprefix("-"), self.port)
+        return Deployment(self.spec.deployment, self.spec.mode.name, [node], me=node.endpoint, initial=node.endpoint)
+
+    def build_restore_task_options(self) -> RestoreTasks:
+        mode, source, filters = self.spec.mode, self.restore_source, self._key_filters
+        members = [host for host in self.deployment.instance_hosts if host in self["ansible_play_hosts_all"]]
+        results = {
+            host: result
+            for host in members
+            if (result := self.results.get(Register.REDIS_RESTORED, RestoreResult, host))
+        }
         # A local directory contains only the backups that its own host took.
-        is_per_member = self.has_local_repository and self.mode.replicated and len(self.nodes) > 1 and source is None
-        listings = {host: result["snapshots"] for host, result in results.items() if "snapshots" in result}
+        is_per_member = self.has_local_repository and mode.replicated and len(self.nodes) > 1 and source is None
+        listings = {host: result.snapshots for host, result in results.items() if result.snapshots is not None}
         # A member that has failed has already reported the real cause.
         has_failed = not {*members} <= {*self["ansible_play_hosts"]}
-        is_restored = any(result.get("performed") for result in results.values())
-        return {
-            "deployment": deployment,
-            "unit": self.job_unit,
-            "state": self.state_directory,
-            "source": source,
-            "modules": self.modules,
-            "include_patterns": families["include_patterns"],
-            "exclude_patterns": families["exclude_patterns"],
-            "sentinel_passwords": self.sentinel_passwords if self.mode.replicated else [],
-            "is_per_member": is_per_member,
-            "listings": listings if is_per_member else None,
-            "prints_listing": not self.mode.linked or self.is_leader,
-            "error": "" if is_restored or has_failed else self._explain_why_no_host_restored(results.values()),
-        }
+        is_restored = any(result.performed for result in results.values())
+        return RestoreTasks(
+            deployment=self._restored_deployment,
+            unit=self.job_unit,
+            state=self.state_directory,
+            source=source,
+            modules=self.modules,
+            include_patterns=filters.include_patterns,
+            exclude_patterns=filters.exclude_patterns,
+            sentinel_passwords=self.sentinel_passwords if mode.replicated else [],
+            is_per_member=is_per_member,
+            listings=listings if is_per_member else None,
+            prints_listing=not mode.linked or self.is_leader,
+            error="" if is_restored or has_failed else str(self._explain_why_no_host_restored(results.values())),
+        )
 
-    def _explain_why_no_host_restored(self, results):
-        if not self.mode.has_slots:
-            return (
-                f"[RESTORE_NO_PRIMARY] {self.deployment_name} has no reachable primary, so nothing was restored. "
-                "Run playbooks/doctor.yml to find the cause, then retry."
+    def _explain_why_no_host_restored(self, results: Iterable[RestoreResult]) -> Finding:
+        if not self.spec.mode.has_slots:
+            return Finding(
+                "RESTORE_NO_PRIMARY",
+                f"{self.spec.deployment} has no reachable primary, so nothing was restored",
+                "Run playbooks/doctor.yml to find the cause, then retry.",
             )
-        reasons = [
-            each["reason"] for each in results if "reason" in each and "RESTORE_ON_OTHER_HOST" not in each["reason"]
-        ]
-        return (
-            f"[RESTORE_NOT_PERFORMED] No host has restored the backup into {self.deployment_name}: "
-            f"{'; '.join(dict.fromkeys(reasons))}. Fix this, then retry."
+        reasons = [each.reason for each in results if each.reason and each.reason.code != "RESTORE_ON_OTHER_HOST"]
+        return Finding(
+            "RESTORE_NOT_PERFORMED",
+            f"No host has restored the backup into {self.spec.deployment}: {'; '.join(format_all(reasons))}",
+            "Fix this, then retry.",
         )
 
-    def format_backup_list(self):
+    def format_backup_list(self) -> list[str]:
         """Return one output line for each Redis backup that is available to restore."""
-        listings = self.variables.get("__redis_restore_listings")
-        return format_backups(
-            listing.merge_backup_listings(listings)
-            if listings
-            else self.get_registered_result("__redis_restored")["snapshots"]
-        )
+        if listings := self.build_restore_task_options().listings:
+            return format_backups(listing.merge_backup_listings(listings))
+        return format_backups(self.results.require(Register.REDIS_RESTORED, RestoreResult).snapshots or [])
 
 
-def build_partial_restore_key_filters(names, declared):
+def build_key_filters(names: str, declared: object) -> KeyFilters:
     """Convert a comma-separated list of cache key families to key filters for a partial restore.
 
-    In `names`, a family with a leading "-" is excluded. `declared` is the value of cache_families. Return
-    {include_patterns, exclude_patterns, errors}. The patterns are regular expressions that match Redis keys.
+    In `names`, a family with a leading "-" is excluded. `declared` is the value of cache_families.
     """
-    known = policy.merge_key_families_with_defaults(declared)
-    selection: dict = {"include_patterns": [], "exclude_patterns": [], "errors": []}
-    for word in filter(None, map(str.strip, str(names or "").split(","))):
+    known, filters = policy.merge_key_families_with_defaults(declared), KeyFilters([], [], [])
+    for word in filter(None, map(str.strip, names.split(","))):
         name = word.removeprefix("-")
         if name in known:
-            selection["include_patterns" if name == word else "exclude_patterns"].append(
-                Pattern(known[name]["key"]).build_regex().decode()
-            )
+            patterns = filters.include_patterns if name == word else filters.exclude_patterns
+            patterns.append(Pattern(known[name].key).build_regex().decode())
         else:
-            selection["errors"].append(
-                f"[RESTORE_UNKNOWN_FAMILY] redis_restore_families: there is no key family {name}"
-                f"{format_spelling_hint(name, known)}"
-            )
-    return selection
+            problem = f"there is no key family {name}{format_spelling_hint(name, known)}"
+            filters.errors.append(Finding("RESTORE_UNKNOWN_FAMILY", problem, subject="redis_restore_families"))
+    return filters
 
 
-def build_restore_source_option(options):
-    """Convert another deployment's redis_backup settings to the `source` option of the redis_restore module."""
-    key = options.get("ssh_key", "").strip()
-    return {
-        "repository": options["repository"],
-        "environment": options.get("environment") or {},
-        "known_hosts": options.get("known_hosts", ""),
-        "repository.password": f"{options['password']}\n",
+def build_source(backup: spec.Backup) -> backups.Source:
+    """Convert a deployment's redis_backup to the `source` option of the redis_restore module."""
+    key = backup.ssh_key.strip()
+    return backups.Source(
+        repository=backup.repository,
+        password=f"{backup.password}\n",
+        environment={name: str(value) for name, value in backup.environment.items()},
+        known_hosts=backup.known_hosts,
         # A lone newline would count as a secret, and Ansible would mask every newline in the result.
-        "ssh.key": f"{key}\n" if key else "",
-    }
-
-
-def format_backups(snapshots):
-    """Return one line for each backup."""
-    return [_format_backup(each) for each in snapshots] or ["[BACKUP_REPOSITORY_EMPTY] there is no backup"]
-
-
-def _format_backup(snapshot):
-    at = time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(snapshot["at"]))
-    counts = f"{snapshot.get('keys', '?')} keys, {snapshot.get('bytes', 0) / (1 << 20):.1f} MiB"
-    since, until = (time.strftime("%H:%M:%S", time.gmtime(snapshot.get(f"aof_{end}", 0))) for end in ("since", "until"))
-    pitr_window = f", point-in-time recovery from {since} to {until}" if snapshot.get("aof_since") else ""
-    details = pitr_window + (", verified" if snapshot.get("verified") else "")
-    details += ", kept to roll back a restore" if snapshot.get("kept") else ""
-    details += f", stored on {snapshot['stored_on']}" if "stored_on" in snapshot else ""
-    details += f", shrunk: {shrink.describe_size_drop(snapshot['shrunk'])}" if snapshot.get("shrunk") else ""
-    # Only cluster backups have these fields.
-    if snapshot.get("spread", 0) > NOTABLE_SPREAD_SECONDS:
-        details += f", shards copied up to {snapshot['spread'] / 60:.0f} minutes apart"
-    if snapshot.get("lacks"):
-        details += f", incomplete: missing {slots.format_ranges(snapshot['lacks'])}"
-    return (
-        f"{snapshot['id']}  {at}  {counts}, Redis {snapshot.get('redis', '?')} of {snapshot.get('host', '?')}{details}"
+        ssh_key=f"{key}\n" if key else "",
     )
+
+
+def format_backups(found: Sequence[backups.Backup]) -> list[str]:
+    """Return one line for each backup."""
+    return [_format_backup(each) for each in found] or [str(Finding("BACKUP_REPOSITORY_EMPTY", "there is no backup"))]
+
+
+def _format_backup(backup: backups.Backup) -> str:
+    since, until = (time.strftime("%H:%M:%S", time.gmtime(at or 0)) for at in (backup.aof_since, backup.aof_until))
+    details = [
+        f"{'?' if backup.keys is None else backup.keys} keys",
+        f"{(backup.bytes or 0) / (1 << 20):.1f} MiB",
+        f"Redis {backup.redis or '?'} of {backup.host or '?'}",
+        f"point-in-time recovery from {since} to {until}" if backup.aof_since else "",
+        "verified" if backup.verified else "",
+        "kept to roll back a restore" if backup.kept else "",
+        f"stored on {backup.stored_on}" if backup.stored_on else "",
+        f"shrunk: {backup.shrunk}" if backup.shrunk else "",
+        f"shards copied up to {backup.spread / 60:.0f} minutes apart" if backup.spread > NOTABLE_SPREAD_SECONDS else "",
+        f"incomplete: missing {slots.format_ranges(backup.missing_slots)}" if backup.missing_slots else "",
+    ]
+    return f"{backup.id}  {format_timestamp(backup.at)}  {', '.join(filter(None, details))}"

@@ -11,21 +11,13 @@ from dataclasses import dataclass, field
 
 from ...module_utils.host.endpoint import convert_to_connect_address, normalize_host_name
 from ...module_utils.redis import topology
+from ...module_utils.redis.cluster.spec import Member
 from ...module_utils.redis.topology import Node, normalize_endpoint
 from . import tls
 from .spec import DeploymentSpec, Instance, Sentinel, Spec
 from .tls import Observed
 
 LOOPBACK = ("127.0.0.1", "::1")
-
-
-@dataclass(frozen=True, kw_only=True)
-class ClusterNode(Node):
-    # The bus port that other nodes connect to.
-    bus_port: int
-    machine: str
-    zone: str
-    maxmemory: int
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -43,9 +35,9 @@ class Deployment(topology.Deployment):
     tls_endpoints: list[str] = field(default_factory=list)
     tls_settings: dict[str, object] = field(default_factory=dict)
     # In a cluster: `nodes` with their placement, the nodes to remove, and the names of removed or replaced hosts.
-    cluster_nodes: list[ClusterNode] = field(default_factory=list)
+    cluster_nodes: list[Member] = field(default_factory=list)
     rebalance: bool = False
-    leaving: list[ClusterNode] = field(default_factory=list)
+    leaving: list[Member] = field(default_factory=list)
     gone: list[str] = field(default_factory=list)
 
     @property
@@ -162,8 +154,8 @@ def _describe_node(server: Instance | Sentinel, level: str) -> Node:
     return Node(server.name, address, port, normalize_endpoint(address, other))
 
 
-def _describe_cluster_node(instance: Instance, node: Node) -> ClusterNode:
-    return ClusterNode(
+def _describe_cluster_node(instance: Instance, node: Node) -> Member:
+    return Member(
         *dataclasses.astuple(node),
         bus_port=instance.get_integer("cluster-announce-bus-port") or instance.bus_port,
         machine=" ".join(map(str, instance.machine)),

@@ -227,6 +227,10 @@ class Instance(Host):
     memory_headroom_percent = _variable("redis_memory_headroom_percent", int)
     tune_kernel = _variable("redis_tune_kernel", bool)
     oom_score_adjust = _variable("redis_oom_score_adjust", int)
+    restore_source = _operation_variable("redis_restore_source", str)
+    restore_backup = _operation_variable("redis_restore_backup", parse_backup)
+    restore_families = _operation_variable("redis_restore_families", str)
+    restore_test_source = _operation_variable("redis_restore_test_source", str)
 
     # These apply to the whole deployment. DeploymentSpec resolves the empty values.
     initial_primary = _variable("redis_initial_primary", str)

@@ -109,10 +109,10 @@ def download_snapshot(restic: Restic, snapshot: Backup, directory: str) -> Manif
     fs.makedirs(directory, mode=0o700)
     rdb.require_free_space(os.path.join(directory, DUMP), (snapshot.bytes or 0) + (snapshot.aof_bytes or 0))
     restic.call("restore", snapshot.id, "--target", directory)
-    manifest = read_manifest(directory)
     # Check the RDB file first: redis-check-aof reports a newer format as corruption.
     found = rdb.validate_rdb(os.path.join(directory, DUMP))
     aof.validate_aof(directory)
+    manifest = read_manifest(directory)
     # restic has already verified each block's checksum.
     pairs = {
         "keys": (found.keys, manifest.keys),

@@ -16,6 +16,7 @@ Metric = Literal["", "slots", "keys", "memory"]
 class Member(Node):
     """A cluster node in the inventory. `machine` and `zone` are its failure domains."""
 
+    # The bus port that other nodes connect to.
     bus_port: int = 0
     machine: str = ""
     zone: str = ""
