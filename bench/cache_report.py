@@ -10,6 +10,7 @@ servers and the client have the highest real-time priority and the scan has the 
     molecule converge -s cache; python bench/cache_report.py
 """
 
+import dataclasses
 import argparse
 import contextlib
 import datetime
@@ -151,7 +152,7 @@ def measure_rounds(scanner, clients, args):
 
 
 def build_default_policy():
-    return cache_policy.resolve_policy("cache", {}, cache_policy.BASELINE)
+    return dataclasses.asdict(cache_policy.resolve_policy("cache", {}))
 
 
 def summarize_microseconds(values, quantile=None):

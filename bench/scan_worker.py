@@ -11,7 +11,8 @@ import time
 
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.key_scan import Scan
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.key_stats import Tally
-from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Families
+from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Policy
+from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.redis import connection
 
 job = json.loads(sys.stdin.readline())
@@ -19,7 +20,7 @@ os.nice(10)
 client = connection.connect_to_first_address(job["addresses"], job["port"], job["password"])
 scan = Scan(client, job["rate"])
 started = time.perf_counter()
-statistics = Tally(job["policy"], Families(job["policy"]))
+statistics = Tally(records.load(Policy, job["policy"]))
 for page in scan.iter_key_batches(client):
     statistics.add_scanned_keys(page)
     if select.select([sys.stdin], [], [], 0)[0] and sys.stdin.readline():

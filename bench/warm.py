@@ -15,11 +15,13 @@ from pathlib import Path
 
 sys.path[:0] = [str(Path(__file__).resolve().parents[1] / name) for name in ("collections", "tests/support")]
 
+from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Family  # noqa: E402
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import job as warm_job  # noqa: E402 - needs sys.path
+from ansible_collections.cistern.core.plugins.module_utils.cache.warm.spec import Job  # noqa: E402
 from local_host import LocalNetwork  # noqa: E402
 from local_redis import start_server  # noqa: E402
 
-FAMILY = {"key": "bench_warm:{user_id}", "type": "string", "ttl": 1800, "jitter": 10}
+FAMILY = Family("bench_warm:{user_id}", ttl=1800, type="string", jitter=10)
 MIN_KEYS_PER_CPU_SECOND = 50_000
 
 
@@ -32,10 +34,10 @@ def write_rows(path, count):
 
 def measure_warming(job, directory, label):
     started, cpu_started = time.monotonic(), time.process_time()
-    [report] = warm_job.warm_all_key_families(job, directory)["reports"]
+    [report] = warm_job.warm_all_key_families(job, directory).reports
     seconds, cpu_seconds = time.monotonic() - started, time.process_time() - cpu_started
-    done = report["written"] + report["kept"]
-    assert report["state"] == "done", report
+    done = report.written + report.kept
+    assert report.state == "done", report
     print(
         f"{label}: {done} keys in {seconds:.1f} s ({done / seconds:,.0f} keys/s); CPU time {cpu_seconds:.1f} s ", end=""
     )
@@ -57,20 +59,14 @@ def main():
     parser.add_argument("--lines", type=int, default=1_000_000)
     args = parser.parse_args()
     with tempfile.TemporaryDirectory(prefix="cistern-bench-") as directory, LocalNetwork() as network:
-        path = os.path.join(directory, "rows.jsonl")
+        path = os.path.join(directory, "bench_warm.jsonl")
         write_rows(path, args.lines)
-        job = {
-            "host": args.host,
-            "port": args.port,
-            "password": os.environ.get("REDISCLI_AUTH", ""),
-            "families": {"bench_warm": {**FAMILY, "warm": {"path": path}}},
-            "database": {},
-            "rate": 0,
-            "memory": 0.9,
-        }
-        if not job["host"]:
+        host, port, password = args.host, args.port, os.environ.get("REDISCLI_AUTH", "")
+        if not host:
             server = start_server(network)
-            job.update(host=server.address, port=server.port, password=server.password)
+            host, port, password = server.address, server.port, server.password
+        families = {"bench_warm": FAMILY}
+        job = Job("bench", "redis", host, port, families, directory, rate=0, maxmemory_ratio=0.9, timeout=3600, password=password)
         delete_keys(job, args.lines)
         try:
             measure_warming(job, directory, "Empty cache")

@@ -86,15 +86,15 @@
   mutation: 0 -> 1
   reason: A running unit always started later than one second after the epoch.
 - file: plugins/plugin_utils/cache/advice.py
-  line: buffers = facts["clients_memory"] or 0
+  line: buffers = facts.clients_memory or 0
   mutation: 0 -> 1
   reason: One byte is far below the 10 MiB threshold for client buffers.
 - file: plugins/plugin_utils/cache/advice.py
-  line: ratio, used, rss = float(facts["fragmentation"] or 0), facts["used_memory"], facts["rss"]
+  line: ratio, used, rss = facts.fragmentation or 0, facts.used_memory, facts.rss
   mutation: 0 -> 1
   reason: Neither value produces a finding, and a missing ratio is never displayed.
 - file: plugins/plugin_utils/cache/formatting.py
-  line: return f"{min(percent, 99.9) if part < whole else percent:.{0 if percent in (0, 100) else 1}f} %"
+  line: return f"{min(percent, 99.9) if part < total else percent:.{0 if percent in (0, 100) else 1}f} %"
   mutation: < -> <=
   reason: If part equals whole, no decimals are shown, and 99.9 rounds to 100.
 - file: plugins/plugin_utils/cache/report_html.py
@@ -102,21 +102,9 @@
   mutation: True -> False
   reason: trim_blocks and lstrip_blocks only affect whitespace between tags. The test with malicious keys covers autoescape.
 - file: plugins/plugin_utils/cache/report_html.py
-  line: most = max(each["keys"] for each in bars) or 1
-  mutation: 1 -> 2
-  reason: If no bar has keys, all heights are 0.
-- file: plugins/plugin_utils/cache/report_html.py
-  line: whole = database["bytes"] or 1
+  line: width = 100 * family.bytes / (database.bytes or 1)
   mutation: 1 -> 2
   reason: If the total is 0 bytes, every part is 0 too.
-- file: plugins/plugin_utils/cache/warming.py
-  line: memory, rate = host.values.get("cache_warm_maxmemory_ratio", 0.9), integer(host.values.get("cache_warm_rate"), 0)
-  mutation: 0 -> 1
-  reason: This is the fallback for an unset rate, and only negative rates are errors.
-- file: plugins/plugin_utils/cache/warming.py
-  line: rate, every = integer(host.values.get("cache_metrics_rate"), 1), host.values.get("cache_metrics_interval", "1s")
-  mutation: 1 -> 2
-  reason: This is the fallback for an unset rate, and only rates below 1 are errors.
 - file: plugins/plugin_utils/citus/inventory.py
   line: 'if len(nodes) > 1:'
   mutation: '> -> >='
@@ -169,10 +157,6 @@
   line: return False
   mutation: return None
   reason: Callers only test the result for truth.
-- file: plugins/plugin_utils/monitoring/inventory.py
-  line: number = integer(host.get(variable, options), 1)
-  mutation: 1 -> 2
-  reason: This is the fallback for a non-numeric value, which type validation reports. Both are valid ports.
 - file: plugins/plugin_utils/redis/deployment_checks.py
   line: return False
   mutation: return None

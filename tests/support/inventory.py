@@ -56,9 +56,8 @@ def read_host_vars(inventory, group, role, prefixes):
     hosts = InventoryManager(loader, sources=[str(inventory)] if isinstance(inventory, (str, Path)) else inventory)
     variables = VariableManager(loader, hosts)
     all_hostvars = HostVars(hosts, variables, loader)
-    defaults = _trust_templates(
-        yaml.safe_load((ROOT / "roles" / role / "defaults/main.yml").read_text(encoding="utf-8"))
-    )
+    [path] = [*ROOT.glob(f"roles/{role}/defaults/main.yml"), *ROOT.glob(f"examples/roles/{role}/defaults/main.yml")]
+    defaults = _trust_templates(yaml.safe_load(path.read_text(encoding="utf-8")))
     result = {}
     for host in hosts.get_hosts(group) if group in hosts.groups else []:
         host_vars = {**defaults, **variables.get_vars(host=host), "hostvars": all_hostvars}

@@ -6,12 +6,19 @@ on_primary, on_replica = cache.invalidate(cache_family="message", check=True)
 report = cache.report()
 """
 
+from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
+from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Policy
+from ansible_collections.cistern.core.plugins.module_utils.cache.warm.job import sample_data_files
+from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.survey import InstanceResult
+from ansible_collections.cistern.core.plugins.module_utils.host import records
 import shutil
 from unittest import mock
 
 from ansible_collections.cistern.core.plugins.action import cache_warm as warm_action
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployments, invalidation, policy, report
 from ansible_collections.cistern.core.plugins.plugin_utils.model import cache as model
+
+DEFAULTS = role_files.read_role_file("cache", "defaults/main.yml")
 
 
 def _build_connection_args(server):
@@ -23,13 +30,13 @@ class LocalCache:
 
     def __init__(self, servers, families=None):
         self.servers = servers
-        self.policy = policy.resolve_policy("cache", {"cache_families": families or {}}, policy.BASELINE)
+        self.policy = policy.resolve_policy("cache", {"cache_families": families or {}})
 
     def invalidate(self, check=False, **variables):
         """Return the result of cache_invalidate for each server. `variables` are those of the playbook."""
-        request, errors = invalidation.resolve_key_patterns_to_delete(variables, {"cache": self.policy})
-        assert errors == []
-        arguments = {"targets": request["targets"], "flush": request["flush"]}
+        request = invalidation.resolve_key_patterns_to_delete(variables, {"cache": self.policy})
+        assert request.errors == []
+        arguments = {"targets": records.dump(request.targets), "flush": request.flush}
         return [
             server.host.run("cache_invalidate", arguments | _build_connection_args(server), check)
             for server in self.servers
@@ -37,8 +44,8 @@ class LocalCache:
 
     def report(self, **options):
         """Run cache_report on each server and return the combined report."""
-        nodes = [server.member for server in self.servers]
-        arguments = {"policy": self.policy, "nodes": nodes, "sample_seconds": 0, **options}
+        nodes = [{"host": each.name, "address": each.address, "port": each.port} for each in self.servers]
+        arguments = {"policy": records.dump(self.policy), "nodes": nodes, "rate": 20000, "sample_seconds": 0, **options}
         # The module would lower the priority of the test process permanently.
         with mock.patch("os.nice"):
             results = {
@@ -47,20 +54,19 @@ class LocalCache:
                 )
                 for server in self.servers
             }
-        return report.build_report("cache", self.policy, results)
+        return report.build_report(self.policy, {name: records.load(InstanceResult, each, ignore_unknown=True) for name, each in results.items()})
 
     def warm(self, names="", check=False, **options):
         """Return the result of cache_warm for each server. `names` is cache_warm_families."""
         request = deployments.resolve_cache_warming_request({"cache": self.policy}, "cache", names)
-        assert request["errors"] == []
-        families = request["families"]
-        files = model.find_warming_data_files(families)
+        assert request.errors == []
+        families = request.families
+        files = Policy("cache", families).data_files
         # One poll covers the whole job, so each result is final.
-        arguments = {"deployment": "cache", "name": "redis", "families": families, "files": files, "poll": 300}
+        arguments = {"deployment": "cache", "name": "redis", "families": records.dump(families), "poll": 300}
+        arguments |= {name: DEFAULTS[f"cache_warm_{name}"] for name in ("rate", "maxmemory_ratio", "timeout")}
         if check:
-            arguments["samples"] = {
-                name: warm_action._sample_warming_data_file(families[name], path) for name, path in files.items()
-            }
+            arguments["samples"] = records.dump(sample_data_files(families))
         results = []
         for server in self.servers:
             data = server.host.make_directory("warm-data")

@@ -4,6 +4,7 @@ A block or inline code after `<!-- output: name -->` is compared with the result
 Output without codes is compared literally.
 """
 
+from ansible_collections.cistern.core.plugins.module_utils.cache.warm.spec import Report
 import os
 import re
 import shutil
@@ -178,9 +179,7 @@ def citus_rebalance_steps():
 
 
 def warming_result():
-    report = {"family": "user_profile", "state": "done", "why": "", "read": 5000, "written": 4000, "kept": 1000}
-    unused = dict.fromkeys((*warming.UNWRITTEN_LABELS, "seconds", "from", "wrong"), 0)
-    return printed(steps=[warming.describe_result({**unused, **report})])
+    return printed(steps=[warming.describe_result(Report("user_profile", "done", read=5000, written=4000, kept=1000))])
 
 
 OUTPUTS = {

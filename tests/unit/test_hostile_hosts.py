@@ -184,7 +184,7 @@ def test_cache_report_shows_reported_text_as_text(text):
     case = {
         "instance": {"version": key, "policy": key, "snapshots": key, "latency": {"doctor": key}},
         "families": {"user_profile": {**part, "without_ttl": 400, "samples": {"without_ttl": [key]}}},
-        "unknown": {**part, "patterns": [{"pattern": key, "example": key, "keys": 500, "bytes": 9, "without_ttl": 0}]},
+        "unknown": {**part, "patterns": [{"pattern": key, "example": key, "keys": 500, "bytes": 9}]},
     }
     report = test_cache_report.build_report(case)
     assert any(MARKER in line for line in print_report(cache_report.format_report(report)))

@@ -1,5 +1,7 @@
 """The cache layer against real Redis servers: races, leases and invalidation."""
 
+from ansible_collections.cistern.core.plugins.module_utils.host import records
+from ansible_collections.cistern.core.plugins.module_utils.cache import policy as cache_policy
 import asyncio
 import itertools
 import json
@@ -243,9 +245,10 @@ def policy(env, directory):
 
 def invalidate_by_playbook(caches, policy, **variables):
     """Run the code behind playbooks/cache_invalidate.yml, and return the number of deleted keys."""
-    request, errors = invalidation.resolve_key_patterns_to_delete(variables, {"cache": policy})
-    assert errors == []
-    return sum(invalidate.delete_keys(caches.primary().client, target)[0] for target in request["targets"])
+    loaded = records.load(cache_policy.Policy, policy, ignore_unknown=True)
+    request = invalidation.resolve_key_patterns_to_delete(variables, {"cache": loaded})
+    assert request.errors == []
+    return sum(invalidate.delete_keys(caches.primary().client, target)[0] for target in request.targets)
 
 
 @pytest.mark.parametrize("event", EVENTS)

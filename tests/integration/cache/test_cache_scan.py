@@ -5,7 +5,7 @@ import re
 from pathlib import Path
 
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report_html
-from ansible_collections.cistern.core.plugins.plugin_utils.cache.report import format_report
+from ansible_collections.cistern.core.plugins.plugin_utils.cache.report import format_json, format_report
 from local_cache import LocalCache
 from messages import Message
 from waiting import wait_for
@@ -31,7 +31,7 @@ def populate(server, families):
     pipeline = server.client().pipeline(transaction=False)
     for name, key_format in KEY_FORMATS.items():
         for number in range(KEYS_PER_FAMILY):
-            pipeline.set(key_format % number, "x" * 40, ex=max(290, families[name]["ttl"] * (number % 9 + 1) // 10))
+            pipeline.set(key_format % number, "x" * 40, ex=max(290, families[name].ttl * (number % 9 + 1) // 10))
     pipeline.sadd("online_users", *range(300)).expire("online_users", 3000)
     for number in range(WITHOUT_TTL):
         pipeline.set(f"user_profile:extra{number}", "x")
@@ -50,65 +50,65 @@ def count_calls(server, command):
 
 def count_violations(database):
     return {
-        (name, kind): family[kind]
-        for name, family in database["families"].items()
+        (name, kind): getattr(family, kind)
+        for name, family in database.families.items()
         for kind in ("without_ttl", "over_ttl", "wrong_type")
-        if family[kind]
+        if getattr(family, kind)
     }
 
 
 def test_cache_report_counts_exactly_the_keys_that_violate_the_cache_policy(primary, replica):
     cache = LocalCache([primary, replica])
-    populate(primary, cache.policy["families"])
+    populate(primary, cache.policy.families)
     wait_for(lambda: replica.call("DBSIZE") == primary.call("DBSIZE"), 60)
     report = cache.report()
 
-    [database] = report["databases"]
+    [database] = report.databases
     extra = {"user_profile": WITHOUT_TTL, "message": OVER_TTL, "unread_count": WRONG_TYPE, "conversation": 1}
     expected = {name: KEYS_PER_FAMILY + extra.get(name, 0) for name in KEY_FORMATS} | {"online_users": 1}
-    assert {name: family["keys"] for name, family in database["families"].items()} == expected
+    assert {name: family.keys for name, family in database.families.items()} == expected
     assert count_violations(database) == {
         ("user_profile", "without_ttl"): WITHOUT_TTL,
         ("message", "over_ttl"): OVER_TTL,
         ("unread_count", "wrong_type"): WRONG_TYPE,
     }
-    assert (database["unknown"]["keys"], database["unknown"]["without_ttl"]) == (UNKNOWN + 1, 1)
-    assert database["unknown"]["patterns"][0]["pattern"] == "session:<n>:v<n>"
-    assert report["total"]["keys"] == replica.call("DBSIZE")
-    biggest = database["families"]["conversation"]["biggest"][0]
-    assert biggest["key"] == HUGE_KEY and biggest["bytes"] > 700_000
-    for name, family in database["families"].items():
-        assert sum(family["ttl_histogram"]) == family["keys"] - family["without_ttl"] - family["over_ttl"], name
+    assert (database.unknown.keys, database.unknown.without_ttl) == (UNKNOWN + 1, 1)
+    assert database.unknown.patterns[0].pattern == "session:<n>:v<n>"
+    assert report.total.keys == replica.call("DBSIZE")
+    biggest = database.families["conversation"].biggest[0]
+    assert biggest.key == HUGE_KEY and biggest.bytes > 700_000
+    for name, family in database.families.items():
+        assert sum(family.ttl_histogram) == family.keys - family.without_ttl - family.over_ttl, name
     # Findings about a host depend on the load of the machine.
-    key_findings = {finding["id"] for finding in report["advice"] if not finding["host"]}
+    key_findings = {finding.id for finding in report.advice if not finding.host}
     assert key_findings == {"ttl_missing", "ttl_over", "types", "big_values"}
 
-    scan = report["scan"]
-    assert (scan["host"], scan["method"]) == (replica.name, "script")
+    scan = report.scan
+    assert (scan.host, scan.method) == (replica.name, "script")
     assert count_calls(primary, "scan") == 0
-    assert count_calls(replica, "scan") == scan["pages"] >= report["total"]["keys"] / 32
+    assert count_calls(replica, "scan") == scan.pages >= report.total.keys / 32
     for server in cache.servers:
         assert [count_calls(server, command) for command in ("keys", "get", "evalsha")] == [0, 0, 0]
-    assert report["instances"][replica.name]["hits"] == 0, "the scan's own lookups were counted"
+    assert report.instances[replica.name].facts.hits == 0, "the scan's own lookups were counted"
 
     page = report_html.render_page(report, TEMPLATE)
     assert "<script" not in page
     assert "&lt;script&gt;alert(&lt;n&gt;)&lt;/script&gt;\\xff\\x00\\x0a\\x1b[&lt;n&gt;m" in page
     assert not re.search(r"""(src|href|url)\s*[=(]\s*["']?\w""", page)
-    for text in ("\n".join(format_report(report)), page, json.dumps(report)):
+    for text in ("\n".join(format_report(report)), page, format_json(report)):
         assert primary.password not in text
 
     second = cache.report(rate=50_000)
-    assert second["total"]["keys"] == report["total"]["keys"]
-    assert count_violations(second["databases"][0]) == count_violations(database)
+    assert second.total.keys == report.total.keys
+    assert count_violations(second.databases[0]) == count_violations(database)
 
 
 def test_cache_report_scans_the_primary_at_a_lower_rate_when_the_replica_is_down(primary, replica):
     primary.client().mset({f"user_profile:{number}": "x" for number in range(500)})
     replica.service.stop()
     report = LocalCache([primary, replica]).report()
-    scan = report["scan"]
-    assert (scan["host"], scan["role"], scan["rate"]) == (primary.name, "primary", 5000)
-    assert report["total"]["keys"] == 500
-    assert any(scan["reason"] in line for line in format_report(report))
+    scan = report.scan
+    assert (scan.host, scan.role, scan.rate) == (primary.name, "primary", 5000)
+    assert report.total.keys == 500
+    assert any(scan.reason in line for line in format_report(report))
     assert Message("CACHE_SERVER_UNAVAILABLE", replica.name) in format_report(report)

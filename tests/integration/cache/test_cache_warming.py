@@ -37,7 +37,7 @@ def postgres():
 @pytest.fixture(scope="module")
 def database(postgres):
     """The `database` option of cache_warm."""
-    login = {"user": "cache_reader", "password": READER_PASSWORD, "sslmode": "disable"}
+    login = {"user": "cache_reader", "password": READER_PASSWORD, "sslmode": "disable", "query_timeout": 300}
     return {"host": postgres.address, "port": postgres.port, "name": "postgres", **login}
 
 
@@ -59,11 +59,11 @@ def test_cache_warming_in_check_mode_counts_missing_keys_and_writes_nothing(prim
     [result] = LocalCache([primary], families).warm("user_profile,message,user_messages", True, database=database)
     assert result["changed"] and primary.call("KEYS", "*") == ["user_profile:7"]
     assert result["steps"] == [
-        Message("CACHE_WARM_FAMILY", ["user_profile", result["reports"][0]["rows"], 199, 200]),
+        Message("CACHE_WARM_FAMILY", ["user_profile", result["estimates"][0]["rows"], 199, 200]),
         Message("CACHE_WARM_FAMILY", ["message", ROWS, 200, 200, 1500, 3000]),
         Message("CACHE_WARM_FAMILY", ["user_messages", 50, 50]),
     ]
-    assert [report["certain"] for report in result["reports"]] == [False, True, False]
+    assert [each["certain"] for each in result["estimates"]] == [False, True, False]
 
 
 def test_cache_warming_from_queries_and_files_is_idempotent(primary, replica, families, database):
@@ -80,7 +80,7 @@ def test_cache_warming_from_queries_and_files_is_idempotent(primary, replica, fa
     assert not client.exists("user_profile:9001") and client.get("user_username:O'Brien") == "9001"
 
     [usernames] = [report for report in result["reports"] if report["family"] == "user_username"]
-    assert (usernames["failed"], usernames["wrong"]) == (1, [Message("CACHE_ROW_KEY_INVALID", "'a:b'", "username")])
+    assert (usernames["failed"], usernames["errors"]) == (1, [Message("CACHE_ROW_KEY_INVALID", "'a:b'", "username")])
     assert Message("CACHE_WARM_FAMILY", ["user_username", 1, "'a:b'"]) in result["steps"]
     assert not client.exists("user_username:a:b")
 

@@ -1,5 +1,7 @@
 """The doctor and cache warming find the primary among several coordinator members."""
 
+from ansible_collections.cistern.core.plugins.module_utils.cache.warm.spec import Database
+from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Warming
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import sources
 from ansible_collections.cistern.core.plugins.module_utils.doctor import application
@@ -39,7 +41,6 @@ def test_doctor_reports_a_failed_database_connection_if_only_a_standby_responds(
 
 def test_cache_warming_connects_to_the_primary_even_if_a_standby_is_listed_first(servers):
     host, port = (",".join(str(getattr(each, key)) for each in reversed(servers)) for key in ("address", "port"))
-    database = {"host": host, "port": port, "name": "postgres", "user": "reader", "password": PASSWORD}
-    family = {"key": "a:{id}", "warm": {"sql": "SELECT 1 AS id, 1 AS value"}}
-    with sources.Query(family, {**database, "sslmode": "disable", "seconds": 5})._connect_read_only() as connection:
+    database = Database(host, port, "postgres", "reader", "disable", 5, PASSWORD)
+    with sources.Query("a:{id}", Warming("SELECT 1 AS id, 1 AS value"), database)._connect_read_only() as connection:
         assert connection.info.host == servers[0].address

@@ -50,10 +50,10 @@ def test_cache_report_and_invalidation_cover_all_shards(cluster, migrated):
     cluster.wait_for_replication()
 
     report = cache.report()
-    scan = report["scan"]
+    scan = report.scan
     # A replica does not serve the keys of a slot that its primary is still importing.
-    assert report["total"]["keys"] in {len(keys), len(keys) - migrated}, scan
-    assert len(scan["host"].split(", ")) == 3 and extract_codes(scan["reason"]) == [] and scan["method"] == "script"
+    assert report.total.keys in {len(keys), len(keys) - migrated}, scan
+    assert len(scan.host.split(", ")) == 3 and extract_codes(scan.reason) == [] and scan.method == "script"
 
     planned = cache.invalidate(cache_family="message", check=True)
     assert all_keys(cluster) == keys

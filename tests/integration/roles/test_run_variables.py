@@ -110,5 +110,5 @@ def test_every_playbook_rejects_a_stored_confirmation(run, name):
 @pytest.mark.slow
 @pytest.mark.parametrize(("role", "entry_point"), ENTRY_POINTS)
 def test_every_entry_point_rejects_a_stored_confirmation(run, role, entry_point):
-    hosts = {"citus": "citus", "app_env": "app", "app_example": "app"}.get(role, "redis")
+    hosts = {"citus": "citus", "app_env": "app"}.get(role, "redis")
     assert_refused(run(describe_play(role, entry_point, hosts), STORED), ["cistern_confirm"])

@@ -1,5 +1,6 @@
 """The ACL rules that an application gets for its key families."""
 
+from messages import raises
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import acl_rules, policy
 
 
@@ -17,3 +18,11 @@ def test_app_acl_rules_allow_only_the_key_patterns_and_data_types_declared_in_th
         == ""
         == acl_rules.build_application_rules(no_baseline, divided=False)
     )
+
+
+def test_invalid_key_family_grants_no_additional_permissions():
+    """The redis role builds the rules without validating the cache policy."""
+    no_baseline = dict.fromkeys(policy.merge_key_families_with_defaults({}))
+    assert "+@list" not in acl_rules.build_application_rules({**no_baseline, "a": {"key": "a", "type": "?"}}, False)
+    with raises(ValueError, "CACHE_PATTERN_MISSING"):
+        acl_rules.build_application_rules({"a": {"ttl": 1}}, False)

@@ -1,5 +1,13 @@
 """Invalidation, warming and reports on a Redis Cluster, where each server holds only the keys of its slots."""
 
+from ansible_collections.cistern.core.plugins.plugin_utils.cache import validation
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Node
+from ansible_collections.cistern.core.plugins.module_utils.redis.info import Info
+from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Family, Policy
+from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.survey import InstanceResult, ShardSlots
+from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.key_stats import KeyShape, Totals
+from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.key_scan import Keyspace, ScanStats
+import dataclasses
 import random
 import types
 
@@ -22,7 +30,7 @@ from messages import Message, extract_codes
 from promtool import check_metrics
 from redis.crc import key_slot
 from test_cache_events import POLICY as GUIDE
-from test_cache_report import POLICY, TEMPLATE, Text, healthy_observations
+from test_cache_report import POLICY, TEMPLATE, Text, build_observations, summarize_keys
 
 CLUSTER_NODES = """\
 aaa 192.0.2.1:6379@16379,name myself,master - 0 0 1 connected 0-5460 [7->-bbb] [9000-<-bbb]
@@ -78,9 +86,9 @@ def test_parses_shard_members_and_slot_ownership():
 
 def test_cache_report_considers_only_members_of_the_same_shard_when_choosing_a_node_to_scan():
     where = [("a1", 1, 6379), ("a2", 2, 6379), ("b1", 2, 6380), ("b2", 3, 6380)]
-    deployment = [{"host": host, "address": f"192.0.2.{n}", "port": port} for host, n, port in where]
+    deployment = [Node(host, f"192.0.2.{n}", port) for host, n, port in where]
     assert [
-        node["host"] for node in job_instance.select_shard_nodes(deployment, nodes.parse_own_shard(CLUSTER_NODES))
+        node.host for node in job_instance.select_shard_nodes(deployment, nodes.parse_own_shard(CLUSTER_NODES))
     ] == ["a1", "b1"]
     assert job_instance.select_shard_nodes(deployment, None) == deployment
 
@@ -137,14 +145,14 @@ def test_invalidation_deletes_keys_in_slots_that_the_node_owns_or_is_importing()
     """Keys that a migration left in other slots are not counted or deleted."""
     client = Client(OWN, MIGRATING, IMPORTING, STRAY)
     node = cache_node.Node(client, nodes.parse_slot_ownership(CLUSTER_NODES))
-    target = {"family": "message", "pattern": "message:{message_id}", "values": {}}
+    target = invalidate.Target("message", "message:{message_id}")
     assert invalidate.count_keys(node, target)[0] == 3
     assert invalidate.delete_keys(node, target)[0] == 3 and client.keys == {STRAY}
 
 
 @pytest.mark.parametrize(("key", "count"), [(OWN, 1), (MIGRATING, 1), (IMPORTING, 1), (STRAY, 0)])
 def test_single_key_is_invalidated_only_if_the_node_owns_or_is_importing_its_slot(key, count):
-    target = {"family": "message", "pattern": "message:{id}", "values": {"id": key.decode().partition(":")[2]}}
+    target = invalidate.Target("message", "message:{id}", {"id": key.decode().partition(":")[2]})
     assert (
         invalidate.delete_keys(cache_node.Node(Client(key), nodes.parse_slot_ownership(CLUSTER_NODES)), target)[0]
         == count
@@ -161,14 +169,10 @@ def test_reports_slots_that_moved_during_invalidation(monkeypatch, moved):
         ]
     )
     client = types.SimpleNamespace(execute_command=lambda _word: [b"master"], dbsize=lambda: 0)
-    monkeypatch.setattr(cache_invalidate.connection, "connect_to_first_address", lambda *_words, **_more: client)
+    monkeypatch.setattr(invalidate.connection, "connect_to_first_address", lambda *_words, **_more: client)
     monkeypatch.setattr(cache_node, "query_slot_ownership", lambda _client: next(views))
-    summary = {}
-    params = {"targets": [], "flush": True, "addresses": ["a"], "port": 1, "password": "secret"}
-    cache_invalidate.invalidate_cache_keys(
-        types.SimpleNamespace(params=params, check_mode=False, exit_json=summary.update)
-    )
-    assert (summary["moved"], summary["slots"]) == (moved, ["0-5460"])
+    result = invalidate.invalidate_keys(invalidate.Request(["a"], 1, "secret", flush=True), False, lambda: None)
+    assert (result.moved, result.slots) == (moved, ["0-5460"])
 
 
 def test_invalidation_propagates_cluster_errors():
@@ -182,7 +186,7 @@ def test_invalidation_propagates_cluster_errors():
 
 
 def connection(text, enabled="1"):
-    return types.SimpleNamespace(info=lambda _section: {"cluster_enabled": enabled}, call=lambda *_words: text.encode())
+    return types.SimpleNamespace(info=lambda _section: Info({"cluster_enabled": enabled}), call=lambda *_words: text.encode())
 
 
 def test_cache_warming_writes_only_keys_in_slots_that_the_node_owns():
@@ -203,27 +207,14 @@ def test_cache_warming_writes_only_keys_in_slots_that_the_node_owns():
 
 # -- Reports
 
+FEED = dataclasses.replace(POLICY, deployment="feed")
+
 
 def scan_result(*keys, slots, primary, seconds=1.0):
-    tally = Tally(POLICY, Families(POLICY))
-    tally.add_scanned_keys(keys)
-    scan_stats = {
-        "keys": len(keys),
-        "pages": 1,
-        "rate": 5,
-        "seconds": seconds,
-        "server_seconds": 0.1,
-        "page_seconds": 0.1,
-    }
-    facts = {**healthy_observations()["instance"], "role": "replica"}
-    return {
-        "role": "replica",
-        "scanned": True,
-        "reason": "it is a replica",
-        "facts": facts,
-        "shard": {"primary": primary, "members": [], "slots": slots},
-        "keyspace": {"scan": {**scan_stats, "method": "script"}, "databases": [{"db": 0, **tally.summary()}]},
-    }
+    scan = ScanStats(len(keys), pages=1, seconds=seconds, rate=5, server_seconds=0.1, page_seconds=0.1, method="script")
+    facts = build_observations({"instance": {"role": "replica"}})[1]["redis1"]
+    keyspace = Keyspace(scan, [summarize_keys(*keys)])
+    return InstanceResult("it is a replica", "replica", facts, keyspace, ShardSlots(primary, slots))
 
 
 def shard_results(**more):
@@ -240,24 +231,24 @@ def shard_results(**more):
 
 def test_cache_report_merges_one_scan_per_shard():
     last = scan_result((b"x:3", 5, 10, "set"), slots=["10923-16383"], primary="3")
-    report = cache_pages.build_report("feed", POLICY, shard_results(d=last))
-    assert report["total"] == {"keys": 5, "bytes": 830, "without_ttl": 1}
-    [database] = report["databases"]
-    family = database["families"]["user_profile"]
-    assert (family["keys"], family["bytes"], family["wrong_type"], sum(family["ttl_histogram"])) == (2, 800, 1, 1)
-    assert family["types"] == {"string": 1, "hash": 1}
-    assert [each["key"] for each in family["biggest"]] == ["user_profile:2", "user_profile:1"]
-    assert database["unknown"]["patterns"] == [{"pattern": "x:<n>", "keys": 3, "bytes": 30, "example": "x:1"}]
-    scan = report["scan"]
-    assert (scan["host"], extract_codes(scan["reason"]), scan["seconds"]) == ("a, b, d", [], 3)
-    assert Text("a, b, d", scan["reason"], "3.0 s") in cache_pages.format_report(report)
-    assert scan["reason"] in cache_html.render_page(report, TEMPLATE)
+    report = cache_pages.build_report(FEED, shard_results(d=last))
+    assert report.total == Totals(5, 830, 1)
+    [database] = report.databases
+    family = database.families["user_profile"]
+    assert (family.keys, family.bytes, family.wrong_type, sum(family.ttl_histogram)) == (2, 800, 1, 1)
+    assert family.types == {"string": 1, "hash": 1}
+    assert [each.key for each in family.biggest] == ["user_profile:2", "user_profile:1"]
+    assert database.unknown.patterns == [KeyShape("x:<n>", 3, 30, "x:1")]
+    scan = report.scan
+    assert (scan.host, extract_codes(scan.reason), scan.seconds) == ("a, b, d", [], 3)
+    assert Text("a, b, d", scan.reason, "3.0 s") in cache_pages.format_report(report)
+    assert scan.reason in cache_html.render_page(report, TEMPLATE)
 
 
 def test_cache_report_lists_the_slots_that_were_not_scanned():
-    unreachable = {"scanned": False, "reason": "the server does not answer"}
-    report = cache_pages.build_report("feed", POLICY, shard_results(d=unreachable))
-    assert report["scan"]["reason"] == Message("CACHE_SLOTS_NOT_SCANNED", 5461, "10923-16383")
+    unreachable = InstanceResult("the server does not answer")
+    report = cache_pages.build_report(FEED, shard_results(d=unreachable))
+    assert report.scan.reason == Message("CACHE_SLOTS_NOT_SCANNED", 5461, "10923-16383")
 
 
 @pytest.mark.parametrize(
@@ -274,24 +265,24 @@ def test_finds_slots_that_no_shard_reported(found, text):
 
 
 def test_cache_metrics_have_a_shard_label():
-    found = scan_result((b"user_profile:1", -1, 100, "string"), slots=[], primary="")["keyspace"]
-    lines = metrics.format_metrics(found, {**POLICY, "deployment": "feed"}, 1, "feed1").splitlines()
+    found = scan_result((b"user_profile:1", -1, 100, "string"), slots=[], primary="").keyspace
+    lines = metrics.format_metrics(found, FEED, 1, "feed1").splitlines()
     assert 'cistern_cache_family_keys{deployment="feed",family="user_profile",shard="feed1"} 1.0' in lines
     assert 'cistern_cache_scan_keys{deployment="feed",shard="feed1"} 1.0' in lines
 
 
 @pytest.mark.parametrize("shard", ["", "feed1"])
 def test_cache_metrics_follow_prometheus_conventions(shard):
-    found = scan_result((b"user_profile:1", -1, 100, "string"), slots=[], primary="")["keyspace"]
-    check_metrics(metrics.format_metrics(found, {**POLICY, "deployment": "feed"}, 1, shard))
+    found = scan_result((b"user_profile:1", -1, 100, "string"), slots=[], primary="").keyspace
+    check_metrics(metrics.format_metrics(found, FEED, 1, shard))
 
 
 # -- Events that delete keys in several slots
 
 
 def policy(**rules):
-    families = {name: {"invalidated_by": {"changed": texts}} for name, texts in rules.items()}
-    return {"deployment": "feed", "events": {"changed": ["id", "other"]}, "families": families}
+    families = {name: Family(name, 1, invalidated_by={"changed": texts}) for name, texts in rules.items()}
+    return Policy("feed", families, events={"changed": ["id", "other"]})
 
 
 @pytest.mark.parametrize(
@@ -309,10 +300,10 @@ def policy(**rules):
     ],
 )
 def test_detects_invalidation_events_that_delete_keys_in_several_slots(rules, scattered):
-    assert hash_tags.find_cross_slot_invalidation_events(policy(**rules)) == (["changed"] if scattered else [])
-    assert bool(hash_tags.format_cross_slot_invalidation_warning(policy(**rules))) == scattered
+    assert validation.list_cross_slot_events(policy(**rules)) == (["changed"] if scattered else [])
+    assert any(validation.warn_about_cross_slot_events(policy(**rules))) == scattered
 
 
 def test_one_warning_lists_all_default_invalidation_events_that_span_several_cluster_slots():
-    text = hash_tags.format_cross_slot_invalidation_warning({**GUIDE, "deployment": "feed"})
+    [text] = validation.warn_about_cross_slot_events(dataclasses.replace(GUIDE, deployment="feed"))
     assert text == Message("CACHE_EVENT_CROSS_SLOT", "feed", "user_deleted, message_sent", "{<user_id>}")

@@ -4,6 +4,11 @@
 are message codes with their values.
 """
 
+from ansible_collections.cistern.core.plugins.plugin_utils.cache.spec import CacheCheck, Location
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Node
+from ansible_collections.cistern.core.plugins.module_utils.redis import connection
+from ansible_collections.cistern.core.plugins.module_utils.host import records
+import dataclasses
 import fnmatch
 import importlib
 import types
@@ -20,24 +25,23 @@ from local_role import resolve_host_variables
 from messages import Message, extract_messages, parse_expected_messages
 
 CASES = Cases("cache/events", "says", "deployments", "targets", "flush", "errors")
-BASELINE = cache_policy.BASELINE
-POLICY = cache_policy.resolve_policy("cache", {}, BASELINE)
+POLICY = cache_policy.resolve_policy("cache", {})
 
 
 @CASES.each
 def test_invalidation_request_resolves_to_the_expected_keys_or_errors(path):
     case = CASES.read(path)
-    policies = {name: {**POLICY, "deployment": name} for name in case.get("deployments", ["cache"])}
-    request, errors = cache_events.resolve_key_patterns_to_delete(case["says"], policies)
-    assert errors == parse_expected_messages(case.get("errors"))
-    if errors:
+    policies = {name: dataclasses.replace(POLICY, deployment=name) for name in case.get("deployments", ["cache"])}
+    request = cache_events.resolve_key_patterns_to_delete(case["says"], policies)
+    assert request.errors == parse_expected_messages(case.get("errors"))
+    if request.errors:
         return
     targets = [
-        f"{each['family']} {each['pattern']} " + " ".join(f"{name}={value}" for name, value in each["values"].items())
-        for each in request["targets"]
+        f"{each.family} {each.pattern} " + " ".join(f"{name}={value}" for name, value in each.values.items())
+        for each in request.targets
     ]
     assert [text.strip() for text in targets] == case.get("targets", [])
-    assert request["flush"] == case.get("flush", False)
+    assert request.flush == case.get("flush", False)
 
 
 def test_at_least_10_yaml_test_cases_for_cache_invalidation_are_loaded():
@@ -53,9 +57,9 @@ def test_at_least_10_yaml_test_cases_for_cache_invalidation_are_loaded():
     ],
 )
 def test_cache_flush_locks_the_deployment_but_other_invalidations_do_not(deployments, variables, locks):
-    check = {"policies": dict.fromkeys(deployments, POLICY), "members": {n: {"instances": ["a"]} for n in deployments}}
-    host = resolve_host_variables("cache", "a", {"a": variables}, registers={"a": {"__cache_check": check}})
-    assert [lock["name"] for lock in cache_model.SPECS["flush_locks"](host)] == locks
+    check = {"policies": dict.fromkeys(deployments, POLICY), "members": {n: ["a"] for n in deployments}}
+    host = resolve_host_variables("cache", "a", {"a": variables}, registers={"a": {"__cache_check": records.dump(check)}})
+    assert [lock.name for lock in cache_model.SPECS["flush_locks"](host)] == locks
 
 
 # -- Deleting keys
@@ -71,7 +75,7 @@ class Server:
         return [b"master"]
 
     def info(self, _section):
-        return {f"db{number}": {"keys": len(keys)} for number, keys in self.databases.items() if keys}
+        return {f"db{number}": {"keys": len(keys), "expires": 0} for number, keys in self.databases.items() if keys}
 
     def exists(self, key):
         return key in self.keys
@@ -88,16 +92,13 @@ class Server:
 
 def run_module(monkeypatch, databases, check, **run_variables):
     """Run the module for a request, and return (steps, number of deleted keys by family)."""
-    [request, _errors] = cache_events.resolve_key_patterns_to_delete(run_variables, {"cache": POLICY})
-    result = {}
+    request = cache_events.resolve_key_patterns_to_delete(run_variables, {"cache": POLICY})
     monkeypatch.setattr(
-        cache_invalidate.connection, "connect_to_first_address", lambda *_words, db=0, **_options: Server(databases, db)
+        connection, "connect_to_first_address", lambda *_words, db=0, **_options: Server(databases, db)
     )
-    params = {"targets": request["targets"], "flush": False, "addresses": ["a"], "port": 1, "password": "secret"}
-    module = types.SimpleNamespace(params=params, check_mode=check, exit_json=result.update, fail_json=pytest.fail)
-    cache_invalidate.invalidate_cache_keys(module)
-    assert result["changed"] == bool(result["dropped"])
-    return result["steps"], result["dropped"]
+    result = invalidate.invalidate_keys(invalidate.Request(["a"], 1, "secret", request.targets), check, lambda: None)
+    assert result.changed == bool(result.dropped)
+    return result.steps, result.dropped
 
 
 def test_invalidation_in_check_mode_predicts_the_real_run(monkeypatch):
@@ -126,7 +127,7 @@ def test_counting_keys_to_invalidate_uses_bounded_memory(monkeypatch):
     """Beyond that bound, a key that SCAN repeats is counted twice. Real deletions are counted by the server."""
     monkeypatch.setattr(invalidate, "MAX_REMEMBERED_KEYS", 2)
     monkeypatch.setattr(invalidate, "BATCH", 1)
-    target = {"family": "message", "pattern": "message:{message_id}", "values": {}}
+    target = invalidate.Target("message", "message:{message_id}")
     assert invalidate.count_keys(Server({0: {b"message:1", b"message:2"}}), target)[0] == 2
     assert invalidate.count_keys(Server({0: {b"message:%d" % number for number in range(5)}}), target)[0] == 8
 
@@ -157,8 +158,9 @@ def test_counting_keys_to_invalidate_uses_bounded_memory(monkeypatch):
 )
 def test_invalid_request_fails_before_any_host_is_contacted(monkeypatch, name, arguments, variables, error):
     plugin = importlib.import_module(f"ansible_collections.cistern.core.plugins.action.{name}")
-    instances = {"a": {"deployment": "cache", "addresses": ["127.0.0.1"], "port": 6379}}
-    task = mock.Mock(args={"policies": {"cache": POLICY, "media": POLICY}, "instances": instances, **arguments})
+    instances = {"a": Location("cache", ["127.0.0.1"], 6379, Node("a", "192.0.2.1", 6379))}
+    check = CacheCheck({"cache": POLICY, "media": POLICY}, instances=instances)
+    task = mock.Mock(args={"check": records.dump(check), **arguments})
     action = plugin.ActionModule(task, mock.Mock(), None, None, mock.Mock(template=str))
     action._execute_module = mock.Mock()
     result = action.execute(task.args, {"inventory_hostname": "a", "cistern_target": "cache", **variables})

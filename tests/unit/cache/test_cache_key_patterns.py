@@ -1,5 +1,6 @@
 """Key patterns: matching, substitution, and overlap between two patterns."""
 
+from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Family, Policy
 import random
 import re
 
@@ -67,7 +68,7 @@ def test_rejects_invalid_key_pattern(text):
 
 
 def test_keys_are_assigned_to_the_key_family_whose_pattern_they_match():
-    policy = {"families": {"one": {"key": "one:{id}"}, "page": {"key": "c:{a}:{b}:{limit}"}, "only": {"key": "only"}}}
+    policy = Policy("cache", {"one": Family("one:{id}", 1), "page": Family("c:{a}:{b}:{limit}", 1), "only": Family("only", 1)})
     families = Families(policy)
     found = {
         key: families.find_family_matching_key(key)
@@ -138,4 +139,4 @@ def test_invalid_pattern_error_names_the_placeholder(text, message):
 
 
 def test_no_key_is_assigned_to_a_key_family_if_the_cache_policy_is_empty():
-    assert Families({"families": {}}).find_family_matching_key(b"a") is None
+    assert Families(Policy("cache")).find_family_matching_key(b"a") is None

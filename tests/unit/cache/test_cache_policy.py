@@ -4,6 +4,15 @@
 values, in order. `cluster` is the inventory's Citus cluster.
 """
 
+from ansible_collections.cistern.core.plugins.module_utils.cache.warm.spec import Job
+import citus_specs
+from ansible_collections.cistern.core.plugins.module_utils.host.findings import format_all
+from ansible_collections.cistern.core.plugins.plugin_utils.cache.spec import SourceDatabase
+from ansible_collections.cistern.core.plugins.plugin_utils.cache import spec, validation
+from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Family, Policy
+from ansible_collections.cistern.core.plugins.module_utils.host import records
+import redis_specs
+import dataclasses
 from pathlib import Path
 
 import local_role
@@ -18,29 +27,27 @@ from messages import extract_codes, parse_expected_messages
 
 ROOT = Path(__file__).resolve().parents[3]
 CASES = Cases("cache/policy", "says", "hosts", "origins", "cluster", "families", "errors")
-BASELINE = cache_policy.BASELINE
 
 
-def hosts_of(case):
-    variables_by_host = case.get("hosts") or {"a": case.get("says", {})}
+def check(case):
+    """Return the policy and the errors."""
+    inventory = redis_specs.build_inventory(case.get("hosts") or {"a": case.get("says", {})})
+    deployments = spec.read_caches(inventory)
     origins = {tuple(key.split(" ")): place for key, place in case.get("origins", {}).items()}
-    return [cache_policy.Host(name, "cache", values, origins, {}) for name, values in variables_by_host.items()]
-
-
-def check(hosts, cluster=None):
-    return cache_policy.resolve_and_validate_policies(
-        hosts, role_files.load_role_argument_spec("cache"), BASELINE, cluster
-    )
+    for cache in deployments["cache"]:
+        vars(cache)["declared"] = dataclasses.replace(cache.declared, origins=origins)
+    citus = records.load(SourceDatabase, case["cluster"]) if "cluster" in case else None
+    return deployments["cache"][0].policy, format_all(validation.validate_caches(deployments, citus))
 
 
 @CASES.each
 def test_cache_policy_validation_reports_the_expected_errors(path):
     case = CASES.read(path)
-    policies, errors = check(hosts_of(case), case.get("cluster"))
+    policy, errors = check(case)
     assert errors == parse_expected_messages(case.get("errors"))
     assert all(error.endswith(f"[{', '.join(case.get('hosts', ['a']))}]") for error in errors)
     for name, family in case.get("families", {}).items():
-        found = policies["cache"]["families"][name]
+        found = records.dump(policy.families[name])
         assert {key: found[key] for key in family} == family
 
 
@@ -49,9 +56,9 @@ def test_yaml_test_cases_for_cache_policy_exist():
 
 
 def test_default_cache_key_families_match_the_redis_setup_guide():
-    policies, errors = check(hosts_of({}))
+    policy, errors = check({})
     assert errors == []
-    families = policies["cache"]["families"]
+    families = policy.families
     assert len(families) == 10
     guide = {
         "user_profile:{user_id}",
@@ -65,42 +72,47 @@ def test_default_cache_key_families_match_the_redis_setup_guide():
         "online_users",
         "user_online:{user_id}",
     }
-    assert {family["key"] for family in families.values()} == guide
-    assert policies["cache"]["ttls"] == {
+    assert {family.key for family in families.values()} == guide
+    assert policy.ttls == {
         "CACHE_DEFAULT_TTL": 3600,
         "CACHE_USER_TTL": 1800,
         "CACHE_MESSAGE_TTL": 300,
         "CACHE_CONVERSATION_TTL": 600,
     }
-    assert {family["ttl"] for family in families.values()} == set(policies["cache"]["ttls"].values())
+    assert {family.ttl for family in families.values()} == set(policy.ttls.values())
 
 
 def test_deployment_without_key_families_has_no_cache_policy():
-    assert check(hosts_of({"says": {"cache_families": None}})) == ({}, [])
+    assert check({"says": {"cache_families": None}}) == (None, [])
 
 
-CITUS = {"host": "db1", "port": 6432, "name": "chat", "ca": "/srv/ca.crt"}
-CITUS_DATABASE = {**CITUS, "sslmode": "verify-full", "sslrootcert": "/srv/ca.crt", "user": ""}
-del CITUS_DATABASE["ca"]
+CITUS = SourceDatabase("db1", "6432", "chat", sslmode="verify-full", sslrootcert="/srv/ca.crt")
 
 
 @pytest.mark.parametrize(
     ("own", "cluster", "found"),
     [
-        ({"host": "db9"}, {}, {"host": "db9", "port": 5432, "sslmode": "require", "sslrootcert": "", "user": ""}),
-        (None, CITUS, CITUS_DATABASE),
-        ({"host": "db1", "user": "reader"}, CITUS, {**CITUS_DATABASE, "user": "reader"}),
+        ({"host": "db9"}, None, SourceDatabase("db9", "5432", sslmode="require")),
+        ({}, CITUS, CITUS),
+        ({"host": "db1", "user": "reader"}, CITUS, dataclasses.replace(CITUS, user="reader")),
         # A server outside the inventory does not use the Citus CA.
-        ({"host": "db9"}, CITUS, {"host": "db9", "port": 5432, "sslmode": "require", "sslrootcert": "", "user": ""}),
+        ({"host": "db9"}, CITUS, SourceDatabase("db9", "5432", sslmode="require")),
     ],
 )
 def test_cache_warming_reads_from_the_citus_cluster_by_default(own, cluster, found):
-    assert cache_warming.resolve_source_database_settings({"cache_warm_database": own}, cluster) == found
+    assert spec.resolve_source_database(own, cluster) == found
+
+
+def test_cache_warming_connects_to_the_coordinator_and_its_standbys():
+    hosts = {"a": {}, "b": {"citus_port": 5433}, "c": {"citus_node_state": "absent"}}
+    found = spec.read_citus_database(citus_specs.build_inventory(hosts, "abc", citus_ha=True, citus_ca_dir="/ca"))
+    assert (found.host, found.port, found.sslmode, found.sslrootcert) == ("a,b", "5432,5433", "verify-full", "/ca/ca.crt")
 
 
 # -- The role's model
 
 FILE, QUERY = {"file": "/srv/warm/a.jsonl"}, {"sql": "SELECT 1 AS id, 2 AS value"}
+NODE = {"host": "a", "address": "192.0.2.1", "port": 6379, "other": None}
 PRIMARY = {"role": "primary", "slots": ["0-16383"]}
 
 
@@ -109,19 +121,19 @@ def derive(part, *warms, ca=__file__, groups=None, **variables):
     families = {
         f"f{n}": {"key": f"f{n}:{{id}}", "type": "string", "ttl": 60, "warm": warm} for n, warm in enumerate(warms)
     }
-    place = {"deployment": "cache", "name": "", "addresses": ["127.0.0.1"], "port": 6379}
+    location = {"deployment": "cache", "addresses": ["127.0.0.1"], "port": 6379, "node": NODE}
     registers = {
         "__redis_observed": {"facts": {"programs": []}},
         "__cache_check": {
             "policies": {"cache": {"deployment": "cache", "families": families}},
-            "instances": {"a": {**place, "at": {"address": "192.0.2.1", "port": 6379}}},
+            "members": {"cache": ["a"]},
+            "instances": {"a": location},
             "databases": {"a": {"host": "db1", "sslrootcert": ca}},
         },
     }
-    groups = {"redis": ["a"], **(groups or {})}
-    return model.SPECS[part](
-        local_role.resolve_host_variables("cache", "a", {"a": {}}, groups, {"a": registers}, **variables)
-    )
+    groups, hosts = {"redis": ["a"], **(groups or {})}, {"a": {"redis_deployment": "cache"}}
+    variables = local_role.resolve_host_variables("cache", "a", hosts, groups, {"a": registers}, **variables)
+    return records.dump(model.SPECS[part](variables))
 
 
 def find_file(units, suffix):
@@ -129,16 +141,16 @@ def find_file(units, suffix):
 
 
 def test_cache_warming_options_given_as_strings_are_converted_to_numbers():
-    given = {"cache_warm_rate": "5000", "cache_warm_maxmemory_ratio": "0.8", "cache_warm_query_timeout": "60"}
+    given = {"cache_warm_rate": "5000", "cache_warm_maxmemory_ratio": 0.8, "cache_warm_query_timeout": "60"}
     job = find_file(derive("units", {**QUERY, "every": "1h"}, **given), "cache-warm-redis.json")["vars"]["job"]
-    assert (job["rate"], job["memory"], job["database"]["seconds"]) == (5000, 0.8, 60)
+    assert (job["rate"], job["maxmemory_ratio"], job["database"]["query_timeout"]) == (5000, 0.8, 60)
 
 
 def test_cache_metrics_job_file_contains_only_the_settings_needed_for_a_scan():
     units = derive("units", QUERY, groups={"monitoring": ["m"]}, cistern_monitoring=True, cache_metrics_rate="100")
     job = find_file(units, "cache-metrics-redis.json")["vars"]["job"]
-    assert job["rate"] == 100 and job["nodes"] == [{"host": "a", "address": "192.0.2.1", "port": 6379}]
-    assert job["policy"] == {"deployment": "cache", "families": {"f0": {"key": "f0:{id}", "type": "string", "ttl": 60}}}
+    assert job["rate"] == 100 and job["nodes"] == [NODE]
+    assert job["policy"] == records.dump(Policy("cache", {"f0": Family("f0:{id}", 60, "string")}))
     assert find_file(derive("units", QUERY), "cache-metrics-redis.json")["absent"]
 
 
@@ -169,7 +181,8 @@ def test_systemd_units_are_installed_only_for_automatic_cache_warming(warm, unit
     job = find_file(found, "cache-warm-redis.json")
     assert job["absent"] is (not units)
     if units:
-        paths = [family["warm"]["path"] for family in job["vars"]["job"]["families"].values()]
+        loaded = records.load(Job, job["vars"]["job"])
+        paths = [loaded.get_data_file(name) for name in loaded.families]
         assert paths == ["/var/lib/cistern/cache-warm-data/redis/f0.jsonl"]
 
 

@@ -5,6 +5,19 @@ lists the findings, most important first; `severity`, `title`, `evidence` and `a
 given as the list of values that it contains.
 """
 
+from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.key_stats import KeyShape, KeySize
+from local_host import ModuleFailed, run_module
+from ansible_collections.cistern.core.plugins.plugin_utils.cache.spec import CacheCheck, Location
+from ansible_collections.cistern.core.plugins.plugin_utils.cache.shards import ScanSummary
+from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.survey import InstanceResult
+from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.key_stats import FamilyStats, UnknownKeyStats, sum_up
+from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.key_scan import Keyspace, ScanStats
+from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Family, Policy
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Node
+from ansible_collections.cistern.core.plugins.module_utils.redis.info import Info
+from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
+from ansible_collections.cistern.core.plugins.module_utils.host import records
+import dataclasses
 import html.parser
 import importlib
 import json
@@ -36,8 +49,8 @@ from messages import Message, raises
 ROOT = Path(__file__).resolve().parents[3]
 TEMPLATE = ROOT / "roles/cache/templates/cache_report.html.j2"
 CASES = Cases("cache/advice", "instance", "families", "unknown", "advice", "severity", "title", "evidence", "actions")
-FAMILY = {"key": "user_profile:{user_id}", "type": "string", "ttl": 1800, "description": "Profiles"}
-POLICY = {"deployment": "cache", "families": {"user_profile": FAMILY}}
+FAMILY = {"key": "user_profile:{user_id}", "type": "string", "ttl": 1800}
+POLICY = Policy("cache", {"user_profile": Family(**FAMILY, description="Profiles")})
 
 
 class Text(Message):
@@ -57,6 +70,7 @@ def healthy_observations():
     unknown = {"keys": 0, "bytes": 0, "without_ttl": 0, "biggest": [], "samples": {}, "patterns": []}
     return {
         "instance": {
+            **dict.fromkeys(("uptime", "peak", "dataset", "blocked", "keys", "with_ttl", "connections", "commands"), 0),
             "at": 1000,
             "version": "7.0.15",
             "role": "primary",
@@ -101,27 +115,30 @@ def healthy_observations():
 
 
 def build_observations(case):
+    """Return the arguments of build_recommendations(). A case may omit the fields that do not matter to it."""
     found = deep_merge(
         healthy_observations(), {key: case[key] for key in ("instance", "families", "unknown") if key in case}
     )
-    parts = [*found["families"].values(), found["unknown"]]
-    database = {name: sum(part[name] for part in parts) for name in ("keys", "bytes", "without_ttl")}
-    database |= {"db": 0, "families": found["families"], "unknown": found["unknown"]}
-    return {"databases": [database], "instances": {"redis1": found["instance"]}}
+    instance, unknown = found["instance"], found["unknown"]
+    instance["by_command"] = {name: {"usec": 0, **each} for name, each in instance["by_command"].items()}
+    unknown["patterns"] = [{"bytes": 0, "example": "", **each} for each in unknown["patterns"]]
+    families = records.load(dict[str, FamilyStats], found["families"])
+    servers = {"redis1": records.load(facts.ServerFacts, instance)} if instance["version"] else {}
+    return [sum_up(0, families, records.load(UnknownKeyStats, unknown))], servers
 
 
 @CASES.each
 def test_cache_report_gives_the_expected_advice_for_each_kind_of_problem(path):
     case = CASES.read(path)
-    found = build_recommendations(build_observations(case))
-    assert [finding["id"] for finding in found] == case["advice"]
+    found = build_recommendations(*build_observations(case))
+    assert [finding.id for finding in found] == case["advice"]
     if "severity" in case:
-        assert found[0]["severity"] == case["severity"]
+        assert found[0].severity == case["severity"]
     if "title" in case:
-        assert found[0]["title"] == Text(*case["title"])
+        assert found[0].title == Text(*case["title"])
     for key in case.keys() & {"evidence", "actions"}:
-        assert found[0][key] == [Text(*values) for values in case[key]]
-    assert all(finding["evidence"] and finding["actions"] and finding["title"] for finding in found)
+        assert getattr(found[0], key) == [Text(*values) for values in case[key]]
+    assert all(finding.evidence and finding.actions and finding.title for finding in found)
 
 
 MIB = 1 << 20
@@ -199,8 +216,8 @@ INTERVAL = {"seconds": 10.0, "hit_rate": 0.5}
     ],
 )
 def test_cache_report_flags_a_redis_server_metric_only_when_it_crosses_its_threshold(name, below, above):
-    assert name not in [each["id"] for each in build_recommendations(build_observations({"instance": below}))]
-    assert name in [each["id"] for each in build_recommendations(build_observations({"instance": above}))]
+    assert name not in [each.id for each in build_recommendations(*build_observations({"instance": below}))]
+    assert name in [each.id for each in build_recommendations(*build_observations({"instance": above}))]
 
 
 BIG = [{"key": "user_profile:1", "bytes": 100 << 10}]
@@ -225,20 +242,20 @@ GROWN = {"without_ttl": 1, "types": {"list": 1000}, "biggest": [{"key": "a", "by
 def test_cache_report_flags_ttl_type_and_size_problems_of_keys_only_beyond_their_thresholds(name, below, above):
     for change, found in ((below, False), (above, True)):
         report = build_observations({"families": {"user_profile": change}})
-        assert (name in [each["id"] for each in build_recommendations(report)]) == found
+        assert (name in [each.id for each in build_recommendations(*report)]) == found
 
 
 def test_cache_report_warns_if_over_one_percent_of_keys_match_no_key_family():
     for keys, found in ((10, False), (11, True)):
         unknown = {"keys": keys, "bytes": 9, "biggest": [{"key": "x", "bytes": 9}]}
         report = build_observations({"families": {"user_profile": {"keys": 1000 - keys}}, "unknown": unknown})
-        assert ("unknown" in [each["id"] for each in build_recommendations(report)]) == found
+        assert ("unknown" in [each.id for each in build_recommendations(*report)]) == found
 
 
 def test_every_kind_of_cache_advice_has_a_test_case():
     summary = {name for case in CASES.read_all().values() for name in case["advice"]}
     text = "".join((ROOT / f"plugins/plugin_utils/cache/advice{part}.py").read_text("utf-8") for part in ("", "_keys"))
-    implemented = set(re.findall(r"finding\(\s*\"(\w+)\"", text))
+    implemented = set(re.findall(r"Advice\(\s*\"(\w+)\"", text))
     assert len(implemented) >= 18
     assert implemented <= summary
 
@@ -246,16 +263,16 @@ def test_every_kind_of_cache_advice_has_a_test_case():
 # -- Key statistics
 
 
-def summarize_keys(*keys):
-    tally = Tally(POLICY, Families(POLICY))
+def summarize_keys(*keys, policy=POLICY):
+    tally = Tally(policy)
     tally.add_scanned_keys(keys)
-    return tally.summary()
+    return tally.summarize()
 
 
 def test_key_with_a_ttl_of_zero_is_not_counted_as_having_no_expiry():
-    family = summarize_keys((b"user_profile:1", 0, 100, "string"), (b"user_profile:2", -1, 100, "string"))["families"]
-    assert family["user_profile"]["ttl_histogram"] == [1, *[0] * 9] and family["user_profile"]["without_ttl"] == 1
-    assert family["user_profile"]["samples"]["without_ttl"] == ["user_profile:2"]
+    family = summarize_keys((b"user_profile:1", 0, 100, "string"), (b"user_profile:2", -1, 100, "string")).families
+    assert family["user_profile"].ttl_histogram == [1, *[0] * 9] and family["user_profile"].without_ttl == 1
+    assert family["user_profile"].samples["without_ttl"] == ["user_profile:2"]
 
 
 def test_counts_keys_that_violate_the_ttl_or_type_of_their_family():
@@ -267,52 +284,49 @@ def test_counts_keys_that_violate_the_ttl_or_type_of_their_family():
         (b"user_profile:5", -1, 700, "hash"),
         (b"user_profile:5:x", -1, 50, "string"),
     )
-    family = found["families"]["user_profile"]
-    assert (family["keys"], family["over_ttl"], family["without_ttl"], family["wrong_type"]) == (5, 1, 1, 1)
-    assert family["ttl_histogram"] == [1, 0, 0, 0, 0, 0, 0, 0, 0, 2]
-    assert family["biggest"][0] == {"key": "user_profile:5", "bytes": 700}
-    assert family["samples"] == {
+    family = found.families["user_profile"]
+    assert (family.keys, family.over_ttl, family.without_ttl, family.wrong_type) == (5, 1, 1, 1)
+    assert family.ttl_histogram == [1, 0, 0, 0, 0, 0, 0, 0, 0, 2]
+    assert family.biggest[0] == KeySize("user_profile:5", 700)
+    assert family.samples == {
         "over_ttl": ["user_profile:4"],
         "wrong_type": ["user_profile:5"],
         "without_ttl": ["user_profile:5"],
     }
-    assert found["unknown"]["patterns"][0]["pattern"] == "user_profile:<n>:x"
-    assert found["keys"] == 6 and found["bytes"] == 1150
+    assert found.unknown.patterns[0].pattern == "user_profile:<n>:x"
+    assert found.keys == 6 and found.bytes == 1150
 
 
 def test_cache_report_lists_the_five_biggest_keys_and_three_example_keys_without_a_ttl():
     sizes = [10, 70, 30, 50, 20, 60, 40]
     keys = [(b"user_profile:%d" % size, -1, size, "string") for size in sizes]
-    family = summarize_keys(*keys)["families"]["user_profile"]
-    assert [each["bytes"] for each in family["biggest"]] == [70, 60, 50, 40, 30]
-    assert family["samples"]["without_ttl"] == [f"user_profile:{size}" for size in sizes[:3]]
-    assert (family["keys"], family["bytes"], family["without_ttl"]) == (7, 280, 7)
+    family = summarize_keys(*keys).families["user_profile"]
+    assert [each.bytes for each in family.biggest] == [70, 60, 50, 40, 30]
+    assert family.samples["without_ttl"] == [f"user_profile:{size}" for size in sizes[:3]]
+    assert (family.keys, family.bytes, family.without_ttl) == (7, 280, 7)
 
 
 def test_cache_report_lists_the_twenty_most_frequent_undeclared_key_patterns():
     letters = "abcdefghijklmnopqrstu"
     keys = [(f"{letter}:{number}".encode(), 5, 10, "string") for letter in letters for number in (1, 2)]
-    found = summarize_keys(*keys, (b"u:3", 5, 10, "string"))["unknown"]
-    patterns = found["patterns"]
-    assert [each["pattern"] for each in patterns] == ["u:<n>", *[f"{letter}:<n>" for letter in letters[:19]]]
-    assert patterns[0] == {"pattern": "u:<n>", "keys": 3, "bytes": 30, "example": "u:1"}
+    found = summarize_keys(*keys, (b"u:3", 5, 10, "string")).unknown
+    patterns = found.patterns
+    assert [each.pattern for each in patterns] == ["u:<n>", *[f"{letter}:<n>" for letter in letters[:19]]]
+    assert patterns[0] == KeyShape("u:<n>", 3, 30, "u:1")
 
 
 def test_key_family_declared_with_type_any_accepts_every_redis_data_type():
-    policy = {"families": {"user_profile": {**FAMILY, "type": "any"}}}
-    tally = Tally(policy, Families(policy))
-    tally.add_scanned_keys(
-        [(b"user_profile:1", 1, 10, "string"), (b"user_profile:2", 1, 10, "hash"), (b"user_profile:3", 1, 1, "hash")]
-    )
-    family = tally.summary()["families"]["user_profile"]
-    assert (family["wrong_type"], family["samples"], family["types"]) == (0, {}, {"string": 1, "hash": 2})
+    keys = [(b"user_profile:1", 1, 10, "string"), (b"user_profile:2", 1, 10, "hash"), (b"user_profile:3", 1, 1, "hash")]
+    policy = Policy("cache", {"user_profile": Family(**{**FAMILY, "type": "any"})})
+    family = summarize_keys(*keys, policy=policy).families["user_profile"]
+    assert (family.wrong_type, family.samples, family.types) == (0, {}, {"string": 1, "hash": 2})
 
 
 def test_cache_scan_tracks_a_bounded_number_of_undeclared_key_patterns():
-    tally = Tally(POLICY, Families(POLICY))
+    tally = Tally(POLICY)
     letters = str.maketrans("0123456789", "abcdefghij")
     tally.add_scanned_keys([(str(number).translate(letters).encode(), -1, 1, "string") for number in range(3000)])
-    assert tally.summary()["unknown"]["keys"] == 3000 and len(tally._unknown.shapes) == 1000
+    assert tally.summarize().unknown.keys == 3000 and len(tally._unknown.shapes) == 1000
 
 
 @pytest.mark.parametrize(
@@ -333,9 +347,13 @@ def test_cache_report_escapes_and_truncates_key_names_and_replaces_their_ids_wit
 
 # -- Choosing the instance to scan
 
-NODES = [{"host": f"redis{number}", "address": f"192.0.2.{number}", "port": 6379} for number in (1, 2, 3)]
+NODES = [Node(f"redis{number}", f"192.0.2.{number}", 6379) for number in (1, 2, 3)]
 REPLICA = {"role": "slave", "master_link_status": "up", "master_host": "192.0.2.1", "master_port": 6379}
 PRIMARY = {"role": "master"}
+
+
+def select_instance(replication_info, *arguments, **options):
+    return job_instance.select_job_instance(Info.from_parsed(replication_info), *arguments, **options)
 
 
 def online(number, **other):
@@ -358,8 +376,8 @@ def online(number, **other):
     ],
 )
 def test_cache_report_scans_the_first_synchronized_replica(replication_info, me, in_sync, is_elected, reason):
-    found = job_instance.elect_instance_to_scan(replication_info, me, NODES, lambda node: node["host"] in in_sync)
-    assert found.mine == is_elected and found.why == reason
+    found = select_instance(replication_info, me, NODES, lambda node: node.host in in_sync)
+    assert found.is_selected == is_elected and found.reason == reason
 
 
 @pytest.mark.parametrize(
@@ -378,8 +396,8 @@ def test_cache_report_scans_the_first_synchronized_replica(replication_info, me,
     ],
 )
 def test_server_for_the_cache_scan_is_chosen_without_logging_in_to_peers(replication_info, me, up, is_elected, reason):
-    found = job_instance.elect_instance_to_scan(replication_info, me, NODES, is_up=lambda node: node["host"] in up)
-    assert found.mine == is_elected and found.why == reason
+    found = select_instance(replication_info, me, NODES, is_up=lambda node: node.host in up)
+    assert found.is_selected == is_elected and found.reason == reason
 
 
 @pytest.mark.parametrize(
@@ -401,31 +419,25 @@ def test_replica_counts_as_synced_only_if_login_works_and_its_link_is_up(monkeyp
 
 
 def test_choosing_the_instance_to_scan_normalizes_ipv6_addresses():
-    nodes = [{"host": f"redis{n}", "address": f"2001:DB8::{n}", "port": "6379"} for n in (1, 2)]
+    nodes = [Node(f"redis{n}", f"2001:DB8::{n}", 6379) for n in (1, 2)]
     replica = {**REPLICA, "master_host": "2001:db8::1"}
-    assert job_instance.elect_instance_to_scan(replica, "redis2", nodes, is_up=lambda _node: True).mine
-    assert not job_instance.elect_instance_to_scan({**PRIMARY, **online(2, ip="2001:db8:0::2")}, "redis1", nodes).mine
+    assert select_instance(replica, "redis2", nodes, is_up=lambda _node: True).is_selected
+    assert not select_instance({**PRIMARY, **online(2, ip="2001:db8:0::2")}, "redis1", nodes).is_selected
 
 
 def test_cache_report_scans_the_primary_if_it_is_the_only_server():
-    assert job_instance.elect_instance_to_scan({"role": "master"}, "redis1", NODES[:1]) == job_instance.Election(
+    assert select_instance({"role": "master"}, "redis1", NODES[:1]) == job_instance.Selection(
         True, "primary", Text("redis1")
     )
 
 
 @pytest.mark.parametrize(
     ("named", "policies", "found"),
-    [
-        ("cache", "ab cache", "cache"),
-        ("", "cache", "cache"),
-        ("cash", "cache", None),
-        ("", "a b", None),
-        ("", "", None),
-    ],
+    [("cache", "ab cache", "cache"), ("", "cache", "cache"), ("cash", "cache", None), ("", "a b", None), ("", "", None)],
 )
 def test_cache_report_uses_the_named_deployment_or_else_the_only_one(named, policies, found):
-    deployment, errors = cache_members.select_deployment(named, dict.fromkeys(policies.split(), {}))
-    assert deployment == found and bool(errors) == (found is None)
+    deployment = cache_members.select_deployment(named, policies.split())
+    assert deployment == found if found else isinstance(deployment, Finding)
 
 
 @pytest.mark.parametrize(
@@ -437,13 +449,13 @@ def test_cache_report_uses_the_named_deployment_or_else_the_only_one(named, poli
     ],
 )
 def test_cache_report_rejects_unknown_or_ambiguous_deployment(named, policies, error):
-    assert cache_members.select_deployment(named, dict.fromkeys(policies.split(), {})) == (None, [error])
+    assert cache_members.select_deployment(named, policies.split()) == error
 
 
 def test_node_list_contains_only_the_addresses_of_the_requested_redis_deployment():
-    at = {"address": "10.0.0.1", "port": 6379}
-    instances = {"a": {"deployment": "cache", "at": at}, "b": {"deployment": "sessions", "at": {**at, "port": 6380}}}
-    assert cache_members.list_nodes("cache", instances) == [{"host": "a", "address": "10.0.0.1", "port": 6379}]
+    a, b = Node("a", "10.0.0.1", 6379), Node("b", "10.0.0.1", 6380)
+    instances = {"a": Location("cache", [], 6379, a), "b": Location("sessions", [], 6380, b)}
+    assert CacheCheck(members={"cache": ["a"], "sessions": ["b"]}, instances=instances).list_nodes("cache") == [a]
 
 
 # -- Server statistics
@@ -451,22 +463,22 @@ def test_node_list_contains_only_the_addresses_of_the_requested_redis_deployment
 
 def test_slow_log_entries_omit_argument_values():
     entry = [1, 1000, 20000, [b"SET", b"user_profile:7", b"secret", b"EX", b"5"], b"192.0.2.1:1", b""]
-    assert facts._parse_slow_log_entry(entry) == {"at": 1000, "usec": 20000, "command": Text("set user_profile:7", 3)}
+    assert facts._parse_slow_log_entry(entry) == facts.SlowCommand(1000, 20000, Text("set user_profile:7", 3))
     assert "secret" not in str(facts._parse_slow_log_entry(entry))
     entry[3] = [b"EVAL", b"return 'secret'", b"0"]
-    assert facts._parse_slow_log_entry(entry)["command"] == Text("eval", 2)
+    assert facts._parse_slow_log_entry(entry).command == Text("eval", 2)
     assert "secret" not in str(facts._parse_slow_log_entry(entry))
 
 
 def test_cache_hit_count_excludes_lookups_made_by_the_report_scan():
     info = {"keyspace_hits": 500, "cmdstat_pttl": {"calls": 200}, "cmdstat_type": {"calls": 200}}
-    assert facts.count_hits(info) == 100
+    assert facts.count_hits(Info.from_parsed(info)) == 100
     assert facts.compute_hit_rate(1, 3) == 0.25 and facts.compute_hit_rate(0, 0) is None
 
 
 def test_metrics_sum_the_scan_results_of_all_databases():
     one = summarize_keys((b"user_profile:1", -1, 100, "string"), (b"x", 1, 9, "set"))
-    found = {"scan": {"keys": 2, "seconds": 0.5}, "databases": [one, one]}
+    found = Keyspace(ScanStats(2, 1, 0.5, 1, 0, 0, "script"), [one, one])
     lines = metrics.format_metrics(found, POLICY, 1000.7).splitlines()
     assert 'cistern_cache_family_bytes{deployment="cache",family="user_profile"} 200.0' in lines
     assert 'cistern_cache_family_keys_without_ttl{deployment="cache",family="user_profile"} 2.0' in lines
@@ -545,9 +557,9 @@ def test_scan_falls_back_to_plain_commands_if_scripts_are_denied(error):
 
 def test_report_tolerates_missing_slowlog_and_latency_commands():
     client = make_denying_client(redis.ResponseError("unknown command 'SLOWLOG'"))
-    assert facts.read_slow_log(client) == {"entries": 0, "newest": []}
+    assert facts.read_slow_log(client) == facts.SlowLog(0, [])
     summary = facts.measure_latency(client)
-    assert (summary["threshold"], summary["events"], summary["doctor"]) == (0, [], "")
+    assert (summary.threshold, summary.events, summary.doctor) == (0, [], "")
 
 
 # -- Hosts without python3-redis
@@ -555,53 +567,39 @@ def test_report_tolerates_missing_slowlog_and_latency_commands():
 
 def test_cache_jobs_can_be_imported_without_redis_py(tmp_path):
     """Use only the files that are installed on a host."""
-    for file in build_python_package_file_specs(str(tmp_path / "cistern"), "cache"):
-        Path(file["path"]).parent.mkdir(parents=True, exist_ok=True)
-        shutil.copy(file["source"], file["path"])
+    for file in build_python_package_file_specs(str(tmp_path / "cistern"), "cache", "__main__.py"):
+        Path(file.path).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copy(file.source, file.path)
     loaded = (
-        "import importlib, sys; sys.modules['redis'] = None; from cistern.cache import __main__, invalidate; "
+        "import sys; sys.modules['redis'] = None; from cistern.cache import __main__; "
         "from cistern.redis import connection; "
-        "[importlib.import_module(f'cistern.cache.{name}') for name in __main__.OPERATIONS.values()]; "
-        "print(connection.redis or connection.LIBRARY_MISSING_MESSAGE)"
+        "print(connection.redis or connection.LIBRARY_MISSING)"
     )
     found = subprocess.run([sys.executable, "-c", loaded], cwd=tmp_path, capture_output=True, text=True, check=False)
     assert found.stdout == Text(sys.executable, "python3-redis"), found.stderr
 
 
-@pytest.mark.parametrize("name", ["cache_report", "cache_invalidate"])
-def test_module_reports_that_redis_py_is_missing(monkeypatch, name):
-    module = importlib.import_module(f"ansible_collections.cistern.core.plugins.modules.{name}")
-    reported = []
-
-    class Fake:
-        def __init__(self, **_options):
-            self.exit_json = self.fail_json = self.end
-
-        def end(self, **summary):
-            reported.append(summary.get("reason") or summary["msg"])
-            raise SystemExit
-
-    monkeypatch.setattr(module, "AnsibleModule", Fake)
+def test_module_reports_that_redis_py_is_missing(monkeypatch):
     monkeypatch.setattr(connection, "redis", None)
-    with pytest.raises(SystemExit):
-        module.main()
-    assert reported == [connection.LIBRARY_MISSING_MESSAGE]
+    server = {"addresses": ["127.0.0.1"], "port": 1, "password": "of the test"}
+    with raises(ModuleFailed, "HOST_PYTHON_LIBRARY_MISSING", "python3-redis"):
+        run_module("cache_invalidate", server)
+    scan = {"policy": records.dump(POLICY), "host": "a", "nodes": [], "rate": 1000, "sample_seconds": 0}
+    assert run_module("cache_report", server | scan)["reason"] == records.dump(connection.LIBRARY_MISSING)
 
 
 # -- HTML and terminal output
 
 
 def build_report(case):
-    walk = {"keys": 1000, "pages": 32, "seconds": 0.1, "rate": 20000, "server_seconds": 0.004, "method": "script"}
-    walk["page_seconds"] = 1e-4
-    found = build_observations(case)
-    summary = {
-        "redis1": {"reason": "", "role": "primary", "scanned": False, "facts": found["instances"]["redis1"]},
-        "redis2": {"reason": "redis2 is a replica", "role": "replica", "scanned": True, "facts": {}},
-        "redis3": {"reason": "[HOST_UNREACHABLE] SSH timed out"},
+    databases, servers = build_observations(case)
+    scan = ScanStats(1000, 32, seconds=0.1, rate=20000, server_seconds=0.004, page_seconds=1e-4, method="script")
+    reported = {
+        "redis1": InstanceResult("", "primary", servers["redis1"]),
+        "redis2": InstanceResult("redis2 is a replica", "replica", keyspace=Keyspace(scan, databases)),
+        "redis3": InstanceResult(Finding("HOST_UNREACHABLE", "SSH timed out")),
     }
-    summary["redis2"]["keyspace"] = {"scan": walk, "databases": found["databases"]}
-    return cache_pages.build_report("cache", POLICY, summary)
+    return cache_pages.build_report(POLICY, reported)
 
 
 class Page(html.parser.HTMLParser):
@@ -630,43 +628,34 @@ class Page(html.parser.HTMLParser):
         self.text.append(data)
 
 
+def build_family(**fields):
+    return records.load(FamilyStats, {**healthy_observations()["families"]["user_profile"], **fields})
+
+
 def test_each_ttl_histogram_bucket_spans_a_tenth_of_the_configured_ttl():
     found = cache_html.build_ttl_histogram(
-        {"ttl": 100, "ttl_histogram": [0, 4, *[0] * 8], "over_ttl": 8, "without_ttl": 0}
+        build_family(ttl=100, ttl_histogram=[0, 4, *[0] * 8], over_ttl=8, without_ttl=0)
     )
-    assert [each["label"] for each in found[:2]] == [Text("0 s", "10 s"), Text("10 s", "20 s")]
-    assert [(each["keys"], each["height"]) for each in found] == [*[(0, 0), (4, 20), *[(0, 0)] * 8], *[(8, 40), (0, 0)]]
+    assert [each.label for each in found[:2]] == [Text("0 s", "10 s"), Text("10 s", "20 s")]
+    assert [(each.keys, each.height) for each in found] == [*[(0, 0), (4, 20), *[(0, 0)] * 8], *[(8, 40), (0, 0)]]
 
 
 def test_small_ttl_histogram_bars_are_drawn_with_a_minimum_height():
     found = cache_html.build_ttl_histogram(
-        {"ttl": 10, "ttl_histogram": [1, 100, 300, *[0] * 7], "over_ttl": 0, "without_ttl": 3000}
+        build_family(ttl=10, ttl_histogram=[1, 100, 300, *[0] * 7], over_ttl=0, without_ttl=3000)
     )
-    assert [each["height"] for each in found] == [2, 2, 4, *[0] * 8, 40]
+    assert [each.height for each in found] == [2, 2, 4, *[0] * 8, 40]
     found = cache_html.build_ttl_histogram(
-        {"ttl": 10, "ttl_histogram": [1, 3, *[0] * 8], "over_ttl": 0, "without_ttl": 0}
+        build_family(ttl=10, ttl_histogram=[1, 3, *[0] * 8], over_ttl=0, without_ttl=0)
     )
-    assert [each["height"] for each in found[:3]] == [13.3, 40, 0]
+    assert [each.height for each in found[:3]] == [13.3, 40, 0]
 
 
 def test_report_memory_bar_has_one_segment_per_key_family():
-    family = {"keys": 1, "ttl_histogram": [1] * 10, "over_ttl": 0, "without_ttl": 0, "ttl": 10, "key": "a"}
-    found = cache_html.build_memory_chart_segments(
-        {
-            "families": {
-                "a": {**family, "bytes": 1},
-                "b": {**family, "bytes": 2},
-                "c": {**family, "bytes": 0, "keys": 0},
-            },
-            "unknown": {"keys": 0, "bytes": 0},
-            "bytes": 3,
-        }
-    )
-    assert [(each["name"], each["begins"], each["width"]) for each in found] == [
-        ("b", 0, 66.667),
-        ("a", 66.667, 33.333),
-    ]
-    assert [len(each["bars"]) for each in found] == [12, 12]
+    families = {"a": build_family(bytes=1), "b": build_family(bytes=2), "c": build_family(bytes=0, keys=0)}
+    found = cache_html.build_memory_chart_segments(sum_up(0, families, UnknownKeyStats(0, 0, 0, [], {}, [])))
+    assert [(each.name, each.begins, each.width) for each in found] == [("b", 0, 66.667), ("a", 66.667, 33.333)]
+    assert [len(each.bars) for each in found] == [12, 12]
 
 
 def test_terminal_histogram_uses_block_characters():
@@ -675,21 +664,20 @@ def test_terminal_histogram_uses_block_characters():
 
 
 def test_ten_largest_key_families_get_their_own_chart_colour():
-    family = {"keys": 1, "ttl_histogram": [1] * 10, "over_ttl": 0, "without_ttl": 0, "ttl": 10, "key": "a"}
-    many = {f"f{number:02}": {**family, "bytes": 20 - number} for number in range(12)}
-    unknown_keys = {"keys": 1, "bytes": 10}
-    found = cache_html.build_memory_chart_segments({"families": many, "unknown": unknown_keys, "bytes": 200})
-    assert [each["colour"] for each in found] == [*range(1, 11), 0, 0, 0]
-    assert [each["name"] for each in found[:-1]] == [*many] and found[-1]["family"] == unknown_keys
-    assert [each["begins"] for each in found[:3]] == [0, 10, 19.5] and found[-1]["bars"] == []
+    many = {f"f{number:02}": build_family(bytes=20 - number) for number in range(12)}
+    unknown_keys = UnknownKeyStats(1, 26, 0, [], {}, [])
+    found = cache_html.build_memory_chart_segments(sum_up(0, many, unknown_keys))
+    assert [each.colour for each in found] == [*range(1, 11), 0, 0, 0]
+    assert [each.name for each in found[:-1]] == [*many] and found[-1].family == unknown_keys
+    assert [each.begins for each in found[:3]] == [0, 10, 19.5] and found[-1].bars == []
 
 
 def test_scan_summary_handles_zero_duration():
-    scan = {"keys": 7, "seconds": 0, "page_seconds": 0, "role": "primary", "host": "a", "reason": "it is alone"}
-    assert cache_pages.summarize_key_scan(scan) == Text("a", scan["reason"], "0.0 s", 0)
-    assert cache_pages.summarize_key_scan(scan) != cache_pages.summarize_key_scan({**scan, "role": "replica"})
-    scan = {**scan, "seconds": 2, "page_seconds": 0.0005, "role": "replica"}
-    assert cache_pages.summarize_key_scan(scan) == (Text("a", scan["reason"], "2.0 s", 4, "500 µs"))
+    scan = ScanSummary(7, 1, 0, 1, 0, 0, "script", host="a", role="primary", reason="it is alone")
+    assert cache_pages.summarize_key_scan(scan) == Text("a", scan.reason, "0.0 s", 0)
+    assert cache_pages.summarize_key_scan(scan) != cache_pages.summarize_key_scan(dataclasses.replace(scan, role="replica"))
+    scan = dataclasses.replace(scan, seconds=2, page_seconds=0.0005, role="replica")
+    assert cache_pages.summarize_key_scan(scan) == Text("a", scan.reason, "2.0 s", 4, "500 µs")
 
 
 HOSTILE = "</style><script>alert('1')</script>\"&"
@@ -705,14 +693,14 @@ def test_html_report_is_well_formed_and_escapes_key_names():
     assert page.open == [] and not page.names & {"script", "link", "img", "iframe"}
     text = "".join(page.text)
     assert text.count(HOSTILE) >= 5
-    assert report["instances"]["redis3"]["reason"] in text
+    assert str(report.instances["redis3"].reason) in text
 
 
 def test_html_report_of_an_empty_cache_is_well_formed():
     family = {"keys": 0, "bytes": 0, "biggest": [], "types": {}, "ttl_histogram": [0] * 10}
     report = build_report({"families": {"user_profile": family}})
     page = Page(cache_html.render_page(report, TEMPLATE))
-    assert page.open == [] and report["advice"] == []
+    assert page.open == [] and report.advice == []
     assert ["user_profile", "0"] in [line.split()[:2] for line in cache_pages.format_report(report)]
 
 
@@ -725,13 +713,14 @@ def test_maxclients_is_shown_as_unknown_on_redis_6_0():
 
 @pytest.mark.parametrize("broken", ["page", "directory"])
 def test_terminal_report_is_printed_even_if_the_html_file_cannot_be_written(monkeypatch, tmp_path, broken):
-    action = importlib.import_module("ansible_collections.cistern.core.plugins.action.cache_pages")
+    action = importlib.import_module("ansible_collections.cistern.core.plugins.action.report")
     (tmp_path / "file").write_text("conflicting file")
     report = build_report({})
-    monkeypatch.setattr(action.cache_pages, "build_report", lambda *_words: report)
+    monkeypatch.setattr(action.report, "build_report", lambda *_words: report)
     if broken == "page":
-        monkeypatch.setattr(action.cache_html, "render_page", lambda *_words: 1 / 0)
-    args = {"deployment": "", "policies": {"cache": POLICY}, "instances": {}, "summary": {}, "template": "a"}
+        monkeypatch.setattr(action.report_html, "render_page", lambda *_words: 1 / 0)
+    check = records.dump(CacheCheck({"cache": POLICY}, {"cache": []}))
+    args = {"deployment": "", "check": check, "results": {}, "template": "a"}
     args["dir"] = str(tmp_path / ("file" if broken == "directory" else "reports"))
     plugin = action.ActionModule.__new__(action.ActionModule)
     plugin._task = types.SimpleNamespace(args=args, check_mode=False, async_val=False)
@@ -743,7 +732,7 @@ def test_terminal_report_is_printed_even_if_the_html_file_cannot_be_written(monk
     assert summary["failed"] and summary["msg"] == Message("CACHE_REPORT_WRITE_FAILED", tmp_path)
     assert lines == list(cache_pages.format_report(report))
     # The JSON file is still written.
-    assert broken == "directory" or json.loads((tmp_path / "reports/cache.json").read_text("utf-8")) == report
+    assert broken == "directory" or json.loads((tmp_path / "reports/cache.json").read_text("utf-8")) == cache_pages.export_report(report)
 
 
 def test_terminal_report_columns_are_aligned():
@@ -764,15 +753,14 @@ def test_table_aligns_the_first_column_left_and_the_others_right():
 
 
 def test_cache_report_shows_database_numbers_only_if_several_redis_databases_were_scanned():
-    report = build_report({"families": {"user_profile": {"without_ttl": 500}}})
-    [database] = report["databases"]
-    single = {**report, "databases": [{**database, "db": 13}]}
-    both = {**report, "databases": [{**database, "db": 13}, {**database, "db": 14}]}
-    [finding] = build_recommendations(single)
-    assert finding["id"] == "ttl_missing" and finding["title"] != Text(13)
-    assert [each["title"] for each in build_recommendations(both)] == [Text(13), Text(14)]
-    assert Text(13) not in cache_pages.format_report({**single, "time": ""})
-    assert " ".join(cache_pages.format_report({**both, "time": ""})) == Text(13, "user_profile", 14, "user_profile")
+    report = dataclasses.replace(build_report({"families": {"user_profile": {"without_ttl": 500}}}), time="")
+    both = [dataclasses.replace(report.databases[0], db=number) for number in (13, 14)]
+    [finding] = build_recommendations(both[:1], {})
+    assert finding.id == "ttl_missing" and finding.title != Text(13)
+    assert [each.title for each in build_recommendations(both, {})] == [Text(13), Text(14)]
+    assert Text(13) not in cache_pages.format_report(dataclasses.replace(report, databases=both[:1]))
+    lines = cache_pages.format_report(dataclasses.replace(report, databases=both))
+    assert " ".join(lines) == Text(13, "user_profile", 14, "user_profile")
 
 
 def test_text_version_of_the_cache_report_shows_key_statistics_server_metrics_and_advice():
@@ -808,8 +796,8 @@ def test_text_version_of_the_cache_report_shows_key_statistics_server_metrics_an
         },
         "instance": {**numbers, "interval": interval, "slow_log": {"entries": 4, "newest": slow}},
     }
-    report = {**build_report(case), "time": "2026-01-02T03:04:05Z"}
-    assert [finding["id"] for finding in report["advice"]] == ["types", "slow", "misses", "connections"]
+    report = dataclasses.replace(build_report(case), time="2026-01-02T03:04:05Z")
+    assert [finding.id for finding in report.advice] == ["types", "slow", "misses", "connections"]
     expected = [
         Text("cache", "2026-01-02 03:04:05"),
         Text("1,007", "97.7 KiB", "redis2", "0.1 s", "10,000", "100 µs"),
@@ -822,8 +810,8 @@ def test_text_version_of_the_cache_report_shows_key_statistics_server_metrics_an
         Text("redis1 primary 7.0.15 50 B", "100 B 0.00 98.7 % 50.0 % 1,200 5 20/10,000 2 4 80 µs"),
         *[Text("redis1", f"get {number}", f"2{number}.0 ms") for number in range(3)],
     ]
-    for number, finding in enumerate(report["advice"], 1):
-        expected += [Text(number, "medium", finding["title"]), *map(Text, finding["evidence"] + finding["actions"])]
+    for number, finding in enumerate(report.advice, 1):
+        expected += [Text(number, "medium", finding.title), *map(Text, finding.evidence + finding.actions)]
     lines = list(cache_pages.format_report(report))
     remaining = iter(lines)
     for line in expected:
@@ -833,9 +821,13 @@ def test_text_version_of_the_cache_report_shows_key_statistics_server_metrics_an
 
 def test_report_is_json_serializable_and_has_a_schema_version():
     report = build_report({})
-    assert json.loads(json.dumps(report)) == report and report["schema"] == cache_pages.SCHEMA
+    exported = json.loads(cache_pages.format_json(report))
+    assert exported == cache_pages.export_report(report) and exported["schema"] == cache_pages.SCHEMA
+    assert exported["instances"]["redis1"]["version"] == "7.0.15"
+    assert exported["instances"]["redis3"] == {"reason": "[HOST_UNREACHABLE] SSH timed out"}
 
 
 def test_report_fails_with_the_reasons_if_no_instance_was_scanned():
+    excluded = InstanceResult(Finding("CACHE_HOST_EXCLUDED", "excluded by --limit"))
     with raises(cache_pages.NothingScanned, "CACHE_HOST_EXCLUDED", "redis1", "--limit"):
-        cache_pages.build_report("cache", POLICY, {"redis1": {"reason": "[CACHE_HOST_EXCLUDED] excluded by --limit"}})
+        cache_pages.build_report(POLICY, {"redis1": excluded})

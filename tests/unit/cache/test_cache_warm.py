@@ -1,5 +1,11 @@
 """Cache warming: converting rows to commands, resuming, error handling, the module, and request validation."""
 
+from local_host import ModuleFailed, run_module
+from ansible_collections.cistern.core.plugins.module_utils.cache.warm.spec import Database, Estimate, Job, JobResult, Report
+from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Family, Policy, Warming
+from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
+from ansible_collections.cistern.core.plugins.module_utils.host import records
+import dataclasses
 import functools
 import json
 import os
@@ -23,12 +29,22 @@ from ansible_collections.cistern.core.plugins.plugin_utils.cache import acl_rule
 from messages import Message, raises
 
 
+DATABASE = Database("db1", "5432", "chat", "reader", "require", 300)
+LOST, ENOUGH = Finding("SOURCE_LOST", "lost"), Finding("RUN_STOPPED", "enough")
+
+
 def family(**more):
-    return {"key": "user_profile:{user_id}", "type": "string", "ttl": 100, "jitter": 10, "warm": {}, **more}
+    usual = {"key": "user_profile:{user_id}", "type": "string", "ttl": 100, "jitter": 10, "warm": {}}
+    return records.load(Family, {**usual, **more})
+
+
+def build_job(families, **more):
+    job = Job("cache", "redis", "here", 6379, families, "/data", rate=0, maxmemory_ratio=0.9, timeout=3600)
+    return dataclasses.replace(job, **more)
 
 
 def pack(row, existing="keep", chance=lambda: 0.5, **more):
-    return values.Packer(family(**more), existing, "sha", chance).encode_row_as_write_command(row)[0]
+    return values.Packer(family(warm={"existing": existing}, **more), "sha", chance).encode_row_as_write_command(row)[0]
 
 
 # -- Rows and commands
@@ -146,7 +162,7 @@ def test_warming_checkpoint_is_ignored_after_a_source_change_or_redis_restart_or
     checkpoints.reset_progress_of_key_family("message")
     now[0] = 1400
     checkpoints.save_resume_position("message", "a", (7, 90))
-    assert checkpoint.read_json_file(tmp_path / "checkpoint.json")["message"]["began"] == 1301
+    assert json.loads((tmp_path / "checkpoint.json").read_text())["message"]["began"] == 1301
 
 
 def test_cache_warming_from_a_file_resumes_after_the_last_processed_row(tmp_path):
@@ -165,7 +181,7 @@ def test_cache_warming_from_a_file_resumes_after_the_last_processed_row(tmp_path
 
 
 def query(sql, **more):
-    return sources.Query(family(warm={"sql": sql, **more}), {"host": "db", "port": 5432, "name": "chat"})
+    return sources.Query(family().key, Warming(sql, **more), DATABASE)
 
 
 @pytest.mark.parametrize(
@@ -223,7 +239,7 @@ def test_query_with_trailing_comment_is_wrapped_as_a_subquery():
     ],
 )
 def test_detects_restart_or_failover_from_run_id_and_role(before, now, event):
-    shape = lambda state: {"run_id": state[0], "primary": state[1]} if state else {}  # noqa: E731
+    shape = lambda state: watch.ServerState(*state) if state else None  # noqa: E731
     assert watch.detect_restart_or_failover(shape(before), shape(now)) == event
 
 
@@ -306,11 +322,10 @@ def write_rows(path, rows):
 def warm_family(tmp_path, replies, rows=2500, info=None, source=None, server=None, **more):
     source = source or sources.File(write_rows(tmp_path / "rows.jsonl", rows))
     server, checkpoints = server or Server(replies, info), checkpoint.Checkpoint(tmp_path / "checkpoint.json")
-    report = warm.create_progress_report("user_profile")
+    report = Report("user_profile")
     with mock.patch.object(socket, "create_connection", server.accept):
         connection = Connection("here", 6379)
-        filling = warm.FamilyWarmer(connection, report, family(), {"memory": 0.9, "rate": 0}, checkpoints, **more)
-        report = filling.load_source_into_redis(source)
+        warm.FamilyWarmer(connection, build_job({"user_profile": family()}), report, source, checkpoints, **more).run()
         if not server.sockets[-1].closed:
             assert connection.call("PING") == b"PONG", "an unread reply was left on the connection"
     return server, checkpoints, report
@@ -318,28 +333,19 @@ def warm_family(tmp_path, replies, rows=2500, info=None, source=None, server=Non
 
 def run(tmp_path, server, families, sources_of=None, **more):
     """Run a warming job. `families` is {name: row source}."""
-    definitions = {name: {**family(), "warm": {}} for name in families}
-    job = {
-        "host": "here",
-        "port": 6379,
-        "password": "",
-        "database": {},
-        "rate": 0,
-        "memory": 0.9,
-        "families": definitions,
-    }
+    job = build_job(**{"families": {name: family() for name in families}, **more.pop("job", {})})
     found = iter(families.values())
     with (
         mock.patch.object(connection.socket, "create_connection", server.accept),
         mock.patch.object(sources, "open_row_source", lambda *_: next(found)),
     ):
-        return warm_job.warm_all_key_families({**job, **more.pop("job", {})}, os.fspath(tmp_path), **more)
+        return warm_job.warm_all_key_families(job, os.fspath(tmp_path), **more)
 
 
 class Rows:
     """A source of `count` rows that then raises `error`. `meanwhile` is {row number: callback}."""
 
-    digest = "rows"
+    digest, is_resumable = "rows", True
 
     def __init__(self, count, error=None, meanwhile=None):
         self.size, self.error, self.meanwhile = count, error, meanwhile or {}
@@ -355,7 +361,7 @@ class Rows:
 def test_cache_warming_counts_keys_that_were_written_or_already_existed_or_failed(tmp_path):
     answers = [b"+OK", b"$-1", b"-WRONGTYPE no", b"+OK"]
     _server, _checkpoints, report = warm_family(tmp_path, lambda number: answers[number % 4], 400)
-    assert (report["written"], report["kept"], report["failed"], report["state"]) == (200, 100, 100, "done")
+    assert (report.written, report.kept, report.failed, report.state) == (200, 100, 100, "done")
     assert cache_warm_report.describe_result(report) == Message(
         "CACHE_WARM_FAMILY", ["user_profile", 400, 200, 100, 100]
     )
@@ -372,7 +378,7 @@ def test_cache_warming_counts_keys_that_were_written_or_already_existed_or_faile
 )
 def test_warming_stops_on_fatal_server_errors(tmp_path, answer, state, code):
     server, _checkpoints, report = warm_family(tmp_path, lambda _number: answer, 5000)
-    assert report["state"] == state and server.sent < 5000 and report["why"] == Message(code)
+    assert report.state == state and server.sent < 5000 and report.reason == Message(code)
 
 
 SCRIPT_ERROR = b"-ERR Error running script (call to f_0a1b): @user_script:9: @user_script: 9: "
@@ -393,24 +399,24 @@ def test_warming_stops_on_fatal_errors_wrapped_in_redis_6_script_errors(tmp_path
     families = {"one": family(type="hash")}
     source = Rows(0)
     source.iter_rows = lambda _position: (({"user_id": n, "value": {"a": 1}}, (n + 1,)) for n in range(5000))
-    [report] = run(tmp_path, server, {"one": source}, job={"families": families})["reports"]
-    assert report["state"] == state and (state == "done") == (server.sent == 5000)
+    [report] = run(tmp_path, server, {"one": source}, job={"families": families}).reports
+    assert report.state == state and (state == "done") == (server.sent == 5000)
 
 
 def test_interrupted_warming_resumes_from_its_checkpoint(tmp_path):
     calls = []
     server, checkpoints, report = warm_family(
-        tmp_path, lambda _number: b"+OK", 5000, stops=lambda: "enough" if len(calls.append(1) or calls) > 3 else ""
+        tmp_path, lambda _number: b"+OK", 5000, stops=lambda: ENOUGH if len(calls.append(1) or calls) > 3 else None
     )
-    assert (report["state"], report["why"]) == ("interrupted", "enough")
-    assert 0 < report["written"] == server.sent < 5000
+    assert (report.state, report.reason) == ("interrupted", ENOUGH)
+    assert 0 < report.written == server.sent < 5000
     resumed_at = server.sent
     assert (
         checkpoints.get_resume_position("user_profile", sources.File(tmp_path / "rows.jsonl").digest, 90)[0]
         == resumed_at
     )
     server, _checkpoints, report = warm_family(tmp_path, None, 5000, server=server)
-    assert (report["state"], report["written"], report["from"]) == ("done", 5000 - resumed_at, resumed_at)
+    assert (report.state, report.written, report.resumed_at) == ("done", 5000 - resumed_at, resumed_at)
 
 
 @pytest.mark.parametrize(
@@ -423,17 +429,17 @@ def test_interrupted_warming_resumes_from_its_checkpoint(tmp_path):
     ],
 )
 def test_cache_warming_starts_over_if_the_keys_it_already_wrote_are_gone(tmp_path, change_server, resumed_at):
-    server, source = Server(lambda _number: b"+OK"), Rows(3500, sources.SourceLost("lost"))
+    server, source = Server(lambda _number: b"+OK"), Rows(3500, sources.SourceLost(LOST))
     run(tmp_path, server, {"one": source})
     change_server(server)
     source.error = None
-    [report] = run(tmp_path, server, {"one": source})["reports"]
-    assert (report["state"], report["from"], report["read"]) == ("done", resumed_at, 3500 - resumed_at)
+    [report] = run(tmp_path, server, {"one": source}).reports
+    assert (report.state, report.resumed_at, report.read) == ("done", resumed_at, 3500 - resumed_at)
 
 
 def test_warming_checkpoint_expires_when_the_shortest_ttl_of_the_written_keys_has_passed(tmp_path, monkeypatch):
     """A TTL of 100 s with 10% jitter gives 90 s, counted from the start of warming, not from the first checkpoint."""
-    server, source, now = Server(lambda _number: b"+OK"), Rows(3500, sources.SourceLost("lost")), [1000.0]
+    server, source, now = Server(lambda _number: b"+OK"), Rows(3500, sources.SourceLost(LOST)), [1000.0]
     checkpoints = functools.partial(checkpoint.Checkpoint, now=lambda: now[0])
     monkeypatch.setattr(checkpoint, "Checkpoint", checkpoints)
     source.meanwhile = {3400: lambda: now.__setitem__(0, 1060.0)}
@@ -442,12 +448,12 @@ def test_warming_checkpoint_expires_when_the_shortest_ttl_of_the_written_keys_ha
         now[0] = 1000.0
         run(tmp_path, server, {"one": source})
         now[0] = at
-        assert run(tmp_path, server, {"one": Rows(3600)})["reports"][0]["from"] == resumed_at
+        assert run(tmp_path, server, {"one": Rows(3600)}).reports[0].resumed_at == resumed_at
 
 
 def test_warming_checkpoint_file_is_readable_only_by_its_owner(tmp_path):
     """It contains key names, which can be session tokens."""
-    run(tmp_path, Server(lambda _number: b"+OK"), {"one": Rows(3500, sources.SourceLost("lost"))})
+    run(tmp_path, Server(lambda _number: b"+OK"), {"one": Rows(3500, sources.SourceLost(LOST))})
     path = tmp_path / "checkpoint.json"
     assert "user_profile:0" in path.read_text() and path.stat().st_mode & 0o777 == 0o600
 
@@ -455,54 +461,54 @@ def test_warming_checkpoint_file_is_readable_only_by_its_owner(tmp_path):
 def test_warming_stops_at_the_memory_limit(tmp_path):
     info = {"maxmemory": str(100 << 20), "used_memory": str(90 << 20)}
     server, _checkpoints, report = warm_family(tmp_path, lambda _number: b"+OK", info=info)
-    assert report["state"] == "full" and server.sent == 0
-    assert report["why"] == Message("CACHE_WARM_MEMORY_LIMIT", "cache_warm_maxmemory_ratio", 0.9)
+    assert report.state == "full" and server.sent == 0
+    assert report.reason == Message("CACHE_WARM_MEMORY_LIMIT", "cache_warm_maxmemory_ratio", 0.9)
     info["used_memory"] = str(80 << 20)
-    assert warm_family(tmp_path, lambda _number: b"+OK", info=info)[2]["state"] == "done"
+    assert warm_family(tmp_path, lambda _number: b"+OK", info=info)[2].state == "done"
 
 
 def test_warming_after_failover_skips_a_key_family_that_is_already_cached(tmp_path):
     server, _checkpoints, report = warm_family(tmp_path, lambda _number: b"$-1", 50_000, probe=True)
-    assert report["state"] == "warm" and server.sent <= 3000
+    assert report.state == "warm" and server.sent <= 3000
     assert (
-        warm_family(tmp_path, lambda number: b"+OK" if number == 7 else b"$-1", 5000, probe=True)[2]["state"] == "done"
+        warm_family(tmp_path, lambda number: b"+OK" if number == 7 else b"$-1", 5000, probe=True)[2].state == "done"
     )
 
 
 def test_warming_reads_all_pending_redis_replies_before_starting_the_next_key_family(tmp_path):
     server = Server(lambda number: b"$-1" if number < 5000 else b"+OK")
     result = run(tmp_path, server, {"one": Rows(50_000), "two": Rows(10)}, probe=True)
-    one, two = result["reports"]
-    assert (one["state"], one["kept"]) == ("warm", server.sent - 10), "every command sent must be counted"
-    assert (two["state"], two["kept"], result["evicted"]) == ("done", 10, 0)
+    one, two = result.reports
+    assert (one.state, one.kept) == ("warm", server.sent - 10), "every command sent must be counted"
+    assert (two.state, two.kept, result.evicted) == ("done", 10, 0)
 
 
 @pytest.mark.parametrize(
     ("error", "state", "mark"),
-    [(sources.SourceLost("lost"), "interrupted", (3000,)), (sources.Failed("no"), "failed", None)],
+    [(sources.SourceLost(LOST), "interrupted", (3000,)), (sources.Failed(LOST), "failed", None)],
 )
 def test_warming_reads_all_pending_redis_replies_after_the_data_source_fails(tmp_path, error, state, mark):
     server = Server(lambda _number: b"+OK")
     result = run(tmp_path, server, {"one": Rows(3500, error)})
-    [report] = result["reports"]
-    assert (report["state"], report["written"], result["evicted"]) == (state, 3000, 0)
-    checkpoints = checkpoint.read_json_file(tmp_path / "checkpoint.json")
-    assert tuple(checkpoints["one"]["position"] if mark else ()) == (mark or ())
+    [report] = result.reports
+    assert (report.state, report.written, result.evicted) == (state, 3000, 0)
+    saved = checkpoint.read_record(tmp_path / "checkpoint.json", dict[str, checkpoint.Progress])
+    assert (saved["one"].position if saved else None) == mark
 
 
 def test_redis_persistence_error_during_warming_is_reported_for_every_key_family(tmp_path):
     server = Server(lambda _number: b"-MISCONF Redis is configured to save RDB snapshots")
     result = run(tmp_path, server, {"one": Rows(5000), "two": Rows(5000)})
     failure = ("failed", Message("CACHE_WARM_PERSISTENCE_FAILED"))
-    assert [(each["state"], each["why"]) for each in result["reports"]] == [failure] * 2
+    assert [(each.state, each.reason) for each in result.reports] == [failure] * 2
 
 
 def test_warming_checkpoint_does_not_advance_past_the_first_rejected_write(tmp_path):
     _server, checkpoints, report = warm_family(
         tmp_path, lambda number: b"-READONLY no" if 1000 <= number < 2000 else b"+OK", 5000
     )
-    assert (report["state"], report["written"]) == ("interrupted", 2000)
-    assert checkpoint.read_json_file(tmp_path / "checkpoint.json")["user_profile"]["position"][0] == 1000
+    assert (report.state, report.written) == ("interrupted", 2000)
+    assert json.loads((tmp_path / "checkpoint.json").read_text())["user_profile"]["position"][0] == 1000
 
 
 def test_noperm_error_on_script_load_fails_warming_only_for_the_affected_key_family(tmp_path):
@@ -510,7 +516,7 @@ def test_noperm_error_on_script_load_fails_warming_only_for_the_affected_key_fam
     server.handlers["SCRIPT"] = lambda _words: next(refusals)
     families = {name: family(type="hash") for name in ("one", "two")}
     result = run(tmp_path, server, {"one": Rows(0), "two": Rows(0)}, job={"families": families})
-    assert [each["state"] for each in result["reports"]] == ["done", "failed"]
+    assert [each.state for each in result.reports] == ["done", "failed"]
 
 
 def slow(server, number=0, then=lambda: None):
@@ -528,8 +534,8 @@ def test_warming_reconnects_after_an_idle_connection_is_closed(tmp_path, monkeyp
     monkeypatch.setattr(connection, "IDLE_SECONDS", 0)
     server = Server(lambda _number: b"+OK")
     result = run(tmp_path, server, {"one": slow(server, number), "two": slow(server)})
-    assert [(each["state"], each["written"]) for each in result["reports"]] == [("done", 3500)] * 2
-    assert len(server.sockets) == 3 and result["evicted"] == 0
+    assert [(each.state, each.written) for each in result.reports] == [("done", 3500)] * 2
+    assert len(server.sockets) == 3 and result.evicted == 0
 
 
 def test_warming_in_check_mode_reconnects_after_an_idle_connection_is_closed(monkeypatch):
@@ -537,27 +543,27 @@ def test_warming_in_check_mode_reconnects_after_an_idle_connection_is_closed(mon
     server = Server(None)
     source = slow(server)
     source.count_rows = lambda: (3500, False)
-    job = {"host": "here", "port": 6379, "password": "", "database": {}, "families": {"one": family()}}
+    job = build_job({"one": family()})
     with (
         mock.patch.object(connection.socket, "create_connection", server.accept),
         mock.patch.object(sources, "open_row_source", lambda *_: source),
     ):
         [estimate] = warm_job.preview_warming(job, {})
-    assert (estimate["probed"], estimate["missing"], estimate["why"]) == (200, 200, "")
+    assert (estimate.probed, estimate.missing, estimate.error) == (200, 200, None)
 
 
 def test_cache_warming_stops_if_redis_restarts_between_two_batches_of_writes(tmp_path, monkeypatch):
     monkeypatch.setattr(connection, "IDLE_SECONDS", 0)
     server = Server(lambda _number: b"+OK")
     source = slow(server, 2500, lambda: setattr(server, "run_id", "two"))
-    [report] = run(tmp_path, server, {"one": source})["reports"]
-    assert (report["state"], report["why"]) == ("interrupted", Message("CACHE_WARM_SERVER_RESTARTED"))
+    [report] = run(tmp_path, server, {"one": source}).reports
+    assert (report.state, report.reason) == ("interrupted", Message("CACHE_WARM_SERVER_RESTARTED"))
 
 
 def test_cache_warming_stops_if_it_loses_the_redis_connection_while_writing(tmp_path):
     server = Server(lambda _number: b"+OK")
-    [report] = run(tmp_path, server, {"one": slow(server, 2500)})["reports"]
-    assert report["state"] == "interrupted" and report["why"] == Message("CACHE_WARM_CONNECTION_LOST")
+    [report] = run(tmp_path, server, {"one": slow(server, 2500)}).reports
+    assert report.state == "interrupted" and report.reason == Message("CACHE_WARM_CONNECTION_LOST")
 
 
 def test_late_redis_replies_are_not_matched_to_later_commands(tmp_path):
@@ -574,7 +580,7 @@ def test_late_redis_replies_are_not_matched_to_later_commands(tmp_path):
 
     server.accept = lambda *_, **_more: Late(server)
     result = run(tmp_path, server, {"one": Rows(3500), "two": Rows(1)})
-    assert [each["state"] for each in result["reports"]] == ["interrupted"] * 2 and result["evicted"] == 0
+    assert [each.state for each in result.reports] == ["interrupted"] * 2 and result.evicted == 0
 
 
 def test_unexpected_warming_error_is_logged_once_and_not_retried(tmp_path, monkeypatch, capsys):
@@ -584,14 +590,14 @@ def test_unexpected_warming_error_is_logged_once_and_not_retried(tmp_path, monke
     monkeypatch.setattr(warm_job, "warm_all_key_families", broken)
     signals = mock.Mock(stops=False)
     assert not warm_program.warm_cache_and_log_result(
-        {"deployment": "cache", "families": {"a": {}}}, os.fspath(tmp_path), signals
+        build_job({"a": family()}), os.fspath(tmp_path), signals
     )
     assert capsys.readouterr().out.splitlines() == [
         Message("CACHE_WARM_INTERNAL_ERROR", "cache", "KeyError", "evicted_keys")
     ]
     (tmp_path / "file").write_text("")
     assert not warm_program.warm_cache_and_log_result(
-        {"deployment": "cache"}, os.fspath(tmp_path / "file" / "redis"), signals
+        build_job({}), os.fspath(tmp_path / "file" / "redis"), signals
     )
     assert capsys.readouterr().out == Message("CACHE_WARM_FAILED", "cache", tmp_path)
 
@@ -609,20 +615,18 @@ def test_background_warming_stops_at_its_timeout(tmp_path, monkeypatch, value):
             yield {"user_id": number, "value": value}, (number + 1,)
 
     source.iter_rows = rows
-    one, two = run(tmp_path, Server(lambda _number: b"+OK"), {"one": source, "two": Rows(9)}, job={"seconds": 7})[
-        "reports"
-    ]
-    assert one["state"] == two["state"] == "interrupted" and 7000 <= one["read"] <= 9000 and not two["read"]
-    assert one["why"] == Message("CACHE_WARM_TIMEOUT", 7, "cache_warm_timeout")
+    one, two = run(tmp_path, Server(lambda _number: b"+OK"), {"one": source, "two": Rows(9)}, job={"timeout": 7}).reports
+    assert one.state == two.state == "interrupted" and 7000 <= one.read <= 9000 and not two.read
+    assert one.reason == Message("CACHE_WARM_TIMEOUT", 7, "cache_warm_timeout")
 
 
 def test_automatic_warming_service_passes_the_timeout_to_the_warming_job(tmp_path, monkeypatch):
-    job = {"deployment": "cache", "families": {"a": {"warm": {"after": ["restart"]}}}, "seconds": 60}
+    job = build_job({"a": family(warm={"after": ["restart"]})}, timeout=60)
     found = []
     monkeypatch.setattr(warm_program, "read_job_config", lambda: (job, os.fspath(tmp_path)))
     monkeypatch.setattr(warm_program, "Signals", lambda: mock.Mock(stops=False))
     monkeypatch.setattr(
-        warm_job, "warm_all_key_families", lambda job, *_, **_more: found.append(job["seconds"]) or {"primary": False}
+        warm_job, "warm_all_key_families", lambda job, *_, **_more: found.append(job.timeout) or JobResult(primary=False)
     )
     monkeypatch.setattr(watch, "watch_for_restart_or_failover", lambda _job, _directory, fill, _stops: fill("restart"))
     warm_program.warm_cache_after_restart_or_failover()
@@ -632,42 +636,32 @@ def test_automatic_warming_service_passes_the_timeout_to_the_warming_job(tmp_pat
 # -- The module
 
 
-class ModuleExit(Exception):
-    """Raised by the fake exit_json and fail_json, with the module result."""
 
 
 @pytest.fixture
-def module(tmp_path, monkeypatch):
+def module(tmp_path):
     """Return a function that runs the module against a fake server and returns its result."""
 
-    def run_module(server=None, check=False, **options):
-        given = {"deployment": "cache", "name": "redis", "host": "here", "port": 6379, "password": "", **options}
-        params = {name: given.get(name, option.get("default")) for name, option in cache_warm_module.SPEC.items()}
-        params.update(state_dir=os.fspath(tmp_path), data_dir=os.fspath(tmp_path))
-
-        def make_exit(failed):
-            def end(**result):
-                raise ModuleExit({"failed": failed, **result})
-
-            return end
-
-        fake = mock.Mock(params=params, check_mode=check, tmpdir=os.fspath(tmp_path))
-        fake.exit_json, fake.fail_json = make_exit(False), make_exit(True)
-        monkeypatch.setattr(cache_warm_module, "AnsibleModule", lambda **_: fake)
+    def run_cache_warm(server=None, check=False, **options):
+        usual = {"deployment": "cache", "name": "redis", "host": "here", "port": 6379, "password": ""}
+        usual |= {"rate": 0, "maxmemory_ratio": 0.9, "timeout": 3600}
+        usual |= {"state_dir": os.fspath(tmp_path), "data_dir": os.fspath(tmp_path)}
         accept = server.accept if server else mock.Mock(side_effect=ConnectionRefusedError("refused"))
-        with mock.patch.object(connection.socket, "create_connection", accept), pytest.raises(ModuleExit) as ended:
-            cache_warm_module.main()
-        return ended.value.args[0]
+        with mock.patch.object(socket, "create_connection", accept):
+            try:
+                return {"failed": False, **run_module("cache_warm", records.dump(usual | options), check)}
+            except ModuleFailed as error:
+                return error.result
 
-    return run_module
+    return run_cache_warm
 
 
 def test_module_passes_the_timeout_to_the_warming_job(module, monkeypatch):
     found = []
     monkeypatch.setattr(
-        warm_worker, "start_background_job", lambda job, _directory: found.append(job["seconds"]) or "a"
+        warm_worker, "start_background_job", lambda job, *_: found.append(job.timeout) or "a"
     )
-    monkeypatch.setattr(warm_worker, "poll_job_state", lambda *_: {"ended": False, "reports": []})
+    monkeypatch.setattr(warm_worker, "poll_job_state", lambda *_: warm_worker.JobState())
     result = module(Server(None), timeout=70, poll=0, families={"user_profile": family()})
     assert found == [70] and result["progress"]["follow"] == {"follow": "a"}
 
@@ -684,7 +678,7 @@ def test_waiting_for_the_warming_lock_fails_at_the_timeout(module, tmp_path):
 def test_warming_process_that_exceeds_its_timeout_is_stopped_and_reported(module, monkeypatch):
     stopped = []
     monkeypatch.setattr(warm_worker, "request_job_stop", lambda _directory, name: stopped.append(name))
-    monkeypatch.setattr(warm_worker, "poll_job_state", lambda *_: {"ended": False, "reports": []})
+    monkeypatch.setattr(warm_worker, "poll_job_state", lambda *_: warm_worker.JobState())
     result = module(timeout=0, follow="a", families={"user_profile": family()})
     assert stopped == ["a"] and result["failed"] and result["msg"] == Message("CACHE_WARM_STOP_TIMEOUT")
 
@@ -699,10 +693,10 @@ def test_stopping_warming_changes_nothing_if_none_is_running(module, tmp_path):
 def test_stopping_cache_warming_in_check_mode_leaves_the_process_running(module, tmp_path, monkeypatch):
     (tmp_path / "redis").mkdir()
     path = warm_worker.get_state_path(tmp_path / "redis", "a")
-    checkpoint.write_json_file(path, {"pid": os.getpid(), "ended": False, "why": "", "reports": []})
+    checkpoint.write_record(path, warm_worker.JobState(os.getpid()))
     stopped = []
     monkeypatch.setattr(warm_worker, "request_job_stop", lambda _directory, name: stopped.append(name))
-    monkeypatch.setattr(warm_worker, "poll_job_state", lambda *_: {"ended": True})
+    monkeypatch.setattr(warm_worker, "poll_job_state", lambda *_: warm_worker.JobState(ended=True))
     for check, ended in ((True, []), (False, ["a"])):
         result = module(stop=True, check=check, families={"user_profile": family()})
         assert (result["changed"], result["steps"], stopped) == (True, [Message("CACHE_WARM_STOP")], ended)
@@ -721,20 +715,20 @@ def test_warming_in_check_mode_reports_the_keys_it_would_add_or_overwrite(module
     server.keys = {b"user_profile:0", b"user_profile:1"} if cached == 2 else {b"user_profile:0"}
     families = {"user_profile": family(warm={"existing": existing, "file": "/rows.jsonl"})}
     samples = {"user_profile": {"rows": 2, "keys": ["user_profile:0", "user_profile:1"]}}
-    result = module(server, check=True, families=families, samples=samples, files={"user_profile": "/rows.jsonl"})
+    result = module(server, check=True, families=families, samples=samples)
     assert result["changed"] == changed and result["steps"] == [text]
 
 
 def test_stopping_cache_warming_reads_no_data_file_on_the_controller(monkeypatch):
-    task = mock.Mock(check_mode=True, args={"stop": "true", "families": {"a": family()}, "files": {"a": "/no/file"}})
-    monkeypatch.setattr(cache_warm_action.PollingAction, "run", lambda *_: {"steps": []})
+    request = {"stop": "true", "families": records.dump({"a": family(warm={"file": "/no/file"})})}
+    monkeypatch.setattr(cache_warm_action.PollingAction, "execute", lambda _action, args, _variables: args)
     action = cache_warm_action.ActionModule.__new__(cache_warm_action.ActionModule)
-    action._task = task
-    assert action.run() == {"steps": []} and "samples" not in task.args
+    action._task = mock.Mock(check_mode=True)
+    assert action.execute({"request": request}, {}) == request
 
 
 def test_cancelled_warming_has_its_own_error_code():
-    assert warm_job.make_cancel_and_timeout_check({}, stops=lambda: True)() == Message("CACHE_WARM_CANCELLED")
+    assert warm_job.make_cancel_and_timeout_check(build_job({}), stops=lambda: True)() == Message("CACHE_WARM_CANCELLED")
 
 
 # -- Request validation and messages
@@ -742,12 +736,12 @@ def test_cancelled_warming_has_its_own_error_code():
 
 def policies(**more):
     families = {"user_profile": family(warm={"sql": "x", "every": "5min"}), "message": family(warm=None)}
-    return {"cache": {"families": families}, "sessions": {"families": {"message": family(warm=None)}}, **more}
+    return {"cache": Policy("cache", families), "sessions": Policy("sessions", {"message": family(warm=None)}), **more}
 
 
 def test_warming_defaults_to_the_only_deployment_that_has_data_sources():
     request = deployments.resolve_cache_warming_request(policies(), "", "")
-    assert (request["deployment"], list(request["families"]), request["errors"]) == ("cache", ["user_profile"], [])
+    assert (request.deployment, list(request.families), request.errors) == ("cache", ["user_profile"], [])
 
 
 @pytest.mark.parametrize(
@@ -758,24 +752,24 @@ def test_warming_defaults_to_the_only_deployment_that_has_data_sources():
     ],
 )
 def test_warming_rejects_a_deployment_or_key_family_that_has_no_data_source(deployment, names, error_message):
-    assert deployments.resolve_cache_warming_request(policies(), deployment, names)["errors"] == [error_message]
+    assert deployments.resolve_cache_warming_request(policies(), deployment, names).errors == [error_message]
 
 
 def test_cache_warming_is_rejected_if_no_query_or_data_file_is_configured():
     request = deployments.resolve_cache_warming_request({"sessions": policies()["sessions"]}, "", "")
-    assert (request["deployment"], request["families"]) == ("", {})
-    assert request["errors"] == [Message("CACHE_WARM_NOT_CONFIGURED", "cache_families")]
+    assert (request.deployment, request.families) == ("", {})
+    assert request.errors == [Message("CACHE_WARM_NOT_CONFIGURED", "cache_families")]
 
 
 def test_warming_request_parses_comma_separated_key_family_names():
     families = {name: family(warm={"sql": "x"}) for name in ("a", "b", "c")}
-    request = deployments.resolve_cache_warming_request({"cache": {"families": families}}, "cache", " b, ,a ,x")
-    assert list(request["families"]) == ["b", "a"]
-    assert request["errors"] == [Message("CACHE_FAMILY_NOT_WARMED", "cache_warm_families", ["cache", "x", "a, b, c"])]
+    request = deployments.resolve_cache_warming_request({"cache": Policy("cache", families)}, "cache", " b, ,a ,x")
+    assert list(request.families) == ["b", "a"]
+    assert request.errors == [Message("CACHE_FAMILY_NOT_WARMED", "cache_warm_families", ["cache", "x", "a, b, c"])]
 
 
 def test_warming_requires_a_deployment_name_if_there_are_several_deployments():
-    errors = deployments.resolve_cache_warming_request(policies(media=policies()["cache"]), "", "")["errors"]
+    errors = deployments.resolve_cache_warming_request(policies(media=policies()["cache"]), "", "").errors
     assert errors == [Message("CACHE_DEPLOYMENT_REQUIRED", "cistern_target", "cache, media")]
 
 
@@ -791,14 +785,14 @@ def test_warming_acl_user_can_write_only_the_keys_of_the_families_it_warms():
 
 def test_warming_progress_line_shows_the_current_key_family_and_key_counts():
     reports = [
-        {**warm.create_progress_report("a"), "state": "done"},
-        {**warm.create_progress_report("b"), "state": "filling", "read": 7},
+        Report("a", "done"),
+        Report("b", "filling", read=7),
     ]
     assert cache_warm_report.describe_progress(reports) == Message("CACHE_WARM_PROGRESS", [1, 2, "b", 7, 0, 0])
     assert cache_warm_report.describe_progress([]) == Message("CACHE_WARM_START")
-    reports[1].update(**{"from": 100}, written=4, kept=3)
+    reports[1] = dataclasses.replace(reports[1], resumed_at=100, written=4, kept=3)
     assert cache_warm_report.describe_progress(reports) == Message("CACHE_WARM_PROGRESS", [1, 2, "b", 107, 4, 3])
-    reports[1]["state"], reports[0]["state"] = "interrupted", "waiting"
+    reports[1].state, reports[0].state = "interrupted", "waiting"
     assert cache_warm_report.describe_progress(reports) == Message("CACHE_WARM_PROGRESS", [1, 2])
     assert "107" not in cache_warm_report.describe_progress(reports)
 
@@ -808,15 +802,15 @@ def test_warming_progress_line_shows_the_current_key_family_and_key_counts():
     [("replace", 4, True), ("replace", 5, False), ("keep", 0, False), (None, 0, False)],
 )
 def test_warming_check_mode_reports_overwrites_only_for_existing_keys_in_replace_mode(existing, missing, replaced):
-    job = {"families": {"a": family(warm={"existing": existing} if existing else {})}}
-    assert cache_warm_report.would_replace_keys(job, {"family": "a", "missing": missing, "probed": 5}) is replaced
+    job = build_job({"a": family(warm={"existing": existing})})
+    assert cache_warm_report.would_replace_keys(job, Estimate("a", probed=5, missing=missing)) is replaced
 
 
 def test_description_of_planned_cache_warming_includes_the_source_database_and_sql_query():
     warm = {"sql": "SELECT a,\n   b AS value"}
-    job = {"families": {"a": family(warm=warm)}, "rate": 1, "database": {"host": "db1", "port": 5432, "name": "chat"}}
-    estimate = {"family": "a", "certain": True, "rows": 7, "missing": 3, "probed": 5, "why": ""}
-    [line] = cache_warm_report.describe_plan(job, [estimate], {})
+    job = build_job({"a": family(warm=warm)}, rate=1, database=DATABASE)
+    estimate = Estimate("a", rows=7, certain=True, probed=5, missing=3)
+    [line] = cache_warm_report.describe_plan(job, [estimate])
     assert line == Message("CACHE_WARM_FAMILY", [1, "db1", 5432, "chat", "SELECT a, b AS value"]) and "\n" not in line
 
 
@@ -824,21 +818,21 @@ def test_corrupt_warming_checkpoint_is_ignored(tmp_path):
     path = os.fspath(tmp_path / "checkpoint.json")
     with open(path, "w", encoding="utf-8") as file:
         file.write("{")
-    assert checkpoint.read_json_file(path) == {}
+    assert checkpoint.Checkpoint(path).get_resume_position("a", "", 1) is None
 
 
 @pytest.mark.parametrize(("more", "ttls"), [({"jitter": 0}, [100]), ({}, [90, 100]), ({"ttl": 5, "jitter": 10}, [5])])
 def test_warming_plan_shows_counts_and_the_ttl_range(more, ttls):
-    job = {"families": {"a": family(warm={"path": "/a.json"}, **more)}, "rate": 0}
-    estimate = {"family": "a", "certain": True, "rows": 7, "missing": 3, "probed": 5, "why": ""}
-    [step] = cache_warm_report.describe_plan(job, [estimate], {})
+    job = build_job({"a": family(warm={"file": "/a.json"}, **more)})
+    estimate = Estimate("a", rows=7, certain=True, probed=5, missing=3)
+    [step] = cache_warm_report.describe_plan(job, [estimate])
     assert step == Message("CACHE_WARM_FAMILY", "a", "/a.json")
     assert list(map(int, re.findall(r"\d+", step))) == [7, 3, 5, *ttls]
-    assert cache_warm_report.describe_plan(job, [{**estimate, "certain": False}], {}) != [step], (
+    assert cache_warm_report.describe_plan(job, [dataclasses.replace(estimate, certain=False)]) != [step], (
         "estimates must be marked"
     )
-    job = {**job, "rate": 50, "families": {"a": family(warm={"path": "/a", "existing": "replace"}, **more)}}
-    assert cache_warm_report.describe_plan(job, [{**estimate, "certain": False}], {"a": "rows.json"}) == [
+    job = build_job({"a": family(warm={"file": "rows.json", "existing": "replace"}, **more)}, rate=50)
+    assert cache_warm_report.describe_plan(job, [dataclasses.replace(estimate, certain=False)]) == [
         Message("CACHE_WARM_REPLACE_FAMILY", ["a", 7, 3, 5, *ttls, 50, "rows.json"])
     ]
-    assert cache_warm_report.describe_plan(job, [{**estimate, "why": "it is gone"}], {}) == []
+    assert cache_warm_report.describe_plan(job, [dataclasses.replace(estimate, error=LOST)]) == []

@@ -1,2 +1,2 @@
 says: {cache_families: {message: {ttl: 120}}}
-families: {message: {key: 'message:{message_id}', ttl: 120, ttl_name: null}}
+families: {message: {key: 'message:{message_id}', ttl: 120}}

@@ -1,4 +1,4 @@
-cluster: {host: 192.0.2.7, port: 5432, name: chat, ca: /srv/pki/citus/ca.crt}
+cluster: {host: 192.0.2.7, port: '5432', name: chat, sslmode: verify-full, sslrootcert: /srv/pki/citus/ca.crt}
 says:
   cache_warm_database: {user: cache_reader}
   cache_warm_password: reads and nothing else
