@@ -49,7 +49,7 @@ def machine_fixture():
 
 
 def managed(path, **options):
-    return {"path": path, "owner": ATTACKER.pw_name, "group": "root", "mode": "0750", **options}
+    return files.File(**{"path": path, "owner": ATTACKER.pw_name, "group": "root", "mode": "0750", **options})
 
 
 FOLLOWING = {
