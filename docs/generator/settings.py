@@ -44,7 +44,7 @@ def render_settings():
     module = import_file("plugins/module_utils/citus/server/settings.py")
     options = load_yaml("roles/citus/meta/argument_specs.yml")["argument_specs"]["main"]["options"]
     clients = options["citus_max_client_connections"]["default"]
-    computed = read_constants("plugins/plugin_utils/citus/inventory.py")["MANAGED_SETTINGS"]
+    computed = read_constants("plugins/plugin_utils/citus/settings.py")["MANAGED_SETTINGS"]
     known = load_yaml("plugins/plugin_utils/citus/data/settings.yml")["__citus_settings"]
     since = ", ".join(f"{major}.{minor}" for major, minor in sorted(module.PLUGIN_LIST_SINCE.items()))
     return (

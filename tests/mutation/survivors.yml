@@ -105,14 +105,6 @@
   line: width = 100 * family.bytes / (database.bytes or 1)
   mutation: 1 -> 2
   reason: If the total is 0 bytes, every part is 0 too.
-- file: plugins/plugin_utils/citus/inventory.py
-  line: 'if len(nodes) > 1:'
-  mutation: '> -> >='
-  reason: A single node cannot conflict with another node on its machine.
-- file: plugins/plugin_utils/citus/inventory.py
-  line: return [int(part) for part in version.split(".")[:2]]
-  mutation: 2 -> 3
-  reason: The value is compared with a two-part version, so a third component has no effect.
 - file: plugins/plugin_utils/common/evaluation.py
   line: return "".join(piece for pair in zip(literals, [*values, ""], strict=True) for piece in pair)
   mutation: True -> False

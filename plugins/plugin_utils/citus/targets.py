@@ -16,8 +16,10 @@ def select_hosts(nodes: Sequence[Member], database: str, target: str) -> list[st
 
     Return [] if any name is unknown.
     """
+    if not target:
+        return []
     hosts, names = [node.host for node in nodes], {name.strip() for name in target.split(",")}
-    if target and target == database:
+    if target == database:
         return hosts
     return [host for host in hosts if host in names] if names <= {*hosts} else []
 

@@ -4,33 +4,32 @@ import configparser
 import subprocess
 from pathlib import Path
 
+import citus_specs
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.pgbackrest import BINARY
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup
+from ansible_collections.cistern.core.plugins.plugin_utils.citus.spec import load_backup
 
 S3 = {"type": "s3", "s3-bucket": "backups", "s3-endpoint": "s3.example.net", "s3-region": "eu", "s3-key": "geheim-id"}
 PASSWORD = "geheim=geheim #geheim"
-NODE = {
-    "stanza": "db1",
-    "data_dir": "/srv/chat/",
-    "port": 6432,
-    "socket_dir": "/run/postgresql",
-    "lock_dir": "/var/lib/x",
-    "ssh_key": "/etc/x.ssh-key",
-    "known_hosts": "/etc/x.known-hosts",
-}
+PATHS = backup.Paths("/var/lib/x", "/etc/x.ssh-key", "/etc/x.known-hosts")
+
+
+def render(declared):
+    node = citus_specs.build_node("db1", citus_data_dir="/srv/chat/", citus_port=6432)
+    return backup.render_pgbackrest_config(load_backup({"password": PASSWORD, **declared}), node, PATHS)
 
 
 def options(declared):
     """Render the configuration and parse it into {section: {name: value}}."""
     parser = configparser.RawConfigParser(delimiters="=")
-    parser.read_string(backup.render_pgbackrest_config({"password": PASSWORD, **declared}, NODE))
+    parser.read_string(render(declared))
     return {section: dict(parser[section]) for section in parser.sections()}
 
 
 def test_pgbackrest_conf_has_global_and_stanza_sections():
     found = options({"repository": S3, "keep": {"full": 4}})
-    assert found["db1"] == {"pg1-path": "/srv/chat", "pg1-port": "6432", "pg1-socket-path": "/run/postgresql"}
+    assert found["db1"] == {"pg1-path": "/srv/chat", "pg1-port": "6432", "pg1-socket-path": "/var/run/postgresql"}
     assert found["global"] == {
         **{f"repo1-{name}": value for name, value in S3.items()},
         "repo1-path": "/cistern-citus",
@@ -79,21 +78,20 @@ def test_sftp_repository_uses_private_key_and_known_hosts_files():
     ],
 )
 def test_backup_repository_description_contains_no_secrets(repository, shown, directory):
-    assert backup.describe_repository({"repository": repository, "password": PASSWORD}) == {
-        "shown": shown,
-        "directory": directory,
-    }
+    settings = load_backup({"repository": repository, "password": PASSWORD})
+    assert (backup.describe_repository(settings), backup.get_local_directory(settings)) == (shown, directory)
+    assert "geheim" not in repr(settings)
 
 
 def test_backup_directory_path_is_an_empty_string_if_no_repository_is_configured():
-    assert backup.describe_repository({})["directory"] == ""
+    assert backup.get_local_directory(load_backup({"password": PASSWORD})) == ""
 
 
 @pytest.mark.skipif(not Path(BINARY).exists(), reason="pgBackRest is not installed")
 def test_pgbackrest_accepts_rendered_config(tmp_path):
     declared = {"repository": {"path": str(tmp_path / "repository"), "bundle": True}, "password": PASSWORD}
     options_of_all = {"process-max": 2, "compress-type": "zst", "archive-push-queue-max": "1GiB"}
-    settings = backup.render_pgbackrest_config({**declared, "keep": {"full": 1}, "options": options_of_all}, NODE)
+    settings = render({**declared, "keep": {"full": 1}, "options": options_of_all})
     (tmp_path / "x.conf").write_text(settings, encoding="utf-8")
     words = [BINARY, f"--config={tmp_path}/x.conf", "--stanza=db1", "--log-level-stderr=warn", "info"]
     done = subprocess.run(words, capture_output=True, text=True, check=False)

@@ -1,23 +1,23 @@
 """citus_users and citus_extensions: validation, rendered files and module arguments."""
 
+import citus_specs
 import local_role
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus import catalog as host_catalog
-from ansible_collections.cistern.core.plugins.module_utils.citus import roles
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory, node, schema
-from ansible_collections.cistern.core.plugins.plugin_utils.model.citus import SPECS
+from ansible_collections.cistern.core.plugins.module_utils.citus import scram
+from ansible_collections.cistern.core.plugins.module_utils.citus.drift import detect_catalog_drift
+from ansible_collections.cistern.core.plugins.module_utils.host import records
+from ansible_collections.cistern.core.plugins.module_utils.host.facts import Facts
+from ansible_collections.cistern.core.plugins.module_utils.host.packages import Package
 from messages import extract_codes
 
 PASSWORD = "a secret of some length"
 USER = {"name": "reader", "password": PASSWORD}
-NODE = {"host": "db1", "address": "10.0.0.1", "port": 5432, "state": "present", "is_coordinator": True}
-CHECK = {"nodes": [NODE], "roles": ["chat_app", "chat_app_b"], "names": [], "claims": {}, "ha": False}
+CHECK = citus_specs.dump_check([citus_specs.build_member("db1", True, address="10.0.0.1")])
 
 
 def validate(**values):
-    values = {"citus_password": "long enough for all", **values}
-    only = node.Node("db1", True, ("db1", 22), values, {}, {})
-    errors, _warnings = inventory.validate_inventory([only], schema.load_role_argument_spec(), {})
+    errors = citus_specs.list_errors(citus_specs.build_cluster({"db1": values}))
     assert PASSWORD not in str(errors)
     return extract_codes(errors)
 
@@ -69,9 +69,8 @@ def test_validates_the_citus_extensions_variable(extension, libraries, codes):
 def test_pg_hba_admits_declared_users_from_their_networks_and_from_other_citus_nodes():
     users = [USER, {**USER, "name": "writer", "networks": ["10.1.0.0/16"]}, {"name": "former", "state": "absent"}]
     variables = resolve(citus_users=users, citus_client_networks=["192.0.2.0/24"])
-    public = {name: variables[name] for name in variables if name.startswith(node.PREFIXES)}
-    files = [file for file in SPECS["server"](variables)["files"] if "/pg_" in file["path"]]
-    text = "".join(local_role.render_file("citus", public, file)["content"] for file in files)
+    files = [file for file in citus_specs.derive("server", variables)["files"] if "/pg_" in file["path"]]
+    text = "".join(citus_specs.render(variables, [file]) for file in files)
     assert [" ".join(line.split()) for line in text.splitlines() if "writer" in line] == [
         "hostssl chat postgres,chat_app,chat_app_b,reader,writer 10.0.0.1/32 cert map=citus",
         "hostssl chat writer 10.1.0.0/16 scram-sha-256",
@@ -82,29 +81,31 @@ def test_pg_hba_admits_declared_users_from_their_networks_and_from_other_citus_n
 
 
 def test_ansible_tasks_receive_user_passwords_as_scram_hashes():
-    hashes = SPECS["password_hashes"](resolve(citus_users=[USER]))
-    assert roles.password_matches_scram_hash(PASSWORD, hashes["reader"])
+    hashes = citus_specs.derive("password_hashes", resolve(citus_users=[USER]))
+    assert scram.password_matches_scram_hash(PASSWORD, hashes["reader"])
 
 
 def test_all_users_extensions_and_grants_are_planned_if_the_database_does_not_exist_yet(tmp_path):
     declared = {"citus_users": [USER], "citus_extensions": [{"name": "pg_trgm"}]}
-    request = SPECS["observation"](resolve(**declared))["catalog"]
-    report = host_catalog.detect_catalog_drift({**request, "socket_dir": str(tmp_path)})
-    assert extract_codes(SPECS["catalog"](resolve({"catalog": report}, **declared))["steps"]) == [
+    request = citus_specs.derive("observation", resolve(**declared))["catalog"]
+    report = records.dump(
+        detect_catalog_drift(records.load(host_catalog.CatalogSpec, {**request, "socket_dir": str(tmp_path)}))
+    )
+    assert extract_codes(citus_specs.derive("catalog", resolve({"catalog": report}, **declared))["steps"]) == [
         *["CITUS_ROLE_CREATE"] * 2,
         *("CITUS_USER_SET", "CITUS_EXTENSION_CREATE", "CITUS_PRIVILEGES_GRANT"),
     ]
 
 
 def test_no_user_or_extension_task_runs_if_the_inventory_declares_none():
-    plan = SPECS["catalog"](resolve())
+    plan = citus_specs.derive("catalog", resolve())
     assert plan["steps"] == [] and not plan["needs_grants"]
 
 
 def test_installs_the_package_of_an_extension_without_upgrading_the_server():
     names = ("postgresql-17", "postgresql-17-citus-13.2", "python3-psycopg2", "python3-cryptography")
-    packages = {name: {"version": "1", "hold": True} for name in names}
-    report = {"facts": {"packages": packages, "release": "bookworm", "distribution": "Debian"}, "database": {}}
+    packages = {name: Package("1", hold=True) for name in names}
+    report = citus_specs.dump_observation({}, Facts("Debian", "bookworm", packages=packages))
     extensions = [{"name": "hll", "package": "postgresql-{postgresql}-hll"}]
-    plan = SPECS["packages"](resolve({"node": report}, citus_extensions=extensions))
+    plan = citus_specs.derive("packages", resolve(report, citus_extensions=extensions))
     assert plan["install"] == ["postgresql-17-hll"] and not plan["is_server_missing"]

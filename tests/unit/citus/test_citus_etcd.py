@@ -9,7 +9,6 @@ from ansible_collections.cistern.core.plugins.plugin_utils.citus import etcd
 from ansible_collections.cistern.core.plugins.plugin_utils.common import health
 
 CA = "/ca.crt"
-EMPTY = {"has_data": False, "is_running": False, "differs": True, "members": []}
 
 
 def describe_members(numbers="123"):
@@ -25,14 +24,6 @@ def list_codes(messages):
     return [extract_error_code(text) for text in messages]
 
 
-def plan_cluster(changes, numbers="123", listed=None, confirm=()):
-    """`changes` is {name: differences from a healthy member's report, or None if the run excludes it}."""
-    healthy = {"has_data": True, "is_running": True, "differs": False, "why": "", "listen_errors": []}
-    healthy |= {"version": "3.4.23-4", "release": "bookworm", "members": list_members() if listed is None else listed}
-    own = {f"e{number}": changes.get(f"e{number}", {}) for number in numbers}
-    reports = {name: {**healthy, **change} for name, change in own.items() if change is not None}
-    result, errors = etcd.plan_cluster(describe_members(numbers), reports, list(confirm), "unique")
-    return result, list_codes(errors)
 
 
 def build_states(want=None, unit=None, ca=None, **have):
@@ -47,56 +38,6 @@ def build_states(want=None, unit=None, ca=None, **have):
         {**desired, "confirm": [], "empty": [], "new_cluster_id": "", **(want or {})},
         {"unit": service, "files": found, "why": "", "has_data": True, "members": list_members(), **have},
     )
-
-
-@pytest.mark.parametrize(
-    ("address", "values", "machine", "codes"),
-    [
-        ("2001:db8::9", {}, "other", []),
-        ("192.0.2.9", {}, "first", ["ETCD_MEMBERS_SHARE_MACHINE"]),
-        ("192.0.2.1", {}, "other", ["ETCD_MEMBERS_SHARE_MACHINE"]),
-        ("127.0.0.1", {}, "other", ["ETCD_ADDRESS_INVALID"]),
-        ("192.0.2.9", {"etcd_peer_port": "2379"}, "other", ["VAR_OUT_OF_RANGE"]),
-    ],
-)
-def test_validates_the_addresses_ports_and_machines_of_etcd_members(address, values, machine, codes):
-    members = [*describe_members("1"), etcd.describe_member("e9", address, values)]
-    assert list_codes(etcd.validate_members(members, {"e1": "first", "e9": machine})) == codes
-
-
-@pytest.mark.parametrize("changes", [{}, {"e3": None}])
-def test_etcd_cluster_without_drift_needs_no_changes_even_if_a_member_is_down(changes):
-    assert plan_cluster(changes, listed=list_members(down="3")) == (etcd.NO_CHANGES, [])
-
-
-def test_new_etcd_cluster_is_created_if_no_member_has_data():
-    result, errors = plan_cluster({"e1": EMPTY, "e2": EMPTY, "e3": EMPTY})
-    assert (result["new_cluster_id"], result["empty"], result["remover"], errors) == ("unique", [], "", [])
-
-
-def test_reinstalled_member_joins_the_existing_cluster():
-    result, errors = plan_cluster({"e1": EMPTY}, listed=list_members(down="1"))
-    assert (result["new_cluster_id"], result["empty"], result["remover"], errors) == ("", ["e1"], "e2", [])
-
-
-@pytest.mark.parametrize(
-    ("changes", "listed", "code"),
-    [
-        ({"e1": EMPTY, "e2": EMPTY, "e3": None}, [], "ETCD_MEMBERS_EXCLUDED"),
-        ({"e1": EMPTY, "e2": EMPTY}, [], "ETCD_NO_QUORUM"),
-        ({}, list_members("12"), "ETCD_MEMBER_MISMATCH"),
-        ({"e1": {"listen_errors": ["in use"]}}, None, "ETCD_PORT_UNAVAILABLE"),
-        ({"e1": {"version": "3.3.25+dfsg-7"}}, None, "ETCD_TOO_OLD"),
-        ({"e1": {"version": "", "release": "jammy"}}, None, "ETCD_TOO_OLD"),
-    ],
-)
-def test_unsafe_etcd_changes_are_refused_during_planning(changes, listed, code):
-    assert plan_cluster(changes, listed=listed)[1] == [code]
-
-
-@pytest.mark.parametrize(("confirm", "codes"), [([], ["ETCD_JOIN_BLOCKED"]), (["e3"], [])])
-def test_replacing_a_dead_member_needs_confirmation(confirm, codes):
-    assert plan_cluster({"e4": EMPTY}, "124", list_members(down="3"), confirm)[1] == codes
 
 
 @pytest.mark.parametrize(

@@ -1,8 +1,9 @@
 """Validating externally issued node certificates, and the names that other nodes accept in them."""
 
+import citus_specs
 import pytest
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory, schema
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.node import Node
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory
+from ansible_collections.cistern.core.plugins.plugin_utils.citus.spec import Cluster
 from issued_certificates import create_authority, issue_certificate
 from messages import Message
 
@@ -17,7 +18,7 @@ def directory(tmp_path):
 
 
 def node(directory, **values):
-    return Node("db1", True, ("192.0.2.1", 22), values, {}, {}, authority=str(directory))
+    return citus_specs.build_node("db1", ansible_host="192.0.2.1", citus_ca_dir=str(directory), **values)
 
 
 @pytest.mark.parametrize(
@@ -36,9 +37,7 @@ def node(directory, **values):
 )
 def test_validates_externally_issued_certificate(directory, more, wrong):
     issue_certificate(directory, "ca", host="db1", **more)
-    errors, _warnings = inventory.validate_inventory(
-        [node(directory, citus_password="long enough for all")], schema.load_role_argument_spec(), {}
-    )
+    errors = citus_specs.list_errors(Cluster([node(directory)], []))
     assert errors == ([wrong] if wrong else [])
 
 

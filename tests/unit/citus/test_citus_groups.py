@@ -1,18 +1,15 @@
 """Groups of a cluster with high availability: selection of primaries, and validation of members and inventory."""
 
+import dataclasses
+
+import citus_specs
 import pytest
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import groups, inventory, removal, schema
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.node import Node
+from ansible_collections.cistern.core.plugins.module_utils.citus.observation import GroupMember, NodeDrift
+from ansible_collections.cistern.core.plugins.module_utils.citus.state import Metadata, RegisteredNode
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import groups, high_availability, targets
 from messages import extract_codes
 
-EMPTY = {
-    "role": None,
-    "is_managed": False,
-    "has_standby_signal": False,
-    "system_id": None,
-    "has_files": False,
-    "has_databases": False,
-}
+EMPTY = {}
 DATA = {**EMPTY, "system_id": "1", "has_files": True, "has_databases": True}
 STOPPED = {**DATA, "is_managed": True}
 PRIMARY = {**STOPPED, "role": "primary"}
@@ -23,11 +20,14 @@ ORDINARY = {**DATA, "role": "primary"}
 def make_group(members, absent=""):
     """Return (nodes, reports) for the coordinators a, b, ... A member that is None was not inspected."""
     hosts = "abc"[: len(members)]
-    nodes = [
-        {"host": host, "address": host, "port": 5432, "group": 0, "state": "absent" if host in absent else "present"}
-        for host in hosts
-    ]
-    return nodes, {host: {"member": member} for host, member in zip(hosts, members) if member}
+    nodes = [citus_specs.build_member(host, True, 0, "absent" if host in absent else "present") for host in hosts]
+    found = {host: GroupMember(**member) for host, member in zip(hosts, members) if member is not None}
+    return nodes, {host: NodeDrift(False, member=member) for host, member in found.items()}
+
+
+def register(report, address, group):
+    """Return a report whose pg_dist_node lists one node."""
+    return dataclasses.replace(report, metadata=Metadata(nodes=[RegisteredNode(address, 5432, group, 1, True)]))
 
 
 # {name: (members, primary, error codes)}
@@ -54,7 +54,7 @@ STATES = {
 @pytest.mark.parametrize(("members", "primary", "codes"), STATES.values(), ids=STATES)
 def test_selects_the_primary_of_a_citus_group_and_reports_nodes_that_cannot_safely_join_it(members, primary, codes):
     nodes, reports = make_group(members)
-    assert [node["host"] for node in groups.select_primaries(nodes, reports)] == [primary]
+    assert [node.host for node in groups.select_primaries(nodes, reports)] == [primary]
     assert extract_codes(groups.find_member_errors(nodes, reports, True)) == codes
 
 
@@ -79,7 +79,7 @@ def test_node_can_be_removed_from_its_group_only_if_another_node_is_the_running_
 )
 def test_citus_group_can_be_removed_only_if_the_run_includes_its_primary(members, codes):
     nodes, reports = make_group(members, "ab")
-    reports["a"]["metadata"] = {"nodes": [{"address": "b", "port": 5432, "group": 0}]}
+    reports["a"] = register(reports["a"], "b", 0)
     assert extract_codes(groups.find_member_errors(nodes, reports, True)) == codes
 
 
@@ -91,19 +91,19 @@ def test_enabling_ha_on_a_running_node_requires_a_restart_and_a_citus_group_that
     number, may_restart, codes
 ):
     nodes, reports = make_group([ORDINARY, EMPTY])
-    reports["a"]["metadata"] = {"nodes": [{"address": "a", "port": 5432, "group": number}]}
+    reports["a"] = register(reports["a"], "a", number)
     assert extract_codes(groups.find_member_errors(nodes, reports, may_restart)) == codes
 
 
 def test_promoted_standby_is_matched_to_the_old_primary_address_that_pg_dist_node_still_lists():
     nodes, reports = make_group([EMPTY, PRIMARY])
-    reports["b"]["metadata"] = {"nodes": [{"address": "a", "port": 5432, "group": 0}]}
+    reports["b"] = register(reports["b"], "a", 0)
     [node] = groups.select_registered_endpoints(nodes, reports)
-    assert (node["host"], node["address"]) == ("b", "a")
+    assert (node.host, node.address) == ("b", "a")
 
 
 def test_every_node_is_a_primary_without_high_availability():
-    nodes = [{**node, "group": None} for node in make_group([None] * 3, "c")[0]]
+    nodes = [dataclasses.replace(node, group=None) for node in make_group([None] * 3, "c")[0]]
     assert groups.select_primaries(nodes, {}) == nodes
 
 
@@ -111,26 +111,24 @@ def test_every_node_is_a_primary_without_high_availability():
     ("version", "is_old"), [("3.0.2-1", True), ("3.2.1-9", True), ("3.2.2-2", False), ("4.0.7-3~deb13u1", False)]
 )
 def test_rejects_a_patroni_version_that_is_too_old(version, is_old):
-    assert extract_codes(groups.check_patroni_version("a", version)) == ["CITUS_PATRONI_TOO_OLD"] * is_old
+    assert (
+        extract_codes(high_availability.check_patroni_version("a", version) or "") == ["CITUS_PATRONI_TOO_OLD"] * is_old
+    )
 
 
 # -- Inventory
 
-COMMON = {"citus_password": "long enough for all", "citus_client_networks": ["192.0.2.0/24"], "citus_ha": True}
 HOSTS = {"c1": {}, "c2": {}, "w1": {"citus_group": 1}, "w2": {"citus_group": 1}}
 ETCD = ["e1", "e2", "e3"]
 
 
-def make_nodes(common=None, **hosts):
-    return [
-        Node(name, name[0] == "c", (name, 22), {**COMMON, **(common or {}), **values, **hosts.get(name, {})}, {}, {})
-        for name, values in HOSTS.items()
-    ]
+def make_cluster(common=None, etcd=ETCD, **hosts):
+    values = {name: {**own, **hosts.get(name, {})} for name, own in HOSTS.items()}
+    return citus_specs.build_cluster(values, ["c1", "c2"], etcd, **{"citus_ha": True, **(common or {})})
 
 
-def validate(nodes, etcd=ETCD):
-    options, known = schema.load_role_argument_spec(), schema.load_known_settings()
-    return {*extract_codes(inventory.validate_inventory(nodes, options, known, etcd)[0])}
+def validate(cluster):
+    return {error.code for error in citus_specs.list_errors(cluster)}
 
 
 @pytest.mark.parametrize(
@@ -149,7 +147,7 @@ def validate(nodes, etcd=ETCD):
     ],
 )
 def test_validates_the_cluster_wide_high_availability_variables(common, code):
-    assert validate(make_nodes(common)) == {code} - {None}
+    assert validate(make_cluster(common)) == {code} - {None}
 
 
 @pytest.mark.parametrize(
@@ -165,7 +163,7 @@ def test_validates_the_cluster_wide_high_availability_variables(common, code):
     ],
 )
 def test_validates_the_variables_of_the_primary_and_standbys_in_a_citus_group(hosts, code):
-    assert validate(make_nodes(**hosts)) == {code} - {None}
+    assert validate(make_cluster(**hosts)) == {code} - {None}
 
 
 @pytest.mark.parametrize(
@@ -178,7 +176,7 @@ def test_validates_the_variables_of_the_primary_and_standbys_in_a_citus_group(ho
     ],
 )
 def test_requires_three_etcd_members(endpoints, hosts, code):
-    assert validate(make_nodes({"citus_etcd_endpoints": endpoints}), hosts) == {code} - {None}
+    assert validate(make_cluster({"citus_etcd_endpoints": endpoints}, hosts)) == {code} - {None}
 
 
 @pytest.mark.parametrize(
@@ -191,5 +189,5 @@ def test_requires_three_etcd_members(endpoints, hosts, code):
     ],
 )
 def test_standbys_and_whole_worker_groups_are_valid_removal_targets(target, codes):
-    errors = [*removal.validate_target(make_nodes(), schema.load_role_argument_spec(), target)]
+    errors = [*targets.validate_target(make_cluster(), "citus_remove", target)]
     assert extract_codes(errors) == codes

@@ -1,10 +1,11 @@
 """The Citus model with high availability: Patroni's files, and the order of changes."""
 
+import citus_specs
 import local_role
 import yaml
+from ansible_collections.cistern.core.plugins.module_utils.citus.observation import GroupMember
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.observe import STANDBY_LIMITS
-from ansible_collections.cistern.core.plugins.plugin_utils.citus.node import PREFIXES
-from ansible_collections.cistern.core.plugins.plugin_utils.model.citus import SPECS
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import spec
 
 GROUPS = {"c1": 0, "c2": 0, "w1": 1, "w2": 1}
 ETCD = {"e1": {}, "e2": {"ansible_host": "2001:db8::2"}, "e3": {"etcd_client_port": 3379}}
@@ -14,42 +15,29 @@ PRIMARIES = ("c2", "w2")
 
 def resolve(host, configured=None, absent=(), unmanaged=(), **play):
     nodes = [
-        {"host": name, "address": f"{name}.net", "port": 5432, "group": group, "is_coordinator": group == 0}
-        | {"state": "absent" if name in absent else "present"}
+        citus_specs.build_member(name, group == 0, group, "absent" if name in absent else "present", f"{name}.net")
         for name, group in GROUPS.items()
     ]
-    check = {"nodes": nodes, "roles": ["chat_app", "chat_app_b"], "names": [], "claims": {}, "ha": True}
-    registers = {
-        name: {
+    usual = {"citus_ha": True, "citus_password": "application password", "citus_ca_dir": "/nonexistent"}
+    hosts = {name: {"citus_address": f"{name}.net", "citus_group": group} for name, group in GROUPS.items()} | ETCD
+    groups, registers = {"citus": [*GROUPS], "citus_coordinator": ["c1", "c2"], "citus_etcd": [*ETCD]}, {}
+    etcd = [spec.read_etcd_member(local_role.resolve_host_variables("citus", name, ETCD)) for name in ETCD]
+    check = citus_specs.dump_check(nodes, etcd_members=etcd, verifier="c1")
+    for name in GROUPS:
+        role, is_standby = ("primary", False) if name in PRIMARIES else ("standby", True)
+        member = GroupMember(role, name not in unmanaged, has_standby_signal=is_standby, has_databases=True)
+        registers[name] = {
             "__citus_check": check,
-            "__citus_validated": {"lost": [], "verifier": "c1"},
-            "__citus_observed": {"node": describe_node(name in PRIMARIES, name not in unmanaged)},
+            "__citus_validated": check,
+            "__citus_observed": citus_specs.dump_observation({"member": member}),
             "__citus_configured": (configured or {}).get(name, {}),
         }
-        for name in GROUPS
-    }
-    usual = {"citus_ha": True, "citus_password": "application password", "citus_ca_dir": "/nonexistent"}
-    hosts = {name: {"citus_address": f"{name}.net"} for name in GROUPS} | ETCD
-    groups = {"citus": [*GROUPS], "citus_etcd": [*ETCD]}
     return local_role.resolve_host_variables("citus", host, hosts, groups, registers, **{**usual, **play})
-
-
-def describe_node(is_primary, is_managed):
-    member = {"role": "primary" if is_primary else "standby", "is_managed": is_managed, "has_databases": True}
-    return {
-        "member": {**member, "has_standby_signal": not is_primary},
-        "differs": False,
-        "tls": {"why": "", "trusts": True},
-        "facts": {"packages": {}, "files": {}},
-        "database": {"exists": False, "owner": None, "role": None, "extensions": {}},
-    }
 
 
 def render(host, suffix, **play):
     variables = resolve(host, **play)
-    [file] = [file for file in SPECS["server"](variables)["files"] if file["path"].endswith(suffix)]
-    public = {name: variables[name] for name in variables if name.startswith(PREFIXES)}
-    return local_role.render_file("citus", {**public, "inventory_hostname": host}, file)["content"]
+    return citus_specs.render(variables, citus_specs.derive("server", variables)["files"], suffix)
 
 
 def test_patroni_configuration_uses_mtls_and_synchronous_replication():
@@ -85,40 +73,40 @@ def test_needrestart_does_not_restart_patroni():
 
 
 def test_database_setup_tasks_run_only_on_the_current_primaries():
-    assert tuple(host for host in GROUPS if SPECS["changes"](resolve(host))["needs_database"]) == PRIMARIES
-    assert [host for host in GROUPS if SPECS["node"](resolve(host))["is_coordinator"]] == ["c2"]
+    assert tuple(host for host in GROUPS if citus_specs.derive("changes", resolve(host))["needs_database"]) == PRIMARIES
+    assert [host for host in GROUPS if citus_specs.derive("node", resolve(host))["is_coordinator"]] == ["c2"]
 
 
 def test_health_check_runs_on_the_new_primary_coordinator_after_a_switchover():
-    assert SPECS["verifier"](resolve("w1")) == "c2"
+    assert citus_specs.derive("verifier", resolve("w1")) == "c2"
 
 
 def test_standbys_restart_first_and_the_coordinator_last():
     configured = {host: {"pending": ["restart"]} for host in GROUPS}
-    assert SPECS["changes"](resolve("c1", configured))["restarts"] == ["c1", "w1", "w2", "c2"]
-    assert SPECS["restart_targets"](resolve("c1", cistern_target="c2, w1")) == ["w1", "c2"]
+    assert citus_specs.derive("changes", resolve("c1", configured))["restarts"] == ["c1", "w1", "w2", "c2"]
+    assert citus_specs.derive("restart_targets", resolve("c1", cistern_target="c2, w1")) == ["w1", "c2"]
 
 
 def test_primary_restarts_before_its_standbys_if_a_limit_such_as_max_connections_is_lowered():
     configured = {"w2": {"pending": ["restart"], "lowers_limits": True}}
-    assert SPECS["changes"](resolve("c1", configured))["restarts"] == ["w2", "w1"]
+    assert citus_specs.derive("changes", resolve("c1", configured))["restarts"] == ["w2", "w1"]
 
 
 def test_worker_group_being_removed_is_drained_before_patroni_stops_and_unregistered_afterwards():
     variables = resolve("c2", absent=("w1", "w2"))
-    [drained], [removed] = (SPECS[part](variables)["nodes"] for part in ("topology", "final_topology"))
+    [drained], [removed] = (citus_specs.derive(part, variables)["nodes"] for part in ("topology", "final_topology"))
     assert (drained["state"], drained["shards"], removed["state"]) == ("present", False, "absent")
 
 
 def test_shards_do_not_move_before_a_new_standby_has_started():
     def is_rebalancing(**options):
         variables = resolve("c2", citus_auto_rebalance=True, **{"ansible_check_mode": False, **options})
-        return SPECS["topology"](variables)["rebalance"]
+        return citus_specs.derive("topology", variables)["rebalance"]
 
     assert is_rebalancing() and not is_rebalancing(unmanaged=("w1",))
     assert is_rebalancing(unmanaged=("w1",), ansible_check_mode=True)
 
 
 def test_removing_a_standby_does_not_move_shards_off_its_worker_group():
-    [worker] = SPECS["final_topology"](resolve("c2", absent=("w1",)))["nodes"]
+    [worker] = citus_specs.derive("final_topology", resolve("c2", absent=("w1",)))["nodes"]
     assert (worker["host"], worker["group"], worker["state"]) == ("w2", 1, "present")

@@ -5,45 +5,45 @@ evaluate (`broken`) and unset variables (`lacks`). `common` applies to all nodes
 unless `coordinators` is given. `errors` and `warnings` list the expected codes and values in order.
 """
 
+import copy
+import os
 import re
 
+import citus_specs
 import pytest
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory as citus_inventory
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
+from ansible._internal._datatag._tags import Origin
+from ansible.template import trust_as_template
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory, settings, spec, variables
 from case_files import Cases
 from messages import Message, extract_codes, parse_expected_messages
 
 HOST = ("says", "machine", "origins", "broken", "lacks")
 CASES = Cases("citus/inventory", "common", "coordinators", "errors", "warnings", hosts=HOST)
-DEFAULT_VARIABLES = {"citus_password": "long enough for all", "citus_client_networks": ["192.0.2.0/24"]}
 # A made-up setting, because no Citus series has removed one yet.
-REMOVED_SETTINGS = {"citus.gone_setting": {"until": "13.1"}}
+REMOVED_SETTINGS = {"citus.gone_setting": settings.Availability(until="13.1")}
+ORIGIN = Origin(path=os.path.abspath("hosts.yml"), line_num=1)
 
 
-def nodes(case):
-    hosts = case.get("hosts") or {}
-    coordinators = case.get("coordinators", list(hosts)[:1])
-    found = []
-    for name, host in hosts.items():
-        host = host or {}
-        values = {**DEFAULT_VARIABLES, **case.get("common", {}), **host.get("says", {})}
-        found.append(
-            citus_node.Node(
-                name=name,
-                coordinates=name in coordinators,
-                machine=(host.get("machine", name), 22),
-                values={variable: value for variable, value in values.items() if variable not in host.get("lacks", [])},
-                origins={parse_origin_key(words): "hosts.yml:1" for words in host.get("origins", [])},
-                broken=host.get("broken", {}),
-            )
-        )
-    return found
+def build_cluster(case):
+    hosts = {name: build_variables(case, name, host or {}) for name, host in (case.get("hosts") or {}).items()}
+    return citus_specs.build_cluster(hosts, case.get("coordinators"))
 
 
-def parse_origin_key(words):
-    """Parse a variable name, or a layer and a setting such as `citus_config work_mem`."""
-    return tuple(words.split()) if " " in words else words
+def build_variables(case, name, host):
+    values = {"ansible_host": host.get("machine", name), **copy.deepcopy(case.get("common", {}) | host.get("says", {}))}
+    values |= dict.fromkeys(host.get("lacks", []), ...)
+    values |= {each: trust_as_template(f"{{{{ vault_{each} }}}}") for each in host.get("broken", [])}
+    # An origin is a variable name, or a layer and a setting such as `citus_config work_mem`.
+    for variable, _space, key in (words.partition(" ") for words in host.get("origins", [])):
+        if key:
+            values[variable][ORIGIN.tag(key)] = values[variable].pop(key)
+        else:
+            values[variable] = ORIGIN.tag(values[variable])
+    return values
+
+
+def list_errors(hosts):
+    return [*map(str, citus_specs.list_errors(build_cluster({"hosts": hosts})))]
 
 
 def test_yaml_test_cases_for_citus_inventory_exist():
@@ -51,32 +51,33 @@ def test_yaml_test_cases_for_citus_inventory_exist():
 
 
 @CASES.each
-def test_citus_inventory_validation_reports_the_expected_errors_and_warnings(path):
+def test_citus_inventory_validation_reports_the_expected_errors_and_warnings(path, monkeypatch):
     case = CASES.read(path)
-    known = {**citus_schema.load_known_settings(), **REMOVED_SETTINGS}
-    errors, warnings = citus_inventory.validate_inventory(nodes(case), citus_schema.load_role_argument_spec(), known)
+    monkeypatch.setattr(settings, "KNOWN_SETTINGS", settings.KNOWN_SETTINGS | REMOVED_SETTINGS)
+    cluster = build_cluster(case)
+    findings = inventory.validate_inventory(cluster)
+    errors = [str(each) for each in findings if each.is_critical]
+    warnings = [str(each) for each in findings if not each.is_critical]
     assert errors == parse_expected_messages(case.get("errors"))
     assert warnings == parse_expected_messages(case.get("warnings"))
     # A message that applies to all nodes must not list hosts.
     for text, entry in zip(errors + warnings, case.get("errors", []) + case.get("warnings", [])):
         if hosts := re.search(r"\[\w+(, \w+)*\]$", text):
             assert hosts[0] == entry[-1]
-    passwords = [node.values.get("citus_password") for node in nodes(case)]
+    passwords = [node.declared.values.get("citus_password") for node in cluster.nodes]
     assert not [password for password in passwords if password and str(password) in " ".join(errors + warnings)]
 
 
-@pytest.mark.parametrize("variable", sorted(citus_schema.load_role_argument_spec()))
+@pytest.mark.parametrize("variable", sorted(spec.OPTIONS))
 @pytest.mark.parametrize(
     "value", [None, 5, -1.5, True, "", "words", [], [None], [[]], {}, {"a": None}, {1: 2}], ids=repr
 )
 def test_citus_validation_does_not_crash_on_a_variable_of_any_type(variable, value):
     hosts = {"a": {"says": {variable: value}}, "b": {"says": {variable: value}}}
-    errors, _warnings = citus_inventory.validate_inventory(
-        nodes({"hosts": hosts}), citus_schema.load_role_argument_spec(), citus_schema.load_known_settings()
-    )
+    errors = list_errors(hosts)
     assert all(extract_codes(text) for text in errors)
     kinds = {"str": str, "path": str, "dict": dict, "list": list, "bool": bool, "int": int}
-    kind = kinds[citus_schema.load_role_argument_spec()[variable]["type"]]
+    kind = kinds[spec.OPTIONS[variable]["type"]]
     if not isinstance(value, kind) or (kind is int and isinstance(value, bool)):
         assert Message("VAR_WRONG_TYPE", variable) in errors
 
@@ -85,54 +86,37 @@ def test_citus_validation_does_not_crash_on_a_variable_of_any_type(variable, val
 @pytest.mark.parametrize("key", ["work_mem", "citus.shard_count", "port", 1, None, True, "shared_preload_libraries"])
 def test_citus_validation_does_not_crash_on_a_setting_of_any_type(key, value):
     hosts = {"a": {"says": {"citus_config": {key: value}}}}
-    errors, _warnings = citus_inventory.validate_inventory(
-        nodes({"hosts": hosts}), citus_schema.load_role_argument_spec(), citus_schema.load_known_settings()
-    )
+    errors = list_errors(hosts)
     plain = value is None or isinstance(value, (bool, int, str)) or value == []
     assert bool(errors) == (not plain or key not in ("work_mem", "citus.shard_count"))
 
 
-@pytest.mark.parametrize("spec", [None, 5, "", [], {}, {1: 2}, {"type": []}, {"type": "local", 1: {}}], ids=repr)
-def test_reports_malformed_table_entry(spec):
-    hosts = {"a": {"says": {"citus_tables": {"messages": spec, 1: spec}}}}
-    errors, _warnings = citus_inventory.validate_inventory(
-        nodes({"hosts": hosts}), citus_schema.load_role_argument_spec(), citus_schema.load_known_settings()
-    )
+@pytest.mark.parametrize("table", [None, 5, "", [], {}, {1: 2}, {"type": []}, {"type": "local", 1: {}}], ids=repr)
+def test_reports_malformed_table_entry(table):
+    hosts = {"a": {"says": {"citus_tables": {"messages": table, 1: table}}}}
+    errors = list_errors(hosts)
     assert [text for text in errors if re.search(r"citus_tables\b.*\bmessages\b", text)]
 
 
 @pytest.mark.parametrize(
     "value", [None, 5, True, "", "x", [], [None], {}, {1: 2}, {"type": []}, {"type": {}}], ids=repr
 )
-@pytest.mark.parametrize("key", sorted(citus_schema.load_role_argument_spec()["citus_backup"]["options"]))
+@pytest.mark.parametrize("key", sorted(spec.OPTIONS["citus_backup"]["options"]))
 def test_backup_settings_of_any_type_are_validated_without_leaking_the_password(key, value):
     declared = {"repository": {"type": "gcs", "gcs-bucket": "x"}, "password": "geheim-geheim-geheim", key: value}
     hosts = {"a": {"says": {"citus_backup": declared}}}
-    errors, _warnings = citus_inventory.validate_inventory(
-        nodes({"hosts": hosts}), citus_schema.load_role_argument_spec(), citus_schema.load_known_settings()
-    )
+    errors = list_errors(hosts)
     assert all("citus_backup" in text and "geheim" not in text for text in errors)
     kinds = {"str": str, "dict": dict, "bool": bool}
-    assert errors or isinstance(
-        value, kinds[citus_schema.load_role_argument_spec()["citus_backup"]["options"][key]["type"]]
-    )
+    assert errors or isinstance(value, kinds[spec.OPTIONS["citus_backup"]["options"][key]["type"]])
 
 
 def test_citus_node_endpoint_defaults_to_the_host_address_and_port_5432():
-    [coordinator, worker] = nodes({"hosts": {"a": {"machine": "10.0.0.1"}, "b": {"says": {"citus_port": 6432}}}})
-    options = citus_schema.load_role_argument_spec()
-    assert coordinator.describe_endpoint(options) == {
-        "host": "a",
-        "is_coordinator": True,
-        "group": None,
-        "address": "10.0.0.1",
-        "port": 5432,
-        "state": "present",
-    }
-    assert (worker.describe_endpoint(options)["is_coordinator"], worker.describe_endpoint(options)["port"]) == (
-        False,
-        6432,
-    )
+    cluster = build_cluster({"hosts": {"a": {"machine": "10.0.0.1"}, "b": {"says": {"citus_port": 6432}}}})
+    assert cluster.members == [
+        spec.Member("a", "10.0.0.1", 5432, "present", is_coordinator=True, group=None),
+        spec.Member("b", "b", 6432, "present", is_coordinator=False, group=None),
+    ]
 
 
 @pytest.mark.parametrize(
@@ -148,4 +132,4 @@ def test_citus_node_endpoint_defaults_to_the_host_address_and_port_5432():
     ],
 )
 def test_lists_supported_postgresql_versions(version, takes):
-    assert citus_schema.list_supported_postgresql_versions(version) == takes
+    assert variables.list_supported_postgresql_versions(version) == takes

@@ -2,40 +2,37 @@
 
 import json
 
+import citus_specs
 import local_role
 import pytest
 from ansible.errors import AnsibleError
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory as citus_inventory
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
+from ansible_collections.cistern.core.plugins.module_utils.citus.password.spec import Rotation
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.spec import Upgrade
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.state import DatabaseState
+from ansible_collections.cistern.core.plugins.module_utils.host import certificate
+from ansible_collections.cistern.core.plugins.module_utils.host.certificate import CertificateState
+from ansible_collections.cistern.core.plugins.module_utils.host.packages import Package
+from ansible_collections.cistern.core.plugins.module_utils.host.repositories import Source
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import check
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates
-from ansible_collections.cistern.core.plugins.plugin_utils.model import citus_backup as backup_model
 from ansible_collections.cistern.core.plugins.plugin_utils.model import citus_package as package_model
 from ansible_collections.cistern.core.plugins.plugin_utils.model import citus_server as server_model
-from ansible_collections.cistern.core.plugins.plugin_utils.model.citus import SPECS
 
 # The play also has the host `cache`, which is not a node.
 NODES = [
-    {"host": "db1", "address": "10.0.0.1", "port": 5432, "state": "present", "is_coordinator": True},
-    {"host": "db2", "address": "10.0.0.2", "port": 6432, "state": "present", "is_coordinator": False},
-    {"host": "db3", "address": "10.0.0.3", "port": 5432, "state": "absent", "is_coordinator": False},
+    citus_specs.build_member("db1", True, address="10.0.0.1"),
+    citus_specs.build_member("db2", address="10.0.0.2", port=6432),
+    citus_specs.build_member("db3", address="10.0.0.3", state="absent"),
 ]
-CHECK = {
-    "nodes": NODES,
-    "coordinator": NODES[0],
-    "roles": ["chat_app", "chat_app_b"],
-    "names": [],
-    "claims": {},
-    "ha": False,
-}
+CHECK = citus_specs.dump_check(NODES)
 HOSTS = ["db1", "db2", "db3", "cache"]
 BACKUP = {"repository": {"path": "/srv/backup"}, "password": "repository password", "verify": ""}
-ROLE = {"name": "chat_app", "next": "chat_app_b", "whole": False}
+ROLE = Rotation("chat_app", "chat_app_b", is_converged=False)
 
 
 def resolve(host="db1", registers=None, **play):
     """Return a host's variables. `registers` is {host: {name: result}}, in addition to the results of the checks."""
-    checks = {"__citus_check": CHECK, "__citus_validated": {"lost": []}}
+    checks = {"__citus_check": CHECK, "__citus_validated": CHECK}
     results = {name: {**checks, **(registers or {}).get(name, {})} for name in HOSTS}
     play = {"citus_password": "application password", "citus_ca_dir": "/nonexistent", **play}
     return local_role.resolve_host_variables(
@@ -44,44 +41,44 @@ def resolve(host="db1", registers=None, **play):
 
 
 def derive(part, *args, **play):
-    return SPECS[part](resolve(*args, **play))
+    return citus_specs.derive(part, resolve(*args, **play))
 
 
-def observed(is_due=False, why="", role=ROLE, **more):
-    node = {
-        "differs": False,
-        "tls": {"why": why, "trusts": True},
-        "facts": {"packages": {}, "files": {}},
-        "database": {"exists": True, "owner": "chat_app", "role": role, "extensions": {}},
-    }
-    return {"__citus_observed": {"node": {**node, **more}, "needs_changes": {"node": is_due}}}
+def observed(is_due=False, renewal=None, role=ROLE, **more):
+    node = {"tls": CertificateState(renewal=renewal), "database": DatabaseState(True, "chat_app", role), **more}
+    return {"__citus_observed": citus_specs.dump_observation(node, needs_changes={"node": is_due})}
+
+
+def format_hba_rule(entry):
+    node = citus_specs.build_node(citus_hba=[entry])
+    return server_model.format_hba_rule(*node.hba, node.roles)
 
 
 IN_SYNC = {host: observed() for host in HOSTS[:3]}
 
 
-def render(variables, files, suffix):
-    [file] = [file for file in files if file["path"].endswith(suffix)]
-    public = {name: variables[name] for name in variables if name.startswith(citus_node.PREFIXES)}
-    return local_role.render_file("citus", public, file)["content"]
-
-
 @pytest.mark.parametrize(
     ("host", "parts"),
     [
-        ("db1", {"node", "needs_changes", "cluster", "tables", "node_backup"}),
-        ("db2", {"node", "needs_changes", "node_backup"}),
-        ("db3", {"node", "needs_changes"}),
+        ("db1", {"node", "citus_facts", "needs_changes", "cluster", "tables", "node_backup"}),
+        ("db2", {"node", "citus_facts", "needs_changes", "node_backup"}),
+        ("db3", {"node", "citus_facts", "needs_changes"}),
         ("cache", set()),
     ],
 )
 def test_host_inspection_covers_only_the_components_that_the_host_runs(host, parts):
-    assert set(derive("observation", host, citus_backup=BACKUP, citus_tables={"t": {"type": "reference"}})) == parts
+    request = derive("observation", host, citus_backup=BACKUP, citus_tables={"t": {"type": "reference"}})
+    assert {name for name, value in request.items() if value} == parts
+
+
+def test_a_worker_checks_the_health_of_the_cluster_only_if_the_coordinator_is_not_in_the_play():
+    assert not derive("observation", "db2")["citus_health"]
+    assert derive("observation", "db2", ansible_play_batch=["db2", "db3"])["citus_health"]["database"] == "chat"
 
 
 def test_citus_role_fails_if_its_inventory_validation_task_was_skipped():
     skipped = {"db1": {"__citus_check": {"skipped": True}}}
-    assert derive("observation", "db1", skipped) == {}
+    assert not any(derive("observation", "db1", skipped).values())
     with pytest.raises(AnsibleError, match="ROLE_TASKS_SKIPPED"):
         derive("server", "db1", skipped)
 
@@ -104,10 +101,10 @@ def test_play_hosts_become_the_citus_nodes_if_the_inventory_has_no_citus_group()
     ],
 )
 def test_refuses_serial_that_splits_the_cluster(batch, active, is_refused):
-    errors = citus_inventory.check_nodes_share_serial_batch(
+    errors = check.check_nodes_share_serial_batch(
         HOSTS[:3], {"ansible_play_batch": batch, "ansible_play_hosts": active}
     )
-    assert [error.split()[0] for error in errors] == ["[PLAY_SERIAL_UNSUPPORTED]"] * is_refused
+    assert [error.code for error in errors] == ["PLAY_SERIAL_UNSUPPORTED"] * is_refused
 
 
 @pytest.mark.parametrize(
@@ -116,7 +113,7 @@ def test_refuses_serial_that_splits_the_cluster(batch, active, is_refused):
         ({}, False),
         ({"db2": observed(is_due=True)}, True),
         ({"db2": {}}, True),
-        ({"db1": {**observed(), "__citus_validated": {"lost": ["db2"]}}}, True),
+        ({"db1": {**observed(), "__citus_validated": {**CHECK, "lost": ["db2"]}}}, True),
     ],
 )
 def test_role_runs_on_all_citus_nodes_if_one_needs_changes(changes, expected):
@@ -131,7 +128,7 @@ def test_citus_role_stops_when_a_citus_node_fails_but_not_when_an_unrelated_host
     assert derive("node", ansible_play_hosts=active)["has_failed_peer"] is stops
 
 
-@pytest.mark.parametrize(("policy", "restarts"), [("rolling", ["db2", "db1"]), ("never", [])])
+@pytest.mark.parametrize(("policy", "restarts"), [("rolling", ["db2", "db1"]), ("report", [])])
 def test_restarts_the_coordinator_last(policy, restarts):
     pending = {host: {**observed(), "__citus_configured": {"pending": ["port"]}} for host in ("db1", "db2")}
     assert derive("changes", "db1", pending, citus_restart_policy=policy)["restarts"] == restarts
@@ -160,7 +157,7 @@ def test_topology_passed_to_the_citus_node_module_includes_the_free_disk_space_o
 
 def test_certificates_are_signed_only_for_nodes_that_need_one():
     signed = {"__certificates_signed": {"certificate": "PEM"}}
-    registers = {"db1": observed() | signed, "db2": observed(why="expires in 3 days") | signed}
+    registers = {"db1": observed() | signed, "db2": observed(renewal=certificate.EXPIRED) | signed}
     plans = [derive("certificates", host, registers) for host in ("db1", "db2")]
     assert [(plan["needs_authority"], plan["needs_signature"]) for plan in plans] == [(True, False), (True, True)]
     assert [derive("server", host, registers)["tls"]["certificate_content"] for host in ("db1", "db2")] == ["", "PEM"]
@@ -169,28 +166,36 @@ def test_certificates_are_signed_only_for_nodes_that_need_one():
 
 def test_citus_variables_given_as_strings_are_converted_to_their_types():
     variables = resolve(citus_package_hold="false", citus_port="6432", citus_backup=BACKUP)
-    request = SPECS["observation"](variables)
-    assert request["needs_changes"]["node"]["apt"]["hold"] is False
-    assert json.loads(render(variables, request["node_backup"]["files"], ".json").partition("\n")[2])["port"] == 6432
+    request = citus_specs.derive("observation", variables)
+    assert request["needs_changes"]["node"]["packages"]["hold"] is False
+    assert (
+        json.loads(citus_specs.render(variables, request["node_backup"]["files"], ".json").partition("\n")[2])["port"]
+        == 6432
+    )
 
 
 def test_pg_hba_during_a_restore_blocks_clients_but_allows_citus_nodes():
     variables = resolve(
         citus_client_networks=["192.0.2.0/24"], citus_hba=[{"user": "ops", "address": "198.51.100.0/24"}]
     )
-    texts = {state: render(variables, [file], "") for state, file in SPECS["restore"](variables)["hba"].items()}
+    texts = {
+        state: citus_specs.render(variables, [file], "")
+        for state, file in citus_specs.derive("restore", variables)["hba"].items()
+    }
     assert all("postgres,chat_app,chat_app_b,ops   10.0.0.3/32   cert" in text for text in texts.values())
     for network in ("192.0.2.0/24", "198.51.100.0/24"):
         assert network in texts["open"] and network not in texts["closed"]
 
 
 def test_restore_errors_are_prefixed_with_their_host():
-    result = {"points": [], "repository_error": "", "disk": {}, "backups": {}, "journal": {}}
+    result = {"changed": False}
     registers = {
-        host: {"__citus_restore_observed": result, "__citus_restore_fetched": {"problem": problem}}
-        for host, problem in (("db1", ""), ("db2", "no room"))
+        host: {"__citus_restore_observed": result, "__citus_restore_fetched": {"problems": problems}}
+        for host, problems in (("db1", []), ("db2", [{"code": "RESTORE_FAILED", "problem": "no room"}]))
     }
-    assert derive("restore_status", "db1", registers, citus_restore_to="latest")["problems"] == ["db2: no room"]
+    assert derive("restore_status", "db1", registers, citus_restore_to="latest")["problems"] == [
+        "[RESTORE_FAILED] db2: no room"
+    ]
 
 
 def test_reports_all_errors_of_a_restore_request():
@@ -203,9 +208,9 @@ def test_reports_all_errors_of_a_restore_request():
     ("role", "code"),
     [
         (ROLE, ""),
-        ({}, "[CITUS_ROLE_MISSING]"),
-        ({**ROLE, "whole": True}, "[CITUS_PASSWORD_UNCHANGED]"),
-        ({**ROLE, "next": ""}, "[CITUS_ROTATION_IN_PROGRESS]"),
+        (None, "[CITUS_ROLE_MISSING]"),
+        (Rotation("chat_app", "chat_app_b", is_converged=True), "[CITUS_PASSWORD_UNCHANGED]"),
+        (Rotation("chat_app", "", is_converged=False), "[CITUS_ROTATION_IN_PROGRESS]"),
     ],
 )
 def test_password_rotation_is_refused_for_a_missing_role_or_unchanged_password_or_unfinished_rotation(role, code):
@@ -216,7 +221,7 @@ def test_password_rotation_is_refused_for_a_missing_role_or_unchanged_password_o
     ("host", "stanza"), [("db1", "db1"), ("db-1.prod.example.net", "db-1.prod.example.net"), ("db 1/ä", "db-1--")]
 )
 def test_pgbackrest_stanza_is_the_sanitized_host_name(host, stanza):
-    assert backup_model.format_pgbackrest_stanza_name(host) == stanza
+    assert citus_specs.build_node().format_stanza_name(citus_specs.build_member(host)) == stanza
 
 
 @pytest.mark.parametrize(
@@ -262,17 +267,17 @@ def test_formats_addresses_for_pg_hba_conf_and_for_certificates(address, network
         ),
         ({"type": "local", "user": "ops", "method": "peer"}, "local   all   ops   peer"),
         ({"type": "host", "user": "all", "address": "all", "method": "reject"}, "host   all   all   all   reject"),
-        ({"user": "ops", "address": None, "options": ""}, "hostssl   all   ops   scram-sha-256"),
+        ({"user": "ops", "options": ""}, "hostssl   all   ops   scram-sha-256"),
     ],
 )
 def test_pg_hba_rules_are_rendered_from_inventory_entries(rule, line):
-    assert server_model.format_hba_rule(rule, ["chat_app", "chat_app_b"]) == line
+    assert format_hba_rule(rule) == line
 
 
 def test_pg_hba_rule_for_the_app_user_covers_both_login_roles_used_in_password_rotation():
     rule = {"user": "ops,chat_app", "address": "10.0.0.0/8", "method": "reject"}
     line = "hostssl   all   ops,chat_app,chat_app_b   10.0.0.0/8   reject"
-    assert server_model.format_hba_rule(rule, ["chat_app", "chat_app_b"]) == line
+    assert format_hba_rule(rule) == line
 
 
 PACKAGE = "postgresql-15-citus-13.2"
@@ -294,31 +299,27 @@ PACKAGE = "postgresql-15-citus-13.2"
     ],
 )
 def test_detects_installed_citus_version_that_differs_from_the_inventory(installed, version, other):
-    packages = {name: {"version": text, "hold": False} for name, text in installed.items()}
-    values = {"citus_version": version, "postgresql_version": "15"}
-    node = citus_node.Node("one", True, ("one", 22), values=values, origins={}, broken={})
-    assert node.find_version_mismatch(packages, citus_schema.load_role_argument_spec()) == other
+    packages = {name: Package(text) for name, text in installed.items()}
+    node = citus_specs.build_node(citus_version=version, postgresql_version="15")
+    assert check.find_version_mismatch(node, packages) == other
 
 
 def test_apt_repository_key_can_be_a_url_or_a_controller_file(tmp_path):
+    def attach(key):
+        source = package_model.attach_signing_key(Source("citus", "u", "s", ["main"], "/k", key))
+        return source.key_url, source.key_content
+
     (tmp_path / "key.asc").write_text("KEY", encoding="utf-8")
     for address in ("https://example.org/key", "http://example.org/key"):
-        assert package_model.attach_signing_key({"key": address, "uri": "u"}) == {
-            "key": address,
-            "uri": "u",
-            "key_url": address,
-        }
-    assert package_model.attach_signing_key({"key": str(tmp_path / "key.asc")})["key_content"] == "KEY\n"
+        assert attach(address) == (address, "")
+    assert attach(str(tmp_path / "key.asc")) == ("", "KEY\n")
 
 
 def test_upgrade_list_omits_packages_whose_version_is_unchanged():
-    installed = {name: {"version": "13.2.1.citus-1"} for name in ("one", "two")}
+    installed = {name: Package("13.2.1.citus-1") for name in ("one", "two")}
     offered = ["one=13.2.2.citus-1", "two=13.2.1.citus-1", "three=15.20-0+deb12u1"]
     found = package_model.find_upgrades(offered, installed)
-    assert found == {
-        "one": {"has": "13.2.1.citus-1", "gets": "13.2.2.citus-1"},
-        "three": {"has": "", "gets": "15.20-0+deb12u1"},
-    }
+    assert found == {"one": Upgrade("13.2.1.citus-1", "13.2.2.citus-1"), "three": Upgrade("", "15.20-0+deb12u1")}
     assert package_model.find_downgrades(found) == []
 
 
@@ -333,11 +334,14 @@ def test_upgrade_list_omits_packages_whose_version_is_unchanged():
     ],
 )
 def test_detects_package_downgrades(has, gets, down):
-    assert bool(package_model.find_downgrades({"package": {"has": has, "gets": gets}})) is down
+    assert bool(package_model.find_downgrades({"package": Upgrade(has, gets)})) is down
 
 
 def test_ca_can_be_supplied_in_variables_instead_of_a_directory():
-    ca, registers = {"citus_ca_certificate": "CERTIFICATE", "citus_ca_key": "SECRET"}, {"db1": observed(why="none")}
+    ca, registers = (
+        {"citus_ca_certificate": "CERTIFICATE", "citus_ca_key": "SECRET"},
+        {"db1": observed(renewal=certificate.CERTIFICATE_MISSING)},
+    )
     plan, server = (derive(part, "db1", registers, **ca) for part in ("certificates", "server"))
     assert plan["needs_signature"] and not plan["needs_authority"] and plan["authority"]["key"] == "SECRET"
     assert server["tls"]["ca_content"] == "CERTIFICATE\n" and "SECRET" not in str(server)

@@ -2,12 +2,16 @@
 
 A case overrides three nodes with two restore points and a backup before each. `want` is {to, source, nodes}, and `have`
 is {points, backups, journals}, each keyed by name; the value `gone` removes an entry. `steps` is {host: expected plan},
-and `refused` lists the expected errors.
+and `refused` lists the expected errors. A node's position in a point is [stanza, timeline, LSN, history].
 """
 
 import copy
+import dataclasses
 
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.journal import Journal
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.spec import Disk, RestorePlan
+from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import restore
 from case_files import Cases
 from deep_merge import deep_merge
@@ -21,11 +25,15 @@ HOSTS = ("db1", "db2", "db3")
 def make_default_state():
     """Return (want, have) with the points noon and evening. Each node has a backup from an hour before each."""
     points = {
-        name: {"at": at, "of": "db1", "nodes": {str(number): [host, 1, lsn, []] for number, host in enumerate(HOSTS)}}
+        name: {
+            "at": at,
+            "cluster": "db1",
+            "nodes": {str(number): [host, 1, lsn, []] for number, host in enumerate(HOSTS)},
+        }
         for name, at, lsn in (("evening", NOON + 21600, "0/8000000"), ("noon", NOON, "0/4000000"))
     }
     backups = {"early": {"at": NOON - 3600, "lsn": "0/2000000"}, "late": {"at": NOON + 18000, "lsn": "0/6000000"}}
-    usual_of_all = {"timeline": 1, "bytes": 9, "error": False}
+    usual_of_all = {"timeline": 1, "bytes": 9}
     nodes = {
         host: {"address": f"192.0.2.{number}", "port": 5432, "is_coordinator": number == 1, "stanza": host}
         for number, host in enumerate(HOSTS, 1)
@@ -43,28 +51,38 @@ def drop_removed(found):
 
 
 def build_arguments(case):
-    """Return the arguments of plan()."""
+    """Return the arguments of plan_cluster_restore(), without the disks."""
     want, have = (deep_merge(each, case.get(key, {})) for each, key in zip(make_default_state(), ("want", "have")))
-    points = [{"name": name, **each} for name, each in drop_removed(have["points"]).items()]
-    found = {
-        "repository_error": have.get("repository_error", ""),
+    keys = ("stanza", "timeline", "lsn", "history")
+    points = [
+        {**each, "name": name, "nodes": {group: dict(zip(keys, values)) for group, values in each["nodes"].items()}}
+        for name, each in drop_removed(have["points"]).items()
+    ]
+    repository = {
+        "error": have.get("repository_error"),
         "points": sorted(points, key=lambda each: each["at"], reverse=True),
         "backups": {
-            stanza: [{"label": label, **each} for label, each in drop_removed(backups).items()]
+            stanza: [{"label": label, "type": "full", **each} for label, each in drop_removed(backups).items()]
             for stanza, backups in drop_removed(have["backups"]).items()
         },
     }
-    nodes = [{"host": host, **each} for host, each in drop_removed(want["nodes"]).items()]
-    return want["to"], found, nodes, have["journals"], want["source"]
+    nodes = [restore.Target(host, **each) for host, each in drop_removed(want["nodes"]).items()]
+    request = restore.Request(str(want["to"]), nodes, want["source"], "chat")
+    return request, records.load(restore.Repository, repository), records.load(dict[str, Journal], have["journals"])
 
 
-def summarize_plan(plan):
+def plan(case, disks=None, confirmed=()):
+    request, *others = build_arguments(case)
+    return restore.plan_cluster_restore(dataclasses.replace(request, confirmed=[*confirmed]), *others, disks or {})
+
+
+def summarize_plan(found):
     """Summarize a node's plan in the format of the case files."""
-    if plan["point"] == restore.FORMER:
+    if found.point == restore.FORMER:
         return "former data"
-    if "label" not in plan:
-        return f"{plan['point']} as it is there"
-    return f"{plan['point']} by {plan['label']} of {plan['stanza']} as group {plan['group']}"
+    if not found.label:
+        return f"{found.point} as it is there"
+    return f"{found.point} by {found.label} of {found.stanza} as group {found.group}"
 
 
 def test_yaml_test_cases_for_citus_restore_exist():
@@ -76,28 +94,23 @@ def test_citus_restore_plan_has_the_expected_steps_or_refusals(path):
     case = CASES.read(path)
     given = build_arguments(case)
     untouched = copy.deepcopy(given)
-    found = restore.plan_cluster_restore(*given)
-    assert found["errors"] == parse_expected_messages(case.get("refused"))
+    found = restore.plan_cluster_restore(*given, {})
+    assert found.errors == parse_expected_messages(case.get("refused"))
     if "refused" not in case:
-        assert {host: summarize_plan(plan) for host, plan in found["nodes"].items()} == case["steps"]
+        assert {host: summarize_plan(each) for host, each in found.nodes.items()} == case["steps"]
     assert given == untouched
 
 
 def test_restore_plan_of_each_node_includes_all_node_addresses():
-    [_db1, db2, _db3] = restore.plan_cluster_restore(*build_arguments({"want": {"nodes": {"db3": {"port": 6432}}}}))[
-        "nodes"
-    ].values()
-    assert db2 == {
-        "point": "evening",
-        "label": "late",
-        "bytes": 9,
-        "timeline": 1,
-        "group": 1,
-        "addresses": {"0": ["192.0.2.1", 5432], "1": ["192.0.2.2", 5432], "2": ["192.0.2.3", 6432]},
-        "stanza": "db2",
-        "is_resumed": False,
-        "admits_clients": False,
-    }
+    assert plan({"want": {"nodes": {"db3": {"port": 6432}}}}).nodes["db2"] == RestorePlan(
+        point="evening",
+        label="late",
+        bytes=9,
+        timeline=1,
+        group=1,
+        addresses={"0": ("192.0.2.1", 5432), "1": ("192.0.2.2", 5432), "2": ("192.0.2.3", 6432)},
+        stanza="db2",
+    )
 
 
 @pytest.mark.parametrize(
@@ -113,8 +126,8 @@ def test_restore_plan_of_each_node_includes_all_node_addresses():
     ],
 )
 def test_restore_plan_always_reports_whether_it_resumes_an_earlier_restore(journals, is_resumed, admits_clients):
-    found = restore.plan_cluster_restore(*build_arguments({"have": {"journals": journals}}))["nodes"]
-    assert {(plan["is_resumed"], plan["admits_clients"]) for plan in found.values()} == {
+    found = plan({"have": {"journals": journals}}).nodes
+    assert {(each.is_resumed, each.admits_clients) for each in found.values()} == {
         (is_resumed, admits_clients)
     } and len(found) == 3
 
@@ -128,9 +141,8 @@ def test_restore_plan_always_reports_whether_it_resumes_an_earlier_restore(journ
     ],
 )
 def test_restore_is_refused_if_the_disk_is_too_full_or_the_data_directory_is_a_mount_point(disk, errors):
-    arguments = build_arguments({})
-    arguments[1]["disks"] = {"db2": {"data_dir": "/srv/citus", "free": (1 << 30) + 9, "is_mount": False, **disk}}
-    assert restore.plan_cluster_restore(*arguments, "chat", "chat,db2")["errors"] == errors
+    disks = {"db2": Disk(**{"data_dir": "/srv/citus", "free": (1 << 30) + 9, "is_mount": False, **disk})}
+    assert plan({}, disks, ["chat", "db2"]).errors == errors
 
 
 @pytest.mark.parametrize(
@@ -139,12 +151,15 @@ def test_restore_is_refused_if_the_disk_is_too_full_or_the_data_directory_is_a_m
     ids=["dropped", "one node emptied", "one node drained"],
 )
 def test_restore_needs_confirmation_if_the_restore_point_has_far_less_data_than_the_previous_one(db2, db3, is_shrunk):
-    before, after = {"db2": [10**7, 16], "db3": [10**7, 16]}, {"db2": db2, "db3": db3}
-    arguments = build_arguments({"have": {"points": {"noon": {"sizes": before}, "evening": {"sizes": after}}}})
+    before, after = (
+        {stanza: {"bytes": size, "shards": shards} for stanza, (size, shards) in zip(("db2", "db3"), sizes)}
+        for sizes in ([[10**7, 16]] * 2, [db2, db3])
+    )
+    case = {"have": {"points": {"noon": {"sizes": before}, "evening": {"sizes": after}}}}
     refusal = Message("RESTORE_BACKUP_SHRUNK", "evening", "citus_restore_to=noon", "cistern_confirm=chat")
-    assert restore.plan_cluster_restore(*arguments, "chat", "chatter")["errors"] == ([refusal] if is_shrunk else [])
-    assert restore.plan_cluster_restore(*arguments, "chat", "db1, chat")["errors"] == []
-    assert ("noon" in restore.format_restore_points(arguments[1])[0]) == is_shrunk
+    assert plan(case, confirmed=["chatter"]).errors == ([refusal] if is_shrunk else [])
+    assert plan(case, confirmed=["db1", " chat"]).errors == []
+    assert ("noon" in restore.format_restore_points(build_arguments(case)[1])[0]) == is_shrunk
 
 
 # -- Listing
@@ -154,5 +169,5 @@ def test_lists_only_restore_points_with_base_backups_for_all_nodes():
     found = build_arguments({"have": {"backups": {"db3": {"early": "gone"}}}})[1]
     assert restore.format_restore_points(found) == ["evening  2026-11-28 18:00:00 UTC  db1, db2, db3"]
     none = [Message("RESTORE_NO_USABLE_POINTS")]
-    assert restore.format_restore_points({"points": [], "backups": {}}) == none
+    assert restore.format_restore_points(restore.Repository([], {})) == none
     assert restore.format_restore_points(build_arguments({"have": {"backups": {"db3": "gone"}}})[1]) == none

@@ -4,8 +4,7 @@ import re
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import settings as citus_settings
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory as citus_inventory
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import settings as citus_inventory
 
 MACHINE = {"memory_mb": 4096, "cores": 2}
 TLS = {"ca": "/tls/ca.crt", "certificate": "/tls/node.crt", "key": "/tls/node.key"}
@@ -228,9 +227,9 @@ def test_inventory_may_override_default_settings_but_not_those_controlled_by_the
     assert set(computed) <= set(citus_inventory.MANAGED_SETTINGS)
     assert not set(baseline) & set(citus_inventory.MANAGED_SETTINGS)
     of_citus = {name for name in {*baseline, *citus_inventory.MANAGED_SETTINGS} if "." in name}
-    assert of_citus <= set(citus_schema.load_known_settings())
+    assert of_citus <= set(citus_inventory.KNOWN_SETTINGS)
     # These settings must exist in every supported Citus series.
-    assert all(citus_schema.load_known_settings()[name] == {} for name in of_citus)
+    assert all(citus_inventory.KNOWN_SETTINGS[name] == citus_inventory.Availability() for name in of_citus)
 
 
 # -- Layers

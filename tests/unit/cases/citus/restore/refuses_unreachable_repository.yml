@@ -1,2 +1,2 @@
-have: {repository_error: '[BACKUP_REPOSITORY_UNREACHABLE] timeout'}
+have: {repository_error: {code: BACKUP_REPOSITORY_UNREACHABLE, problem: timeout}}
 refused: [[BACKUP_REPOSITORY_UNREACHABLE, citus_restore_to, timeout]]

@@ -1,52 +1,58 @@
 """Deciding from its observed state whether a node needs changes."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import pending_changes as citus_due
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.state import DatabaseState
+from ansible_collections.cistern.core.plugins.module_utils.host import records
+from ansible_collections.cistern.core.plugins.module_utils.host.certificate import EXPIRED
+from ansible_collections.cistern.core.plugins.module_utils.host.packages import Package
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import observation
 from deep_merge import deep_merge
 
-ARGS = {
-    "state": "present",
+REQUIRED = {
+    "is_present": True,
     "start_file": "/etc/postgresql/17/citus/start.conf",
-    "apt": {"packages": ["citus"], "held": ["citus"], "hold": True},
-    "role": "chat_app",
+    "packages": {"required": ["citus"], "held": ["citus"], "hold": True},
+    "owner": "chat_app",
     "observers": ["cistern_exporter"],
-    "backup": "",
 }
 DATABASE = {
     "exists": True,
     "owner": "chat_app",
-    "role": {"name": "chat_app", "next": "chat_app", "whole": True},
-    "extensions": {"citus": {"has": "13.2-1"}},
+    "role": {"active": "chat_app", "next": "chat_app", "is_converged": True},
+    "extensions": {"citus": {"name": "citus", "installed_version": "13.2-1"}},
     "observers": ["cistern_exporter"],
 }
-NODE = {
-    "differs": False,
-    "tls": {"why": ""},
-    "facts": {"files": [], "packages": {"citus": {"hold": True}}},
-    "database": DATABASE,
-}
+FACTS = {"packages": {"citus": {"version": "13.2", "hold": True}}}
+FILE = {"owner": "postgres", "group": "postgres", "mode": "0644", "sha256": ""}
 
 
-def detect_changes(change=None, args=None, **parts):
-    return citus_due.needs_changes({"node": deep_merge(NODE, change or {}), **parts}, {**ARGS, **(args or {})})
+def detect_changes(change=None, required=None, **parts):
+    """`change` overrides the node's report and, in its key `facts`, the host's facts."""
+    node = deep_merge({"differs": False, "database": DATABASE, "facts": FACTS}, change or {})
+    result = {"facts": node.pop("facts"), "node": node, **parts}
+    return observation.decide_changes(result, {"node": {**REQUIRED, **(required or {})}})["node"]
+
+
+def has_database_drift(database, observers):
+    return observation.has_database_drift(records.load(DatabaseState, database), "chat_app", observers)
 
 
 def test_converged_node_needs_no_changes():
     assert detect_changes() is False
-    assert detect_changes(cluster={"differs": False}, tables={}) is False
+    assert detect_changes(cluster={"differs": False}, tables=None) is False
 
 
 @pytest.mark.parametrize(
     "change",
     [
         {"differs": True},
-        {"tls": {"why": "ends in 3 days"}},
+        {"tls": {"renewal": records.dump(EXPIRED)}},
         {"facts": {"packages": {"citus": {"hold": False}}}},
         {"database": {"exists": False}},
         {"database": {"owner": "postgres"}},
         {"database": {"role": None}},
-        {"database": {"role": {"whole": False}}},
-        {"database": {"extensions": {"citus": {"has": None}}}},
+        {"database": {"role": {"is_converged": False}}},
+        {"database": {"extensions": {"citus": {"installed_version": None}}}},
         {"database": {"observers": []}},
         {"database": {"observers": ["another"]}},
     ],
@@ -57,10 +63,10 @@ def test_each_kind_of_drift_marks_a_citus_node_as_needing_changes(change):
 
 
 def test_detects_missing_extension_or_monitoring_role():
-    assert citus_due.has_database_drift({**DATABASE, "extensions": {}}, "chat_app", [])
-    assert not citus_due.has_database_drift({**DATABASE, "observers": []}, "chat_app", [])
+    assert has_database_drift({**DATABASE, "extensions": {}}, [])
+    assert not has_database_drift({**DATABASE, "observers": []}, [])
     unknown = {name: value for name, value in DATABASE.items() if name != "observers"}
-    assert citus_due.has_database_drift(unknown, "chat_app", ["cistern_exporter"])
+    assert has_database_drift(unknown, ["cistern_exporter"])
 
 
 @pytest.mark.parametrize(
@@ -77,15 +83,14 @@ def test_detects_missing_extension_or_monitoring_role():
     ],
 )
 def test_detects_missing_packages_and_wrong_apt_hold_states(installed, held, hold, differs):
-    installed = {name: {"hold": is_held} for name, is_held in installed.items()}
-    apt = {"packages": ["citus", "postgresql"], "held": held, "hold": hold}
-    assert citus_due.has_package_drift(installed, apt) is differs
+    installed = {name: Package("1", is_held) for name, is_held in installed.items()}
+    assert observation.Packages(["citus", "postgresql"], held, hold).has_drift(installed) is differs
 
 
 def test_lists_packages_with_the_wrong_apt_hold_state():
-    installed = {"a": {"hold": True}, "b": {"hold": False}, "c": {"hold": True}}
-    assert citus_due.find_apt_hold_mismatches(installed, ["a", "b"], False) == ["a"]
-    assert citus_due.find_apt_hold_mismatches(installed, ["a", "b"], True) == ["b"]
+    installed = {"a": Package("1", True), "b": Package("1", False), "c": Package("1", True)}
+    assert observation.Packages([], ["a", "b"], False).find_hold_mismatches(installed) == ["a"]
+    assert observation.Packages([], ["a", "b"], True).find_hold_mismatches(installed) == ["b"]
 
 
 @pytest.mark.parametrize("part", ["cluster", "tables"])
@@ -108,8 +113,8 @@ UNIT = "cistern-citus-backup-citus"
     ],
 )
 def test_detects_leftover_backup_units(declared, programs, is_due):
-    for state in ("present", "absent"):
-        args = {"backup": "" if declared else UNIT, "state": state}
+    for is_present in (True, False):
+        args = {"unwanted_backup_unit": "" if declared else UNIT, "is_present": is_present}
         assert detect_changes({"facts": {"programs": programs}}, args) is is_due
 
 
@@ -121,8 +126,19 @@ def test_detects_drift_in_backup_units():
 
 
 def test_removed_citus_node_is_reconfigured_only_to_stop_postgresql_from_starting_at_boot():
-    leaves, starts = {"state": "absent"}, {"facts": {"files": [ARGS["start_file"]]}}
+    leaves, starts = {"is_present": False}, {"facts": {"files": {REQUIRED["start_file"]: FILE}}}
     assert detect_changes({"differs": True}, leaves) is False
-    assert detect_changes({"facts": {"files": ["/etc/other"]}}, leaves) is False
+    assert detect_changes({"facts": {"files": {"/etc/other": FILE}}}, leaves) is False
     assert detect_changes(starts, leaves) is True
     assert detect_changes(starts) is False
+
+
+def test_host_with_redis_is_judged_by_the_facts_of_its_citus_node():
+    assert detect_changes(facts={}, citus_facts=FACTS) is False
+    assert detect_changes(citus_facts={}) is True
+
+
+def test_decides_only_for_the_requested_components():
+    result = {"facts": {}, "etcd": {"differs": True}}
+    assert observation.decide_changes(result, {"etcd": None, "cache": {}}) == {"etcd": True}
+    assert observation.decide_changes(result, {"cache": {}}) == {}

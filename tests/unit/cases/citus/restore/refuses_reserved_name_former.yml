@@ -1,0 +1,3 @@
+want: {to: former}
+refused:
+  - [VAR_INVALID_CHOICE, citus_restore_to, former, previous]
