@@ -4,6 +4,11 @@ spec = build_spec({"a": {}, "b": {"redis_port": 6380}}, redis_mode="replication"
 build_instance(redis_tls="required").tls_port
 """
 
+from ansible_collections.cistern.core.plugins.module_utils.host import records
+from ansible_collections.cistern.core.plugins.module_utils.redis.inspection.spec import RedisObservation
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import check as redis_check
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import build_deployments
+
 import local_role
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.spec import Spec
 
@@ -31,3 +36,24 @@ def build_spec(instances, sentinels=None, **shared):
 
 def build_instance(name="a", **variables):
     return build_spec({name: variables}).instances[name]
+
+
+def build_observation(instance=None, sentinel=None, facts=None, **fields):
+    """Return a RedisObservation from plain data. An `instance` counts as completely inspected unless it sets `health`."""
+    data = {"facts": {"memory_mb": 4096, **(facts or {})}, "sentinel": sentinel, **fields}
+    return records.load(RedisObservation, {**data, "instance": None if instance is None else {"health": {}, **instance}})
+
+
+def validate(spec, observed=None, **options):
+    """Return (errors, warnings) of the instances, machines and deployments."""
+    return split_findings(redis_check.validate_inventory(spec, build_deployments(spec), observed or {}, **options))
+
+
+def split_findings(findings):
+    findings = list(findings)
+    return [each for each in findings if each.is_critical], [each for each in findings if not each.is_critical]
+
+
+def check(inventory, **request):
+    """Return what redis_check would register, regardless of errors. `request` has the fields of check.Request."""
+    return records.dump(redis_check.Check(inventory, redis_check.Request(**request)).build_result())

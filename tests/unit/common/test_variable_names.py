@@ -63,7 +63,7 @@ def test_migration_hints_for_third_party_role_variables_name_only_valid_redis_di
     for name in variable_names.FOREIGN_DIRECTIVES.values():
         found = str(
             [
-                each.message
+                str(each.finding)
                 for each in directives.find_invalid_settings(
                     {name: "1"}, schema.load_directives(), "7.0", together=False
                 )

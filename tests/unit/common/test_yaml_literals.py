@@ -58,7 +58,7 @@ def test_rejects_date_value_without_a_source_location():
 def test_file_mode_without_a_source_location_must_be_a_string(tmp_path):
     def message(value):
         found = directives.find_invalid_settings({"unixsocketperm": value}, schema.load_directives(), "7.0.15")
-        return [problem.message for problem in found]
+        return [problem.finding for problem in found]
 
     assert message(504) == [Message("VAR_YAML_AMBIGUOUS_NUMBER", 504)]
     assert message("0770") == message("770") == message(read(tmp_path, "a: 770")["a"]) == []

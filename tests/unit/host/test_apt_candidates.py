@@ -1,5 +1,8 @@
 """Package versions in a repository, queried with the real apt against a small signed repository."""
 
+from dataclasses import replace
+from ansible_collections.cistern.core.plugins.module_utils.host.repositories import Source, WantedPackage
+from ansible_collections.cistern.core.plugins.module_utils.host import repositories
 import http.server
 import os
 import shutil
@@ -10,15 +13,14 @@ import threading
 from pathlib import Path
 
 import pytest
-from ansible_collections.cistern.core.plugins.modules import apt_candidates
 from messages import Message, raises
 
 TOOLS = ("apt-get", "apt-ftparchive", "dpkg", "gpg")
 with_apt = pytest.mark.skipif(
     os.geteuid() != 0 or not all(map(shutil.which, TOOLS)), reason=f"needs root and {', '.join(TOOLS)}"
 )
-SOURCE = {"name": "citus", "uri": "http://x/archive/", "suite": "noble", "key": "/keys/citus.asc"}
-OTHER = {"name": "postgresql", "uri": "http://y", "suite": "noble-pgdg", "key": "k", "key_url": "https://y/key"}
+SOURCE = Source("citus", "http://x/archive/", "noble", ["main"], "/etc/citus.asc", key="/keys/citus.asc")
+OTHER = Source("postgresql", "http://y", "noble-pgdg", ["main"], "/etc/pgdg.asc", key="k", key_url="https://y/key")
 PACKAGES = {
     "cistern-test-15-citus-13.2": ("13.2.1.citus-1", "13.2.10.citus-1", "13.2.2.citus-1"),
     "cistern-test-15-citus-12.1": ("12.1.12.citus-1",),
@@ -45,12 +47,12 @@ PACKAGES = {
                 "APT_REPOSITORY_UNREADABLE", ["http://x/archive/", "noble", "Failed to fetch http://x/archive/dists/"]
             ),
         ),
-        ("E: Problem one\nE: Problem two", "Problem one; Problem two"),
-        ("killed\n", "killed"),
+        ("E: Problem one\nE: Problem two", Message("APT_UPDATE_FAILED", "Problem one; Problem two")),
+        ("killed\n", Message("APT_UPDATE_FAILED", "killed")),
     ],
 )
 def test_apt_error_names_the_failing_repository(output, message):
-    assert apt_candidates.describe_apt_update_error(output, [SOURCE, OTHER]) == message
+    assert repositories.describe_apt_update_error(output, [SOURCE, OTHER]) == message
 
 
 class Archive:
@@ -77,8 +79,7 @@ class Archive:
         return self.run("gpg", "--homedir", str(self.home), "--batch", *words)
 
     def source(self, **change):
-        usual = {"name": "citus", "uri": f"file:{self.directory}", "suite": "noble", "components": ["main"]}
-        return {**usual, "key": "/keys/citus.asc", "key_content": self.key, **change}
+        return replace(SOURCE, **{"uri": f"file:{self.directory}", "key_content": self.key, **change})
 
 
 def stanzas():
@@ -103,14 +104,14 @@ def archive():
 @pytest.fixture
 def lists():
     directory = Path(tempfile.mkdtemp(prefix="offer-"))
-    yield lambda source: apt_candidates.download_package_lists(
-        str(directory), [source], {source["name"]: apt_candidates.fetch_signing_key(source)}
+    yield lambda source: repositories.download_package_lists(
+        str(directory), [source], {source.name: repositories.fetch_signing_key(source)}
     )
     shutil.rmtree(directory)
 
 
 def package(name="cistern-test-15-citus-13.2", version=""):
-    return {"name": name, "version": version, "suggest_prefix": "cistern-test-15-citus"}
+    return WantedPackage(name, "cistern-test-15-citus", version)
 
 
 @with_apt
@@ -126,20 +127,20 @@ def package(name="cistern-test-15-citus-13.2", version=""):
 )
 def test_chooses_the_newest_matching_package_version(archive, lists, version, chosen):
     options = lists(archive.source())
-    found = apt_candidates.choose_version(options, package(version=version), [archive.source()])
+    found = repositories.choose_version(options, package(version=version), [archive.source()])
     assert found == f"cistern-test-15-citus-13.2={chosen}"
 
 
 @with_apt
 def test_missing_package_or_version_error_lists_the_available_ones(archive, lists):
     options, sources = lists(archive.source()), [archive.source()]
-    with pytest.raises(apt_candidates.Missing) as raised:
-        apt_candidates.choose_version(options, package(version="13.2.3"), sources)
+    with pytest.raises(repositories.Missing) as raised:
+        repositories.choose_version(options, package(version="13.2.3"), sources)
     versions = "13.2.10.citus-1, 13.2.2.citus-1, 13.2.1.citus-1"
     where = f"file:{archive.directory} (noble)"
     assert raised.value == Message("APT_VERSION_UNAVAILABLE", where, "cistern-test-15-citus-13.2", "13.2.3", versions)
-    with pytest.raises(apt_candidates.Missing) as raised:
-        apt_candidates.choose_version(options, package("cistern-test-15-citus-14.0"), sources)
+    with pytest.raises(repositories.Missing) as raised:
+        repositories.choose_version(options, package("cistern-test-15-citus-14.0"), sources)
     names = "cistern-test-15-citus, cistern-test-15-citus-12.1, cistern-test-15-citus-13.2"
     assert raised.value == Message("APT_PACKAGE_UNAVAILABLE", where, "cistern-test-15-citus-14.0", names)
     assert str(raised.value).count("cistern-test") == 4
@@ -148,7 +149,7 @@ def test_missing_package_or_version_error_lists_the_available_ones(archive, list
 @with_apt
 def test_querying_a_repository_does_not_change_the_apt_state(archive, lists):
     lists(archive.source())
-    assert apt_candidates.list_versions([], "cistern-test-15-citus-13.2") == []
+    assert repositories.list_versions([], "cistern-test-15-citus-13.2") == []
 
 
 @with_apt
@@ -159,20 +160,20 @@ def test_reports_repository_signed_with_a_different_key(archive, lists):
     archive.run(*gpg, "--quick-generate-key", "other@example.org", "ed25519", "sign", "never")
     key = archive.run(*gpg, "--armor", "--export", "other@example.org")
     archive.run("gpgconf", "--homedir", str(home), "--kill", "all")
-    with raises(apt_candidates.Missing, "APT_SIGNATURE_INVALID", "/keys/citus.asc"):
+    with raises(repositories.Missing, "APT_SIGNATURE_INVALID", "/keys/citus.asc"):
         lists(archive.source(key_content=key))
 
 
 @with_apt
 def test_reports_missing_repository_suite(archive, lists):
-    with raises(apt_candidates.Missing, "APT_REPOSITORY_UNREADABLE", "jammy"):
+    with raises(repositories.Missing, "APT_REPOSITORY_UNREADABLE", "jammy"):
         lists(archive.source(suite="jammy"))
 
 
 def test_reports_signing_key_that_cannot_be_downloaded():
-    source = {**SOURCE, "key_url": "https://127.0.0.1:1/none"}
-    with raises(apt_candidates.Missing, "APT_KEY_UNAVAILABLE", source["key_url"]):
-        apt_candidates.fetch_signing_key(source)
+    source = replace(SOURCE, key_url="https://127.0.0.1:1/none")
+    with raises(repositories.Missing, "APT_KEY_UNAVAILABLE", source.key_url):
+        repositories.fetch_signing_key(source)
 
 
 @pytest.fixture(scope="module")
@@ -187,7 +188,7 @@ def keys(archive):
 def test_accepts_repository_signed_with_one_of_the_pinned_keys(archive, lists, keys):
     both, signer, other = keys
     options = lists(archive.source(key_content=both, fingerprints=[other, signer]))
-    assert apt_candidates.list_versions(options, "cistern-test-15-citus") == ["14.4.0"]
+    assert repositories.list_versions(options, "cistern-test-15-citus") == ["14.4.0"]
 
 
 @with_apt
@@ -195,7 +196,7 @@ def test_accepts_repository_signed_with_one_of_the_pinned_keys(archive, lists, k
 def test_unpinned_key_in_the_key_file_is_not_trusted(archive, lists, keys, has_pinned_key):
     both, _signer, pinned = keys
     content = both if has_pinned_key else archive.key
-    with raises(apt_candidates.Missing, "APT_SIGNATURE_INVALID", pinned, "citus_apt_repository"):
+    with raises(repositories.Missing, "APT_SIGNATURE_INVALID", pinned, "citus_apt_repository"):
         lists(archive.source(key_content=content, fingerprints=[pinned], variable="citus_apt_repository"))
 
 
@@ -232,11 +233,11 @@ def sites(tmp_path, monkeypatch):
 
 @pytest.mark.parametrize("url", ["{http}/key", "{https}/to/{http}/key", "{https}/to/{http}/to/{https}/key"])
 def test_key_that_passes_through_http_needs_a_fingerprint(sites, url):
-    source = {**SOURCE, "key_url": url.format(**sites)}
-    with raises(apt_candidates.Missing, "APT_KEY_INSECURE"):
-        apt_candidates.fetch_signing_key(source)
-    assert apt_candidates.fetch_signing_key({**source, "fingerprints": ["A" * 40]}) == "KEY"
+    source = replace(SOURCE, key_url=url.format(**sites))
+    with raises(repositories.Missing, "APT_KEY_INSECURE"):
+        repositories.fetch_signing_key(source)
+    assert repositories.fetch_signing_key(replace(source, fingerprints=["A" * 40])) == "KEY"
 
 
 def test_key_download_follows_https_redirects(sites):
-    assert apt_candidates.fetch_signing_key({**SOURCE, "key_url": f"{sites['https']}/to//key"}) == "KEY"
+    assert repositories.fetch_signing_key(replace(SOURCE, key_url=f"{sites['https']}/to//key")) == "KEY"

@@ -12,7 +12,7 @@ INVALID_HASH = Message("ACL_PASSWORD_HASH_INVALID")
 
 def errors_for(name, value, version, **more):
     config = {name: value, **more}
-    return [one.message for one in directives.find_invalid_settings(config, SCHEMA, version) if one.key == name]
+    return [str(one.finding) for one in directives.find_invalid_settings(config, SCHEMA, version) if one.key == name]
 
 
 @pytest.mark.parametrize(

@@ -1,5 +1,8 @@
 """Deriving an inventory from inspected servers, and writing its files."""
 
+from redis_specs import build_inventory
+from ansible_collections.cistern.core.plugins.module_utils.redis.adoption.state import HostInspection
+from ansible_collections.cistern.core.plugins.module_utils.host import records
 import pytest
 from adopted_inventory import read_host_variables
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
@@ -17,9 +20,9 @@ DEFAULTS = {name: text for name, text in DEFAULTS.items() if directives.is_suppo
 def describe_host(number, has_sentinel=True):
     """Return a member of a healthy deployment of three hosts, whose primary is number 1."""
     replicas = ["192.0.2.2 6379", "192.0.2.3 6379"]
-    state = {"role": "primary", "of": None, "replicas": replicas, "link": False}
+    state = {"role": "primary", "upstream": None, "replicas": replicas, "is_link_up": False}
     if number > 1:
-        state = {"role": "replica", "of": "192.0.2.1 6379", "replicas": [], "link": True}
+        state = {"role": "replica", "upstream": "192.0.2.1 6379", "replicas": [], "is_link_up": True}
     instance = {
         "settings": {**DEFAULTS, "dir": "/var/lib/redis", "logfile": "/var/log/redis/redis-server.log"},
         "defaults": DEFAULTS,
@@ -31,33 +34,40 @@ def describe_host(number, has_sentinel=True):
         "cluster": None,
         "sentinels": 3 * has_sentinel,
     }
-    monitor = {**conf.DEFAULTS, "name": "main", "runid": "server1", "ip": "192.0.2.1", "port": "6379"}
-    monitor |= {"quorum": "2", "peers": [f"192.0.2.{other} 26379" for other in (1, 2, 3) if other != number]}
-    sentinel = {"settings": {}, "own": {}, "monitors": {"main": monitor}, "password": PASSWORD}
+    options = {**conf.DEFAULTS, "name": "main", "runid": "server1", "quorum": "2"}
+    peers = [f"192.0.2.{other} 26379" for other in (1, 2, 3) if other != number]
+    monitor = {"options": options, "primary": "192.0.2.1 6379", "peers": peers}
+    sentinel = {"settings": {}, "options": {}, "monitors": {"main": monitor}, "password": PASSWORD}
     return {
         "instance": instance,
         "sentinel": {**sentinel, "version": "7.0.15", "run_id": f"sentinel{number}"} if has_sentinel else None,
         "is_held": False,
-        "variables": {"ansible_host": f"192.0.2.{number}"},
     }
 
 
 def adopt(has_sentinel=True, name="cache", **changes):
     hosts = {f"old{number}": describe_host(number, has_sentinel) for number in (1, 2, 3)}
-    return adoption.describe_deployment(name, deep_merge(hosts, changes))
+    given = {f"old{number}": {"ansible_host": f"192.0.2.{number}"} for number in (1, 2, 3)}
+    return adoption.describe_deployment(name, records.load(dict[str, HostInspection], deep_merge(hosts, changes)), given)
+
+
+def validate(adopted):
+    # The variables of the running play must not matter.
+    play = build_inventory(dict.fromkeys(adopted.hosts), redis_port="invalid")
+    return adoption.validate_variables(adopted, play.source)
 
 
 def change_monitor(**options):
-    return {"sentinel": {"monitors": {"main": options}}}
+    return {"sentinel": {"monitors": {"main": {"options": options}}}}
 
 
 @pytest.mark.parametrize(("has_sentinel", "mode"), [(True, "sentinel"), (False, "replication")])
 def test_inventory_of_a_healthy_deployment_is_valid_and_overrides_every_default_of_the_role(has_sentinel, mode):
     adopted = adopt(has_sentinel)
-    assert (adopted.notes, adoption.validate_variables(adopted)) == ([], [])
-    variables, role = adopted.hosts["old2"], schema.load_default_redis_settings()
+    assert (adopted.notes, validate(adopted)) == ([], [])
+    variables = adopted.hosts["old2"]
     assert (variables["redis_mode"], variables["redis_initial_primary"]) == (mode, "old1")
-    assert set(variables["redis_host_config"]) == {*role["baseline"], *role["mode_baseline"][mode]}
+    assert set(variables["redis_host_config"]) == set(schema.get_baseline(mode))
     assert variables["redis_host_config"]["maxmemory"] == 0
 
 
@@ -67,13 +77,13 @@ def test_sentinel_without_bind_gets_wildcards_that_it_keeps_in_its_file():
 
 def test_sentinel_without_password_keeps_anonymous_discovery():
     adopted = adopt(**{name: {"sentinel": {"password": ""}} for name in ("old1", "old2", "old3")})
-    assert (adopted.notes, adoption.validate_variables(adopted)) == ([], [])
+    assert (adopted.notes, validate(adopted)) == ([], [])
     assert adopted.hosts["old1"]["redis_sentinel_anonymous_discovery"] is True
 
 
 def test_sentinel_6_0_without_password_does_not_silently_get_that_of_the_servers():
     adopted = adopt(**{name: {"sentinel": {"password": "", "version": "6.0.16"}} for name in ("old1", "old2", "old3")})
-    assert Message("VAR_PASSWORD_TOO_SHORT", "redis_sentinel_password") in adoption.validate_variables(adopted)
+    assert Message("VAR_PASSWORD_TOO_SHORT", "redis_sentinel_password") in validate(adopted)
 
 
 def test_keeps_the_package_hold():
@@ -111,11 +121,11 @@ def test_reports_paths_outside_the_directories_of_the_package(name):
 @pytest.mark.parametrize(
     ("changes", "code"),
     [
-        ({"old3": {"instance": {"state": {"of": "192.0.2.2 6379"}}}}, "ADOPT_TOPOLOGY_UNSUPPORTED"),
-        ({"old3": {"instance": {"state": {"link": False}}}}, "ADOPT_TOPOLOGY_UNSUPPORTED"),
-        ({"old3": {"instance": {"state": {"role": "primary", "of": None}}}}, "ADOPT_TOPOLOGY_UNSUPPORTED"),
+        ({"old3": {"instance": {"state": {"upstream": "192.0.2.2 6379"}}}}, "ADOPT_TOPOLOGY_UNSUPPORTED"),
+        ({"old3": {"instance": {"state": {"is_link_up": False}}}}, "ADOPT_TOPOLOGY_UNSUPPORTED"),
+        ({"old3": {"instance": {"state": {"role": "primary", "upstream": None}}}}, "ADOPT_TOPOLOGY_UNSUPPORTED"),
         ({"old3": change_monitor(name="other")}, "ADOPT_TOPOLOGY_UNSUPPORTED"),
-        ({"old3": change_monitor(peers=["192.0.2.9 26379"])}, "ADOPT_MEMBER_MISSING"),
+        ({"old3": {"sentinel": {"monitors": {"main": {"peers": ["192.0.2.9 26379"]}}}}}, "ADOPT_MEMBER_MISSING"),
         ({"has_sentinel": False, "old1": {"instance": {"sentinels": 3}}}, "ADOPT_MEMBER_MISSING"),
         ({"old1": {"instance": {"settings": {"loadmodule": "search"}}}}, "ADOPT_STATE_UNSAVED"),
         ({"old1": {"instance": {"settings": {"aclfile": "/a"}, "foreign_paths": ["/a"]}}}, "ADOPT_PATH_NOT_OWNED"),

@@ -1,8 +1,9 @@
 """TLS protocol and cipher settings that are syntactically valid but that no client could negotiate."""
 
+from redis_specs import build_instance, build_spec
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import build_deployments
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.tls_checks import validate_ciphers
 import pytest
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import ciphers
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
 from messages import Message
 
 TLS_1_2 = {"tls-protocols": "TLSv1.2"}
@@ -33,21 +34,21 @@ TLS_1_2 = {"tls-protocols": "TLSv1.2"}
     ],
 )
 def test_rejects_unusable_ciphers(settings, error):
-    instance = Instance("redis1", ("redis1", 22), {"redis_tls": "both", "redis_config": settings}, {}, {}, {})
-    found = [*ciphers.validate_ciphers(instance)]
+    spec = build_spec({"redis1": {}}, redis_tls="both", redis_config=settings)
+    found = [*validate_ciphers(spec.instances["redis1"])]
     assert found == ([error] if error else [])
-    assert ciphers.get_cipher_settings(instance) == settings
+    assert build_deployments(spec)["cache"].tls_settings == settings
 
 
 def test_cipher_validation_ignores_settings_of_the_wrong_type():
     settings = {"tls-protocols": 1.3, "tls-ciphers": ["DEFAULT"], "tls-ciphersuites": ["TLS_AES_256_GCM_SHA384"]}
-    instance = Instance("redis1", ("redis1", 22), {"redis_tls": "both", "redis_config": settings}, {}, {}, {})
-    assert [*ciphers.validate_ciphers(instance)] == []
+    instance = build_instance(redis_tls="both", redis_config=settings)
+    assert [*validate_ciphers(instance)] == []
 
 
 def test_accepts_rsa_ciphers_with_an_externally_issued_certificate(tmp_path):
     (tmp_path / "issued").mkdir()
     (tmp_path / "issued/redis1.crt").write_text("of RSA")
     settings = {**TLS_1_2, "tls-ciphers": "ECDHE-RSA-AES256-GCM-SHA384"}
-    instance = Instance("redis1", ("redis1", 22), {"redis_config": settings}, {}, {}, {}, authority=str(tmp_path))
-    assert [*ciphers.validate_ciphers(instance)] == []
+    instance = build_instance("redis1", redis_config=settings, redis_ca_dir=str(tmp_path))
+    assert [*validate_ciphers(instance)] == []

@@ -1,10 +1,11 @@
 """Validation of redis.conf directives, and rendering them as lines."""
 
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import conf_syntax
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis.configuration import split_arguments
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import acl, directives, schema
 from case_files import Cases
-from messages import Message, add_context_to_message, parse_expected_messages, raises
+from messages import Message, parse_expected_messages, raises
 
 SCHEMA = schema.load_directives()
 CASES = Cases("redis/directives", "versions", "config", "errors")
@@ -22,7 +23,7 @@ def test_directive_validation_reports_the_expected_errors(name, version):
     """The errors of a case are [CODE, directive, value, ...], sorted by directive."""
     case = CASES.read(name)
     found = sorted(directives.find_invalid_settings(case["config"], SCHEMA, version), key=lambda one: str(one.key))
-    assert [add_context_to_message(one.key, one.message) for one in found] == parse_expected_messages(case["errors"])
+    assert [one.finding.about(str(one.key)) for one in found] == parse_expected_messages(case["errors"])
 
 
 # Valid and invalid values of each type, including the bounds. The version is 7.2 unless a row ends with another.
@@ -156,7 +157,7 @@ REFUSED = [
 
 
 def errors_for(config, version="7.2", **more):
-    return [one.message for one in directives.find_invalid_settings(config, SCHEMA, version, **more)]
+    return [str(one.finding) for one in directives.find_invalid_settings(config, SCHEMA, version, **more)]
 
 
 @pytest.mark.parametrize("row", ACCEPTED, ids=lambda row: f"{row[0]} {row[1]!s:.30}")
@@ -214,7 +215,7 @@ BUS_PORT_TOO_HIGH = Message("CLUSTER_BUS_PORT_INVALID", 55535, "cluster-port")
     ],
 )
 def test_rejects_inconsistent_combinations_of_directives(config, found):
-    assert [(one.key, one.message) for one in directives.find_invalid_settings(config, SCHEMA, "8.0.2")] == found
+    assert [(one.key, str(one.finding)) for one in directives.find_invalid_settings(config, SCHEMA, "8.0.2")] == found
 
 
 @pytest.mark.parametrize(
@@ -368,13 +369,13 @@ def test_quoted_argument_is_parsed_back_unchanged(argument):
     ],
 )
 def test_parses_memory_sizes_like_the_server(size, number):
-    assert directives.parse_size(size) == number
+    assert conf_syntax.parse_size(size) == number
 
 
 @pytest.mark.parametrize("size", ["", "mb", "1t", "1.5gb", "-1", "1 mb", True, "٣"])
 def test_rejects_invalid_memory_size(size):
     with raises(ValueError, "VAR_INVALID_SIZE", repr(size)):
-        directives.parse_size(size)
+        conf_syntax.parse_size(size)
 
 
 @pytest.mark.parametrize(
@@ -481,4 +482,4 @@ def test_directive_schema_file_lists_the_supported_redis_versions():
 def test_directive_alias_never_points_to_another_alias():
     aliases = schema.get_directive_aliases()
     assert aliases["slave-priority"] == "replica-priority" and len(aliases) > 10
-    assert all("alias" not in SCHEMA[name] for name in aliases.values())
+    assert all(not SCHEMA[name].alias for name in aliases.values())

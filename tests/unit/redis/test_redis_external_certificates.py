@@ -1,10 +1,13 @@
 """Externally issued certificates for Redis."""
 
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import build_deployments
+from redis_specs import build_observation
+from redis_specs import build_instance, build_spec, validate
+from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import Authority
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, tls_checks
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.certificate import OTHER_CA, ROTATION_REQUESTED
 from ansible_collections.cistern.core.plugins.plugin_utils.common import external_certificates
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, inventory, schema
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
 from issued_certificates import create_authority, issue_certificate
 from messages import Message
 
@@ -18,20 +21,20 @@ def directory(tmp_path):
 
 @pytest.fixture
 def certificate_errors(directory):
-    def validate(address="192.0.2.1", **more):
-        values = {"redis_tls": "required", "redis_address": address, **more}
-        instance = Instance("redis1", (address, 22), values, {}, {}, {}, authority=str(directory))
-        return [text.replace(str(directory), "") for text in certificates.find_certificate_errors(instance)]
+    def find_errors(address="192.0.2.1", **more):
+        instance = build_instance("redis1", redis_tls="required", redis_address=address, redis_ca_dir=str(directory), **more)
+        errors = tls_checks.find_certificate_errors(tls_checks.CertificateHolder(instance, instance))
+        return [str(error).replace(str(directory), "") for error in errors]
 
-    return validate
+    return find_errors
 
 
 def test_host_without_an_external_certificate_uses_the_generated_one(directory, certificate_errors):
     assert certificate_errors() == []
     found = certificates.describe_server_certificate(
-        {"dir": str(directory), "host": "redis1"}, "cache", "redis", [], signed="by us"
+        Authority(str(directory)), "redis1", "cache", "redis", [], signed="by us"
     )
-    assert (found["issued"], found["certificate_content"]) == (False, "by us")
+    assert (found.issued, found.certificate_content) == (False, "by us")
 
 
 def test_external_certificate_is_used_only_for_its_host(directory, certificate_errors):
@@ -39,13 +42,14 @@ def test_external_certificate_is_used_only_for_its_host(directory, certificate_e
     assert certificate_errors() == []
     text = (directory / "issued/redis1.crt").read_text()
     for host, expected in {"redis1": (True, text), "redis2": (False, "")}.items():
-        found = certificates.describe_server_certificate({"dir": str(directory), "host": host}, "cache", "redis", [])
-        assert (found["issued"], found["certificate_content"]) == expected
+        found = certificates.describe_server_certificate(Authority(str(directory)), host, "cache", "redis", [])
+        assert (found.issued, found.certificate_content) == expected
 
 
 def warnings(directory, **values):
-    instance = Instance("redis1", ("192.0.2.1", 22), values, {}, {}, {}, authority=str(directory))
-    return [text for refuse, text, _names in certificates.find_certificate_warnings([instance]) if not refuse]
+    instance = build_instance("redis1", redis_ca_dir=str(directory), **values)
+    found = tls_checks.find_certificate_warnings([tls_checks.CertificateHolder(instance, instance)])
+    return [each for each in found if not each.is_critical]
 
 
 def test_warns_about_an_unused_certificate_file_only_if_some_host_lacks_a_certificate(directory):
@@ -71,10 +75,9 @@ def test_warns_about_client_certificates_without_tls(directory, tls, clients, wa
     [(OTHER_CA, "b", True), (OTHER_CA, "s", True), (OTHER_CA, "elsewhere", False), (ROTATION_REQUESTED, "b", False)],
 )
 def test_refuses_to_change_the_ca_on_only_some_hosts_of_a_deployment(reason, left_out, refused):
-    declared = {"cache": {"tls": "required", "nodes": [{"host": "a"}, {"host": "b"}], "sentinels": [{"host": "s"}]}}
-    found = certificates.check_ca_change_includes_all_hosts(
-        declared, {"a": {"instance": {"certificate": reason}}}, {left_out}
-    )
+    spec = build_spec({"a": {}, "b": {}}, {"s": {}}, redis_mode="sentinel", redis_tls="required")
+    observed = {"a": build_observation({"certificate": {"renewal": reason}})}
+    found = tls_checks.check_ca_change_includes_all_hosts(build_deployments(spec), observed, {left_out})
     assert [*found] == [Message("TLS_CA_CHANGE_PARTIAL", "--limit", left_out)] * refused
 
 
@@ -177,28 +180,14 @@ def test_certificate_of_sentinel_only_host_is_checked_against_the_deployment_ca(
     directory, address, clients, expected_error
 ):
     issue_certificate(directory, "ca", more=["extendedKeyUsage=serverAuth"])
-    common = {"redis_password": "long enough for all"}
-    deployment = {"redis_deployment": "cache", "redis_mode": "sentinel", "redis_tls": "required"}
-    values = {**common, **deployment, "redis_tls_clients": clients}
-    usual = schema.load_default_redis_settings()
-    servers = [
-        Instance(name, (name, 22), values, {}, {}, **usual, authority=str(directory)) for name in ("cache1", "cache2")
-    ]
-    sentinel_hosts = [*servers, Instance("redis1", (address, 22), common, {}, {}, **usual, authority="elsewhere")]
-    errors, _warnings = inventory.validate_inventory(
-        servers, schema.load_role_argument_spec(), schema.load_directives(), sentinel_hosts
-    )
-    assert [error for error in errors if "redis_ca_dir" in error] == ([expected_error] if expected_error else [])
+    values = {"redis_mode": "sentinel", "redis_tls": "required", "redis_tls_clients": clients, "redis_ca_dir": str(directory)}
+    sentinels = {"cache1": {}, "cache2": {}, "redis1": {"ansible_host": address, "redis_ca_dir": "/elsewhere"}}
+    errors, _warnings = validate(build_spec({"cache1": values, "cache2": values}, sentinels))
+    assert [error for error in errors if "redis_ca_dir" in str(error)] == ([expected_error] if expected_error else [])
 
 
 def test_inventory_check_rejects_truncated_trusted_ca(directory):
     (directory / "trusted").mkdir()
     (directory / "trusted/new.crt").write_text((directory / "ca.crt").read_text()[:300])
-    values = {"redis_deployment": "cache", "redis_password": "long enough for all", "redis_tls": "required"}
-    instance = Instance(
-        "redis1", ("192.0.2.1", 22), values, {}, {}, **schema.load_default_redis_settings(), authority=str(directory)
-    )
-    errors, _warnings = inventory.validate_inventory(
-        [instance], schema.load_role_argument_spec(), schema.load_directives()
-    )
+    errors, _warnings = validate(build_spec({"redis1": {}}, redis_tls="required", redis_ca_dir=str(directory)))
     assert errors == [Message("TLS_CA_UNREADABLE", "redis_ca_dir", "trusted/new.crt")]

@@ -1,33 +1,36 @@
 """Selection of the hosts on which redis.yml has changes to apply."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.host_selection import select_hosts_to_change
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import host_selection
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import build_deployments
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.result import Selection
+from redis_specs import build_observation, build_spec
 
-NO_DRIFT = {"facts": {}, "needs_changes": {"instance": False, "sentinel": False}}
 # a and b replicate and are monitored by Sentinels on a and w. c shares the machine of b. d is standalone.
 HOSTS = {"a": ("cache", 1), "b": ("cache", 2), "c": ("sessions", 2), "d": ("queue", 3)}
-MONITORED = {"cache": {"sentinels": [{"host": "a"}, {"host": "w"}]}, "sessions": {"sentinels": []}}
 
 
-def instance(name, deployment, number):
-    values = {"redis_deployment": deployment}
-    return Instance(name=name, machine=(f"192.0.2.{number}", 22), values=values, origins={}, broken={}, baseline={})
+def with_drift(**due):
+    return build_observation(needs_changes={"instance": False, "sentinel": False, **due})
+
+
+def select_among(observed):
+    hosts = {
+        name: {"redis_deployment": deployment, "ansible_host": f"192.0.2.{number}"}
+        | ({"redis_mode": "sentinel"} if deployment == "cache" else {})
+        for name, (deployment, number) in HOSTS.items()
+    }
+    spec = build_spec(hosts, {"a": {}, "w": {}})
+    return host_selection.select_hosts(spec, build_deployments(spec), observed)
 
 
 def select_hosts(observed=None):
     """Return the selected hosts. `observed` overrides the results of hosts that have no drift."""
-    instances = [instance(name, *placement) for name, placement in HOSTS.items()]
-    results = dict.fromkeys((*HOSTS, "w"), NO_DRIFT) | (observed or {})
-    return select_hosts_to_change(instances, MONITORED, results)
+    return select_among(dict.fromkeys((*HOSTS, "w"), with_drift()) | (observed or {}))
 
 
 def test_no_redis_hosts_are_selected_for_changes_without_drift():
-    assert select_hosts() == {"instances": [], "sentinels": [], "reached": ["a", "b", "c", "d", "w"], "clusters": []}
-
-
-def with_drift(**due):
-    return {"facts": {}, "needs_changes": {**NO_DRIFT["needs_changes"], **due}}
+    assert select_hosts() == Selection(reached=["a", "b", "c", "d", "w"])
 
 
 @pytest.mark.parametrize(
@@ -39,20 +42,18 @@ def with_drift(**due):
         ({"w": with_drift(sentinel=True)}, [], ["w"]),
         # A failed or unreachable host is selected, so that the role reports its error.
         ({"d": None}, ["d"], []),
-        ({"d": {"unreachable": True}}, ["d"], []),
     ],
 )
 def test_selects_hosts_affected_by_drift(observed, instances, sentinels):
     selected = select_hosts(observed)
-    assert (selected["instances"], selected["sentinels"]) == (instances, sentinels)
+    assert (selected.instances, selected.sentinels) == (instances, sentinels)
 
 
 def test_host_without_an_inspection_result_counts_as_unreachable():
-    assert select_hosts({"d": {"unreachable": True}, "a": None})["reached"] == ["b", "c", "w"]
+    assert select_hosts({"d": None, "a": None}).reached == ["b", "c", "w"]
 
 
 def test_run_with_limit_selects_only_hosts_within_the_limit():
     """Sentinels can run on the instances' hosts, so the selection must not depend on an inventory group."""
-    limited = [instance("a", *HOSTS["a"])]
-    selected = select_hosts_to_change(limited, MONITORED, {"a": with_drift(instance=True)})
-    assert selected == {"instances": ["a"], "sentinels": ["a"], "reached": ["a"], "clusters": []}
+    selected = select_among({"a": with_drift(instance=True)})
+    assert selected == Selection(instances=["a"], sentinels=["a"], hosts=["a"], active=["a"], reached=["a"])

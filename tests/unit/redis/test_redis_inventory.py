@@ -1,61 +1,73 @@
 """Validation of the Redis inventory. Each file in cases/redis/inventory is one case.
 
-`hosts` gives each instance its variables (`says`), its `machine` and, if it was observed, its `facts`. `common` has the
-variables of all instances. `sentinel_hosts` lists the group redis_sentinel, with variables for hosts that are not
-instances. `errors` and `warnings` are [CODE, value, ...], in order; a last value such as '[a, b]' lists the affected
-hosts.
+`hosts` gives each instance its variables (`says`, and `templates` for those to evaluate), its `machine` and, if it was
+observed, its `facts` and the other fields of its RedisObservation (`observed`). `origins` lists the variables that have a
+file and line. `common` has the variables of all instances. `sentinel_hosts` lists the group redis_sentinel, with
+variables for hosts that are not instances. `errors` and `warnings` are [CODE, value, ...], in order; a last value such
+as '[a, b]' lists the affected hosts.
 """
 
+from ansible._internal._datatag._tags import Origin
+from ansible.template import trust_as_template
+from local_role import resolve_host_variables
+from redis_specs import USUAL, build_observation, validate
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.spec import OPTIONS, Spec
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Node
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import Deployment, Leaving, SentinelNode
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments as redis_deployments
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import backup, check, target_checks
+from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 import re
 from pathlib import Path
 
 import pytest
-from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
-from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import backup, instance, inventory, schema
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments as redis_deployments
 from case_files import Cases
 from messages import Message, parse_expected_messages
 
-HOST = ("says", "machine", "origins", "broken", "facts")
+HOST = ("says", "machine", "origins", "templates", "facts", "observed")
 CASES = Cases("redis/inventory", "common", "errors", "warnings", hosts=HOST, sentinel_hosts=HOST)
 ROOT = Path(__file__).resolve().parents[3]
 DERIVED = role_files.load_vars("redis")
-USUAL = {"redis_deployment": "cache", "redis_password": "long enough for all"}
-FACTS = {"memory_mb": 4096, "container": False, "packages": {}, "offered": ""}
 
 
-def instances(case, hosts="hosts", usual=USUAL):
-    found = []
-    for name, host in (case.get(hosts) or {}).items():
+
+
+def read_variables(case, group="hosts", usual=USUAL):
+    found = {}
+    for name, host in (case.get(group) or {}).items():
         host = host or {}
-        values = {**usual, **case.get("common", {}), **host.get("says", {})}
-        found.append(
-            instance.Instance(
-                name=name,
-                machine=(host.get("machine", name), 22),
-                values={variable: value for variable, value in values.items() if value != "absent"},
-                origins=dict.fromkeys(host.get("origins", []), "hosts.yml:1"),
-                broken=host.get("broken", {}),
-                **schema.load_default_redis_settings(),
-                facts={**FACTS, **host["facts"]} if "facts" in host else None,
-            )
-        )
+        values = {**usual, "ansible_host": host.get("machine", name), **case.get("common", {}), **host.get("says", {})}
+        values |= {variable: trust_as_template(text) for variable, text in host.get("templates", {}).items()}
+        values |= {each: Origin(path="/hosts.yml", line_num=1).tag(values[each]) for each in host.get("origins", [])}
+        found[name] = {variable: value for variable, value in values.items() if value != "absent"}
     return found
+
+
+def build_spec(case):
+    instances = read_variables(case)
+    sentinels = read_variables(case, "sentinel_hosts", {"redis_password": USUAL["redis_password"]})
+    hosts, groups = sentinels | instances, {"redis": list(instances), "redis_sentinel": list(sentinels)}
+    return Spec.read(resolve_host_variables("redis", next(iter(hosts)), hosts, groups).inventory)
+
+
+def validate_case(case):
+    hosts = {**(case.get("sentinel_hosts") or {}), **case["hosts"]}
+    observed = {
+        name: build_observation(facts=host.get("facts"), **host.get("observed", {}))
+        for name, host in hosts.items()
+        if host and {"facts", "observed"} & {*host}
+    }
+    return validate(build_spec(case), observed)
 
 
 @pytest.mark.parametrize("mode", ["standalone", "sentinel", "cluster"])
 @pytest.mark.parametrize("value", [5, "word", ["word"], {"word": 5}, None, True], ids=repr)
-@pytest.mark.parametrize("name", schema.load_role_argument_spec())
+@pytest.mark.parametrize("name", OPTIONS)
 def test_inventory_check_handles_any_value_type_without_crashing(name, value, mode):
-    values, broken = variables.separate_values_from_type_errors(
-        {"redis_mode": mode, name: value}, schema.load_role_argument_spec()
-    )
-    case = {"hosts": {"a": {"says": values, "broken": broken}, "b": {}, "c": {}}, "common": {"redis_mode": mode}}
-    errors, _warnings = inventory.validate_inventory(
-        instances(case), schema.load_role_argument_spec(), schema.load_directives()
-    )
-    assert [text for text in errors if f"] {name}: " in text] or not broken
+    spec = build_spec({"hosts": {"a": {"says": {name: value}}, "b": {}, "c": {}}, "common": {"redis_mode": mode}})
+    errors, _warnings = validate(spec)
+    assert [error for error in errors if error.subject == name] or not spec.instances["a"].declared.broken
+    check.Check(spec.instances["a"].variables.inventory, check.Request()).build_result()
 
 
 def passwords_in(value, key=""):
@@ -74,19 +86,13 @@ def test_at_least_15_yaml_test_cases_for_redis_inventory_validation_are_loaded()
 @CASES.each
 def test_redis_inventory_validation_reports_the_expected_errors_and_warnings(path):
     case = CASES.read(path)
-    found = instances(case)
-    known = {instance.name: instance for instance in found}
-    others = instances(case, "sentinel_hosts", {"redis_password": USUAL["redis_password"]})
-    sentinel_hosts = [known.get(sentinel_host.name, sentinel_host) for sentinel_host in others]
-    errors, warnings = inventory.validate_inventory(
-        found, schema.load_role_argument_spec(), schema.load_directives(), sentinel_hosts
-    )
+    errors, warnings = validate_case(case)
     assert errors == parse_expected_messages(case.get("errors"))
     assert warnings == parse_expected_messages(case.get("warnings"))
-    for message, entry in zip(errors + warnings, case.get("errors", []) + case.get("warnings", []), strict=True):
+    for message, entry in zip(map(str, errors + warnings), case.get("errors", []) + case.get("warnings", []), strict=True):
         # A message that applies to all hosts has no host list.
         assert not message.endswith("]") or message.endswith(str(entry[-1]))
-        assert not [secret for instance in found for secret in passwords_in(instance.values) if secret in message]
+        assert not [secret for secret in passwords_in(read_variables(case)) if secret in message]
 
 
 BACKUPS = [path for path in CASES.paths if path.stem.startswith("backup_")]
@@ -105,15 +111,15 @@ def secrets_of(declared):
 
 @pytest.mark.parametrize("path", BACKUPS, ids=lambda path: path.stem)
 def test_backup_messages_contain_no_secrets(path):
-    found = instances(CASES.read(path))
-    errors, warnings = inventory.validate_inventory(found, schema.load_role_argument_spec(), schema.load_directives())
-    secrets = {secret for each in found for secret in secrets_of(each.values.get("redis_backup", {}))}
-    assert [(text, secret) for text in [*errors, *warnings] for secret in secrets if secret in text] == []
-    assert "geheim" not in "".join([*errors, *warnings])
+    case = CASES.read(path)
+    texts = [str(each) for findings in validate_case(case) for each in findings]
+    secrets = {secret for each in read_variables(case).values() for secret in secrets_of(each.get("redis_backup", {}))}
+    assert [(text, secret) for text in texts for secret in secrets if secret in text] == []
+    assert "geheim" not in "".join(texts)
 
 
 def test_every_backup_secret_is_found_for_masking():
-    declared = instances(CASES.read("backup_accepts_complete_configuration"))[0].values["redis_backup"]
+    declared = read_variables(CASES.read("backup_accepts_complete_configuration"))["a"]["redis_backup"]
     assert secrets_of(declared) == {"geheim", "geheim-geheim-geheim", "geheim-id", "geheim-2"}
     assert secrets_of("s3:https://a:b@c") == {"s3:https://a:b@c"}
     assert len(BACKUPS) >= 40
@@ -150,21 +156,19 @@ def test_only_one_instance_on_a_shared_machine_applies_the_machine_wide_settings
             "c": {"says": {"redis_instance": "three"}},
         }
     }
-    declared = inventory.describe_machine_wide_settings(instances(case), ["a", "b", "c"])
-    assert {name: entry["is_owner"] for name, entry in declared.items()} == {"a": True, "b": False, "c": True}
-    assert {name: entry["is_first"] for name, entry in declared.items()} == {"a": True, "b": False, "c": True}
-    assert {name: entry["unnamed"] for name, entry in declared.items()} == {"a": True, "b": True, "c": False}
-    assert {name: entry["tcp_backlog"] for name, entry in declared.items()} == {"a": 9000, "b": 9000, "c": 511}
+    declared = check.describe_machines(build_spec(case), ["a", "b", "c"])
+    assert {name: entry.is_owner for name, entry in declared.items()} == {"a": True, "b": False, "c": True}
+    assert {name: entry.is_first for name, entry in declared.items()} == {"a": True, "b": False, "c": True}
+    assert {name: entry.unnamed for name, entry in declared.items()} == {"a": True, "b": True, "c": False}
+    assert {name: entry.tcp_backlog for name, entry in declared.items()} == {"a": 9000, "b": 9000, "c": 511}
     # With --limit b, b manages the machine, and the other instance on it still counts.
-    declared = inventory.describe_machine_wide_settings(instances(case), ["b"])
-    assert {name: entry["is_owner"] for name, entry in declared.items()} == {"a": False, "b": True, "c": False}
-    assert declared["b"]["unnamed"] is True
+    declared = check.describe_machines(build_spec(case), ["b"])
+    assert {name: entry.is_owner for name, entry in declared.items()} == {"a": False, "b": True, "c": False}
+    assert declared["b"].unnamed is True
 
 
 def deployments(case):
-    known = {instance.name: instance for instance in instances(case)}
-    sentinel_hosts = [known.get(each.name, each) for each in instances(case, "sentinel_hosts", {})]
-    return redis_deployments.build_deployments(list(known.values()), sentinel_hosts, schema.load_role_argument_spec())
+    return redis_deployments.build_deployments(build_spec(case))
 
 
 SENTINEL = {"redis_mode": "sentinel"}
@@ -173,8 +177,8 @@ THREE_HOSTS = {name: {"machine": f"10.0.0.{number}"} for number, name in enumera
 
 def test_sentinels_run_on_the_machines_of_the_redis_instances_by_default():
     declared = deployments({"common": SENTINEL, "hosts": THREE_HOSTS})
-    assert declared["cache"]["quorum"] == 2 and declared["cache"]["initial"] == "10.0.0.1 6379"
-    assert [each["endpoint"] for each in declared["cache"]["sentinels"]] == [f"10.0.0.{n} 26379" for n in (1, 2, 3)]
+    assert declared["cache"].quorum == 2 and declared["cache"].initial == "10.0.0.1 6379"
+    assert [each.endpoint for each in declared["cache"].sentinels] == [f"10.0.0.{n} 26379" for n in (1, 2, 3)]
 
 
 def test_one_sentinel_per_machine_monitors_all_its_deployments():
@@ -182,7 +186,7 @@ def test_one_sentinel_per_machine_monitors_all_its_deployments():
     hosts = {**THREE_HOSTS, **{f"{name}2": {**host, "says": other} for name, host in THREE_HOSTS.items()}}
     declared = deployments({"common": SENTINEL, "hosts": hosts})
     assert redis_deployments.list_sentinels(declared) == {
-        name: {"address": f"10.0.0.{n}", "port": 26379, "deployments": ["cache", "sessions"]}
+        name: SentinelNode(f"10.0.0.{n}", 26379, ["cache", "sessions"])
         for n, name in enumerate("abc", start=1)
     }
 
@@ -191,44 +195,40 @@ def test_sentinel_monitors_local_deployments_and_a_dedicated_sentinel_host_monit
     hosts = {**THREE_HOSTS, "d": {"machine": "10.0.0.4", "says": {"redis_deployment": "other"}}}
     sentinel_hosts = {"a": None, "arbiter": {"machine": "10.0.0.9"}}
     declared = deployments({"common": SENTINEL, "hosts": hosts, "sentinel_hosts": sentinel_hosts})
-    assert [each["host"] for each in declared["cache"]["sentinels"]] == ["a", "arbiter"]
-    assert [each["host"] for each in declared["other"]["sentinels"]] == ["arbiter"]
+    assert [each.host for each in declared["cache"].sentinels] == ["a", "arbiter"]
+    assert [each.host for each in declared["other"].sentinels] == ["arbiter"]
 
 
 def split_removed(name, **more):
-    common = {**more, "redis_mode": "sentinel", "redis_deployment": "cache", "redis_password": "long enough for all"}
     alone = {"machine": "10.0.0.4", "says": {"redis_mode": "standalone", "redis_deployment": "other"}}
-    found = instances({"common": common, "hosts": {**THREE_HOSTS, "d": alone}})
-    return redis_deployments.split_remaining_and_removed_servers(
-        found, [], [name] if name else [], schema.load_role_argument_spec()
-    )
+    return remove({"common": {**more, **SENTINEL}, "hosts": {**THREE_HOSTS, "d": alone}}, name)
 
 
 def test_removing_a_host_keeps_the_rest_of_its_deployment():
     remaining, removed = split_removed("a")
-    assert [each.name for each in remaining["instances"]] == ["b", "c", "d"]
-    assert remaining["deployments"]["cache"]["initial_primary"] == "b"
-    assert {host: each["deployment"] for host, each in removed["instances"].items()} == {"a": "cache"}
-    assert removed["sentinels"] == ["a"]
+    assert list(remaining.spec.instances) == ["b", "c", "d"]
+    assert remaining.deployments["cache"].initial_primary == "b"
+    assert {host: each.deployment for host, each in removed.instances.items()} == {"a": "cache"}
+    assert removed.sentinels == ["a"]
 
 
 @pytest.mark.parametrize(("initial", "new_initial"), [("a", "b"), ("c", "c")])
 def test_initial_primary_changes_only_if_its_host_is_removed(initial, new_initial):
     remaining, _removed = split_removed("a", redis_initial_primary=initial)
-    assert remaining["deployments"]["cache"]["initial_primary"] == new_initial
+    assert remaining.deployments["cache"].initial_primary == new_initial
 
 
 def test_removing_a_deployment_removes_all_its_instances_and_sentinels():
     remaining, removed = split_removed("cache")
-    assert list(remaining["deployments"]) == ["other"]
-    assert set(removed["instances"]) == {"a", "b", "c"} == set(removed["sentinels"])
+    assert list(remaining.deployments) == ["other"]
+    assert set(removed.instances) == {"a", "b", "c"} == set(removed.sentinels)
 
 
 def test_redis_remove_without_a_target_removes_nothing():
     remaining, removed = split_removed(None)
-    assert [each.name for each in remaining["instances"]] == ["a", "b", "c", "d"]
-    assert remaining["deployments"]["cache"]["initial_primary"] == "a"
-    assert removed == {"instances": {}, "sentinels": [], "deployments": {}}
+    assert list(remaining.spec.instances) == ["a", "b", "c", "d"]
+    assert remaining.deployments["cache"].initial_primary == "a"
+    assert removed == Leaving()
 
 
 def split_replaced(names=(), **replaces):
@@ -237,59 +237,51 @@ def split_replaced(names=(), **replaces):
     for name, gone in replaces.items():
         hosts[name]["says"] = {"redis_cluster_replaces": gone}
     hosts["h"].setdefault("says", {})["redis_deployment"] = "other"
-    found = instances({"common": {"redis_mode": "cluster"}, "hosts": hosts})
-    return redis_deployments.split_remaining_and_removed_servers(found, [], names, schema.load_role_argument_spec())
+    return remove({"common": {"redis_mode": "cluster"}, "hosts": hosts}, *names)
 
 
 def test_replaced_host_is_removed_from_the_redis_cluster_but_is_not_uninstalled():
     remaining, removed = split_replaced(["h"], g="a")
-    assert [node["host"] for node in remaining["deployments"]["cache"]["nodes"]] == list("bcdefg")
-    assert [node["host"] for node in remaining["deployments"]["cache"]["leaving"]] == ["a"]
-    assert list(removed["instances"]) == ["h"]
+    assert [node.host for node in remaining.deployments["cache"].nodes] == list("bcdefg")
+    assert [node.host for node in remaining.deployments["cache"].leaving] == ["a"]
+    assert list(removed.instances) == ["h"]
 
 
 @pytest.mark.parametrize("replaces", [{"g": "g"}, {"f": "g", "g": "f"}, {"h": "a"}, {"g": "nobody"}])
 def test_invalid_redis_cluster_replaces_value_removes_no_cluster_node(replaces):
     remaining, _removed = split_replaced(**replaces)
-    assert [node["host"] for node in remaining["deployments"]["cache"]["nodes"]] == list("abcdefg")
+    assert [node.host for node in remaining.deployments["cache"].nodes] == list("abcdefg")
 
 
 def split_two_deployments(name, sentinel_hosts):
     """Remove `name` from two deployments, on a, b and c and on a2 and d, monitored by the group redis_sentinel."""
-    common = {"redis_mode": "sentinel", "redis_password": "long.enough.for.all"}
     other = {"redis_deployment": "other", "redis_instance": "other", "redis_port": 6380}
     hosts = {**THREE_HOSTS, "a2": {"machine": "10.0.0.1", "says": other}, "d": {"machine": "10.0.0.4", "says": other}}
-    case = {"common": common, "hosts": hosts, "sentinel_hosts": sentinel_hosts}
-    found = instances(case)
-    known = {each.name: each for each in found}
-    sentinels = [known.get(each.name, each) for each in instances(case, "sentinel_hosts", {})]
-    return redis_deployments.split_remaining_and_removed_servers(
-        found, sentinels, [name] if name else [], schema.load_role_argument_spec()
-    )
+    return remove({"common": SENTINEL, "hosts": hosts, "sentinel_hosts": sentinel_hosts}, name)
 
 
 def test_removed_sentinel_host_monitors_no_deployment():
     sentinels = {"a": None, "b": None, "w": {"machine": "10.0.0.9"}}
     remaining, removed = split_two_deployments("b", sentinels)
-    assert [each.name for each in remaining["sentinel_hosts"]] == ["a", "w"] and removed["sentinels"] == ["b"]
-    assert [each["host"] for each in remaining["deployments"]["cache"]["sentinels"]] == ["a", "w"]
-    assert removed["instances"]["b"]["endpoint"] == "10.0.0.2 6379"
+    assert list(remaining.spec.sentinel_group) == ["a", "w"] and removed.sentinels == ["b"]
+    assert [each.host for each in remaining.deployments["cache"].sentinels] == ["a", "w"]
+    assert removed.instances["b"].endpoint == "10.0.0.2 6379"
     remaining, removed = split_two_deployments("w", sentinels)
-    assert removed == {"instances": {}, "sentinels": ["w"], "deployments": {}} and len(remaining["instances"]) == 5
+    assert removed == Leaving(sentinels=["w"]) and len(remaining.spec.instances) == 5
 
 
 def test_removing_a_deployment_keeps_the_sentinels_that_other_deployments_use():
     cache_only = {"machine": "10.0.0.9", "says": {"redis_sentinel_deployments": ["cache"]}}
     remaining, removed = split_two_deployments("cache", {"a": None, "w": cache_only})
-    assert [each.name for each in remaining["sentinel_hosts"]] == ["a"]
-    assert [each["host"] for each in remaining["deployments"]["other"]["sentinels"]] == ["a"]
-    assert removed["sentinels"] == ["w"] and set(removed["instances"]) == {"a", "b", "c"}
+    assert list(remaining.spec.sentinel_group) == ["a"]
+    assert [each.host for each in remaining.deployments["other"].sentinels] == ["a"]
+    assert removed.sentinels == ["w"] and set(removed.instances) == {"a", "b", "c"}
 
 
 def test_removal_keeps_a_sentinel_that_another_deployment_on_the_machine_needs():
     remaining, removed = split_two_deployments("a", {})
-    assert [each["host"] for each in remaining["deployments"]["other"]["sentinels"]] == ["a2", "d"]
-    assert removed["sentinels"] == [] and list(removed["instances"]) == ["a"]
+    assert [each.host for each in remaining.deployments["other"].sentinels] == ["a2", "d"]
+    assert removed.sentinels == [] and list(removed.instances) == ["a"]
 
 
 def test_only_one_inventory_host_configures_the_sentinel_on_a_shared_machine():
@@ -298,27 +290,27 @@ def test_only_one_inventory_host_configures_the_sentinel_on_a_shared_machine():
     declared = deployments(
         {"common": SENTINEL, "hosts": {"x": {"machine": "10.0.0.1", "says": alone}, **THREE_HOSTS, "a2": second}}
     )
-    assert [each["host"] for each in declared["cache"]["sentinels"]] == ["a", "b", "c"]
-    assert declared["alone"]["sentinels"] == [] and declared["alone"]["quorum"] == 0
-    assert list(redis_deployments.select_replicated_deployments(declared)) == ["cache"]
+    assert [each.host for each in declared["cache"].sentinels] == ["a", "b", "c"]
+    assert declared["alone"].sentinels == [] and declared["alone"].quorum == 0
+    assert list(redis_deployments.select_linked(declared)) == ["cache"]
 
 
 def test_endpoints_use_the_announced_address_and_port():
     announced = {"redis_announce_port": 16379, "redis_sentinel_announce_port": 36379, "redis_sentinel_quorum": 3}
     more = {"b": {"machine": "10.0.0.2", "says": {"redis_address": "Redis2.Example.COM.", "redis_port": "6380"}}}
     declared = deployments({"common": SENTINEL, "hosts": {**THREE_HOSTS, **more}})["cache"]
-    assert [each["endpoint"] for each in declared["nodes"]][1] == "redis2.example.com 6380"
+    assert [each.endpoint for each in declared.nodes][1] == "redis2.example.com 6380"
     declared = deployments({"common": {**SENTINEL, **announced}, "hosts": {**THREE_HOSTS, **more}})["cache"]
-    assert [each["port"] for each in declared["nodes"]] == [16379, 16379, 16379]
-    assert [each["port"] for each in declared["sentinels"]] == [36379, 36379, 36379]
-    assert declared["quorum"] == 3
+    assert [each.port for each in declared.nodes] == [16379, 16379, 16379]
+    assert [each.port for each in declared.sentinels] == [36379, 36379, 36379]
+    assert declared.quorum == 3
 
 
 def test_redis_initial_primary_resolves_to_an_address_only_for_a_host_in_the_deployment():
     declared = deployments({"common": {**SENTINEL, "redis_initial_primary": "c"}, "hosts": THREE_HOSTS})["cache"]
-    assert (declared["initial_primary"], declared["initial"]) == ("c", "10.0.0.3 6379")
+    assert (declared.initial_primary, declared.initial) == ("c", "10.0.0.3 6379")
     declared = deployments({"common": {**SENTINEL, "redis_initial_primary": "z"}, "hosts": THREE_HOSTS})["cache"]
-    assert (declared["initial_primary"], declared["initial"]) == ("z", None)
+    assert (declared.initial_primary, declared.initial) == ("z", None)
 
 
 def test_invalid_deployment_name_creates_no_deployment():
@@ -350,9 +342,9 @@ def test_invalid_deployment_name_creates_no_deployment():
 def test_operation_target_must_be_a_known_deployment_in_a_supported_mode(value, hosts, modes, found):
     single = {"machine": "10.0.0.4", "says": {"redis_mode": "standalone", "redis_deployment": "single"}}
     declared = deployments({"common": SENTINEL, "hosts": {**THREE_HOSTS, "d": single}})
-    target_errors = redis_deployments.validate_target_deployment(value, declared, hosts=hosts, modes=modes)
+    target_errors = target_checks.validate_target_deployment(value, declared, hosts=hosts, modes=modes)
     assert list(target_errors) == found
-    assert list(redis_deployments.validate_target_deployment("a", {})) == [
+    assert list(target_checks.validate_target_deployment("a", {})) == [
         Message("REDIS_TARGET_UNKNOWN", "a", "-e cistern_target=cache")
     ]
 
@@ -374,24 +366,20 @@ def test_operation_target_must_be_a_known_deployment_in_a_supported_mode(value, 
     ],
 )
 def test_password_rotation_requires_all_hosts_that_share_the_password(playing, missing):
-    declared = {
-        "cache": {"nodes": [{"host": "a"}, {"host": "b"}], "sentinels": [{"host": "w"}]},
-        "other": {"nodes": [{"host": "c"}], "sentinels": [{"host": "w"}]},
-        "single": {"nodes": [{"host": "d"}], "sentinels": []},
-    }
+    declared = {each.name: each for each in (describe("cache", "ab", "w"), describe("other", "c", "w"), describe("single", "d"))}
     target_errors = list(
-        redis_deployments.check_password_rotation_includes_all_hosts(
+        target_checks.check_password_rotation_includes_all_hosts(
             "cache", declared, {"x": "cache", "y": "single"}, [*playing]
         )
     )
     assert target_errors == ([Message("REDIS_ROTATION_PARTIAL", "--limit", ", ".join(missing))] if missing else [])
-    assert {*re.findall(r"\b[bcdwxy]\b", " ".join(target_errors))} <= {*missing}
+    assert {*re.findall(r"\b[bcdwxy]\b", " ".join(map(str, target_errors)))} <= {*missing}
 
 
 @pytest.mark.parametrize(("count", "found"), [(1, []), (2, [Message("REDIS_TARGET_AMBIGUOUS", "cistern_target", "a")])])
 def test_rejects_an_ambiguous_target_that_names_both_a_host_and_a_multi_host_deployment(count, found):
-    declared = {"a": {"mode": "cluster", "nodes": [{"host": "a"}, {"host": "b"}][:count]}}
-    target_errors = redis_deployments.validate_target_deployment("a", declared, hosts=True)
+    declared = {"a": describe("a", "ab"[:count], mode="cluster")}
+    target_errors = target_checks.validate_target_deployment("a", declared, hosts=True)
     assert list(target_errors) == found
 
 
@@ -400,3 +388,13 @@ def test_docs_state_the_default_min_replicas_settings(page):
     baseline, text = DERIVED["__redis_mode_baseline"]["sentinel"], (ROOT / f"docs/{page}.md").read_text("utf-8")
     [(replicas, lag)] = re.findall(r"`min-replicas-to-write: (\d+)` and `min-replicas-max-lag: (\d+)`", text)
     assert (int(replicas), int(lag)) == (baseline["min-replicas-to-write"], baseline["min-replicas-max-lag"])
+
+
+def remove(case, *names):
+    removal = redis_deployments.plan_removal(build_spec(case), [name for name in names if name])
+    return removal, removal.leaving
+
+
+def describe(name, nodes, sentinels="", mode="sentinel"):
+    nodes, sentinels = ([Node(host, host, 1) for host in hosts] for hosts in (nodes, sentinels))
+    return Deployment(name, mode, nodes, sentinels, initial_primary=nodes[0].host)

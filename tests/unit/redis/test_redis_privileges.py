@@ -1,9 +1,10 @@
 """No login of an application or a local service leads to an administrator's."""
 
+from redis_specs import build_spec
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Node
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import acl, deployments, user_checks, users
 import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import acl_rules
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import acl, schema, users
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
 from messages import Message
 
 
@@ -17,9 +18,8 @@ from messages import Message
 )
 def test_warns_if_an_application_gets_an_administrative_login(user, expected):
     declared = [{"name": "wide", "rules": "~* +@all"}, {"name": "narrow", "rules": "~* +@all -@admin"}]
-    instance = Instance("a", ("a", 22), {"redis_users": declared}, {}, {}, **schema.load_default_redis_settings())
-    applications = {"app1": {"app_env_redis_user": user}}
-    assert list(users.find_applications_with_admin_access({"cache": [instance]}, applications)) == expected
+    spec, applications = build_spec({"a": {}}, redis_users=declared), {"app1": user_checks.Application(user=user or "")}
+    assert user_checks.find_applications_with_admin_access(spec, applications) == expected
 
 
 @pytest.mark.parametrize("rules", [acl_rules.build_application_rules({}, True), acl_rules.WARMING])
@@ -29,8 +29,11 @@ def test_cache_users_cannot_become_administrators_on_any_version(rules):
 
 def test_deployments_that_share_sentinels_indirectly_have_one_sentinel_administrator():
     hosts = {"a": "12", "b": "23", "c": "34", "d": "56"}
-    deployments = [{"name": name, "sentinels": [{"host": host} for host in text]} for name, text in hosts.items()]
-    groups = [users.select_deployments_sharing_sentinels(each, deployments) for each in deployments]
-    assert ["".join(sorted(each["name"] for each in group)) for group in groups] == ["abc", "abc", "abc", "d"]
+    declared = [
+        deployments.Deployment(name, "sentinel", [], [Node(host, host, 1) for host in text], initial_primary="")
+        for name, text in hosts.items()
+    ]
+    groups = [deployments.select_sharing_sentinels(each, declared) for each in declared]
+    assert ["".join(sorted(each.name for each in group)) for group in groups] == ["abc", "abc", "abc", "d"]
     passwords = [users.derive_sentinel_admin_password(each) for each in ("xy", "yxx", "x", "y")]
     assert passwords[0] == passwords[1] and len({*passwords}) == 3

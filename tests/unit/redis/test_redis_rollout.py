@@ -1,8 +1,9 @@
 """Changes to a Sentinel deployment that are refused before the run starts. Host a is the primary."""
 
+from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
+from redis_specs import build_observation, build_spec, validate
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments, rollout
 import pytest
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployment_checks, deployments, rollout, schema
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
 from deep_merge import deep_merge
 from messages import extract_codes
 
@@ -13,8 +14,7 @@ NO_SENTINEL = ["SWITCHOVER_NO_USABLE_SENTINEL"]
 
 
 def make_hosts(prefix="", **variables):
-    variables = {"redis_deployment": "cache", "redis_mode": "sentinel", **variables}
-    return [Instance(prefix + name, (address, 22), variables, {}, {}, {}) for name, address in ADDRESSES.items()]
+    return {prefix + name: {"ansible_host": address, "redis_mode": "sentinel", **variables} for name, address in ADDRESSES.items()}
 
 
 def observe(host, instance, sentinel):
@@ -32,21 +32,17 @@ def observe(host, instance, sentinel):
         "elected": [PRIMARY],
         **instance,
     }
-    usual = {"running": True, "tls": False, "announced": [ADDRESSES[host], "26379"], "accepts_login": True}
-    return {
-        "instance": {"rollout": instance},
-        "sentinel": deep_merge({**usual, "monitors": {"cache": monitor}}, sentinel),
-    }
+    usual = {"running": True, "tls_port": None, "announced": [ADDRESSES[host], "26379"], "accepts_login": True}
+    summary = deep_merge({**usual, "monitors": {"cache": monitor}}, sentinel)
+    return build_observation({"rollout": instance}, {"summary": summary})
 
 
 def find_codes(instance=None, sentinel=None, limit="abc", restarted="", **variables):
     """Return the error codes after applying the same overrides to every host in `limit`."""
-    hosts = make_hosts(**variables)
+    spec = build_spec(make_hosts(**variables))
     observed = {host: observe(host, instance or {}, sentinel or {}) for host in limit}
-    declared = deployments.build_deployments(hosts, [], schema.load_role_argument_spec())
-    return extract_codes(
-        rollout.find_unsafe_address_changes_and_restarts(hosts, declared, observed, {*ADDRESSES} - {*limit}, restarted)
-    )
+    found = rollout.find_unsafe_changes(spec, deployments.build_deployments(spec), observed, {*ADDRESSES} - {*limit}, restarted)
+    return [each.code for each in found]
 
 
 @pytest.mark.parametrize(
@@ -89,15 +85,12 @@ def test_refuses_to_change_the_address_of_a_primary_if_that_requires_a_restart()
 
 
 def test_sentinel_tls_port_can_change_only_while_sentinel_is_stopped():
-    sentinel, changed = {"tls": True, "tls_port": "27379"}, {"redis_tls": "required", "redis_sentinel_tls_port": 27380}
+    sentinel, changed = {"tls_port": "27379"}, {"redis_tls": "required", "redis_sentinel_tls_port": 27380}
     assert find_codes({}, sentinel, redis_tls="required") == []
     assert find_codes({}, sentinel, **changed) == ["SENTINEL_TLS_PORT_CHANGED"] * 3
     assert find_codes({}, sentinel | {"running": False}, **changed) == []
 
 
 def test_rejects_two_deployments_with_the_same_master_name_on_one_sentinel():
-    hosts = make_hosts() + make_hosts("s", redis_deployment="sessions", redis_sentinel_master_name="cache")
-    declared = deployments.build_deployments(hosts, [], schema.load_role_argument_spec())
-    assert "SENTINEL_MONITOR_NAME_DUPLICATE" in extract_codes(
-        [*deployment_checks.validate_deployments(hosts, [], declared, schema.load_role_argument_spec())]
-    )
+    hosts = make_hosts() | make_hosts("s", redis_deployment="sessions", redis_sentinel_master_name="cache")
+    assert "SENTINEL_MONITOR_NAME_DUPLICATE" in extract_codes(validate(build_spec(hosts))[0])

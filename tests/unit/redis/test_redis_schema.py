@@ -46,7 +46,7 @@ def test_schema_lists_the_directives_that_need_a_restart(version, names):
 def is_known(name, version):
     found = directives.find_invalid_settings({name: "x"}, SCHEMA, version, together=False)
     unsupported = {"REDIS_DIRECTIVE_TOO_NEW", "REDIS_DIRECTIVE_REMOVED", "REDIS_DIRECTIVE_VALKEY_ONLY"}
-    return not any(extract_error_code(one.message) in unsupported for one in found)
+    return not any(extract_error_code(one.finding) in unsupported for one in found)
 
 
 # Minimum and maximum, where they are narrower than the range of the type.
@@ -97,7 +97,7 @@ LENGTHS = {
 
 
 def is_accepted(name, value):
-    version = "valkey 8.0" if SCHEMA[name].get("valkey") == "only" else "8.0.2"
+    version = "valkey 8.0" if SCHEMA[name].valkey == "only" else "8.0.2"
     return directives.find_invalid_settings({name: value}, SCHEMA, version, together=False) == []
 
 
@@ -111,7 +111,7 @@ def test_enforces_bounds_of_numeric_directives(name):
 @pytest.mark.parametrize("name", LENGTHS)
 def test_enforces_length_of_string_directives(name):
     minimum, maximum = LENGTHS[name]
-    start = "/" if SCHEMA[name]["type"] == "path" else "x"
+    start = "/" if SCHEMA[name].type == "path" else "x"
     assert is_accepted(name, start[:minimum]) and (is_accepted(name, "") is not bool(minimum))
     assert maximum is None or (
         is_accepted(name, start + (maximum - 1) * "x") and not is_accepted(name, start + maximum * "x")
@@ -120,7 +120,7 @@ def test_enforces_length_of_string_directives(name):
 
 def test_every_numeric_limit_in_the_directive_schema_has_a_test():
     others = {"bind", "oom-score-adj-values", "requirepass"}
-    named = {name for name, line in SCHEMA.items() if {"min", "max"} & set(line)}
+    named = {name for name, line in SCHEMA.items() if line.min or line.max}
     assert named == {*BOUNDS, *LENGTHS, *others}
 
 
@@ -150,13 +150,13 @@ def test_every_numeric_limit_in_the_directive_schema_has_a_test():
 def test_schema_lists_the_choices_of_enum_directives(names, words):
     for name in names:
         [found] = directives.find_invalid_settings({name: "other"}, SCHEMA, "8.0", together=False)
-        assert found.message == Message("VAR_INVALID_CHOICE", words, "'other'")
-        assert directives.get_schema_entry(name, SCHEMA, "8.0")["values"] == words.split(", ")
+        assert found.finding == Message("VAR_INVALID_CHOICE", words, "'other'")
+        assert directives.get_schema_entry(name, SCHEMA, "8.0").values == words.split(", ")
 
 
 def test_setting_loglevel_to_nothing_is_rejected_before_redis_7_2():
     [found] = directives.find_invalid_settings({"loglevel": "nothing"}, SCHEMA, "6.0")
-    assert found.message == Message("VAR_INVALID_CHOICE", "debug, verbose, notice, warning", "'nothing'")
+    assert found.finding == Message("VAR_INVALID_CHOICE", "debug, verbose, notice, warning", "'nothing'")
 
 
 @pytest.mark.parametrize(
@@ -223,7 +223,7 @@ def test_repeatable_directive_renders_one_line_per_item(name, values):
 
 def test_schema_lists_the_directives_that_can_be_set_only_in_redis_conf():
     in_6, in_7 = (
-        {name for name in SCHEMA if directives.get_schema_entry(name, SCHEMA, series).get("file_only")}
+        {name for name in SCHEMA if directives.get_schema_entry(name, SCHEMA, series).file_only}
         for series in ("6.2", "7.0")
     )
     assert in_7 == {"include", "loadmodule", "rename-command", "user"} and in_6 == {*in_7, "cluster-config-file"}

@@ -1,5 +1,9 @@
 """The staged TLS rollout: the stage that a run reaches, given the observed servers and Sentinels."""
 
+from redis_specs import build_observation, build_spec
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Node
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import Deployment
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.tls import describe_unfinished_migration, plan_client_authentication, plan_levels
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import tls
@@ -7,27 +11,21 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance import
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import drift as sentinel_drift
 from ansible_collections.cistern.core.plugins.module_utils.redis.tls import detect_tls_migration_level
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.certificates import find_client_certificate
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.tls import (
-    describe_unfinished_tls_migrations,
-    plan_client_authentication,
-    plan_tls_migration_steps,
-)
 from messages import Message
 
 
-def instance(name, deployment="cache", tls="required", found=None, mode="sentinel", **more):
-    values = {"redis_deployment": deployment, "redis_mode": mode, "redis_tls": tls}
-    return Instance(name, (name, 22), values, {}, {}, {}, observed_tls=found, **more)
+def instance(name, deployment="cache", tls="required", found=None, mode="sentinel", sentinel=None, **report):
+    """Return (host, variables, observation). `found` is its TLS level, or None if it was not inspected."""
+    variables = {"redis_deployment": deployment, "redis_mode": mode, "redis_tls": tls}
+    return name, variables, None if found is None else build_observation({"tls": found, **report}, sentinel)
 
 
-def next_stages(*members, sentinel_hosts=None):
-    by_name = {}
-    for each in members:
-        by_name.setdefault(each.values["redis_deployment"], []).append(each)
-    found = plan_tls_migration_steps(by_name, {name: sentinel_hosts or [] for name in by_name})
+def next_stages(*members, sentinel_hosts=()):
+    spec = build_spec({name: variables for name, variables, _ in members}, {each[0]: {"redis_sentinel_deployments": ["cache", "sessions"]} for each in sentinel_hosts})
+    observed = {name: result for name, _variables, result in members}
+    found = plan_levels(spec, observed)
     next_stages.warnings = [
-        *describe_unfinished_tls_migrations(by_name, {name: {"tls": each} for name, each in found.items()})
+        warning for name, each in spec.deployments.items() for warning in describe_unfinished_migration(each, found[name], "no", observed)
     ]
     return found
 
@@ -70,7 +68,7 @@ def test_standalone_server_skips_the_replication_step_of_the_migration_to_tls(ta
 
 
 def test_migration_to_tls_pauses_until_all_replicas_are_connected():
-    members = [instance("redis1", found="linked"), instance("redis2", found="linked", follows=False)]
+    members = [instance("redis1", found="linked"), instance("redis2", found="linked", is_linked=False)]
     assert next_stages(*members) == {"cache": "linked"}
 
 
@@ -85,12 +83,21 @@ def test_migration_to_tls_pauses_until_all_replicas_are_connected():
     ],
 )
 def test_migration_to_tls_pauses_until_sentinel_monitors_over_tls(sentinel, reached):
-    one = instance("redis1", found="linked", sentinel=sentinel)
+    monitor = {"primary": "redis1 7379", "replicas": [], "has_quorum": True, "has_credentials": True}
+    summary = sentinel and {
+        "running": True, "tls_port": "27379" if sentinel["tls"] else None, "announced": ["", ""], "accepts_login": True,
+        "monitors": dict.fromkeys(sentinel["watches"], monitor),
+    }
+    one = instance("redis1", found="linked", sentinel={"summary": summary or None})
     assert next_stages(one, sentinel_hosts=[one]) == {"cache": reached}
 
 
+def test_instance_whose_inspection_ended_early_may_be_one_level_behind():
+    assert next_stages(instance("redis1", found="both"), instance("redis2", found="", health=None)) == {"cache": "both"}
+
+
 def test_plaintext_port_stays_open_while_clients_use_it():
-    one = instance("redis1", found="linked", plain=["192.0.2.7"])
+    one = instance("redis1", found="linked", plaintext_clients=["192.0.2.7"])
     assert next_stages(one, instance("redis2", found="linked")) == {"cache": "linked"}
     assert next_stages.warnings == [Message("TLS_ROLLOUT_LINKED", "cache", "required", "192.0.2.7")]
 
@@ -152,17 +159,15 @@ def test_reports_blocked_tls_port_before_replication_switches_to_it(monkeypatch)
 def test_mtls_is_enforced_only_once_every_machine_has_a_client_certificate(
     has_certificates, requires_certificates, auth_clients
 ):
-    members = [
-        instance(f"redis{number}", found="required", shows=has_certificate, demands=requires_certificate)
-        for number, (has_certificate, requires_certificate) in enumerate(
-            zip(has_certificates, requires_certificates, strict=True)
-        )
-    ]
-    for member in members:
-        member.values["redis_tls_clients"] = "mtls"
-    assert plan_client_authentication(members) == auth_clients
-    members[0].values["redis_tls_clients"] = "password"
-    assert plan_client_authentication(members) == "no"
+    missing = {"client_renewal": {"code": "TLS_CERT_MISSING", "problem": "none is installed"}}
+    observed = {
+        host: build_observation({"tls": "required", "certificate": {} if has else missing, "requires_client_certificates": requires})
+        for host, has, requires in zip("ab", has_certificates, requires_certificates, strict=True)
+        if has is not None
+    }
+    for clients, expected in (("mtls", auth_clients), ("password", "no")):
+        spec = build_spec({"a": {}, "b": {}}, redis_tls="required", redis_tls_clients=clients)
+        assert plan_client_authentication(spec.deployments["cache"], observed) == expected
 
 
 def test_tls_state_detection_ignores_the_default_redis_conf_of_the_package():
@@ -199,8 +204,8 @@ def test_reports_certificate_drift_even_if_the_server_is_unreachable(monkeypatch
 
 def test_each_host_uses_the_client_certificate_of_the_deployment_that_it_runs_or_monitors():
     def declared(name, tls, clients, nodes):
-        sentinels = [{"host": "redis1"}, {"host": "witness"}]
-        return {"name": name, "tls": tls, "clients": clients, "nodes": [{"host": nodes}], "sentinels": sentinels}
+        node, *sentinels = (Node(host, host, 1) for host in (nodes, "redis1", "witness"))
+        return Deployment(name, "sentinel", [node], sentinels, tls=tls, clients=clients, initial_primary=nodes)
 
     found = {
         "plain": declared("plain", "off", "no", "redis0"),

@@ -1,30 +1,25 @@
 """The checks before a Redis upgrade, the choice of its hosts, and the statement about rollback."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments, host_selection, schema, upgrade
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments, host_selection, upgrade
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.result import Upgrade
 from messages import Message
+from redis_specs import build_observation, build_spec, split_findings
 
-
-def make_instance(name, machine=None, **variables):
-    values = {"redis_deployment": "cache", "redis_mode": "sentinel", "redis_version": "8.0", **variables}
-    return Instance(name, (machine or name, 22), values, {}, {}, **schema.load_default_redis_settings())
+USUAL = {"redis_mode": "sentinel", "redis_version": "8.0"}
 
 
 def observe(version="7.0.15", role="replica", installed=None):
-    packages = {"redis-server": {"version": f"5:{installed or version}-1", "hold": False}}
-    return {"facts": {"packages": packages}, "instance": {"version": version, "role": role, "restart_risks": []}}
-
-
-def describe_deployments(instances, sentinel_hosts=()):
-    return deployments.build_deployments(instances, sentinel_hosts, schema.load_role_argument_spec())
+    packages = {"redis-server": {"version": f"5:{installed or version}-1"}}
+    return build_observation({"version": version, "role": role}, facts={"packages": packages})
 
 
 def plan(observed=None, own=None, **variables):
-    """Plan the upgrade of the primary a and the replicas b and c. `own` is {host: variables}."""
-    instances = [make_instance(name, **variables | (own or {}).get(name, {})) for name in "abc"]
+    """Return (upgrades, errors, warnings) for the primary a and the replicas b and c. `own` is {host: variables}."""
+    spec = build_spec({name: (own or {}).get(name) for name in "abc"}, **USUAL | variables)
     observed = {"a": observe(role="primary"), "b": observe(), "c": observe(), **(observed or {})}
-    return upgrade.plan_upgrades(instances, describe_deployments(instances), observed)
+    upgrades, findings = upgrade.plan_upgrades(spec, observed)
+    return upgrades, *split_findings(findings)
 
 
 @pytest.mark.parametrize("version", ["", "7.0", "7.0.15", "6.2", "newest"])
@@ -35,14 +30,14 @@ def test_plans_no_upgrade_unless_redis_version_is_newer(version):
 @pytest.mark.parametrize(("version", "changes_format"), [("8.0", True), ("7.2.1", True), ("7.0.16", False)])
 def test_only_a_new_series_changes_the_data_format(version, changes_format):
     upgrades, errors, warnings = plan(redis_version=version)
-    assert upgrades == {"cache": {"version": version, "changes_format": changes_format, "needs_backup": False}}
+    assert upgrades == {"cache": Upgrade(version, changes_format, needs_backup=False)}
     assert (errors, warnings) == ([], [Message("REDIS_UPGRADE_PENDING", "cache", version, "7.0.15")])
 
 
 @pytest.mark.parametrize(("installed", "needs_backup"), [("7.0.15", True), ("8.0.2", False)])
 def test_backup_precedes_the_installation_and_is_not_repeated_on_resume(installed, needs_backup):
     observed = {name: observe(installed=installed) for name in "abc"}
-    assert plan(observed, redis_backup={"repository": "/srv/backup"})[0]["cache"]["needs_backup"] is needs_backup
+    assert plan(observed, redis_backup={"repository": "/srv/backup"})[0]["cache"].needs_backup is needs_backup
 
 
 @pytest.mark.parametrize(
@@ -85,18 +80,13 @@ def test_rollback_statement_names_an_upgraded_primary(role, count):
     ],
 )
 def test_upgrade_request_needs_a_version_and_restarts(variables, errors):
-    instances = [make_instance("a", **variables), make_instance("z", redis_deployment="other", redis_version="")]
-    assert list(upgrade.validate_upgrade_request(instances, "cache")) == errors
+    spec = build_spec({"a": variables, "z": {"redis_deployment": "other", "redis_version": ""}}, **USUAL)
+    assert list(upgrade.validate_upgrade_request(spec, "cache")) == errors
 
 
 def test_upgrade_includes_sentinels_and_deployments_on_the_same_machines():
-    standalone = {"redis_mode": "standalone"}
-    instances = [
-        *map(make_instance, "ab"),
-        make_instance("shared", "a", redis_deployment="feed", **standalone),
-        make_instance("feed2", redis_deployment="feed", **standalone),
-        make_instance("unrelated", redis_deployment="other", **standalone),
-    ]
-    declared = describe_deployments(instances, [make_instance("sentinel1")])
-    selected = host_selection.select_hosts_to_upgrade(instances, declared, "cache")
+    feed = {"redis_mode": "standalone", "redis_deployment": "feed"}
+    hosts = {"a": {}, "b": {}, "shared": {**feed, "ansible_host": "a"}, "feed2": feed}
+    spec = build_spec({**hosts, "unrelated": {**feed, "redis_deployment": "other"}}, {"sentinel1": {}}, **USUAL)
+    selected = host_selection.select_hosts_to_upgrade(spec, deployments.build_deployments(spec), "cache")
     assert selected == {"a", "b", "shared", "feed2", "sentinel1"}

@@ -1,9 +1,9 @@
 """ACL users: which ones are managed, how they are compared, and their lines in redis.conf."""
 
+from redis_specs import build_spec
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import user_checks
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.users import find_removed_application_users
 from messages import Message
 
 USERS = [acl.User("cistern-a", "+ping +info", "/nowhere")]
@@ -64,9 +64,9 @@ def test_user_comparison_ignores_the_order_of_rules(wanted, steps):
 )
 def test_refuses_to_remove_a_user_that_an_application_uses(policy, app_variables, is_refused):
     declared = [{"name": "cart", "state": "absent"}, {"name": "chat"}]
-    values = {"redis_users": declared, "redis_users_policy": policy}
-    members = [Instance("redis1", ("redis1", 22), values, {}, {}, {})]
-    found = [*find_removed_application_users({"cache": members}, lambda: {"app1": app_variables})]
+    spec = build_spec({"redis1": {}}, redis_users=declared, redis_users_policy=policy)
+    application = user_checks.Application(app_variables.get("app_env_deployment", ""), app_variables.get("app_env_redis_user", ""))
+    found = [*user_checks.find_removed_application_users(spec, {"app1": application})]
     assert found == (
         [Message("ACL_USER_NEEDED_BY_APP", app_variables["app_env_redis_user"], "app1")] if is_refused else []
     )

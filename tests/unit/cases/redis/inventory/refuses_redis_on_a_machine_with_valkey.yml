@@ -1,3 +1,3 @@
-hosts: {a: {facts: {flavor: valkey}}}
+hosts: {a: {observed: {installed_flavor: valkey}}}
 errors:
   - [REDIS_FLAVOR_MISMATCH, '[a]']

@@ -1,3 +1,3 @@
-hosts: {a: {says: {redis_flavor: valkey}, facts: {flavor: redis}}}
+hosts: {a: {says: {redis_flavor: valkey}, observed: {installed_flavor: redis}}}
 errors:
   - [REDIS_FLAVOR_MISMATCH, '[a]']

@@ -1,3 +1,3 @@
-hosts: {a: {facts: {wrong: ['[FILE_DIRECTORY_INACCESSIBLE] unixsocket in redis_config: /root/s is closed to it']}}}
+hosts: {a: {observed: {instance: {errors: [{code: FILE_DIRECTORY_INACCESSIBLE, subject: unixsocket in redis_config, problem: /root/s is closed to it}]}}}}
 errors:
   - [FILE_DIRECTORY_INACCESSIBLE, unixsocket, redis_config, /root/s, '[a]']

@@ -8,7 +8,7 @@ hosts:
       redis_deployment: f
       redis_users: [{name: an-application-with-a-name-that-is-longer-than-a-certificate-can-have, rules: +get}]
   b: {says: {redis_deployment: b, redis_users: [{name: cart, password: too-short}]}, facts: {offered: '5:7.0.15-1~deb12u1'}}
-  c: {says: {redis_deployment: c}, facts: {offered: '5:7.0.15-1~deb12u1', differing_files: [/etc/apt/sources.list.d/cistern-redis.sources]}}
+  c: {says: {redis_deployment: c}, facts: {offered: '5:7.0.15-1~deb12u1'}, observed: {differing_files: [/etc/apt/sources.list.d/cistern-redis.sources]}}
   d: {says: {redis_deployment: d, redis_tls_clients: mtls, redis_users: [{name: cart, rules: +get}]}}
   e: {says: {redis_deployment: e, redis_tls: 'off', redis_users: [{name: cart, rules: +get}]}}
 errors:
