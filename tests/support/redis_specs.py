@@ -4,12 +4,11 @@ spec = build_spec({"a": {}, "b": {"redis_port": 6380}}, redis_mode="replication"
 build_instance(redis_tls="required").tls_port
 """
 
+import local_role
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.redis.inspection.spec import RedisObservation
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import check as redis_check
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import build_deployments
-
-import local_role
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.spec import Spec
 
 USUAL = {"redis_deployment": "cache", "redis_password": "long enough for all"}
@@ -39,9 +38,11 @@ def build_instance(name="a", **variables):
 
 
 def build_observation(instance=None, sentinel=None, facts=None, **fields):
-    """Return a RedisObservation from plain data. An `instance` counts as completely inspected unless it sets `health`."""
+    """Return a RedisObservation from plain data. An `instance` has no health problems unless it sets `health`."""
     data = {"facts": {"memory_mb": 4096, **(facts or {})}, "sentinel": sentinel, **fields}
-    return records.load(RedisObservation, {**data, "instance": None if instance is None else {"health": {}, **instance}})
+    return records.load(
+        RedisObservation, {**data, "instance": None if instance is None else {"health": {}, **instance}}
+    )
 
 
 def validate(spec, observed=None, **options):

@@ -1,196 +1,282 @@
 """The parts of the desired state that the Redis role's tasks read. roles/redis/vars/main/specs.yml describes each."""
 
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from typing import TypeVar
+
 from ansible.errors import AnsibleError
 
+from ...module_utils.host.files import File
+from ...module_utils.host.findings import Finding
+from ...module_utils.redis import acl, topology
+from ...module_utils.redis.inspection.spec import RedisObservation
+from ...module_utils.redis.rotation.spec import RotationResult
+from ...module_utils.redis.sentinel.results import SentinelResult
+from ...module_utils.units.spec import UnitsSpec
 from ..app_env.delivery import check_env_files_are_deployed
-from ..common.locking import list_hosts_that_can_store_lock
-from ..redis import upgrade
+from ..common.hostvars import HostVariables
+from ..common.locking import LockHost, list_lock_hosts
+from ..common.results import Register
+from ..redis import spec, upgrade
 from . import firewall
 from .redis_backup import Backup
 from .redis_instance import RedisHost, RedisInstance
 from .redis_sentinel import Sentinel
 
-DEFAULT_GRACE_SECONDS = 300
+M = TypeVar("M", bound=RedisHost)
 
 
-def build_host_inspection_options(variables):
-    """Return the observe action's options for inspecting a host's Redis instance, backup jobs and Sentinel."""
+@dataclass(frozen=True)
+class Switchover:
+    """The host that runs a switchover, and the passwords that it needs."""
+
+    host: str
+    password: str
+    sentinel_passwords: list[str]
+
+
+@dataclass(frozen=True)
+class InstanceRemoval:
+    """Options of the module redis_remove."""
+
+    unit: str
+    conf: str
+    delete_conf: bool
+    files: list[str]
+    deployment: topology.Deployment | None
+    leaving: list[topology.Node]
+    sentinel_passwords: list[str]
+
+
+@dataclass(frozen=True)
+class SentinelRemoval:
+    """Options of the module redis_remove."""
+
+    unit: str
+    conf: str
+    delete_conf: bool
+    files: list[str]
+    monitors: list[str]
+
+
+@dataclass(frozen=True)
+class RemovalTasks:
+    """The options and conditions of tasks/remove.yml on one host. A component is None unless the host loses it."""
+
+    changes_cluster: bool
+    verifies: bool
+    has_failed: bool
+    instance: InstanceRemoval | None = None
+    backup: UnitsSpec | None = None
+    sentinel: SentinelRemoval | None = None
+    start_guard_files: list[File] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class RotationProgress:
+    has_changes: bool
+    affects_clients: bool
+    grace_seconds: int
+    # Whether the operator has set redis_rotate_grace_seconds.
+    is_timed: bool
+    unreached_applications: list[str]
+    has_restarted_applications: bool
+
+
+def build_host_inspection_options(variables: HostVariables) -> dict[str, object]:
+    """Return the request with which the action observe inspects a host's instance, backup jobs and Sentinel."""
     instance, sentinel = Backup(variables), Sentinel(variables)
     if instance.host not in instance.groups["redis"] and instance.host not in instance.groups["redis_sentinel"]:
-        raise AnsibleError(
-            f"[REDIS_HOST_NOT_IN_GROUP] {instance.host} runs the Redis role, but the Redis group contains only other "
-            "hosts. Add it to that group, or name another group in cistern_groups."
-        )
+        problem = f"{instance.host} runs the Redis role, but the Redis group contains only other hosts"
+        remedy = "Add it to that group, or name another group in cistern_groups."
+        raise AnsibleError(str(Finding("REDIS_HOST_NOT_IN_GROUP", problem, remedy)))
     if not instance.has_instance and not instance.has_sentinel:
         return {}
-    request = {
+    request: dict[str, object] = {
         "files": instance.files_to_inspect,
-        "claims": instance.check["claims"].get(instance.host, {}),
-        "needs_changes": {},
+        "claims": instance.check.claims.get(instance.host),
     }
+    requirements: dict[str, object] = {}
     if instance.has_sentinel:
         request |= {"packages": sentinel.package_names, "sentinel": sentinel.describe_desired_sentinel_state()}
-        request["needs_changes"]["sentinel"] = sentinel.describe_required_packages(sentinel.package_names)
+        requirements["sentinel"] = sentinel.describe_required_packages(sentinel.package_names)
     if instance.has_instance:
-        requirements = instance.describe_required_packages(instance.package_names)
         request |= {"packages": instance.package_names, "instance": instance.describe_desired_instance_state()}
-        request["needs_changes"] |= {"packages": requirements, "instance": requirements}
+        requirements |= dict.fromkeys(
+            ("packages", "instance"), instance.describe_required_packages(instance.package_names)
+        )
         if instance.is_backed_up:
-            request["backup"], request["needs_changes"]["backup"] = instance.describe_systemd_units(), {}
+            request["backup"], requirements["backup"] = instance.describe_systemd_units(), {}
         else:
-            request["needs_changes"]["backup_left"] = {"unit": instance.job_unit}
-    return request
+            requirements["backup_left"] = {"unit": instance.job_unit}
+    return {**request, "needs_changes": requirements}
 
 
-def build_firewall_inspection_options(variables):
-    """Return the options for inspecting this host's firewall, or {} if this play does not manage the firewall."""
-    is_validated = "machines" in RedisHost(variables).get_registered_result("__firewall_check")
-    return firewall.SPECS["observation"](variables) if is_validated and "__cistern_in_site" not in variables else {}
+def build_firewall_inspection_options(variables: HostVariables) -> object:
+    """Return the request for inspecting this host's firewall, which is empty unless this play manages the firewall."""
+    return {} if "__cistern_in_site" in variables else firewall.SPECS["observation"](variables)
 
 
-def build_sentinel_inspection_options(variables):
+def build_sentinel_inspection_options(variables: HostVariables) -> dict[str, object]:
     sentinel = Sentinel(variables)
     options = {"packages": sentinel.package_names, "files": sentinel.files_to_inspect}
     return {**options, "sentinel": sentinel.describe_desired_sentinel_state()}
 
 
-def list_required_deployment_locks(variables):
-    """Return the locks to acquire for the Redis deployments that this run changes, as [{name, host}].
+def list_required_deployment_locks(variables: HostVariables) -> list[LockHost]:
+    """Return the hosts that can store the locks of the deployments that this run changes.
 
-    The locks prevent concurrent playbook runs. If __redis_lock_targets is set, it selects the deployments, by
-    deployment name or by host name.
+    If __redis_lock_targets is set, it selects the deployments, by deployment name or by host name.
     """
     host = RedisHost(variables)
-    targets = variables["__redis_lock_targets"] if "__redis_lock_targets" in variables else host.selected["active"]
-    return list_hosts_that_can_store_lock(host.check["members"], "redis", targets)
+    names = variables["__redis_lock_targets"] if "__redis_lock_targets" in variables else host.selected.active
+    targets = {*map(str, names)}
+    locked = {
+        name: each.instances
+        for name, each in host.check.members.items()
+        if not targets.isdisjoint([name, *each.instances, *each.sentinels])
+    }
+    return list_lock_hosts("redis", locked)
 
 
-def describe_switchover(variables):
-    """Return the host that runs a Redis switchover and the passwords it needs: {host, password, sentinel_passwords}.
-
-    This function does not validate the request. The redis_failover action plugin does.
-    """
+def describe_switchover(variables: HostVariables) -> Switchover:
+    """This function does not validate the request. The redis_failover action plugin does."""
     host = RedisHost(variables)
-    deployment = host.deployments.get(variables.get("cistern_target", ""), {})
-    members, candidate = [node["host"] for node in deployment.get("nodes", [])], variables.get("redis_failover_to")
-    name = candidate if candidate in members else next(iter(members), host.host)
-    password = host.inventory[name]["redis_password"]
-    return {"host": name, "password": password, "sentinel_passwords": host.get_sentinel_passwords(deployment)}
+    deployment = host.deployments.get(str(variables.get("cistern_target", "")))
+    if not deployment:
+        return Switchover(host.host, "", [])
+    candidate = variables.get("redis_failover_to")
+    name = str(candidate) if candidate in deployment.instance_hosts else deployment.nodes[0].host
+    return Switchover(name, spec.Instance(host.inventory[name]).password, host.get_sentinel_passwords(deployment))
 
 
-def has_failed_upgrade(variables):
+def has_failed_upgrade(variables: HostVariables) -> bool:
     """Whether this run upgrades the deployment of this host's instance, and another of its hosts has failed."""
     instance = RedisInstance(variables)
-    return instance.has_instance and instance.deployment_name in instance.plan["upgrades"] and instance.is_halted
+    return instance.has_instance and instance.deployment_name in instance.plan.upgrades and instance.is_halted
 
 
-def describe_upgrade_progress(variables):
+def describe_upgrade_progress(variables: HostVariables) -> str:
     """Return the versions that this host's deployment runs, and whether its upgrade can be rolled back."""
     instance = RedisInstance(variables)
-    name, results = instance.deployment_name, instance.collect_registered_results("__redis_observed")
+    name, results = instance.deployment_name, instance.results
+    hosts = instance.check.members[name].instances
     # A failed host may have restarted since it was inspected.
-    current = {host: result for host, result in results.items() if host not in instance.failed_hosts}
-    hosts = instance.check["members"][name]["instances"]
-    return upgrade.describe_progress_and_rollback(instance.plan["upgrades"][name], hosts, current)
+    current = {*variables["ansible_play_hosts_all"]}.intersection(hosts) - {*instance.failed_hosts}
+    observed = {host: results.get(Register.REDIS_OBSERVED, RedisObservation, host) for host in current}
+    return upgrade.describe_progress_and_rollback(instance.plan.upgrades[name], hosts, observed)
 
 
-def build_uninstall_options(variables):
-    """Return the task conditions and module options for removing this host's Redis, backup jobs and Sentinel."""
-    instance, sentinel = Backup(variables), Sentinel(variables)
-    leaving, deployment = instance.check["leaving"], instance.deployments.get(instance.deployment_name)
-    affected = {node["deployment"] for node in leaving["instances"].values()}
-    stays = instance.has_instance and instance.deployment_name in affected
-    purges = instance.is_enabled("redis_remove_data")
-    has_failed = not {*instance.failed_hosts}.isdisjoint(leaving["instances"])
-    removal: dict = {
-        "instance": {},
-        "backup": {},
-        "sentinel": {},
-        "start_guard_files": [instance.start_guard_file] if stays and instance.mode.linked else [],
-        "changes_cluster": bool(instance.has_instance and deployment.get("leaving") and instance.is_leader),
+def plan_removal(variables: HostVariables) -> RemovalTasks:
+    instance = Backup(variables)
+    leaving = instance.check.leaving
+    is_leaving = instance.host in leaving.instances
+    stays = instance.has_instance and any(
+        each.deployment == instance.deployment_name for each in leaving.instances.values()
+    )
+    has_failed = not leaving.instances.keys().isdisjoint(instance.failed_hosts)
+    return RemovalTasks(
+        changes_cluster=instance.has_instance and bool(instance.deployment.leaving) and instance.is_leader,
         # An instance that refused to stop is still a member, but the health check would not include it.
-        "verifies": stays and instance.is_leader and not has_failed,
-        "has_failed": has_failed,
-    }
-    if node := leaving["instances"].get(instance.host):
-        removal["instance"] = {
-            "unit": instance.unit,
-            "conf": instance.conf_path,
-            "delete_conf": purges and not deployment,
-            "files": [file["path"] for file in instance.list_service_files()],
-            "deployment": {**deployment, "me": node["endpoint"]} if deployment and instance.mode.linked else {},
-            "sentinel_passwords": instance.sentinel_passwords if deployment and instance.mode.replicated else [],
-        }
-        removal["backup"] = instance.describe_systemd_units(is_removed=True) if instance.is_backed_up else {}
-    if instance.host in leaving["sentinels"]:
-        monitored = [*instance.deployments.values(), *leaving["instances"].values()]
-        is_uninstalled = any(instance.host in hosts for hosts in leaving["deployments"].values())
-        # An uninstall removes these files later, unless another server on the machine needs them.
-        keeps_shared = is_uninstalled or instance.select_hosts_on_machine(instance.check["instances"])
-        shared = sentinel.upgrade_exclusion_files if keeps_shared else []
-        removal["sentinel"] = {
-            "unit": sentinel.flavor.sentinel_unit,
-            "conf": sentinel.flavor.sentinel_conf,
-            "delete_conf": purges and is_uninstalled,
-            "monitors": list(dict.fromkeys(each["monitor"] for each in monitored)),
-            "files": [file["path"] for file in sentinel.service_files if file not in shared],
-        }
-    return removal
+        verifies=stays and instance.is_leader and not has_failed,
+        has_failed=has_failed,
+        instance=_describe_instance_removal(instance) if is_leaving else None,
+        backup=instance.describe_systemd_units(is_removed=True) if is_leaving and instance.is_backed_up else None,
+        sentinel=_describe_sentinel_removal(Sentinel(variables)) if instance.host in leaving.sentinels else None,
+        start_guard_files=[instance.start_guard_file] if stays and instance.deployment.traits.linked else [],
+    )
 
 
-def describe_password_rotation_progress(variables):
+def _describe_instance_removal(model: RedisInstance) -> InstanceRemoval:
+    instance, node = spec.Instance(model.variables), model.check.leaving.instances[model.host]
+    remaining = model.deployments.get(instance.deployment)
+    return InstanceRemoval(
+        unit=instance.unit,
+        conf=instance.conf_path,
+        delete_conf=instance.remove_data and not remaining,
+        files=[file.path for file in model.list_service_files()],
+        deployment=remaining.for_module(node.endpoint) if remaining and instance.mode.linked else None,
+        leaving=[topology.Node(each.host, each.address, each.port, each.other) for each in remaining.leaving]
+        if remaining
+        else [],
+        sentinel_passwords=model.get_sentinel_passwords(remaining) if remaining else [],
+    )
+
+
+def _describe_sentinel_removal(model: Sentinel) -> SentinelRemoval:
+    sentinel, leaving = spec.Sentinel(model.variables), model.check.leaving
+    monitors = [
+        *(each.monitor for each in model.deployments.values()),
+        *(each.monitor for each in leaving.instances.values()),
+    ]
+    is_uninstalled = any(model.host in hosts for hosts in leaving.deployments.values())
+    # An uninstall removes these files later, unless another server on the machine needs them.
+    keeps_shared = is_uninstalled or model.select_hosts_on_machine(model.check.instances)
+    shared = model.upgrade_exclusion_files if keeps_shared else []
+    return SentinelRemoval(
+        unit=sentinel.unit,
+        conf=sentinel.conf_path,
+        delete_conf=sentinel.remove_data and is_uninstalled,
+        files=[file.path for file in model.service_files if file not in shared],
+        monitors=list(dict.fromkeys(monitors)),
+    )
+
+
+def describe_password_rotation_progress(variables: HostVariables) -> RotationProgress:
     """Return the progress of a password rotation, from the results of all hosts."""
     host = RedisHost(variables)
-    instances = host.collect_registered_results("__redis_rotated").values()
+    instances = host.results.collect(Register.REDIS_ROTATED, RotationResult).values()
     # The users that still accept a password that the inventory no longer has
-    users = [user for result in instances for user in result.get("users_with_old_password", [])]
-    sentinels = host.collect_registered_results("__redis_sentinel_rotated").values()
-    has_sentinels = any(result.get("has_old_password") for result in sentinels)
-    has_admin = any(result.get("has_old_admin_password") for result in sentinels)
+    users = [user for result in instances for user in result.users_with_old_password]
+    sentinels = host.results.collect(Register.SENTINEL_ROTATED, SentinelResult).values()
+    has_sentinels = any(result.has_old_password for result in sentinels)
+    has_admin = any(result.has_old_admin_password for result in sentinels)
     applications = check_env_files_are_deployed(
         host.inventory, host.select_deployments(variables["ansible_play_hosts_all"])
     )
     is_timed = str(variables.get("redis_rotate_grace_seconds", "")) != ""
-    return {
-        "has_changes": bool(users) or has_sentinels or has_admin or any(result.get("changed") for result in instances),
-        "affects_clients": has_sentinels or any(not user.startswith("cistern-") for user in users),
-        "grace_seconds": int(variables["redis_rotate_grace_seconds"]) if is_timed else DEFAULT_GRACE_SECONDS,
-        "is_timed": is_timed,
-        "unreached_applications": applications["missing"],
-        "has_restarted_applications": applications["restarted"] and not is_timed,
-    }
+    return RotationProgress(
+        has_changes=bool(users) or has_sentinels or has_admin or any(result.changed for result in instances),
+        affects_clients=has_sentinels or any(not user.startswith(acl.PREFIX) for user in users),
+        grace_seconds=spec.Host(variables).rotate_grace_seconds,
+        is_timed=is_timed,
+        unreached_applications=applications.missing,
+        has_restarted_applications=applications.restarted and not is_timed,
+    )
 
 
-def _wrap_model_method_as_function(model, method):
+def _bind(model: Callable[[HostVariables], M], method: Callable[[M], object]) -> Callable[[HostVariables], object]:
     return lambda variables: method(model(variables))
 
 
-SPECS = {
+SPECS: dict[str, Callable[[HostVariables], object]] = {
     "observation": build_host_inspection_options,
     "firewall_observation": build_firewall_inspection_options,
     "locks": list_required_deployment_locks,
-    "server": _wrap_model_method_as_function(RedisInstance, RedisInstance.build_connection_args),
-    "instance": _wrap_model_method_as_function(RedisInstance, RedisInstance.describe_desired_instance_state),
-    "packages": _wrap_model_method_as_function(RedisInstance, RedisInstance.plan_instance_packages),
-    "certificates": _wrap_model_method_as_function(RedisInstance, RedisInstance.plan_instance_certificates),
-    "rollout": _wrap_model_method_as_function(RedisInstance, RedisInstance.plan_reconfiguration_and_restart),
-    "restart": _wrap_model_method_as_function(RedisInstance, RedisInstance.plan_rolling_restart),
+    "server": _bind(RedisInstance, RedisInstance.build_connection_args),
+    "instance": _bind(RedisInstance, RedisInstance.describe_desired_instance_state),
+    "packages": _bind(RedisInstance, RedisInstance.plan_instance_packages),
+    "certificates": _bind(RedisInstance, RedisInstance.plan_instance_certificates),
+    "rollout": _bind(RedisInstance, RedisInstance.plan_reconfiguration_and_restart),
+    "restart": _bind(RedisInstance, RedisInstance.plan_rolling_restart),
     "application_rules": lambda variables: RedisInstance(variables).application_rules,
-    "sentinel": _wrap_model_method_as_function(Sentinel, Sentinel.describe_desired_sentinel_state),
+    "sentinel": _bind(Sentinel, Sentinel.describe_desired_sentinel_state),
     "sentinel_observation": build_sentinel_inspection_options,
-    "sentinel_packages": _wrap_model_method_as_function(Sentinel, Sentinel.plan_sentinel_packages),
-    "sentinel_certificates": _wrap_model_method_as_function(Sentinel, Sentinel.plan_sentinel_certificates),
-    "sentinel_rollout": _wrap_model_method_as_function(Sentinel, Sentinel.plan_reconfiguration_and_restart),
-    "backup": _wrap_model_method_as_function(Backup, Backup.build_backup_task_options),
-    "backup_units": _wrap_model_method_as_function(Backup, Backup.describe_systemd_units),
-    "backup_errors": _wrap_model_method_as_function(Backup, Backup.validate_backup_request),
-    "backup_listing": _wrap_model_method_as_function(Backup, Backup.format_backup_list),
-    "restore": _wrap_model_method_as_function(Backup, Backup.build_restore_task_options),
-    "restore_errors": _wrap_model_method_as_function(Backup, Backup.validate_restore_request),
-    "drill_errors": _wrap_model_method_as_function(Backup, Backup.validate_restore_test_request),
+    "sentinel_packages": _bind(Sentinel, Sentinel.plan_sentinel_packages),
+    "sentinel_certificates": _bind(Sentinel, Sentinel.plan_sentinel_certificates),
+    "sentinel_rollout": _bind(Sentinel, Sentinel.plan_reconfiguration_and_restart),
+    "backup": _bind(Backup, Backup.build_backup_task_options),
+    "backup_units": _bind(Backup, Backup.describe_systemd_units),
+    "backup_errors": _bind(Backup, Backup.validate_backup_request),
+    "backup_listing": _bind(Backup, Backup.format_backup_list),
+    "restore": _bind(Backup, Backup.build_restore_task_options),
+    "restore_errors": _bind(Backup, Backup.validate_restore_request),
+    "drill_errors": _bind(Backup, Backup.validate_restore_test_request),
     "switchover": describe_switchover,
     "upgrade_failed": has_failed_upgrade,
     "upgrade_progress": describe_upgrade_progress,
-    "removal": build_uninstall_options,
+    "removal": plan_removal,
     "rotation": describe_password_rotation_progress,
 }

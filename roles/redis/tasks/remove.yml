@@ -73,7 +73,7 @@
     - name: Remove the backup jobs and keep the backups
       cistern.core.systemd_units:
         service: "{{ __redis_removal.backup }}"
-      when: __redis_removal.backup != {}
+      when: __redis_removal.backup is not none
       ignore_unreachable: true
 
     - name: Remove the nodes from the cluster

@@ -1,8 +1,5 @@
 """Package versions in a repository, queried with the real apt against a small signed repository."""
 
-from dataclasses import replace
-from ansible_collections.cistern.core.plugins.module_utils.host.repositories import Source, WantedPackage
-from ansible_collections.cistern.core.plugins.module_utils.host import repositories
 import http.server
 import os
 import shutil
@@ -10,9 +7,12 @@ import ssl
 import subprocess
 import tempfile
 import threading
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host import repositories
+from ansible_collections.cistern.core.plugins.module_utils.host.repositories import Source, WantedPackage
 from messages import Message, raises
 
 TOOLS = ("apt-get", "apt-ftparchive", "dpkg", "gpg")

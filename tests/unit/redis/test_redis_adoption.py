@@ -1,15 +1,15 @@
 """Deriving an inventory from inspected servers, and writing its files."""
 
-from redis_specs import build_inventory
-from ansible_collections.cistern.core.plugins.module_utils.redis.adoption.state import HostInspection
-from ansible_collections.cistern.core.plugins.module_utils.host import records
 import pytest
 from adopted_inventory import read_host_variables
+from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from ansible_collections.cistern.core.plugins.module_utils.redis.adoption.state import HostInspection
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import adoption, adoption_files, directives, schema
 from deep_merge import deep_merge
 from messages import Message, raises
+from redis_specs import build_inventory
 
 PASSWORD = "sixteen-letters."
 KNOWN = schema.load_directives()
@@ -48,7 +48,9 @@ def describe_host(number, has_sentinel=True):
 def adopt(has_sentinel=True, name="cache", **changes):
     hosts = {f"old{number}": describe_host(number, has_sentinel) for number in (1, 2, 3)}
     given = {f"old{number}": {"ansible_host": f"192.0.2.{number}"} for number in (1, 2, 3)}
-    return adoption.describe_deployment(name, records.load(dict[str, HostInspection], deep_merge(hosts, changes)), given)
+    return adoption.describe_deployment(
+        name, records.load(dict[str, HostInspection], deep_merge(hosts, changes)), given
+    )
 
 
 def validate(adopted):

@@ -1,10 +1,10 @@
 """TLS protocol and cipher settings that are syntactically valid but that no client could negotiate."""
 
-from redis_specs import build_instance, build_spec
+import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import build_deployments
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.tls_checks import validate_ciphers
-import pytest
 from messages import Message
+from redis_specs import build_instance, build_spec
 
 TLS_1_2 = {"tls-protocols": "TLSv1.2"}
 

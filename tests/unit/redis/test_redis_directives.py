@@ -1,9 +1,8 @@
 """Validation of redis.conf directives, and rendering them as lines."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import conf_syntax
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis.configuration import split_arguments
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import acl, directives, schema
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import acl, conf_syntax, directives, schema
 from case_files import Cases
 from messages import Message, parse_expected_messages, raises
 

@@ -1,15 +1,14 @@
 """Externally issued certificates for Redis."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import build_deployments
-from redis_specs import build_observation
-from redis_specs import build_instance, build_spec, validate
-from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import Authority
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, tls_checks
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.certificate import OTHER_CA, ROTATION_REQUESTED
 from ansible_collections.cistern.core.plugins.plugin_utils.common import external_certificates
+from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import Authority
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, tls_checks
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import build_deployments
 from issued_certificates import create_authority, issue_certificate
 from messages import Message
+from redis_specs import build_instance, build_observation, build_spec, validate
 
 
 @pytest.fixture
@@ -22,7 +21,9 @@ def directory(tmp_path):
 @pytest.fixture
 def certificate_errors(directory):
     def find_errors(address="192.0.2.1", **more):
-        instance = build_instance("redis1", redis_tls="required", redis_address=address, redis_ca_dir=str(directory), **more)
+        instance = build_instance(
+            "redis1", redis_tls="required", redis_address=address, redis_ca_dir=str(directory), **more
+        )
         errors = tls_checks.find_certificate_errors(tls_checks.CertificateHolder(instance, instance))
         return [str(error).replace(str(directory), "") for error in errors]
 
@@ -180,7 +181,12 @@ def test_certificate_of_sentinel_only_host_is_checked_against_the_deployment_ca(
     directory, address, clients, expected_error
 ):
     issue_certificate(directory, "ca", more=["extendedKeyUsage=serverAuth"])
-    values = {"redis_mode": "sentinel", "redis_tls": "required", "redis_tls_clients": clients, "redis_ca_dir": str(directory)}
+    values = {
+        "redis_mode": "sentinel",
+        "redis_tls": "required",
+        "redis_tls_clients": clients,
+        "redis_ca_dir": str(directory),
+    }
     sentinels = {"cache1": {}, "cache2": {}, "redis1": {"ansible_host": address, "redis_ca_dir": "/elsewhere"}}
     errors, _warnings = validate(build_spec({"cache1": values, "cache2": values}, sentinels))
     assert [error for error in errors if "redis_ca_dir" in str(error)] == ([expected_error] if expected_error else [])

@@ -1,35 +1,33 @@
 """Validation of the Redis inventory. Each file in cases/redis/inventory is one case.
 
 `hosts` gives each instance its variables (`says`, and `templates` for those to evaluate), its `machine` and, if it was
-observed, its `facts` and the other fields of its RedisObservation (`observed`). `origins` lists the variables that have a
-file and line. `common` has the variables of all instances. `sentinel_hosts` lists the group redis_sentinel, with
+observed, its `facts` and the other fields of its RedisObservation (`observed`). `origins` lists the variables with
+a file and line. `common` has the variables of all instances. `sentinel_hosts` lists the group redis_sentinel, with
 variables for hosts that are not instances. `errors` and `warnings` are [CODE, value, ...], in order; a last value such
 as '[a, b]' lists the affected hosts.
 """
 
-from ansible._internal._datatag._tags import Origin
-from ansible.template import trust_as_template
-from local_role import resolve_host_variables
-from redis_specs import USUAL, build_observation, validate
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.spec import OPTIONS, Spec
-from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Node
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import Deployment, Leaving, SentinelNode
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments as redis_deployments
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import backup, check, target_checks
-from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 import re
 from pathlib import Path
 
 import pytest
+from ansible._internal._datatag._tags import Origin
+from ansible.template import trust_as_template
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Node
+from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import backup, check, target_checks
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments as redis_deployments
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import Deployment, Leaving, SentinelNode
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.spec import OPTIONS, Spec
 from case_files import Cases
+from local_role import resolve_host_variables
 from messages import Message, parse_expected_messages
+from redis_specs import USUAL, build_observation, validate
 
 HOST = ("says", "machine", "origins", "templates", "facts", "observed")
 CASES = Cases("redis/inventory", "common", "errors", "warnings", hosts=HOST, sentinel_hosts=HOST)
 ROOT = Path(__file__).resolve().parents[3]
 DERIVED = role_files.load_vars("redis")
-
-
 
 
 def read_variables(case, group="hosts", usual=USUAL):
@@ -89,7 +87,9 @@ def test_redis_inventory_validation_reports_the_expected_errors_and_warnings(pat
     errors, warnings = validate_case(case)
     assert errors == parse_expected_messages(case.get("errors"))
     assert warnings == parse_expected_messages(case.get("warnings"))
-    for message, entry in zip(map(str, errors + warnings), case.get("errors", []) + case.get("warnings", []), strict=True):
+    for message, entry in zip(
+        map(str, errors + warnings), case.get("errors", []) + case.get("warnings", []), strict=True
+    ):
         # A message that applies to all hosts has no host list.
         assert not message.endswith("]") or message.endswith(str(entry[-1]))
         assert not [secret for secret in passwords_in(read_variables(case)) if secret in message]
@@ -186,8 +186,7 @@ def test_one_sentinel_per_machine_monitors_all_its_deployments():
     hosts = {**THREE_HOSTS, **{f"{name}2": {**host, "says": other} for name, host in THREE_HOSTS.items()}}
     declared = deployments({"common": SENTINEL, "hosts": hosts})
     assert redis_deployments.list_sentinels(declared) == {
-        name: SentinelNode(f"10.0.0.{n}", 26379, ["cache", "sessions"])
-        for n, name in enumerate("abc", start=1)
+        name: SentinelNode(f"10.0.0.{n}", 26379, ["cache", "sessions"]) for n, name in enumerate("abc", start=1)
     }
 
 
@@ -366,7 +365,9 @@ def test_operation_target_must_be_a_known_deployment_in_a_supported_mode(value, 
     ],
 )
 def test_password_rotation_requires_all_hosts_that_share_the_password(playing, missing):
-    declared = {each.name: each for each in (describe("cache", "ab", "w"), describe("other", "c", "w"), describe("single", "d"))}
+    declared = {
+        each.name: each for each in (describe("cache", "ab", "w"), describe("other", "c", "w"), describe("single", "d"))
+    }
     target_errors = list(
         target_checks.check_password_rotation_includes_all_hosts(
             "cache", declared, {"x": "cache", "y": "single"}, [*playing]

@@ -1,11 +1,11 @@
 """No login of an application or a local service leads to an administrator's."""
 
-from redis_specs import build_spec
-from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Node
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import acl, deployments, user_checks, users
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Node
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import acl_rules
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import acl, deployments, user_checks, users
 from messages import Message
+from redis_specs import build_spec
 
 
 @pytest.mark.parametrize(

@@ -1,11 +1,10 @@
 """Changes to a Sentinel deployment that are refused before the run starts. Host a is the primary."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
-from redis_specs import build_observation, build_spec, validate
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments, rollout
 import pytest
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments, rollout
 from deep_merge import deep_merge
 from messages import extract_codes
+from redis_specs import build_observation, build_spec, validate
 
 ADDRESSES = {"a": "10.0.0.1", "b": "10.0.0.2", "c": "10.0.0.3"}
 PRIMARY, *REPLICAS = (f"{address} 6379" for address in ADDRESSES.values())
@@ -14,7 +13,10 @@ NO_SENTINEL = ["SWITCHOVER_NO_USABLE_SENTINEL"]
 
 
 def make_hosts(prefix="", **variables):
-    return {prefix + name: {"ansible_host": address, "redis_mode": "sentinel", **variables} for name, address in ADDRESSES.items()}
+    return {
+        prefix + name: {"ansible_host": address, "redis_mode": "sentinel", **variables}
+        for name, address in ADDRESSES.items()
+    }
 
 
 def observe(host, instance, sentinel):
@@ -41,7 +43,9 @@ def find_codes(instance=None, sentinel=None, limit="abc", restarted="", **variab
     """Return the error codes after applying the same overrides to every host in `limit`."""
     spec = build_spec(make_hosts(**variables))
     observed = {host: observe(host, instance or {}, sentinel or {}) for host in limit}
-    found = rollout.find_unsafe_changes(spec, deployments.build_deployments(spec), observed, {*ADDRESSES} - {*limit}, restarted)
+    found = rollout.find_unsafe_changes(
+        spec, deployments.build_deployments(spec), observed, {*ADDRESSES} - {*limit}, restarted
+    )
     return [each.code for each in found]
 
 

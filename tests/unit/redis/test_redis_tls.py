@@ -1,17 +1,21 @@
 """The staged TLS rollout: the stage that a run reaches, given the observed servers and Sentinels."""
 
-from redis_specs import build_observation, build_spec
-from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Node
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import Deployment
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.tls import describe_unfinished_migration, plan_client_authentication, plan_levels
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import tls
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import drift, tls_ports
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import drift as sentinel_drift
 from ansible_collections.cistern.core.plugins.module_utils.redis.tls import detect_tls_migration_level
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Node
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.certificates import find_client_certificate
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import Deployment
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.tls import (
+    describe_unfinished_migration,
+    plan_client_authentication,
+    plan_levels,
+)
 from messages import Message
+from redis_specs import build_observation, build_spec
 
 
 def instance(name, deployment="cache", tls="required", found=None, mode="sentinel", sentinel=None, **report):
@@ -21,11 +25,16 @@ def instance(name, deployment="cache", tls="required", found=None, mode="sentine
 
 
 def next_stages(*members, sentinel_hosts=()):
-    spec = build_spec({name: variables for name, variables, _ in members}, {each[0]: {"redis_sentinel_deployments": ["cache", "sessions"]} for each in sentinel_hosts})
+    spec = build_spec(
+        {name: variables for name, variables, _ in members},
+        {each[0]: {"redis_sentinel_deployments": ["cache", "sessions"]} for each in sentinel_hosts},
+    )
     observed = {name: result for name, _variables, result in members}
     found = plan_levels(spec, observed)
     next_stages.warnings = [
-        warning for name, each in spec.deployments.items() for warning in describe_unfinished_migration(each, found[name], "no", observed)
+        warning
+        for name, each in spec.deployments.items()
+        for warning in describe_unfinished_migration(each, found[name], "no", observed)
     ]
     return found
 
@@ -85,7 +94,10 @@ def test_migration_to_tls_pauses_until_all_replicas_are_connected():
 def test_migration_to_tls_pauses_until_sentinel_monitors_over_tls(sentinel, reached):
     monitor = {"primary": "redis1 7379", "replicas": [], "has_quorum": True, "has_credentials": True}
     summary = sentinel and {
-        "running": True, "tls_port": "27379" if sentinel["tls"] else None, "announced": ["", ""], "accepts_login": True,
+        "running": True,
+        "tls_port": "27379" if sentinel["tls"] else None,
+        "announced": ["", ""],
+        "accepts_login": True,
         "monitors": dict.fromkeys(sentinel["watches"], monitor),
     }
     one = instance("redis1", found="linked", sentinel={"summary": summary or None})
@@ -161,7 +173,9 @@ def test_mtls_is_enforced_only_once_every_machine_has_a_client_certificate(
 ):
     missing = {"client_renewal": {"code": "TLS_CERT_MISSING", "problem": "none is installed"}}
     observed = {
-        host: build_observation({"tls": "required", "certificate": {} if has else missing, "requires_client_certificates": requires})
+        host: build_observation(
+            {"tls": "required", "certificate": {} if has else missing, "requires_client_certificates": requires}
+        )
         for host, has, requires in zip("ab", has_certificates, requires_certificates, strict=True)
         if has is not None
     }

@@ -1,10 +1,10 @@
 """ACL users: which ones are managed, how they are compared, and their lines in redis.conf."""
 
-from redis_specs import build_spec
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import user_checks
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import user_checks
 from messages import Message
+from redis_specs import build_spec
 
 USERS = [acl.User("cistern-a", "+ping +info", "/nowhere")]
 
@@ -65,7 +65,9 @@ def test_user_comparison_ignores_the_order_of_rules(wanted, steps):
 def test_refuses_to_remove_a_user_that_an_application_uses(policy, app_variables, is_refused):
     declared = [{"name": "cart", "state": "absent"}, {"name": "chat"}]
     spec = build_spec({"redis1": {}}, redis_users=declared, redis_users_policy=policy)
-    application = user_checks.Application(app_variables.get("app_env_deployment", ""), app_variables.get("app_env_redis_user", ""))
+    application = user_checks.Application(
+        app_variables.get("app_env_deployment", ""), app_variables.get("app_env_redis_user", "")
+    )
     found = [*user_checks.find_removed_application_users(spec, {"app1": application})]
     assert found == (
         [Message("ACL_USER_NEEDED_BY_APP", app_variables["app_env_redis_user"], "app1")] if is_refused else []
