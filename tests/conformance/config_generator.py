@@ -124,8 +124,8 @@ class Generator:
     def value(self, name: str) -> object:
         """Return a value that the schema allows for this directive."""
         spec, pick = self.known[name], self.random.choice
-        kind = spec["type"]
-        low, high = spec.get("min", 0), spec.get("max")
+        kind = spec.type
+        low, high = spec.min, spec.max
         if kind == "bool":
             return pick([True, False, "yes", "no", "YES"])
         if kind in ("int", "long"):
@@ -145,11 +145,11 @@ class Generator:
             number = self.random.randint(max(low, 1), 2**40)
             return pick([f"{self.random.randint(2, 2000)}{pick(units)}", max(low, 64), number])
         if kind in ("enum", "words"):
-            words = spec["values"]
+            words = spec.values
             subset = self.random.sample(words, self.random.randint(0, len(words)))
             return pick(words) if kind == "enum" else " ".join(subset)
         if kind == "events":
-            return "".join(self.random.sample(spec["values"], self.random.randint(0, 6)))
+            return "".join(self.random.sample(spec.values, self.random.randint(0, 6)))
         if kind == "path":
             return pick(PATHS.get(name, ["", "/WORKDIR/file"]))
         if kind == "rename":
@@ -178,8 +178,8 @@ class Generator:
         """Add a directive of another Redis version."""
         others = sorted(set(self.schema) - set(self.known))
         other = self.random.choice(others)
-        line = self.schema[self.schema[other].get("alias", other)]
-        config[other] = line.get("default") if isinstance(line.get("default"), str) else "no"
+        line = self.schema[self.schema[other].alias or other]
+        config[other] = line.default if isinstance(line.default, str) else "no"
 
     def wrong_case(self, config: dict, name: str) -> None:
         """Change the name to upper case, title case or underscores."""
@@ -190,11 +190,11 @@ class Generator:
         numbers = [
             one
             for one, spec in self.known.items()
-            if spec["type"] in ("int", "long", "memory", "memory_or_percent", "octal", "numbers")
+            if spec.type in ("int", "long", "memory", "memory_or_percent", "octal", "numbers")
         ]
         name = self.random.choice(numbers)
         spec = self.known[name]
-        low, high = spec.get("min", 0), spec.get("max") or 2**31 - 1
+        low, high = spec.min, spec.max or 2**31 - 1
         edge = self.random.choice(
             [low - 1, low, high, high + 1, -1, 2**63 - 1, 2**63, 2**64, 10**25, -(2**31), 777, 778]
         )
@@ -207,7 +207,7 @@ class Generator:
 
     def pick_directive(self, *types: str) -> str:
         """Return a random directive of one of these types."""
-        return self.random.choice([name for name, spec in self.known.items() if spec["type"] in types])
+        return self.random.choice([name for name, spec in self.known.items() if spec.type in types])
 
     def bad_unit(self, config: dict, name: str) -> None:
         """Set a size with a doubtful unit."""
@@ -234,14 +234,14 @@ class Generator:
 
     def duplicate(self, config: dict, name: str) -> None:
         """Set a list instead of a single value, or set both a directive and its alias."""
-        aliases = [one for one in self.known if "alias" in self.schema[one]]
+        aliases = [one for one in self.known if self.schema[one].alias]
         if self.random.random() < 0.5:
             config[name] = [self.value(name), self.value(name)]
         else:
             alias = self.random.choice(aliases)
             config[alias] = self.value(alias)
-            if self.schema[alias]["alias"] in self.known:
-                config[self.schema[alias]["alias"]] = self.value(alias)
+            if self.schema[alias].alias in self.known:
+                config[self.schema[alias].alias] = self.value(alias)
 
     def null(self, config: dict, name: str) -> None:
         """Set the directive to null, which removes it."""

@@ -18,7 +18,6 @@ import pytest
 import server_probe
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives, schema
 from config_generator import SPECIAL_STRINGS, Generator
-from messages import extract_error_code
 
 HERE = pathlib.Path(__file__).parent
 SCHEMA = schema.load_directives()
@@ -62,8 +61,8 @@ FOR_TESTS = {"key-load-delay", "rdb-key-save-delay", "use-exit-on-panic", "watch
 
 def format_signature(problem, version):
     """Return "CODE type min=N": the code of a problem, and the type and lower bound of its directive."""
-    spec = directives.get_schema_entry(problem.key, SCHEMA, version) if problem.key in SCHEMA else {}
-    return f"{extract_error_code(problem.message)} {spec.get('type')} min={spec.get('min')}"
+    spec = directives.get_schema_entry(problem.key, SCHEMA, version) if problem.key in SCHEMA else None
+    return f"{problem.finding.code} {spec and spec.type} min={spec and spec.min}"
 
 
 def run_probe(host: str, request: dict) -> object:
@@ -99,7 +98,7 @@ def find_supported_directives(version: str) -> dict:
         name: line
         for name, line in spec.items()
         if not any(
-            foreign.match(one.message)
+            foreign.match(str(one.finding))
             for one in directives.find_invalid_settings({name: "x"}, SCHEMA, version, together=False)
         )
     }
@@ -186,7 +185,7 @@ def test_config_validation_agrees_with_redis_server_on_random_configs(server, tm
     for config, text, verdict in fatal[:20]:
         print(f"accepted but failed: {config}\n{text}-> {verdict}\n")
     for text, problems in unexplained[:20]:
-        print(f"rejected for no listed reason: {[(one.key, one.value, one.message) for one in problems]}\n{text}")
+        print(f"rejected for no listed reason: {[(one.key, one.value, str(one.finding)) for one in problems]}\n{text}")
     assert not fatal
     assert not unexplained
     assert {
@@ -209,7 +208,7 @@ def test_redis_server_reads_special_characters_in_the_generated_config_unchanged
 def test_directive_schema_lists_the_same_config_directives_as_a_real_redis_server(server):
     names = find_supported_directives(server["version"])
     missing = sorted(set(server["listed"]) - set(names) - FOR_TESTS)
-    invented = sorted(name for name, line in names.items() if not line.get("file_only") and name not in server["known"])
+    invented = sorted(name for name, line in names.items() if not line.file_only and name not in server["known"])
     assert not missing
     assert not invented
 
@@ -217,12 +216,12 @@ def test_directive_schema_lists_the_same_config_directives_as_a_real_redis_serve
 def test_directive_schema_defaults_match_redis_server(server):
     overridden = {"port", "unixsocket", "dir", "pidfile"}  # set by the probe
     wrong = {
-        name: (line["default"], server["known"].get(name))
+        name: (line.default, server["known"].get(name))
         for name, line in find_supported_directives(server["version"]).items()
         if name not in overridden
-        and "default" in line
-        and not line.get("file_only")
-        and line["default"] != server["known"].get(name)
+        and line.default is not None
+        and not line.file_only
+        and line.default != server["known"].get(name)
     }
     assert not wrong
 
@@ -231,9 +230,7 @@ def test_directive_schema_agrees_with_redis_on_which_directives_config_set_can_c
     """CONFIG SET with the current value fails for exactly those directives that the schema marks as not live."""
     refusal = re.compile("immutable|protected config|Unsupported CONFIG|Unknown option")
     refused = {name for name, reply in server["set"].items() if refusal.search(str(reply))}
-    names = {
-        name: line for name, line in find_supported_directives(server["version"]).items() if not line.get("file_only")
-    }
+    names = {name: line for name, line in find_supported_directives(server["version"]).items() if not line.file_only}
     wrong = {
         name: server["set"].get(name)
         for name in names

@@ -6,6 +6,7 @@ import dataclasses
 from collections.abc import Collection, Iterable
 
 from ...module_utils.host.findings import Finding
+from ..common.validation import name_hosts
 
 
 def affect(finding: Finding, hosts: Iterable[str]) -> Finding:
@@ -26,7 +27,4 @@ def merge_hosts(findings: Iterable[Finding], all_hosts: Collection[str]) -> list
 def _append_hosts(finding: Finding, hosts: Collection[str], all_hosts: Collection[str]) -> Finding:
     if not hosts or (len(all_hosts) > 1 and all(name in hosts for name in all_hosts)):
         return finding
-    suffix = f" [{', '.join(hosts)}]"
-    if finding.remedy:
-        return dataclasses.replace(finding, remedy=finding.remedy + suffix)
-    return dataclasses.replace(finding, problem=finding.problem + suffix)
+    return name_hosts(finding, hosts)

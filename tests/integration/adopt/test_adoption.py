@@ -15,13 +15,16 @@ import pytest
 import redis
 import tally_module
 from adopted_inventory import read_host_variables
+from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from ansible_collections.cistern.core.plugins.module_utils.redis.adoption.state import HostInspection
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import adoption, adoption_files
 from local_deployment import Deployment, ManagedInstance, ManagedSentinel
 from local_host import ModuleFailed
 from local_redis import PASSWORD, start_cluster, start_cluster_node, start_replica, start_sentinels, start_server
 from local_services import find_program
 from messages import Message, extract_codes, raises
+from redis_specs import build_inventory
 from sentinel_health import is_healthy, read_monitors
 from waiting import wait_for
 
@@ -34,19 +37,24 @@ LOOPBACK_ERRORS = {"REDIS_ADDRESS_LOOPBACK", "REDIS_PATH_OUTSIDE_SANDBOX"}
 
 def adopt(servers, password="", **variables):
     """Inspect the servers' hosts and return an adoption.Adopted."""
-    hosts = {}
+    hosts, given = {}, {}
     for server in servers:
         result = server.host.run("redis_inspect", {"directory": "/etc/redis/", "password": password})
         state = json.loads(base64.b64decode(result["state"]))
-        hosts[server.name] = {**state, "variables": {"ansible_host": server.address, **variables}}
+        hosts[server.name] = records.load(HostInspection, state)
+        given[server.name] = {"ansible_host": server.address, **variables}
     # A simulated host has its directories below a temporary one.
     with mock.patch.object(adoption, "USUAL_PATH", re.compile(f".*{adoption.USUAL_PATH.pattern}")):
-        return adoption.describe_deployment("cache", hosts)
+        return adoption.describe_deployment("cache", hosts, given)
+
+
+def validate(adopted):
+    return adoption.validate_variables(adopted, build_inventory(dict.fromkeys(adopted.hosts)).source)
 
 
 def manage(network, adopted, servers, sentinels=()):
     """Return a Deployment of the running servers whose only variables are those in the generated files."""
-    assert {*extract_codes(adoption.validate_variables(adopted))} <= LOOPBACK_ERRORS
+    assert {*extract_codes(validate(adopted))} <= LOOPBACK_ERRORS
     variables = read_host_variables(adoption_files.format_files(adopted, encrypt=str))
     deployment = Deployment(network, 0)
     deployment.variables = {"redis_mode": variables[servers[0].name]["redis_mode"]}
@@ -250,7 +258,7 @@ def test_needs_the_password_if_the_acl_file_has_only_its_hash(network):
 def test_inventory_of_a_server_without_password_fails_validation(network):
     adopted = adopt([start_server(network, {"requirepass": None})])
     assert adopted.notes == [Message("ADOPT_PASSWORD_REQUIRED", "redis_password")]
-    assert Message("VAR_PASSWORD_TOO_SHORT", "redis_password") in adoption.validate_variables(adopted)
+    assert Message("VAR_PASSWORD_TOO_SHORT", "redis_password") in validate(adopted)
 
 
 @pytest.mark.parametrize(("enabled", "code"), [(True, "ADOPT_SERVER_STOPPED"), (False, "ADOPT_SERVICE_UNSUPPORTED")])

@@ -7,12 +7,13 @@ import sys
 from pathlib import Path
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.redis import configuration
+from ansible_collections.cistern.core.plugins.module_utils.redis import configuration, modes
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import baseline
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import conf_template, directives, schema
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.spec import Instance
 from local_role import ROOT, render_file
 from messages import Message
+from redis_specs import build_instance
 
 MANAGED = {
     "bind": ["127.0.0.1", "-::1"],
@@ -94,10 +95,10 @@ def test_rejects_a_custom_template_that_orders_a_directive_wrongly_relative_to_t
     assert conf_template.find_rendered_conf_errors(text, SETTINGS, BASELINE) == [Message("REDIS_TEMPLATE_ORDER", name)]
 
 
-@pytest.mark.parametrize("mode", schema.load_default_redis_settings()["mode_baseline"])
+@pytest.mark.parametrize("mode", modes.NAMES)
 def test_included_file_can_override_every_default_directive(mode, tmp_path):
-    host = Instance("a", ("a", 22), {"redis_mode": mode}, {}, {}, **schema.load_default_redis_settings())
-    settings, aliases = host.get_merged_directives(), schema.get_directive_aliases()
+    host = build_instance(redis_mode=mode)
+    settings, aliases = host.directives, schema.get_directive_aliases()
     old_names = {name: alias for alias, name in aliases.items()}
     (tmp_path / "outer").write_text(f"include {tmp_path}/*.conf\n")
     (tmp_path / "inner.conf").write_text("".join(f"{old_names.get(name, name)} 7\n" for name in settings))
@@ -106,8 +107,8 @@ def test_included_file_can_override_every_default_directive(mode, tmp_path):
         render_default({**settings, **MANAGED, "include": f"{tmp_path}/outer"}), lines, aliases
     )
     assert configuration.select_directives(text, settings) == ""
-    observed = host._replace(baseline_overrides=baseline.find_overridden_defaults(text, lines, aliases))
-    assert observed.get_merged_directives() == {**dict.fromkeys(settings, "7"), "save": ["7"]}
+    observed = Instance(host.variables, baseline.find_overridden_defaults(text, lines, aliases))
+    assert observed.directives == {**dict.fromkeys(settings, "7"), "save": ["7"]}
 
 
 ACTION = """

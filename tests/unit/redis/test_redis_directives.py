@@ -2,11 +2,13 @@
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis.configuration import split_arguments
+from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import acl, conf_syntax, directives, schema
 from case_files import Cases
 from messages import Message, parse_expected_messages, raises
 
 SCHEMA = schema.load_directives()
+LINES = role_files.load_yaml_file(schema.DATA)["__redis_directives"]
 CASES = Cases("redis/directives", "versions", "config", "errors")
 CASE_VERSIONS = [(name, version) for name, case in CASES.read_all().items() for version in case["versions"]]
 
@@ -451,7 +453,7 @@ def test_directive_schema_is_sorted_and_has_only_known_keys():
         "package",
     }
     assert list(SCHEMA) == sorted(SCHEMA)
-    for name, line in SCHEMA.items():
+    for name, line in LINES.items():
         assert set(line) <= keys, name
         assert line.get("alias", name) in SCHEMA
         assert "alias" in line or {"type", "live"} <= set(line), name
@@ -468,7 +470,7 @@ def series_of(line):
 
 def test_directive_schema_refers_only_to_supported_redis_versions():
     """With an unsupported series, every directive would be rejected on a host whose version is unknown."""
-    named = {series for line in SCHEMA.values() for series in series_of(line)}
+    named = {series for line in LINES.values() for series in series_of(line)}
     commands = {f"{major}.{minor}" for table in (acl.COMMANDS, acl.MODULE_COMMANDS) for major, minor in table}
     assert len(named) > 3 and named | commands <= {*schema.SERIES, "valkey"}
 

@@ -7,6 +7,6 @@ sentinel_hosts:
   c: null
   d: {machine: 10.0.0.4, says: {redis_password: long.enough.for.all, redis_confg: {}, redis_sentinel_port: many}}
 errors:
-  - [VAR_UNKNOWN, redis_confg, redis_config, '[d]']
   - [VAR_WRONG_TYPE, redis_sentinel_port, many, '[d]']
+  - [VAR_UNKNOWN, redis_confg, redis_config, '[d]']
   - [VAR_UNKNOWN, redis_portt, redis_port, '[c]']
