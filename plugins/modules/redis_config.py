@@ -1,26 +1,14 @@
 #!/usr/bin/python
 """Converge the files, systemd unit and runtime settings of one Redis instance."""
 
-import os
-import typing
-
-from ..module_utils.host import certificate
-from ..module_utils.host.codes import add_default_error_code
-from ..module_utils.host.converge import fail_unless_converged, report_changed_on_failure
-from ..module_utils.host.errors import ConfigRejected, Refused
+from ..module_utils.host.errors import ConfigRejected, FailedWithResult
+from ..module_utils.host.findings import Finding
 from ..module_utils.host.module import AnsibleModule, run_main
-from ..module_utils.redis.availability.observe import find_availability_problems
-from ..module_utils.redis.connection import LibraryMissing, Link, WrongPassword
-from ..module_utils.redis.instance import connection_checks, persistence, rollback
-from ..module_utils.redis.instance import health as redis_health
-from ..module_utils.redis.instance.apply import STEP_FAILURES, apply_steps, wait_for_replica_link
-from ..module_utils.redis.instance.contract import Want
-from ..module_utils.redis.instance.describe import build_diffs, describe_step, list_operator_warnings
-from ..module_utils.redis.instance.drift import UNUSABLE, read_state_and_plan_changes, summarize_replication_role
-from ..module_utils.redis.instance.observe import read_instance_state
-from ..module_utils.redis.instance.options import INSTANCE, build_desired_state
-from ..module_utils.redis.instance.plan import select_restart_steps
-from ..module_utils.redis.start_guard import state
+from ..module_utils.redis.connection import LibraryMissing, WrongPassword
+from ..module_utils.redis.instance.apply import run_phase
+from ..module_utils.redis.instance.drift import FAILURES, UNUSABLE
+from ..module_utils.redis.instance.rollback import StartFailed
+from ..module_utils.redis.instance.spec import InstanceSpec
 
 DOCUMENTATION = r"""
 module: redis_config
@@ -39,8 +27,7 @@ author: Cistern (@cistern)
 version_added: 0.1.0
 extends_documentation_fragment:
   - cistern.core.confirm
-  - cistern.core.file.secret_conf
-  - cistern.core.file.of_an_instance
+  - cistern.core.file.server
   - cistern.core.redis_connection
   - cistern.core.redis_connection.users
 options:
@@ -60,7 +47,7 @@ options:
   immutable:
     description: For each Redis release series, such as C(7.0), the directives that require a restart.
     type: dict
-    required: true
+    default: {}
   aliases: {description: Maps each alias to its directive., type: dict, default: {}}
   since:
     description: The first release series that supports each directive. Unsupported directives are omitted.
@@ -78,7 +65,7 @@ options:
   template_errors:
     description: Reasons why the controller refused a custom template. If there are any, the module fails with them.
     type: list
-    elements: str
+    elements: dict
     default: []
   phase:
     description:
@@ -96,15 +83,14 @@ options:
   deployment:
     description:
       - The C(name), C(mode), C(nodes), C(sentinels) and C(initial) primary of the deployment, and C(me), the endpoint
-        of this instance. Empty for a standalone instance. The current primary is queried from the servers.
+        of this instance. Omit it for a standalone instance. The current primary is queried from the servers.
     type: dict
-    default: {}
+  bus_port: {description: "Port of the cluster bus, in cluster mode.", type: int, default: 0}
   certificate:
     description:
       - With TLS, the paths C(ca), C(certificate) and C(key), the CAs (C(ca_content) and C(authority)), and the required
         C(names). C(certificate_content) is a new certificate for the key that is staged next to the current one.
     type: dict
-    default: {}
   sentinel_passwords:
     description: Passwords to try on the Sentinels, first for C(cistern-admin) and then for C(default).
     type: list
@@ -120,6 +106,7 @@ EXAMPLES = r"""
 RETURN = r"""
 steps: {description: "The steps that were applied, or would be in check mode.", type: list, returned: always}
 pending: {description: Changes that require a restart., type: list, returned: always}
+restart_reasons: {description: "The C(name), C(before) and C(after) of each such change.", type: list, returned: always}
 notes: {description: "Notices, for example about kernel settings in a container.", type: list, returned: always}
 version: {description: The running Redis version., type: str, returned: always}
 role: {description: "The role of the instance, C(primary) or C(replica).", type: str, returned: when it is replicated}
@@ -137,146 +124,34 @@ health:
   returned: in phases join and verify, and in every phase for a standalone instance
 """
 
-SPEC = {
-    **INSTANCE,
-    "phase": {"type": "str", "choices": ["change", "join", "restart", "revert", "verify"], "default": "change"},
-    "force_restart": {"type": "bool", "default": False},
-    "hosts_in_play": {"type": "list", "elements": "str", "default": []},
-}
-FAILURES = (*UNUSABLE, Refused, ConfigRejected, WrongPassword, *STEP_FAILURES)
+OPTIONS = InstanceSpec
 
 
-def copy_data_files_before_change(module, have, link):
-    """Copy the instance's data files before a change that could lose data, and return the messages to report."""
-    if module.check_mode:
-        return [
-            "[REDIS_DATA_KEPT] Without check mode, this run would first copy the data files to a directory under "
-            f"{have['current']['dir']}."
-        ]
-    if message := persistence.make_safety_copy(have, link.client):
-        # Unlike the steps, a warning is also shown if the module fails later.
-        module.warn(message)
-    return [message] if message else []
-
-
-def apply_instance_changes_for_phase(module, want: Want):
-    """Bring the Redis instance to its desired state, then exit the module.
-
-    Changes that need a restart are applied only if the module option `phase` is "restart".
-    """
-    link = Link()
-    have, steps = read_state_and_plan_changes(want, link)
-    if want["restart"]:
-        # In check mode, the change phase has already reported the file without writing it.
-        steps = select_restart_steps(steps, want, with_file=not module.check_mode)
-    actions = [step for step in steps if step["do"] != "report"]
-    result: dict = {
-        "diff": build_diffs(actions, want, have),
-        "notes": list_operator_warnings(want, have),
-        "steps": [describe_step(step) for step in actions],
-    }
-    if actions and persistence.needs_safety_copy(have):
-        result["steps"] = [*copy_data_files_before_change(module, have, link), *result["steps"]]
-    if actions and not module.check_mode:
-        report_changed_on_failure(module)
-        apply_steps(actions, want, have, read_state_and_plan_changes, link)
-        if any(step["do"] == "start" for step in actions):
-            result["notes"] = [*result["notes"], *(state.read_state_file(want["unit"], "report") or "").splitlines()]
-        done = {
-            "force_restart": False,
-            "certificate": certificate.disable_rotation_unless_allowed(want["certificate"], False),
-            "default_returns": want["default_user"] and not have["default_on"],
-        }
-        have, steps = read_state_and_plan_changes(typing.cast("Want", {**want, **done}), link)
-        # A forced restart uses redis.conf as it is, so differences may remain.
-        fail_unless_converged(
-            module,
-            [step for step in steps if step["do"] != "report" and not want["force_restart"]],
-            describe_step,
-            result,
-        )
-    result["pending"] = [describe_step(step) for step in steps if step["do"] == "report"]
-    if link.client and not want["deployment"] and not module.check_mode:
-        # A standalone instance has no peers to wait for. Verify it now to save a module call.
-        try:
-            connection_checks.verify_connections(connection_checks.list_instance_connections_to_test(want, have, []))
-        except Refused as error:
-            module.fail_json(msg=str(error), **result)
-        result["health"] = redis_health.check_instance(want, have)
-        result["available"] = not result["pending"] and not find_availability_problems(module.params)
-    module.exit_json(
-        changed=bool(actions),
-        version=have["running_version"] or have["version"],
-        **summarize_replication_role(have),
-        **result,
-    )
-
-
-def wait_for_replication(module, want: Want):
-    """Wait until this replica has synchronized with its primary.
-
-    If the module runs with `phase: verify`, also test that this server can connect to its peers.
-    """
-    link = Link()
-    have = read_instance_state(want, link)
-    if link.client and not module.check_mode:
-        wait_for_replica_link(link.client)
-        if want["phase"] == "verify":
-            connection_checks.verify_connections(
-                connection_checks.list_instance_connections_to_test(want, have, want["hosts_in_play"])
-            )
-            have = read_instance_state(want, link)
-    module.exit_json(changed=False, health=redis_health.check_instance(want, have))
-
-
-def revert_pending_config_changes(module, want: Want):
-    """Undo the configuration file changes that await a restart, because another instance failed to start."""
-    link = Link()
-    # Do not query the other members, because the primary may be down. As for a forced restart, compare the server with
-    # the redis.conf on disk instead of the inventory.
-    want = typing.cast("Want", {**want, "deployment": {}, "force_restart": True})
-    have = read_instance_state(want, link)
-    previous = rollback.build_rollback_files_for_restart(want, have, link.client) if link.client else {}
-    paths = rollback.list_changed_files(previous)
-    if paths and not module.check_mode:
-        rollback.revert_config_files(previous, paths)
-    steps = [
-        f"[REDIS_CONFIG_REVERT] restore {path}, because another Redis instance of the deployment did not start"
-        for path in paths
-    ]
-    module.exit_json(changed=bool(paths), steps=steps)
-
-
-def main():
-    os.umask(0o022)  # A stricter umask could make new files unreadable for services.
-    module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
-    if module.params["template_errors"]:
-        module.fail_json(msg="\n".join(module.params["template_errors"]))
-    want = build_desired_state(module.params, module.params["phase"])
+def main() -> None:
+    module = AnsibleModule(OPTIONS, supports_check_mode=True)
+    spec = module.options
+    if spec.template_errors:
+        module.fail_json("\n".join(map(str, spec.template_errors)))
     try:
-        if want["phase"] in ("join", "verify"):
-            wait_for_replication(module, want)
-        if want["phase"] == "revert":
-            revert_pending_config_changes(module, want)
-        apply_instance_changes_for_phase(module, want)
+        module.exit_json(run_phase(spec, module.check_mode, module.begin_changes, module.warn))
     except LibraryMissing as error:
-        module.fail_json(msg=str(error))
+        module.fail_json(error)
+    except FailedWithResult as error:
+        module.fail_json(error, error.result)
     except ConfigRejected as error:
-        module.fail_json(
-            msg=f"[REDIS_CONFIG_REJECTED] The installed Redis rejects the new {want['conf']['path']}, so the file was "
-            f"not replaced: {error}"
-        )
+        problem = f"The installed Redis rejects the new {spec.conf.path}, so the file was not replaced: {error}"
+        module.fail_json(Finding("REDIS_CONFIG_REJECTED", problem))
     except WrongPassword as error:
         module.fail_json(
-            msg=f"[REDIS_PASSWORD_REJECTED] {want['unit']} rejects both the inventory's password and the one in "
-            f"redis.conf ({error}). Set redis_password to the server's current password and rerun, then change "
-            "the password."
+            Finding(
+                "REDIS_PASSWORD_REJECTED",
+                f"{spec.unit} rejects both the inventory's password and the one in redis.conf ({error})",
+                "Set redis_password to the server's current password and rerun, then change the password.",
+            )
         )
-    except FAILURES as error:
-        module.fail_json(
-            msg=add_default_error_code("[REDIS_CONFIGURATION_FAILED]", error),
-            start_failed=isinstance(error, rollback.StartFailed),
-        )
+    except UNUSABLE + FAILURES as error:
+        cause = Finding.from_error("REDIS_CONFIGURATION_FAILED", error)
+        module.fail_json(cause, start_failed=isinstance(error, StartFailed))
 
 
 if __name__ == "__main__":

@@ -18,3 +18,11 @@ class Failed(Exception):
 
 class ConfigRejected(Exception):
     """The server rejected a configuration. The message is the server's error."""
+
+
+class FailedWithResult(Exception):
+    """The operation failed, but has a record to return, for example with the steps that it has applied."""
+
+    def __init__(self, problem: object, result: object) -> None:
+        super().__init__(problem)
+        self.result = result

@@ -1,12 +1,20 @@
-"""Plan the changes to a Redis instance's ACL users and TLS settings."""
+"""Plan the changes to a Redis instance's ACL users and TLS settings. Does no I/O.
+
+`drift` contains the directives in which the running server differs from the inventory.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
 
 from ...host import files
 from ...host.errors import Refused
 from ...host.findings import Finding
 from .. import acl
-from .contract import Have, Settings, Step, Want
-
-CERTIFICATES = ("tls-cert-file", "tls-key-file", "tls-ca-cert-file")
+from . import steps
+from .spec import InstanceSpec
+from .state import InstanceState, Settings
+from .steps import InstanceStep
 
 REPLACEMENT_USERS = (acl.ADMIN, acl.REPLICA, acl.SENTINEL)
 
@@ -15,86 +23,87 @@ class DefaultUserInUse(Refused):
     """Clients still use the `default` user, so it must not be disabled on any instance of the deployment."""
 
 
-def plan_steps_before_tls_change(want: Want, have: Have, running: Settings, drift) -> list[Step]:
+def plan_steps_before_tls_change(
+    spec: InstanceSpec, state: InstanceState, running: Settings, drift: Collection[str]
+) -> list[InstanceStep]:
     """Return the steps that prepare a Redis instance for a TLS change.
 
     One step reloads changed certificates. Another is needed when replication moves between the plaintext and TLS ports:
     it stops the Sentinels from reconfiguring replicas, because they would move them back to the old port.
     """
-    steps: list[Step] = []
-    if want["certificate"] and running.get("tls-port", "0") != "0" and not {*CERTIFICATES} & {*drift}:
-        changed = [
-            file["path"] for file in want["files"] if files.list_differences(file, have["files"].get(file["path"]))
-        ]
-        if have["certificate"] or have["unread"] or want["certificate"]["ca"] in changed:
-            steps.append({"do": "read certificates"})
-    if "tls-replication" in drift and want["deployment"] and want["deployment"]["sentinels"]:
-        steps.append({"do": "leave alone", "name": want["deployment"]["name"]})
-    return steps
+    planned: list[InstanceStep] = []
+    if spec.certificate and running.get("tls-port", "0") != "0" and not {*steps.CERTIFICATES} & {*drift}:
+        changed = [file.path for file in spec.files if files.list_differences(file, state.files.get(file.path))]
+        if state.certificate_renewal or state.has_unloaded_certificates or spec.certificate.ca in changed:
+            planned.append(steps.ReloadCertificates())
+    if "tls-replication" in drift and spec.deployment and spec.deployment.sentinels:
+        planned.append(steps.SuspendSentinelReconfiguration(spec.deployment))
+    return planned
 
 
-def plan_acl_and_password_changes(want: Want, have: Have, running: Settings, drift) -> list[Step]:
+def plan_acl_and_password_changes(
+    spec: InstanceSpec, state: InstanceState, running: Settings, drift: Collection[str]
+) -> list[InstanceStep]:
     """Return the steps that change the ACL users and passwords of a running server.
 
     If the user `default` is disabled, Cistern, the replicas and the Sentinels each log in with their own ACL user. The
     playbook run that enables `default` again keeps these three users, because they are still in use. The next run
     removes them.
     """
-    found = plan_acl_user_changes(have, running)
-    if want["default_user"] and (want["default_returns"] or not have["default_on"]):
-        found = [step for step in found if step["do"] != "remove user" or step["name"] not in REPLACEMENT_USERS]
-    return (
-        plan_default_user_password_change(want, have, running, drift)
-        + found
-        + plan_default_user_enable_or_disable(want, have)
-    )
+    users = _plan_user_changes(state, running)
+    if spec.default_user and (state.was_default_user_just_enabled or not state.is_default_user_enabled):
+        users = [step for step in users if not (isinstance(step, acl.RemoveUser) and step.name in REPLACEMENT_USERS)]
+    return _plan_default_password(spec, state, running, drift) + users + _plan_default_user_switch(spec, state)
 
 
-def plan_default_user_password_change(want: Want, have: Have, running: Settings, drift) -> list[Step]:
+def _plan_default_password(
+    spec: InstanceSpec, state: InstanceState, running: Settings, drift: Collection[str]
+) -> list[InstanceStep]:
     """Return the steps that set the password of the ACL user `default` with ACL SETUSER, or [] if none are needed.
 
     They are needed where CONFIG SET requirepass is not enough, for example when the server uses an ACL file.
     """
-    state = have["acl_default"]
-    if state:
-        if running["aclfile"] != have["acl_file"]:
-            acl.validate_default_user_password(have["acl_file"], state, want["password"])
+    if in_file := state.acl_default:
+        if running["aclfile"] != state.acl_file:
+            acl.validate_default_user_password(state.acl_file, in_file, spec.password)
             return []
-        same = acl.hash_password(want["password"]) in state["digests"] and "requirepass" not in drift
-        step: list[Step] = [{"do": "default password"}, {"do": "save users", "path": have["acl_file"]}]
+        is_same = acl.hash_password(spec.password) in in_file.digests and "requirepass" not in drift
         # A password that was removed only at runtime would be loaded from the file at the next start.
-        return [] if same and not have["open"] and not have["forgotten"] else step
-    if (have["open"] or have["former"]) and "requirepass" not in drift and not running.get("aclfile"):
+        if is_same and not state.open_addresses and not state.has_revoked_password_in_file:
+            return []
+        return [steps.SetDefaultPassword(), steps.SaveUsers(state.acl_file)]
+    accepts_others = state.open_addresses or state.has_second_password
+    if accepts_others and "requirepass" not in drift and not running.get("aclfile"):
         # This needs ACL SETUSER: setting requirepass to its current value has no effect.
-        return [{"do": "default password"}]
+        return [steps.SetDefaultPassword()]
     return []
 
 
-def plan_default_user_enable_or_disable(want: Want, have: Have) -> list[Step]:
+def _plan_default_user_switch(spec: InstanceSpec, state: InstanceState) -> list[InstanceStep]:
     """Return the step that enables or disables the ACL user `default`, or [].
 
     The step must follow the creation of the users that replace `default`.
     """
-    if have["default_on"] == want["default_user"]:
+    if state.is_default_user_enabled == spec.default_user:
         return []
-    if have["by_default"]:
+    if clients := state.default_user_clients:
         raise DefaultUserInUse(
             Finding(
                 "ACL_DEFAULT_USER_IN_USE",
-                "Cannot disable the default user (redis_default_user): clients from "
-                f"{', '.join(have['by_default'])} are logged in as default. Switch them to a user in redis_users first",
+                f"Cannot disable the default user (redis_default_user): clients from {', '.join(clients)} are logged "
+                "in as default. Switch them to a user in redis_users first",
             )
         )
-    return [{"do": "open default" if want["default_user"] else "close default"}]
+    return [steps.EnableDefaultUser() if spec.default_user else steps.DisableDefaultUser()]
 
 
-def plan_acl_user_changes(have: Have, running: Settings) -> list[Step]:
+def _plan_user_changes(state: InstanceState, running: Settings) -> list[InstanceStep]:
     """Return the steps that create, update or remove the managed ACL users, and update the ACL file if there is one."""
-    steps = acl.plan_acl_user_changes(have["wanted"], running)
-    if have["acl_file"] and running["aclfile"] != have["acl_file"]:
-        return steps + plan_acl_file_update(have)
-    return steps + ([{"do": "save users", "path": have["acl_file"]}] if steps and have["acl_file"] else [])
+    planned: list[InstanceStep] = [*acl.plan_acl_user_changes(state.wanted, running)]
+    if state.acl_file and running["aclfile"] != state.acl_file:
+        return planned + plan_acl_file_update(state)
+    return [*planned, steps.SaveUsers(state.acl_file)] if planned and state.acl_file else planned
 
 
-def plan_acl_file_update(have: Have) -> list[Step]:
-    return [] if have["acl_users"] else [{"do": "write users", "path": have["acl_file"]}]
+def plan_acl_file_update(state: InstanceState) -> list[InstanceStep]:
+    return [] if state.is_acl_file_current else [steps.WriteUsers(state.acl_file)]

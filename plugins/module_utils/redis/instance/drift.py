@@ -1,117 +1,168 @@
 """Detect configuration drift and health problems of an instance. Read-only."""
 
-import typing
+from __future__ import annotations
 
-from ...host import certificate, fs, safety, systemd
+import os
+from dataclasses import replace
+
+from ...host import certificate, files, fs, kernel, safety, systemd
+from ...host.certificate import CertificateState
 from ...host.errors import ConfigRejected, Failed, LosesData, Refused
-from .. import acl, configuration, flavors, temporary_server, tls
-from ..connection import Link, RedisError, WrongPassword
-from . import baseline, cluster_node, connection_checks, endpoint_change, replication_risks
-from . import health as redis_health
+from ...host.findings import Finding
+from .. import acl, configuration, connection, flavors, temporary_server, tls, topology
+from ..cluster.state import NodeView
+from ..topology import Reason
+from . import checks, conf, health, observe, replication, replication_risks, steps
 from .access import DefaultUserInUse
-from .contract import Have, Step, Want
-from .describe import list_operator_warnings
-from .hazards import STEP_HAZARDS
-from .observe import check_path_access, get_immutable_directives, read_instance_state
 from .persistence import check_data_left_by_other_flavor
 from .plan import plan_instance_changes
-from .required_commands import Unmanageable
+from .results import InstanceReport, PrimaryCandidate, RolloutState, StoppedInstance
 from .setting_risks import find_risks_of_restart
-from .tls_ports import check_tls_ports
+from .spec import InstanceSpec
+from .state import InstanceState, Settings
+from .steps import InstanceStep
 
 # Errors that only the operator can fix.
-UNUSABLE = (
-    *(acl.Unusable, configuration.IncludeUnreadable, LosesData, DefaultUserInUse, Unmanageable),
-    systemd.NotNotified,
-)
-FAILURES = (Refused, ConfigRejected, WrongPassword, RedisError, Failed, OSError, RuntimeError)
+UNUSABLE = (acl.Unusable, configuration.IncludeUnreadable, DefaultUserInUse, observe.Unmanageable, systemd.NotNotified)
+FAILURES = (Refused, ConfigRejected, connection.WrongPassword, Failed, OSError, RuntimeError)
 
 
-def detect_instance_drift(want: Want) -> dict:
+def detect_instance_drift(spec: InstanceSpec) -> InstanceReport:
     """Report whether a Redis instance differs from the inventory, with its health, role and configuration errors.
 
-    In the result, `differs` is whether changes are needed, `notes` has warnings, and `wrong` has the errors that must
-    stop the playbook before it changes anything. `version` is the running version or None, and `restart_risks` has the
-    errors that a restart would cause, for example after an upgrade. `rejected` is {directive: reason} if the installed
-    server rejects directives of the new redis.conf.
+    `spec` must be the result of conf.adapt_to_host().
     """
-    errors = want["template_errors"] + check_path_access(want)
+    errors = spec.template_errors + checks.check_path_access(spec)
     if not flavors.is_redis_installed():
-        errors += check_data_left_by_other_flavor(want["conf"]["content"] or "", want["unit"])
-    found = {
-        "differs": True,
-        "notes": [],
-        "paths": configuration.resolve_paths_redis_writes_to(want["conf"]["content"]),
-    }
-    if overrides := baseline.find_overridden_defaults(want["conf"]["content"] or "", want["baseline"], want["aliases"]):
-        found["baseline_overrides"] = overrides
+        errors += check_data_left_by_other_flavor(spec.conf_text, spec.unit)
+    overrides = conf.find_overridden_defaults(spec.conf_text, spec.baseline, spec.aliases)
+    report = InstanceReport(baseline_overrides=overrides)
     try:
-        have = read_instance_state(want, Link())
-        found |= replication_risks.summarize_stopped_instance(
-            want, have
-        ) | replication_risks.summarize_primary_candidate(want, have)
-        steps = _plan_and_check_data_safety(want, have)
-        client_renewal = (
-            "" if have["unread"] else certificate.detect_client_certificate_from_old_ca(want["certificate"])
-        )
-        errors += check_tls_ports(want, have) + cluster_node.check_cluster_bus_address(want, have)
-        errors += cluster_node.check_cluster_config_file(want, have)
-        health = redis_health.check_instance(want, have)
-        # If there are steps, the connections are tested after the change instead.
-        health["instance"] += [] if steps else connection_checks.find_instances_rejecting_new_connections(want, have)
-        restart_risks = find_risks_of_restart({"do": "restart"}, want, have) if have["running"] else []
-        found |= {
-            "differs": bool(steps or client_renewal),
-            "notes": list_operator_warnings(want, have),
-            "health": health,
-            "may_recover": any(map(redis_health.could_step_fix_outage, steps)),
-            "tls": tls.detect_tls_migration_level(have["running"] or _get_settings_if_written_by_cistern(want, have)),
-            "certificate": have["certificate"],
-            "client_certificate": have["client_certificate"] or client_renewal,
-            "demands": (have["running"] or {}).get("tls-auth-clients") == "yes",
-            "plain": have["plain"],
-            "version": have["running_version"],
-            "restart_risks": [str(risk) for risk in restart_risks],
-            "rollout": endpoint_change.summarize_endpoint_change(
-                have, steps, get_immutable_directives(want["immutable"], have["running_version"])
-            ),
-            **summarize_replication_role(have),
-            **cluster_node.build_cluster_node_report(want, have),
-        }
+        # Only the phases that make changes wait for a failover to finish.
+        state = observe.read_instance_state(spec, connection.Link(), seconds=0)
+        report = replace(report, stopped=_summarize_stopped(spec, state), candidate=_summarize_candidate(spec, state))
+        planned = plan_instance_changes(spec, state)
+        safety.refuse_unconfirmed_risks(planned, spec, state, spec.confirm)
+        errors += checks.check_tls_ports(spec, state) + checks.check_cluster_bus_address(spec, state)
+        errors += checks.check_cluster_config_file(spec, state)
+        report = _complete_report(report, spec, state, planned)
     except (LosesData, fs.UnsafePath) as error:
         errors += error.args
     except UNUSABLE as error:
-        errors.append(str(error))
+        errors.append(Finding.from_error("REDIS_CONFIGURATION_FAILED", error))
     except temporary_server.DirectivesRejected:
-        found["rejected"] = temporary_server.find_rejected_directives(want["conf"]["content"] or "")
+        report = replace(report, rejected=temporary_server.find_rejected_directives(spec.conf_text))
     except FAILURES:
-        found |= certificate.check_certificate_files_for_renewal(want["certificate"])
-    return {**found, "wrong": errors}
+        report = replace(report, certificate=certificate.observe_certificate(spec.certificate))
+    return replace(report, errors=errors)
 
 
-def read_state_and_plan_changes(want: Want, link: Link) -> tuple[Have, list[Step]]:
-    """Return an instance's state and its planned changes. Raises LosesData if a data loss risk is unconfirmed."""
-    have = read_instance_state(want, link)
-    return have, _plan_and_check_data_safety(want, have)
+def _complete_report(
+    report: InstanceReport, spec: InstanceSpec, state: InstanceState, planned: list[InstanceStep]
+) -> InstanceReport:
+    old_ca = (
+        None if state.has_unloaded_certificates else certificate.detect_client_certificate_from_old_ca(spec.certificate)
+    )
+    problems, own = health.check_instance(spec, state), state.replication
+    # If there are steps, the connections are tested after the change instead.
+    refused = [] if planned else checks.find_refused_connections(spec, state)
+    is_cluster = spec.deployment is not None and spec.deployment.traits.has_slots
+    return replace(
+        report,
+        differs=bool(planned or old_ca),
+        notes=list_operator_warnings(spec, state),
+        health=replace(problems, instance=problems.instance + refused),
+        may_recover=any(map(steps.could_fix_outage, planned)),
+        tls=tls.detect_tls_migration_level(state.running or _get_settings_if_written_by_cistern(spec, state)),
+        certificate=CertificateState(True, state.certificate_renewal, state.client_certificate_renewal or old_ca),
+        requires_client_certificates=(state.running or {}).get("tls-auth-clients") == "yes",
+        plaintext_clients=state.plaintext_clients,
+        version=state.running_version,
+        restart_risks=[risk.finding for risk in find_risks_of_restart(spec, state)] if state.running else [],
+        rollout=_summarize_rollout(spec, state, planned),
+        role=own.role if own else None,
+        is_linked=not own or own.is_primary or own.is_link_up,
+        node=(state.cluster_node or _describe_stopped_cluster_node(spec, state)) if is_cluster else None,
+        confirm=spec.confirm if is_cluster else [],
+    )
 
 
-def _plan_and_check_data_safety(want: Want, have: Have) -> list[Step]:
-    known = get_immutable_directives(want["immutable"], have["running_version"] or have["version"])
-    steps = plan_instance_changes({**want, "immutable": [*known, *have["immutable"]]}, have)
-    have["confirmed"] = safety.refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
-    return steps
+def list_operator_warnings(spec: InstanceSpec, state: InstanceState) -> list[str]:
+    """Return notices about ACL file permissions, data recovery, and kernel settings that a container cannot change."""
+    found = state.acl_warnings + replication_risks.describe_recovery_from_replica(spec, state)
+    found += [
+        Finding(
+            "HOST_KERNEL_PARAMETER_UNMANAGED",
+            f"{name} is {state.kernel.get(name, 'not readable')} and should be {value}: set it on the container's host",
+        )
+        for name, value in spec.kernel.items()
+        if state.is_container and not kernel.is_kernel_setting_sufficient(name, state.kernel.get(name, "0"), value)
+    ]
+    return [*map(str, found)]
 
 
-def _get_settings_if_written_by_cistern(want: Want, have: Have):
+def _get_settings_if_written_by_cistern(spec: InstanceSpec, state: InstanceState) -> Settings | None:
     """Return the settings in redis.conf if Cistern wrote it, otherwise None. The package's defaults are irrelevant."""
-    found = have["files"].get(want["conf"]["path"])
-    return have["on_disk"] if found and configuration.HEADER_MARKER in (found["text"] or "") else None
+    return state.on_disk if configuration.HEADER_MARKER in state.get_text(spec.conf.path) else None
 
 
-def summarize_replication_role(have: Have) -> dict[str, typing.Any]:
-    """Return the instance's replication `role` and whether its link is up, or {} if its state is unknown.
+def _summarize_stopped(spec: InstanceSpec, state: InstanceState) -> StoppedInstance | None:
+    if state.running is not None or not spec.deployment or not spec.deployment.traits.replicated:
+        return None
+    primary = replication_risks.predict_primary(spec, state)
+    data = replication_risks.find_replica_to_recover_from(spec, state)[1]
+    return StoppedInstance(primary and spec.deployment.hosts.get(primary, primary), data, spec.unit, spec.is_confirmed)
 
-    The link state is under the key `follows`, and is always true for a primary.
-    """
-    state = have["state"]
-    return {"role": state["role"], "follows": state["role"] == "primary" or state["link"]} if state else {}
+
+def _summarize_candidate(spec: InstanceSpec, state: InstanceState) -> PrimaryCandidate | None:
+    """Return None if the deployment has a primary, or if this instance cannot become it, for example without data."""
+    deployment, decision, data = spec.deployment, state.decision, replication_risks.summarize_local_data(state)
+    if not deployment or not decision or decision.reason not in (Reason.ONLY_ONE_WITH_KEYS, Reason.NEW_DEPLOYMENT):
+        return None
+    is_discarded = spec.is_confirmed and replication_risks.predict_primary(spec, state) != deployment.me
+    if not data.has_data or is_discarded or (state.replicaof and not state.replication):
+        return None
+    [node] = [node for node in deployment.nodes if node.host == spec.host]
+    is_elected = decision.reason is Reason.ONLY_ONE_WITH_KEYS and decision.primary == deployment.me
+    return PrimaryCandidate(
+        data=str(data),
+        running=bool(state.replication),
+        is_elected=is_elected,
+        is_hidden=is_elected and not topology.query_instance_state(node, [spec.password]).is_reachable,
+        confirmed=spec.is_confirmed,
+    )
+
+
+def _summarize_rollout(spec: InstanceSpec, state: InstanceState, planned: list[InstanceStep]) -> RolloutState | None:
+    own, view, settings = state.replication, state.view, state.running or state.on_disk or {}
+    if not view:
+        return None
+    becomes_replica = any(isinstance(step, steps.AttachReplica) for step in planned)
+    immutable = spec.list_immutable_directives(state.running_version)
+    return RolloutState(
+        running=bool(own),
+        is_primary=own.is_primary and not becomes_replica if own else state.replicaof == "",
+        is_unused=bool(own and not own.keys and not own.replicas),
+        announced=(settings.get("replica-announce-ip"), settings.get("replica-announce-port")),
+        restarts=any(isinstance(step, steps.PendingRestart) for step in planned),
+        listens_after_restart=replication.needs_restart_to_rebind(immutable, state),
+        wanted_priority=int(state.wanted["replica-priority"]),
+        priorities={endpoint: each.priority for endpoint, each in view.nodes.items() if each.is_reachable},
+        replicas=own.replicas if own else [],
+        elected=[each.primary for each in view.sentinels.values() if each.primary],
+    )
+
+
+def _describe_stopped_cluster_node(spec: InstanceSpec, state: InstanceState) -> NodeView:
+    path = os.path.join(
+        configuration.get_directive_value(spec.conf_text, "dir", ""),
+        configuration.get_directive_value(spec.conf_text, "cluster-config-file", "nodes.conf"),
+    )
+    found = files.read_file_state(path)
+    lines = (found.text or "").splitlines() if found else []
+    return NodeView(
+        reachable=False,
+        error="its server is not running",
+        is_member=any("@" in line and "myself" not in line for line in lines),
+        keys=state.data.keys if state.data else 0,
+    )

@@ -1,318 +1,348 @@
 """Observe the files, systemd unit, kernel settings and runtime state of a local Redis instance. Read-only."""
 
-import time
+from __future__ import annotations
 
-from ...host import certificate, files, kernel, systemd
+import contextlib
+import re
+from collections.abc import Iterator
+from dataclasses import replace
+
+from ...host import certificate, files, kernel, systemd, versions, wait
 from ...host.errors import ConfigRejected, LosesData, Refused
 from ...host.findings import Finding
 from .. import acl, configuration, connection, data_files, flavors, modes, runtime, temporary_server, tls, topology
-from ..cluster import observe
-from ..cluster.members import format_joining_node_has_keys_error
-from ..cluster.observe import use_inventory_endpoints_in_cluster_state
-from ..connection import Link
-from ..start_guard import state
-from ..topology import View
-from . import health, persistence, required_commands
-from .contract import Have, Want
+from ..connection import Client, Link
+from ..start_guard.state import compare_data_files_with_last_shutdown
+from ..topology import Deployment, NodeState, View
+from . import health, persistence
+from .spec import InstanceSpec
+from .state import InstanceState, Settings
 
-# {directive: variable} for the paths that the server writes.
-VARIABLES = {"dir": "redis_data_dir", "logfile": "redis_log_file", "unixsocket": "unixsocket in redis_config"}
 SHUTDOWN_WAIT_SECONDS = 30
+FAILOVER_WAIT_SECONDS = 30
 
 
-def read_instance_state(want: Want, link: Link) -> Have:
+class Unmanageable(Refused):
+    """A running server that Cistern cannot inspect until the operator repairs it."""
+
+
+def read_instance_state(spec: InstanceSpec, link: Link, seconds: float = FAILOVER_WAIT_SECONDS) -> InstanceState:
     """Return the current state of a local Redis instance, with the settings of its existing and new redis.conf.
 
-    Sets `link.client` to a connection if the server is running.
+    Sets `link.client` to a connection if the server is running. Waits up to `seconds` for a failover to finish.
     """
     link.client = None
-    path = want["conf"]["path"]
-    found = files.read_file_states([path, *[file["path"] for file in want["files"]]])
-    have: Have = {
-        "files": found,
-        "unit": _read_unit_state_after_shutdown(want["unit"]),
-        "kernel": kernel.read_kernel_settings(want["kernel"]),
-        "container": kernel.is_container(),
-        "version": "",
-        "wanted": {},
-        "on_disk": None,
-        "running": None,
-        "running_version": None,
-        "immutable": [],
-        "current": {},
-        "destination_has_data": False,
-        "memory_bytes": 0,
-        "clients": 0,
-        "online_replicas": None,
-        "keys": 0,
-        "databases": [],
-        "stored": False,
-        "data": None,
-        "data_origin": "unknown",
-        "passwords": [],
-        "descriptors": 0,
-        "unsaved": {},
-        "replicaof": None,
-        "state": None,
-        "seen": None,
-        "decision": None,
-        "node": None,
-        "no_password": acl.list_users_needing_password_file(want["users"]),
-        "acl_file": "",
-        "acl_default": None,
-        "forgotten": False,
-        "former": False,
-        "acl_users": True,
-        "wrong_default": False,
-        "default_on": want["default_user"],
-        "by_default": [],
-        "plain": [],
-        "risks": [],
-        "certificate": certificate.find_renewal_reason(want["certificate"]) if want["certificate"] else "",
-        "client_certificate": certificate.find_reason_to_renew_client_certificate_now(want["certificate"]),
-        "unread": False,
-        "open": [],
-        "confirmed": [],
-    }
-    if not flavors.is_redis_installed():
-        _validate_include_and_acl_files(want)
-        return have
-    rules = {user["name"]: acl.build_rules(user) for user in want["users"]}
-    text = found[path]["text"] if found[path] else None
-    # A hidden directive that only the old file sets must return to its default.
-    old_names = configuration.list_directive_names(text or "")
-    content = want["conf"]["content"]
-    have["version"], have["wanted"] = temporary_server.query_version_and_settings(content, rules, old_names, content)
-    acl.validate_rules(have["wanted"], have["version"])
-    have["passwords"] = [want["password"], configuration.get_directive_value(text or "", "requirepass")]
-    renamed = required_commands.find_renamed_commands(path, text or "")
-    if text is not None:
-        have["on_disk"] = None if renamed else _parse_existing_config(text, want["conf"]["content"], have["wanted"])
-        have["replicaof"] = configuration.get_replicaof(text) if configuration.HEADER_MARKER in text else None
-    _read_default_acl_user(want, have, text or "")
-    if have["unit"]["active"] in ("active", "reloading"):
-        with required_commands.fail_on_renamed_commands(want["unit"], renamed, link):
-            _read_running_server_state(want, have, text or "", link)
-    _read_acl_user_rules(want, have, text or "", link)
-    have["current"] = have["running"] or persistence.find_data_settings_of_stopped_server(have, text)
-    have["destination_has_data"] = persistence.has_data_at_new_data_path(have)
-    data = have["data"] = data_files.inspect_rdb_and_aof_files(have["current"], count_keys=have["running"] is None)
-    have["stored"] = bool(data["files"])
-    have["data_origin"] = state.compare_data_files_with_last_shutdown(want["unit"], have["current"])
-    if want["deployment"] and modes.get_deployment_mode(want["deployment"]).has_slots:
-        if link.client:
-            info = link.client.info()
-            if not info["cluster_enabled"]:
-                _refuse_non_cluster_server(want, have)
-            view = observe.query_cluster_state_from_node(link.client, info)
-            have["state"] = topology.parse_node_state(info)
-            have["node"] = use_inventory_endpoints_in_cluster_state(view, want["deployment"]["nodes"])
-    elif want["deployment"]:
-        have["seen"], have["decision"] = topology.wait_for_primary(
-            lambda: query_instances_and_sentinels(want, have, link), want["deployment"], want["timeout"]
-        )
-    return have
-
-
-def _refuse_non_cluster_server(want: Want, have: Have):
-    if have["keys"]:
-        raise LosesData(format_joining_node_has_keys_error(want["host"], have["keys"], want["deployment_name"]))
-    raise Refused(
-        Finding(
-            "CLUSTER_MODE_DISABLED",
-            "The running server cannot join the cluster because cluster-enabled is off",
-            f"Stop the server with `systemctl stop {want['unit']}` and rerun.",
-        )
+    state = InstanceState(
+        files=files.read_file_states(file.path for file in [spec.conf, *spec.files]),
+        unit=_read_unit_state_after_shutdown(spec.unit),
+        kernel=kernel.read_kernel_settings(spec.kernel),
+        is_container=kernel.is_container(),
+        users_without_password=acl.list_users_needing_password_file(spec.users),
+        is_default_user_enabled=spec.default_user,
+        certificate_renewal=certificate.find_renewal_reason(spec.certificate) if spec.certificate else None,
+        client_certificate_renewal=certificate.find_reason_to_renew_client_certificate_now(spec.certificate),
     )
+    if not flavors.is_redis_installed():
+        _validate_include_and_acl_files(spec)
+        return state
+    renamed = find_renamed_commands(spec.conf.path, state.get_text(spec.conf.path))
+    state = _add_acl_file(spec, _add_config_files(spec, state, has_renamed_commands=bool(renamed)))
+    if state.unit.active in ("active", "reloading"):
+        with _fail_on_renamed_commands(spec.unit, renamed, link):
+            state = _add_running_server(spec, state, link)
+    state = _add_data_files(spec, _add_acl_users(spec, state, link.client))
+    if not spec.deployment:
+        return state
+    if spec.deployment.traits.has_slots:
+        return _add_cluster_node(spec, spec.deployment, state, link.client) if link.client else state
+    return _add_other_members(spec, spec.deployment, state, link.client, seconds)
 
 
-def _read_unit_state_after_shutdown(unit):
+def _read_unit_state_after_shutdown(unit: str) -> systemd.UnitState:
     """Return the state of a systemd unit, after waiting for any shutdown in progress to finish.
 
     During a shutdown, the server is neither running nor stopped.
     """
-    until = time.monotonic() + SHUTDOWN_WAIT_SECONDS
-    while (state := systemd.read_unit_state(unit))["active"] == "deactivating" and state["pid"]:
-        if time.monotonic() > until:
-            raise required_commands.Unmanageable(describe_stuck_shutdown(unit, state["pid"]))
-        time.sleep(0.5)
-    if state["active"] == "activating":
+    for _ in wait.poll(SHUTDOWN_WAIT_SECONDS, 0.5):
+        state = systemd.read_unit_state(unit)
+        if state.active != "deactivating" or not state.pid:
+            break
+    else:
+        raise Unmanageable(describe_stuck_shutdown(unit, state.pid))
+    if state.active == "activating":
         systemd.require_notification(unit)
     return state
 
 
-def describe_stuck_shutdown(unit, pid):
-    return (
-        f"[REDIS_SHUTDOWN_TIMEOUT] {unit} is still stopping. If its log shows a failed save, fix the cause, run "
-        f"`kill -TERM {pid}` to retry the shutdown, and rerun. SIGKILL would lose the unsaved data."
+def describe_stuck_shutdown(unit: str, pid: int) -> Finding:
+    return Finding(
+        "REDIS_SHUTDOWN_TIMEOUT",
+        f"{unit} is still stopping",
+        f"If its log shows a failed save, fix the cause, run `kill -TERM {pid}` to retry the shutdown, and rerun. "
+        "SIGKILL would lose the unsaved data.",
     )
 
 
-def _validate_include_and_acl_files(want: Want):
+# -- Files
+
+
+def _get_mode(spec: InstanceSpec) -> str:
+    return spec.deployment.mode if spec.deployment else ""
+
+
+def _validate_include_and_acl_files(spec: InstanceSpec) -> None:
     """Validate the included files and the ACL file, as far as possible before Redis is installed."""
-    path = configuration.get_directive_value(configuration.expand_includes(want["conf"]["content"]), "aclfile")
-    if path:
-        state = acl.parse_default_user(acl.read_acl_file(path))
-        acl.validate_default_user(path, state, (want["deployment"] or {}).get("mode", ""))
-        acl.validate_default_user_password(path, state, want["password"])
+    if path := configuration.get_directive_value(configuration.expand_includes(spec.conf_text), "aclfile"):
+        permissions = acl.parse_default_user(acl.read_acl_file(path))
+        acl.validate_default_user(path, permissions, _get_mode(spec))
+        acl.validate_default_user_password(path, permissions, spec.password)
 
 
-def _read_default_acl_user(want: Want, have: Have, text):
-    """Read and validate the rules of the ACL user `default`, and store them in the observed state `have`.
-
-    Raises acl_file.Unusable.
-    """
-    path = have["acl_file"] = have["wanted"]["aclfile"]
-    users = acl.parse_users(text)
-    if not path:
-        have["wrong_default"] = acl.has_conflicting_default_user(text, want["password"], want["default_user"])
-        return
-    # Before Redis 6.2, channels cannot be restricted.
-    channels = have["wanted"].get("acl-pubsub-default", "allchannels") == "allchannels"
-    acl_text = acl.read_acl_file(path)
-    have["files"] |= files.read_file_states([path])
-    have["acl_default"] = acl.parse_default_user(acl_text, channels)
-    wanted = acl.replace_managed_users(acl_text, want["users"], want["remove_users"])
-    have["acl_users"] = configuration.split_lines(wanted) == configuration.split_lines(acl_text)
-    acl.validate_default_user(path, have["acl_default"], (want["deployment"] or {}).get("mode", ""))
-    unmanaged = set(users) - set(acl.list_managed_users(users, want["users"], want["remove_users"]))
-    acl.validate_no_users_lost(want["conf"]["path"], unmanaged, path)
-    have["wrong_default"] = bool(users)
-    have["risks"] = acl.check_file_mode(path)
+def _add_config_files(spec: InstanceSpec, state: InstanceState, has_renamed_commands: bool) -> InstanceState:
+    """Add the settings of the new and the existing redis.conf, as the installed server parses them."""
+    text, rules = state.get_text(spec.conf.path), {user.name: acl.build_rules(user) for user in spec.users}
+    # A hidden directive that only the old file sets must return to its default.
+    old_names = configuration.list_directive_names(text)
+    version, wanted = temporary_server.query_version_and_settings(spec.conf_text, rules, old_names, spec.conf_text)
+    acl.validate_rules(wanted, version)
+    found = state.files[spec.conf.path]
+    is_parsable = found is not None and found.text is not None and not has_renamed_commands
+    return replace(
+        state,
+        version=version,
+        wanted=wanted,
+        on_disk=_parse_existing_config(text, spec.conf_text, wanted) if is_parsable else None,
+        replicaof=configuration.get_replicaof(text) if configuration.HEADER_MARKER in text else None,
+        passwords=[spec.password, configuration.get_directive_value(text, "requirepass", "")],
+    )
 
 
-def check_path_access(want: Want) -> list[str]:
-    """Return an error for each data, log or socket path that the server cannot reach or must not take over."""
-    found = {
-        variable: configuration.get_directive_value(want["conf"]["content"], name)
-        for name, variable in VARIABLES.items()
-    }
-    own = [configuration.get_directive_value(want["conf"]["content"], name, "") for name in data_files.DEFAULTS]
-    return data_files.check_directory_handover(want["files"], own) + [
-        f"[FILE_DIRECTORY_INACCESSIBLE] {variable}: {text}; allow access (chmod o+x), or choose another path"
-        for variable, path in found.items()
-        if path and (text := files.explain_inaccessible_parent(path, flavors.USER))
-    ]
+def _omit_users(settings: Settings) -> Settings:
+    return {name: value for name, value in settings.items() if not name.startswith(acl.KEY)}
 
 
-def query_instances_and_sentinels(want: Want, have: Have, link: Link) -> View:
-    """Query all members of the deployment, using the existing connection for the local instance."""
-    own = topology.parse_node_state(link.client.info()) if link.client else None
-    have["state"] = own
-    return topology.query_deployment_state(want["deployment"], have["passwords"], want["sentinel_passwords"], own)
-
-
-def _parse_existing_config(text, content, wanted):
-    if text == content:
-        return {name: value for name, value in wanted.items() if not name.startswith(acl.KEY)}
+def _parse_existing_config(text: str, new_text: str, wanted: Settings) -> Settings | None:
+    if text == new_text:
+        return _omit_users(wanted)
     try:
-        return temporary_server.parse_settings(text, acl.parse_users(text), declared=content)
+        return temporary_server.parse_settings(text, acl.parse_users(text), declared=new_text)
     except (ConfigRejected, configuration.IncludeUnreadable, acl.Unusable):
         # An invalid file is simply replaced, as is one with a module that the inventory does not declare.
         return None
 
 
-def _read_running_server_state(want: Want, have: Have, text, link: Link):
-    bound = configuration.get_directive_value(text, "bind", "").split()
-    client = connection.connect_to_server(
-        want["addresses"][:1] + bound[:1],
-        # Try the configured ports first: another process may listen on the new port and never reply. Port 0 is
-        # disabled.
-        [
-            *filter(
-                int,
-                [*(configuration.get_directive_value(text, name, 0) for name in ("port", "tls-port")), want["port"]],
-            )
-        ],
-        # A server whose password was removed rejects AUTH, so also try without a password.
-        [*have["passwords"], ""],
+def _add_acl_file(spec: InstanceSpec, state: InstanceState) -> InstanceState:
+    """Add the ACL file, if there is one, and the rules of the user `default` in it. Raises acl.Unusable."""
+    path, text = state.wanted["aclfile"], state.get_text(spec.conf.path)
+    if not path:
+        conflicts = acl.has_conflicting_default_user(text, spec.password, spec.default_user)
+        return replace(state, has_conflicting_users=conflicts)
+    # Before Redis 6.2, channels cannot be restricted.
+    channels = state.wanted.get("acl-pubsub-default", "allchannels") == "allchannels"
+    acl_text, users = acl.read_acl_file(path), acl.parse_users(text)
+    found = files.read_file_state(path)
+    permissions = acl.parse_default_user(acl_text, channels)
+    acl.validate_default_user(path, permissions, _get_mode(spec))
+    unmanaged = set(users) - set(acl.list_managed_users(users, spec.users, spec.remove_users))
+    acl.validate_no_users_lost(spec.conf.path, unmanaged, path)
+    wanted_text = acl.replace_managed_users(acl_text, spec.users, spec.remove_users)
+    return replace(
+        state,
+        files={**state.files, path: found},
+        acl_file=path,
+        acl_default=permissions,
+        acl_warnings=acl.check_file_mode(path),
+        is_acl_file_current=configuration.split_lines(wanted_text) == configuration.split_lines(acl_text),
+        has_conflicting_users=bool(users),
     )
-    runtime.wait_until_loaded(client)
-    info = client.info()
-    if int(info["process_id"]) != have["unit"]["pid"]:
-        raise ConnectionError(
+
+
+def _add_data_files(spec: InstanceSpec, state: InstanceState) -> InstanceState:
+    current = state.running or persistence.find_data_settings_of_stopped_server(state, state.get_text(spec.conf.path))
+    destination_has_data = persistence.has_data_at_new_data_path(state)
+    data = data_files.inspect_rdb_and_aof_files(current, count_keys=state.running is None)
+    return replace(
+        state,
+        current=current,
+        destination_has_data=destination_has_data,
+        data=data,
+        has_data_files=bool(data.files),
+        data_origin=compare_data_files_with_last_shutdown(spec.unit, current),
+    )
+
+
+# -- The running server
+
+
+def find_renamed_commands(path: str, text: str) -> dict[str, str]:
+    """Return the required commands that rename-command lines rename or disable, as {command: "file line N"}.
+
+    Included files are searched too.
+    """
+    return {
+        arguments[0].upper(): f"{file} line {number}"
+        for file, number, line in configuration.iter_lines_with_location(path, text)
+        if "rename-command" in line.lower()
+        for name, arguments, _line in configuration.parse_directives(line)
+        if name == "rename-command" and arguments and arguments[0].lower() in modes.MANAGEMENT_COMMANDS
+    }
+
+
+@contextlib.contextmanager
+def _fail_on_renamed_commands(unit: str, renamed: dict[str, str], link: Link) -> Iterator[None]:
+    """Wrap code that connects to a server, and raise Unmanageable if rename-command has disabled a required command.
+
+    The wrapped code must store its connection in `link`.
+    """
+    try:
+        yield
+        missing = [name for name in renamed if link.require_client().execute_command("COMMAND", "INFO", name) == [None]]
+    except (connection.RedisError, connection.WrongPassword) as error:
+        if not (match := re.search(r"unknown command [`'](\w+)", str(error))):
+            raise
+        missing = sorted({match[1].upper(), *renamed})
+    if missing:
+        lines = ", ".join(f"{name} ({renamed.get(name, 'no longer in the configuration file')})" for name in missing)
+        raise Unmanageable(
             Finding(
-                "REDIS_WRONG_PROCESS",
-                f"port {want['port']} is served by process {info['process_id']}, which does not "
-                f"belong to the unit {want['unit']}",
+                "REDIS_COMMAND_UNAVAILABLE",
+                f"rename-command has disabled commands that Cistern needs: {lines}",
+                f"Remove these lines, make sure that the data is saved, run `systemctl restart {unit}` and rerun. To "
+                "deny commands to applications, use redis_users.",
             )
         )
-    databases = {
-        int(name[2:]): value["keys"] for name, value in info.items() if name.startswith("db") and name[2:].isdigit()
-    }
-    link.client = client
-    have["descriptors"] = systemd.read_open_files_limit(have["unit"]["pid"])
-    wanted = {name: value for name, value in have["wanted"].items() if not name.startswith(acl.KEY)}
-    have["running"] = running = runtime.read_running_settings(client, wanted)
-    changed = {name: value for name, value in wanted.items() if running.get(name, value) != value}
-    if changed and runtime.parse_major_minor_version(have["version"]) >= [7, 0]:
-        have["immutable"] = temporary_server.find_immutable_directives(want["conf"]["content"] or "", changed)
-    have["running_version"] = flavors.get_server_version(info)
-    have["keys"] = sum(databases.values())
-    have["databases"] = list(databases)
-    have["memory_bytes"] = info["used_memory"] - info.get("mem_not_counted_for_evict", 0)
-    have["clients"] = info["connected_clients"]
-    if info["role"] == "master":
-        have["online_replicas"] = len(topology.parse_node_state(info)["replicas"])
-    read = max(have["unit"]["started"], systemd.read_reload_time(want["unit"]))
-    have["unread"] = certificate.have_tls_files_changed_since(want["certificate"], read)
-    have["open"] = connection.find_addresses_without_authentication(
-        want["addresses"], runtime.list_ports(have["running"])
+
+
+def _connect(spec: InstanceSpec, state: InstanceState) -> Client:
+    text = state.get_text(spec.conf.path)
+    ports = [int(configuration.get_directive_value(text, name, "0")) for name in ("port", "tls-port")]
+    client = connection.connect_to_server(
+        spec.addresses[:1] + configuration.get_directive_value(text, "bind", "").split()[:1],
+        # Try the configured ports first: another process may listen on the new port and never reply. Port 0 is
+        # disabled.
+        [port for port in [*ports, spec.port] if port],
+        # A server whose password was removed rejects AUTH, so also try without a password.
+        [*state.passwords, ""],
     )
-    have["plain"] = _list_plaintext_clients(client, have["running"])
-    have["unsaved"] = {name: info[name] for name in health.PERSISTENCE_STATUS_FIELDS if info.get(name, "ok") != "ok"}
+    runtime.wait_until_loaded(client)
+    return client
 
 
-def _list_plaintext_clients(client, running):
+def _add_running_server(spec: InstanceSpec, state: InstanceState, link: Link) -> InstanceState:
+    client = _connect(spec, state)
+    info = client.info()
+    if (pid := info.get_int("process_id")) != state.unit.pid:
+        problem = f"port {spec.port} is served by process {pid}, which does not belong to the unit {spec.unit}"
+        raise ConnectionError(Finding("REDIS_WRONG_PROCESS", problem))
+    link.client = client
+    wanted = _omit_users(state.wanted)
+    running = runtime.read_running_settings(client, wanted)
+    changed = {name: value for name, value in wanted.items() if running.get(name, value) != value}
+    can_ask = changed and versions.parse_series(state.version) >= (7, 0)
+    loaded_at = max(state.unit.started, systemd.read_reload_time(spec.unit))
+    return replace(
+        state,
+        running=running,
+        running_version=info.version,
+        open_files_limit=systemd.read_open_files_limit(state.unit.pid),
+        immutable=temporary_server.find_immutable_directives(spec.conf_text, changed) if can_ask else [],
+        keys=info.keys,
+        databases=list(info.keyspace),
+        memory_bytes=info.get_int("used_memory") - info.get_int("mem_not_counted_for_evict", 0),
+        clients=info.get_int("connected_clients"),
+        online_replicas=len(topology.parse_node_state(info).replicas) if info.is_primary else None,
+        has_unloaded_certificates=certificate.have_tls_files_changed_since(spec.certificate, loaded_at),
+        open_addresses=connection.find_addresses_without_authentication(spec.addresses, runtime.list_ports(running)),
+        plaintext_clients=_list_plaintext_clients(client, running),
+        persistence_errors=health.select_persistence_errors(info),
+    )
+
+
+def _list_plaintext_clients(client: Client, running: Settings) -> list[str]:
     """Return the addresses of clients connected without TLS, excluding Cistern's own services."""
     if tls.detect_tls_migration_level(running) not in ("both", tls.LINKED):
         return []
-    found = runtime.list_addresses_by_user(client, running["port"])
+    found = runtime.list_addresses_by_user(client, int(running["port"]))
     return sorted({each for user, addresses in found.items() if not user.startswith(acl.PREFIX) for each in addresses})
 
 
-def _read_acl_user_rules(want: Want, have: Have, text, link: Link):
-    """Read the rules of each ACL user that Cistern manages, and store them in the instance state `have`.
+def _add_acl_users(spec: InstanceSpec, state: InstanceState, client: Client | None) -> InstanceState:
+    """Add the rules of each ACL user that Cistern manages to the settings `wanted`, `on_disk` and `running`.
 
-    Three versions are stored: from the inventory (`wanted`), from redis.conf (`on_disk`) and from the server
-    (`running`). "" means that the user does not exist.
-
-    Redis versions format the same rules differently. Between a package upgrade and the restart, the rules of the
-    server's existing users cannot be compared, and are assumed to be correct.
+    "" means that the user does not exist. Redis versions format the same rules differently. Between a package upgrade
+    and the restart, the rules of the server's existing users cannot be compared, and are assumed to be correct.
     """
-    running = acl.read_users(link.client) if link.client else {}
-    if running:
-        words = running[acl.DEFAULT].split()
-        have["default_on"] = "on" in words
-        digests = {word[1:] for word in words if word[:1] == "#"}
-        has_only_new_password = digests == {acl.hash_password(want["password"])}
-        have["former"] = want["default_user"] and len(digests) > 1 and not have["acl_file"]
-        have["forgotten"] = has_only_new_password and len((have["acl_default"] or {"digests": ()})["digests"]) > 1
-        is_disabling = have["default_on"] and not want["default_user"]
-        have["by_default"] = runtime.list_client_addresses_of_user(link.client, acl.DEFAULT) if is_disabling else []
-    names = acl.list_managed_users([*running, *acl.parse_users(text)], want["users"], want["remove_users"])
-    for name in names:
+    existing = acl.read_users(client) if client else {}
+    if client and existing:
+        state = _add_default_user(spec, state, client, existing[acl.DEFAULT].split())
+    wanted, on_disk, running = dict(state.wanted), dict(state.on_disk or {}), dict(state.running or {})
+    in_file = acl.parse_users(state.get_text(spec.conf.path))
+    for name in acl.list_managed_users([*existing, *in_file], spec.users, spec.remove_users):
         key = acl.KEY + name
-        have["wanted"][key] = have["wanted"].get(key, "") + (
-            acl.NO_PASSWORD_SUFFIX if name in have["no_password"] else ""
+        wanted[key] = wanted.get(key, "") + (acl.NO_PASSWORD_SUFFIX if name in state.users_without_password else "")
+        # With an ACL file, redis.conf contains no users.
+        on_disk[key] = wanted[key] if state.acl_file else on_disk.get(key, "")
+        is_comparable = state.running_version == state.version or name not in existing
+        running[key] = existing.get(name, "") if is_comparable else wanted[key]
+    return replace(
+        state,
+        wanted=wanted,
+        on_disk=None if state.on_disk is None else on_disk,
+        running=None if state.running is None else running,
+    )
+
+
+def _add_default_user(spec: InstanceSpec, state: InstanceState, client: Client, rules: list[str]) -> InstanceState:
+    digests = {word[1:] for word in rules if word[:1] == "#"}
+    in_file = state.acl_default.digests if state.acl_default else frozenset()
+    is_disabling = "on" in rules and not spec.default_user
+    return replace(
+        state,
+        is_default_user_enabled="on" in rules,
+        has_second_password=spec.default_user and len(digests) > 1 and not state.acl_file,
+        has_revoked_password_in_file=digests == {acl.hash_password(spec.password)} and len(in_file) > 1,
+        default_user_clients=runtime.list_client_addresses_of_user(client, acl.DEFAULT) if is_disabling else [],
+    )
+
+
+# -- The deployment
+
+
+def _add_cluster_node(
+    spec: InstanceSpec, deployment: Deployment, state: InstanceState, client: Client
+) -> InstanceState:
+    # Import lazily: other hosts would compile these files for nothing.
+    from ..cluster import members, observe
+
+    info = client.info()
+    if not info.is_set("cluster_enabled"):
+        if state.keys:
+            raise LosesData(members.explain_joining_node_has_keys(spec.host, state.keys, spec.deployment_name))
+        raise Refused(
+            Finding(
+                "CLUSTER_MODE_DISABLED",
+                "The running server cannot join the cluster because cluster-enabled is off",
+                f"Stop the server with `systemctl stop {spec.unit}` and rerun.",
+            )
         )
-        wanted = have["wanted"][key]
-        if have["on_disk"] is not None:
-            # With an ACL file, redis.conf contains no users.
-            have["on_disk"][key] = wanted if have["acl_file"] else have["on_disk"].get(key, "")
-        if have["running"] is not None:
-            is_comparable = have["running_version"] == have["version"] or name not in running
-            have["running"][key] = running.get(name, "") if is_comparable else wanted
+    view = observe.query_cluster_state_from_node(client, info)
+    return replace(
+        state,
+        replication=topology.parse_node_state(info),
+        cluster_node=observe.use_inventory_endpoints_in_cluster_state(view, deployment.nodes),
+    )
 
 
-def get_immutable_directives(by_series, version):
-    """Return the directives that CONFIG SET cannot change in this Redis version.
+def _add_other_members(
+    spec: InstanceSpec, deployment: Deployment, state: InstanceState, client: Client | None, seconds: float
+) -> InstanceState:
+    # The view has the inventory's ports instead, which would hide that a replica must switch to or from TLS.
+    own: NodeState | None = None
 
-    `by_series` is {"major.minor": directives}. For a version that it lacks, the closest older entry is used.
-    """
-    known = [
-        series
-        for series in by_series
-        if version and runtime.parse_major_minor_version(series) <= runtime.parse_major_minor_version(version)
-    ]
-    return by_series[max(known, key=runtime.parse_major_minor_version)] if known else []
+    def query_members() -> View:
+        nonlocal own
+        own = topology.parse_node_state(client.info()) if client else None
+        return topology.query_deployment_state(deployment, state.passwords, spec.sentinel_passwords, own)
+
+    view, decision = topology.wait_for_primary(query_members, deployment, seconds)
+    return replace(state, replication=own, view=view, decision=decision)

@@ -1,15 +1,22 @@
 """Save an instance's data before a restart or a risky change, and locate the data files of a stopped instance."""
 
+from __future__ import annotations
+from collections.abc import Iterator
+from ...host import versions
+from ...host.findings import Finding
+from ..connection import Client
+from ..data_files import DataFiles
+from .spec import InstanceSpec
+from .state import InstanceState, Settings
+
 import contextlib
 import pwd
 
 from ...host import fs, logs, systemd
-from ...host.codes import strip_error_code
 from ...host.errors import ConfigRejected
 from ...host.files import read_file_states
 from .. import configuration, data_files, flavors, runtime, temporary_server
 from ..connection import RedisError
-from .contract import Have, Settings
 
 # Makes a server without persistence save at shutdown. The unusual value identifies it after an interrupted run.
 TEMPORARY_SAVE_POINT = "999999999 1"
@@ -19,27 +26,27 @@ DATA_DIRECTIVES = (
 )
 
 
-def find_data_settings_of_stopped_server(have: Have, text) -> Settings:
-    """Return the settings that locate a stopped server's RDB and AOF files. `text` is its redis.conf, or None."""
-    settings = _detect_persistence_format(have["on_disk"] or _read_data_directives(text) or have["wanted"])
-    moved = _override_data_paths(settings, have["wanted"])
-    if moved and not data_files.inspect_rdb_and_aof_files(settings, count_keys=True)["has_data"]:
+def find_data_settings_of_stopped_server(state: InstanceState, text: str) -> Settings:
+    """Return the settings that locate a stopped server's RDB and AOF files. `text` is its redis.conf."""
+    settings = _detect_persistence_format(state.on_disk or _read_data_directives(text) or state.wanted)
+    moved = _override_data_paths(settings, state.wanted)
+    if moved and not data_files.inspect_rdb_and_aof_files(settings, count_keys=True).has_data:
         return moved
     return settings
 
 
-def has_data_at_new_data_path(have: Have) -> bool:
+def has_data_at_new_data_path(state: InstanceState) -> bool:
     """Whether the inventory moves a server to another data directory or file name where keys are already stored.
 
     This is checked only for a running server that has no keys; otherwise the result is False.
     """
-    if not have["running"] or have["keys"]:
+    if not state.running or state.keys:
         return False
-    moved = _override_data_paths(have["running"], have["wanted"])
-    return bool(moved and data_files.inspect_rdb_and_aof_files(moved, count_keys=True)["has_data"])
+    moved = _override_data_paths(state.running, state.wanted)
+    return bool(moved and data_files.inspect_rdb_and_aof_files(moved, count_keys=True).has_data)
 
 
-def check_data_left_by_other_flavor(text, unit) -> list[str]:
+def check_data_left_by_other_flavor(text: str, unit: str) -> list[Finding]:
     """Return an error if a removed server of another flavor has left data that a new server would not load.
 
     `text` and `unit` are the new server's redis.conf and systemd unit. The new server either uses another directory,
@@ -50,7 +57,7 @@ def check_data_left_by_other_flavor(text, unit) -> list[str]:
     for other in set(flavors.FLAVORS.values()) - {own}:
         conf = other.format_conf_path(instance)
         candidates = [
-            _parse_data_paths(each["text"]) for each in read_file_states([conf, f"{conf}.removed"]).values() if each
+            _parse_data_paths(each.text or "") for each in read_file_states([conf, f"{conf}.removed"]).values() if each
         ]
         default = f"{settings['dir']}/".replace(f"{own.data_directory}/", f"{other.data_directory}/", 1).rstrip("/")
         for previous in filter(_has_data_files, [*candidates, {**settings, "dir": default}]):
@@ -58,18 +65,22 @@ def check_data_left_by_other_flavor(text, unit) -> list[str]:
             is_shared = directory == settings["dir"]
             if (is_shared and _read_owner(directory) == other.name) or not _has_data_files(settings):
                 return [
-                    f"[REDIS_FLAVOR_DATA_LEFT] {directory} contains the data of a previous {other.title} server, which "
-                    f"{own.title} would not load. To keep the data, set redis_flavor: {other.name} and then migrate "
-                    f"(docs/valkey.md). To start empty, move {directory} to another path"
+                    Finding(
+                        "REDIS_FLAVOR_DATA_LEFT",
+                        f"{directory} contains the data of a previous {other.title} server, which {own.title} would "
+                        "not load",
+                        f"To keep the data, set redis_flavor: {other.name} and then migrate (docs/valkey.md). To start "
+                        f"empty, move {directory} to another path",
+                    )
                 ]
     return []
 
 
-def _parse_data_paths(text):
+def _parse_data_paths(text: str) -> Settings:
     return {name: configuration.get_directive_value(text, name, value) for name, value in data_files.DEFAULTS.items()}
 
 
-def _read_owner(path):
+def _read_owner(path: str) -> str:
     """Return the name of the user that owns `path`, or "" if the path or the user does not exist."""
     try:
         return pwd.getpwuid(fs.stat(path).st_uid).pw_name
@@ -77,19 +88,19 @@ def _read_owner(path):
         return ""
 
 
-def _has_data_files(settings):
+def _has_data_files(settings: Settings) -> bool:
     return any(
-        data_files.inspect_rdb_and_aof_files({**settings, "appendonly": value})["has_data"] for value in ("yes", "no")
+        data_files.inspect_rdb_and_aof_files({**settings, "appendonly": value}).has_data for value in ("yes", "no")
     )
 
 
-def _override_data_paths(settings, wanted):
+def _override_data_paths(settings: Settings, wanted: Settings) -> Settings | None:
     """Return `settings` with the data directory and file names from `wanted`, or None if that changes nothing."""
     paths = {name: wanted[name] for name in data_files.DEFAULTS if name in wanted and name in settings}
     return None if paths.items() <= settings.items() else _detect_persistence_format({**settings, **paths})
 
 
-def _detect_persistence_format(settings):
+def _detect_persistence_format(settings: Settings) -> Settings:
     """Return the settings with appendonly set to match the data files on disk (AOF or RDB).
 
     redis.conf can be wrong after CONFIG SET or a manual edit.
@@ -97,15 +108,15 @@ def _detect_persistence_format(settings):
     rdb, aof = (max((stat.st_mtime for stat in each.values()), default=0) for each in data_files.list_files(settings))
     with_aof = {**settings, "appendonly": "yes"}
     if aof > rdb and (
-        settings == with_aof or data_files.inspect_rdb_and_aof_files(with_aof, count_keys=True)["has_data"]
+        settings == with_aof or data_files.inspect_rdb_and_aof_files(with_aof, count_keys=True).has_data
     ):
         return with_aof
     return {**settings, "appendonly": "no"} if rdb and not aof else settings
 
 
-def _read_data_directives(text):
+def _read_data_directives(text: str) -> Settings | None:
     """Parse only the data-related directives of a redis.conf that is invalid as a whole. Return None on failure."""
-    text = "\n".join(line for _path, _number, line in configuration.iter_lines_with_location("", text or ""))
+    text = "\n".join(line for _path, _number, line in configuration.iter_lines_with_location("", text))
     lines = configuration.select_directives(text, DATA_DIRECTIVES)
     with contextlib.suppress(ConfigRejected):
         return temporary_server.parse_settings(lines) if lines else None
@@ -119,7 +130,7 @@ def needs_aof_rewrite(old: Settings, new: Settings) -> bool:
     return old["appendonly"] == new["appendonly"] == "yes" and (loses_commands or loses_databases)
 
 
-def rewrite_aof(client, old: Settings, new: Settings):
+def rewrite_aof(client: Client, old: Settings, new: Settings) -> None:
     """Rewrite the AOF, so that it contains the current data instead of the history of commands."""
     try:
         runtime.rewrite_aof(client)
@@ -131,7 +142,7 @@ def rewrite_aof(client, old: Settings, new: Settings):
 
 
 @contextlib.contextmanager
-def discard_temporary_snapshot(settings: Settings):
+def discard_temporary_snapshot(settings: Settings) -> Iterator[None]:
     """When the `with` block ends, delete any RDB file created during it if the server has snapshots disabled.
 
     Otherwise a restart after a crash would bring back old keys.
@@ -144,29 +155,33 @@ def discard_temporary_snapshot(settings: Settings):
             fs.unlink(path, missing_ok=True)
 
 
-def save_data_before_restart(client, unit, old: Settings, new: Settings, carry):
+def save_data_before_restart(client: Client, unit: str, old: Settings, new: Settings, save_first: bool) -> None:
     """Save the server's data before a restart. If that fails, raise RuntimeError with the end of the server's log."""
     try:
         if needs_aof_rewrite(old, new):
             rewrite_aof(client, old, new)
         if old["appendonly"] == "yes":
             runtime.wait_for_aof_rewrite_before_stop(client)
-            if client.info("persistence")["aof_last_write_status"] != "ok":
+            if client.info("persistence").get_text("aof_last_write_status") != "ok":
                 raise RuntimeError("aof_last_write_status is not ok")
-        if old["save"] or carry:
+        if old["save"] or save_first:
             with discard_temporary_snapshot(old):
                 runtime.save_snapshot(client)
     except RuntimeError as error:
         log = logs.extract_last_lines(
             logs.read_file_tail(old["logfile"], user=flavors.USER) or systemd.read_journal_tail(unit)
         )
+        cause = Finding.from_error("REDIS_PERSISTENCE_FAILED", error).text.removesuffix(".")
         raise RuntimeError(
-            f"[REDIS_RESTART_UNSAFE] The server was not restarted: {strip_error_code(error)}. The server may reject "
-            "writes until a save succeeds. Fix the cause and rerun. Server log:\n" + "\n".join(log)
+            Finding(
+                "REDIS_RESTART_UNSAFE",
+                f"The server was not restarted: {cause}. The server may reject writes until a save succeeds",
+                "Fix the cause and rerun. Server log:\n" + "\n".join(log),
+            )
         ) from error
 
 
-def needs_safety_copy(have: Have) -> bool:
+def needs_safety_copy(state: InstanceState, has_confirmed_risks: bool) -> bool:
     """Whether the RDB and AOF files must be copied before the change is applied.
 
     A copy is needed in two cases:
@@ -174,17 +189,17 @@ def needs_safety_copy(have: Have) -> bool:
     * The operator has confirmed a change that could lose data.
     * A stopped server has its data in one format (RDB or AOF), but `appendonly` in redis.conf selects the other.
     """
-    configured = have["running"] or have["on_disk"] or have["wanted"]
-    return bool(have["confirmed"]) or configured.get("appendonly") != have["current"].get("appendonly")
+    configured = state.running or state.on_disk or state.wanted
+    return has_confirmed_risks or configured.get("appendonly") != state.current.get("appendonly")
 
 
-def make_safety_copy(have: Have, client) -> str:
-    """Make a safety copy of the instance's data and return recovery instructions, or "" if there is no data."""
-    settings = have["current"]
+def make_safety_copy(state: InstanceState, client: Client | None, has_confirmed_risks: bool) -> Finding | None:
+    """Make a safety copy of the instance's data and return recovery instructions, or None if there is no data."""
+    settings = state.current
     # Without a confirmation, the files do not match appendonly in redis.conf; see needs_safety_copy().
     mismatch = "unexpected-aof" if settings.get("appendonly") == "yes" else "missing-aof"
-    label = "confirmed" if have["confirmed"] else mismatch
-    if not client or not have["keys"]:
+    label = "confirmed" if has_confirmed_risks else mismatch
+    if not client or not state.keys:
         return data_files.make_safety_copy(settings, label)
     with discard_temporary_snapshot(settings):
         runtime.save_snapshot(client)

@@ -1,221 +1,192 @@
 """Plan the changes that make a Redis instance match the inventory. Does no I/O."""
 
-from ...host import files, kernel, secrets
-from ...host.contract import WantedFile
-from .. import acl, configuration
-from . import access, endpoint_change, replication
-from .contract import Have, Settings, Step, Want
+from __future__ import annotations
+
+import dataclasses
+
+from ...host import files, kernel
+from ...host.steps import EnableUnit, ReloadSystemd
+from .. import acl, certificates, configuration, restarts
+from ..restarts import RestartReason
+from . import access, replication, steps
 from .persistence import needs_aof_rewrite
+from .spec import InstanceSpec
+from .state import STARTUP_DIRECTIVES, InstanceState, Settings, diff_settings
+from .steps import InstanceStep
 
 # Always changed at runtime. After a change in the file and a restart, the server would load an empty AOF.
 APPEND_ONLY = "appendonly"
-# Startup-only directives that CONFIG GET does not report. They are observed through their effects.
-STARTUP_DIRECTIVES = ("rename-command", "loadmodule")
-# Steps that briefly interrupt service.
-RESTART = ("switch over", "restart")
 # File descriptors that the server reserves (CONFIG_MIN_RESERVED_FDS in src/server.h).
 RESERVED_DESCRIPTORS = 32
 
 
-def diff_settings(want: Settings, have: Settings, aliases):
-    """Return {directive: (current, wanted)} for the settings that differ, ignoring aliases."""
-    old = {other for other, name in aliases.items() if name in want}
-    return {
-        name: (have.get(name), wanted)
-        for name, wanted in sorted(want.items())
-        if name not in old and have.get(name) != wanted
-    }
-
-
-def plan_instance_changes(want: Want, have: Have) -> list[Step]:
+def plan_instance_changes(spec: InstanceSpec, state: InstanceState) -> list[InstanceStep]:
     """Return the ordered steps that make the Redis instance match the inventory, or [] if it already does."""
-    steps = _plan_kernel_settings(want, have) + [{"do": "make password", "name": name} for name in have["no_password"]]
-    changed = [file for file in want["files"] if files.list_differences(file, have["files"].get(file["path"]))]
-    steps += [
-        {
-            "do": "remove" if file.get("absent") else "write",
-            "path": file["path"],
-            **_keep_mtime_if_only_comments_change(file, have),
-        }
-        for file in changed
-    ]
-    if have["unit"]["reload"] or any(file.get("unit") or file.get("manager") for file in changed):
-        steps.append({"do": "reload units"})
-    if have["certificate"]:
-        steps.append({"do": "certificate", "why": [have["certificate"]]})
-    if have["client_certificate"]:
-        steps.append({"do": "client certificate", "why": [have["client_certificate"]]})
-    conf = _plan_config_file(want, have)
-    running = have["running"]
-    return steps + (_plan_start(want, have, conf) if running is None else _plan_live_changes(want, have, running, conf))
+    planned = _plan_kernel_settings(spec, state)
+    planned += map(acl.GeneratePassword, state.users_without_password)
+    planned += _plan_other_files(spec, state)
+    planned += certificates.plan_renewals(spec.certificate, state.certificate_renewal, state.client_certificate_renewal)
+    write = _plan_config_file(spec, state)
+    if state.running is None:
+        return planned + _plan_start(spec, state, write)
+    return planned + _plan_live_changes(spec, state, state.running, write)
 
 
-def _keep_mtime_if_only_comments_change(file: WantedFile, have: Have):
-    """Return a unit file's current mtime if only its comments change. A newer mtime would trigger a restart.
-
-    The result is {modified: mtime}, or {} for any other change.
-    """
-    found = have["files"].get(file["path"])
-    if not found or not file.get("unit") or file.get("absent"):
-        return {}
-    same = files.strip_comments(file.get("content")) == files.strip_comments(found["text"])
-    return {"modified": found["mtime"]} if same else {}
-
-
-def _plan_kernel_settings(want: Want, have: Have) -> list[Step]:
-    if have["container"]:
+def _plan_kernel_settings(spec: InstanceSpec, state: InstanceState) -> list[InstanceStep]:
+    if state.is_container:
         return []
     return [
-        {"do": "kernel", "name": name, "have": have["kernel"][name], "want": value}
-        for name, value in want["kernel"].items()
-        if name in have["kernel"] and not kernel.is_kernel_setting_sufficient(name, have["kernel"][name], value)
+        steps.SetKernelParameter(name, state.kernel[name], value)
+        for name, value in spec.kernel.items()
+        if name in state.kernel and not kernel.is_kernel_setting_sufficient(name, state.kernel[name], value)
     ]
 
 
-def _plan_config_file(want: Want, have: Have) -> list[Step]:
-    """Return the step that writes redis.conf, or []. Files are compared by their parsed settings."""
-    attributes = files.list_differences({**want["conf"], "content": None}, have["files"].get(want["conf"]["path"]))
-    same = have["on_disk"] is not None and not diff_settings(have["wanted"], have["on_disk"], want["aliases"])
-    primary = replication.select_primary_to_replicate(want, have)
-    if have["wrong_default"] or _lacks_supervised(want, have) or (primary is not None and primary != have["replicaof"]):
-        same = False
-    step: Step = {"do": "write", "path": want["conf"]["path"]}
-    if primary is not None:
-        step["replicaof"] = primary
-    return [] if same and not attributes else [step]
+def _plan_other_files(spec: InstanceSpec, state: InstanceState) -> list[InstanceStep]:
+    changed = [file for file in spec.files if files.list_differences(file, state.files.get(file.path))]
+    planned: list[InstanceStep] = [
+        steps.RemoveFile(file)
+        if file.absent
+        else steps.WriteFile(file, restarts.find_mtime_to_keep(file, state.files.get(file.path)))
+        for file in changed
+    ]
+    if state.unit.needs_daemon_reload or any(file.needs_restart or file.needs_daemon_reload for file in changed):
+        planned.append(ReloadSystemd())
+    return planned
 
 
-def _lacks_supervised(want: Want, have: Have) -> bool:
+def _plan_config_file(spec: InstanceSpec, state: InstanceState) -> steps.WriteConfig | None:
+    """Return the step that writes redis.conf, if it differs. Files are compared by their parsed settings."""
+    without_text = dataclasses.replace(spec.conf, content=None, secret_content=None)
+    primary = replication.select_primary_to_replicate(spec, state)
+    differs = (
+        files.list_differences(without_text, state.files.get(spec.conf.path))
+        or state.on_disk is None
+        or diff_settings(state.wanted, state.on_disk, spec.aliases)
+        or state.has_conflicting_users
+        or _lacks_supervised(spec, state)
+        or (primary is not None and primary != state.replicaof)
+    )
+    return steps.WriteConfig(spec.conf.path, primary) if differs else None
+
+
+def _lacks_supervised(spec: InstanceSpec, state: InstanceState) -> bool:
     """Whether the existing redis.conf would not make the server notify systemd. Parsed settings omit this directive."""
-    found = have["files"].get(want["conf"]["path"])
     old, new = (
-        configuration.get_directive_value(text or "", "supervised", "").lower() in ("auto", "systemd")
-        for text in (found and found["text"], want["conf"]["content"])
+        configuration.get_directive_value(text, "supervised", "").lower() in ("auto", "systemd")
+        for text in (state.get_text(spec.conf.path), spec.conf_text)
     )
     return new and not old
 
 
-def _plan_start(want: Want, have: Have, conf: list[Step]) -> list[Step]:
-    steps = list(conf)
-    enable: list[Step] = [] if have["unit"]["enabled"] == "enabled" else [{"do": "enable", "unit": want["unit"]}]
-    start: list[Step] = [{"do": "start", "unit": want["unit"]}]
-    if not have["version"]:
-        return steps + start + enable
-    if have["acl_default"]:
-        acl.validate_default_user_password(have["acl_file"], have["acl_default"], want["password"])
-    before = have["current"][APPEND_ONLY]
-    after = have["wanted"][APPEND_ONLY]
-    users = access.plan_acl_file_update(have) if have["acl_file"] else []
-    if have["stored"] and before != after:
+def _plan_enable(spec: InstanceSpec, state: InstanceState) -> list[InstanceStep]:
+    return [] if state.unit.enabled == "enabled" else [EnableUnit(spec.unit)]
+
+
+def _plan_start(spec: InstanceSpec, state: InstanceState, write: steps.WriteConfig | None) -> list[InstanceStep]:
+    conf: list[InstanceStep] = [write] if write else []
+    start = [steps.Start(spec.unit), *_plan_enable(spec, state)]
+    if not state.version:
+        return conf + start
+    if state.acl_default:
+        acl.validate_default_user_password(state.acl_file, state.acl_default, spec.password)
+    before, after = state.current[APPEND_ONLY], state.wanted[APPEND_ONLY]
+    users = access.plan_acl_file_update(state) if state.acl_file else []
+    if state.has_data_files and before != after:
         # The data is in the old persistence format. Start with the old value, then switch at runtime.
-        write: Step = conf[0] if conf else {"do": "write", "path": want["conf"]["path"]}
-        return [*users, {**write, "appendonly": before}, *start, *enable, {"do": "append only", "to": after}, write]
-    return users + steps + start + enable
+        write = write or steps.WriteConfig(spec.conf.path)
+        return [*users, dataclasses.replace(write, appendonly=before), *start, steps.SwitchAof(after), write]
+    return users + conf + start
 
 
-def _plan_live_changes(want: Want, have: Have, running: Settings, conf: list[Step]) -> list[Step]:
-    drift = diff_settings(have["wanted"], running, want["aliases"])
-    steps = access.plan_steps_before_tls_change(want, have, running, drift)
-    live = {
-        name: pair
-        for name, pair in drift.items()
-        if name in running
-        and not _needs_restart(name, pair, want, have)
-        and not _is_setting_applied_by_separate_step(name)
-    }
+def _plan_live_changes(
+    spec: InstanceSpec, state: InstanceState, running: Settings, write: steps.WriteConfig | None
+) -> list[InstanceStep]:
+    drift = diff_settings(state.wanted, running, spec.aliases)
+    immutable = [*spec.list_immutable_directives(state.running_version or state.version), *state.immutable]
+    at_start = [name for name in drift if name in running and _needs_restart(name, immutable, state)]
+    live = [name for name in drift if name in running and name not in at_start and not _has_separate_step(name)]
+    planned = access.plan_steps_before_tls_change(spec, state, running, drift)
     if live:
-        steps.append(
-            {
-                "do": "set",
-                "have": {name: pair[0] for name, pair in live.items()},
-                "want": {name: pair[1] for name, pair in live.items()},
-            }
-        )
+        planned.append(steps.SetConfig({name: running[name] for name in live}, {name: drift[name] for name in live}))
     if APPEND_ONLY in drift:
-        steps.append({"do": "append only", "to": drift[APPEND_ONLY][1]})
-    elif conf and _may_fail_to_replay_aof(want, have, running):
+        planned.append(steps.SwitchAof(drift[APPEND_ONLY]))
+    elif write and _may_fail_to_replay_aof(spec, state, running):
         # Once the file is written, a crash or reboot would replay the AOF with it.
-        steps.append({"do": "rewrite aof"})
-    steps += (
-        access.plan_acl_and_password_changes(want, have, running, drift)
-        + replication.plan_attach_to_primary(want, have)
-        + conf
-    )
-    steps += endpoint_change.plan_replica_reconnect(want, have)
-    if have["unit"]["enabled"] != "enabled":
-        steps.append({"do": "enable", "unit": want["unit"]})
-    return steps + _plan_restart(want, have, running, drift)
+        planned.append(steps.RewriteAof())
+    planned += access.plan_acl_and_password_changes(spec, state, running, drift)
+    primary = replication.select_primary_to_replicate(spec, state)
+    if primary and state.replication and state.replication.upstream != primary:
+        planned.append(steps.AttachReplica(primary, state.replication.upstream))
+    if write:
+        planned.append(write)
+    outdated = replication.find_primary_listing_old_endpoint(spec, state)
+    if outdated and not replication.needs_restart_to_rebind(immutable, state):
+        planned.append(steps.ReconnectReplica(outdated))
+    return planned + _plan_enable(spec, state) + _plan_restart(spec, state, running, at_start)
 
 
-def _may_fail_to_replay_aof(want: Want, have: Have, running: Settings):
+def _may_fail_to_replay_aof(spec: InstanceSpec, state: InstanceState, running: Settings) -> bool:
     """Whether the new redis.conf may be unable to replay the current AOF, for example after a command is renamed.
 
     Since Redis 7.0, COMMAND LIST shows a renamed command under its original name, so the files are also compared.
     """
-    found = have["files"].get(want["conf"]["path"])
     old, new = (
-        configuration.select_directives(text or "", STARTUP_DIRECTIVES)
-        for text in (found and found["text"], want["conf"]["content"])
+        configuration.select_directives(text, STARTUP_DIRECTIVES)
+        for text in (state.get_text(spec.conf.path), spec.conf_text)
     )
-    return running[APPEND_ONLY] == "yes" and (old != new or needs_aof_rewrite(running, have["wanted"]))
+    return running[APPEND_ONLY] == "yes" and (old != new or needs_aof_rewrite(running, state.wanted))
 
 
-def _is_setting_applied_by_separate_step(name):
+def _has_separate_step(name: str) -> bool:
     return name == APPEND_ONLY or name.startswith(acl.KEY)
 
 
-def _needs_restart(name, pair, want: Want, have: Have):
+def _needs_restart(name: str, immutable: list[str], state: InstanceState) -> bool:
     """Whether a change requires a restart. This includes raising maxclients above the process's descriptor limit."""
     return (
-        name in want["immutable"]
+        name in immutable
         or name in STARTUP_DIRECTIVES
-        or (name == "maxclients" and int(pair[1]) + RESERVED_DESCRIPTORS > have["descriptors"])
+        or (name == "maxclients" and int(state.wanted[name]) + RESERVED_DESCRIPTORS > state.open_files_limit)
     )
 
 
-def _plan_restart(want: Want, have: Have, running: Settings, drift) -> list[Step]:
-    """Return the steps that restart Redis, with the reasons, or [] if no restart is needed.
+def _plan_restart(
+    spec: InstanceSpec, state: InstanceState, running: Settings, directives: list[str]
+) -> list[InstanceStep]:
+    """Return the steps that restart Redis for the changed `directives` or other reasons, or [] if there are none.
 
-    If restarts are not allowed yet (want["restart"] is false), return a step that only reports the pending restart.
+    Outside the phase `restart`, return a step that only reports the pending restart.
     """
-    why = [
-        name
+    reasons = [
+        RestartReason(name)
         if name in STARTUP_DIRECTIVES
-        else f"{name}: {secrets.mask_setting(name, pair[0])} -> {secrets.mask_setting(name, pair[1])}"
-        for name, pair in drift.items()
-        if name in running and _needs_restart(name, pair, want, have)
+        else RestartReason.for_setting(name, running[name], state.wanted[name])
+        for name in directives
     ]
-    if have["version"] != have["running_version"]:
-        why.append(f"version: {have['running_version']} -> {have['version']}")
-    elif have["unit"]["replaced"]:
-        why.append(f"{have['unit']['replaced']} was replaced by an upgrade")
-    for file in want["files"]:
-        found = have["files"].get(file["path"])
-        changed = files.list_differences(file, found) and not _keep_mtime_if_only_comments_change(file, have)
-        if file.get("unit") and (changed or (found and found["mtime"] > have["unit"]["started"])):
-            why.append(file["path"])
-    if want["force_restart"]:
-        why.append("requested")
-    if not why:
+    reasons += restarts.find_upgrade_reasons(state.version, state.running_version, state.unit)
+    reasons += restarts.find_unit_file_reasons(spec.files, state.files, state.unit)
+    if spec.force_restart:
+        reasons.append(RestartReason("requested"))
+    if not reasons:
         return []
-    if not want["restart"]:
-        return [{"do": "report", "unit": want["unit"], "why": why}]
-    restart: Step = {"do": "restart", "unit": want["unit"], "why": why}
-    if replication.needs_switchover(want, have):
-        return [{"do": "switch over"}, restart]
-    is_primary = not have["state"] or have["state"]["role"] == "primary"
-    if is_primary and have["keys"] and running["save"] == "" and running[APPEND_ONLY] == "no":
-        restart["carry"] = True
-    return [restart]
+    if spec.phase != "restart":
+        return [steps.PendingRestart(spec.unit, reasons)]
+    if spec.deployment and replication.needs_switchover(spec, state):
+        return [steps.SwitchOver(spec.deployment), steps.Restart(spec.unit, reasons)]
+    is_primary = not state.replication or state.replication.is_primary
+    save_first = is_primary and bool(state.keys) and running["save"] == "" and running[APPEND_ONLY] == "no"
+    return [steps.Restart(spec.unit, reasons, save_first)]
 
 
-def select_restart_steps(steps: list[Step], want: Want, with_file=True) -> list[Step]:
+def select_restart_steps(planned: list[InstanceStep], spec: InstanceSpec, with_file: bool = True) -> list[InstanceStep]:
     """Return the planned steps that belong to the restart of Redis, or [] if no restart is planned.
 
     A switchover runs CONFIG REWRITE, so redis.conf must be written between the switchover and the restart. The result
     therefore includes that write, unless `with_file` is false or the operator requested the restart.
     """
-    if not any(step["do"] in RESTART for step in steps):
+    interruptions = (steps.SwitchOver, steps.Restart)
+    if not any(isinstance(step, interruptions) for step in planned):
         return []
-    files_read = [want["conf"]["path"]] if with_file and not want["force_restart"] else []
-    return [step for step in steps if step["do"] in RESTART or step.get("path") in files_read]
+    selected = (*interruptions, steps.WriteConfig) if with_file and not spec.force_restart else interruptions
+    return [step for step in planned if isinstance(step, selected)]

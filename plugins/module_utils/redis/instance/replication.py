@@ -2,59 +2,68 @@
 
 from __future__ import annotations
 
-from ...host.codes import strip_error_code
+from collections.abc import Container
+
 from ...host.errors import Refused
 from ...host.findings import Finding
-from .. import modes, topology
-from .contract import Have, Step, Want
+from ..topology import Reason
+from .spec import InstanceSpec
+from .state import InstanceState
+
+LISTENER_DIRECTIVES = ("bind", "port", "tls-port")
 
 
-def select_primary_to_replicate(want: Want, have: Have) -> str | None:
+def select_primary_to_replicate(spec: InstanceSpec, state: InstanceState) -> str | None:
     """Decide which primary this Redis instance should replicate, and return that primary's endpoint.
 
     Return "" if this instance should be the primary, or None if its role should not change. Raises Refused during a
     failover, or if a new instance has no known primary.
     """
-    deployment, decision = want["deployment"], have["decision"]
+    deployment, decision = spec.deployment, state.decision
     if not deployment or not decision:
         return None
-    me, is_running = deployment["me"], have["running"] is not None
+    me, is_running = deployment.me, state.running is not None
     if not decision.settled:
         if not is_running and decision.named == me:
             # No failover has happened, and the Sentinels are waiting for this instance. Start it as configured.
             return None
-        raise Refused(f"{decision.why}. Nothing was changed on this host; rerun once this is resolved.")
-    if not is_running and decision.why == topology.NEW_DEPLOYMENT and have["replicaof"] is not None:
+        cause = decision.finding
+        raise Refused(Finding(cause.code, cause.text, "Nothing was changed on this host; rerun once this is resolved."))
+    if not is_running and decision.reason is Reason.NEW_DEPLOYMENT and state.replicaof is not None:
         # The configuration files record the previous roles. Do not start a second primary, though.
-        initial = have["seen"]["nodes"].get(str(decision.primary)) if have["seen"] else None
-        return decision.primary if initial and initial["answers"] and not have["replicaof"] else None
+        initial = state.view.nodes.get(str(decision.primary)) if state.view else None
+        return decision.primary if initial and initial.is_reachable and not state.replicaof else None
     if decision.primary is None:
-        if is_running or have["replicaof"] is not None:
+        if is_running or state.replicaof is not None:
             return None
-        raise Refused(
-            Finding(
-                "REDIS_PRIMARY_UNKNOWN",
-                f"Cannot determine the primary for this instance: {strip_error_code(decision.why)}.",
-            )
-        )
+        problem = f"Cannot determine the primary for this instance: {decision.finding.text}."
+        raise Refused(Finding("REDIS_PRIMARY_UNKNOWN", problem))
     return "" if decision.primary == me else decision.primary
 
 
-def plan_attach_to_primary(want: Want, have: Have) -> list[Step]:
-    """Return the step that runs REPLICAOF to make a running instance a replica of its primary, or [] if not needed."""
-    primary, state = select_primary_to_replicate(want, have), have["state"]
-    if not primary or state is None or state["of"] == primary:
-        return []
-    return [{"do": "replicate", "of": primary, "have": state["of"] or "primary"}]
-
-
-def needs_switchover(want: Want, have: Have) -> bool:
+def needs_switchover(spec: InstanceSpec, state: InstanceState) -> bool:
     """Whether the instance is a primary that must be switched over before a restart."""
-    deployment, state = want["deployment"], have["state"]
-    if not deployment or not state or state["role"] != "primary":
+    deployment, own = spec.deployment, state.replication
+    if not deployment or not own or not own.is_primary:
         return False
-    mode = modes.get_deployment_mode(deployment)
+    mode = deployment.traits
     # In a cluster, some primaries may have no replica.
-    return mode.switches_over_for_restart and (
-        bool(state["replicas"]) if mode.has_slots else len(deployment["nodes"]) > 1
-    )
+    return mode.switches_over_for_restart and (bool(own.replicas) if mode.has_slots else len(deployment.nodes) > 1)
+
+
+def find_primary_listing_old_endpoint(spec: InstanceSpec, state: InstanceState) -> str | None:
+    """Return the endpoint of this replica's primary if it still lists the replica's old address or port.
+
+    A replica sends its address and port only when it connects (REPLCONF). Until it reconnects, the primary keeps
+    listing the previous endpoint, and Sentinels discover replicas from that list.
+    """
+    own, view, primary = state.replication, state.view, state.decision.primary if state.decision else None
+    if not (spec.deployment and own and view and primary) or own.upstream != primary:
+        return None
+    listed = {*view.nodes[primary].replicas}
+    return primary if own.is_link_up and spec.deployment.me not in listed and listed - {*view.nodes} else None
+
+
+def needs_restart_to_rebind(immutable: Container[str], state: InstanceState) -> bool:
+    running = state.running or state.wanted
+    return any(running.get(name) != state.wanted.get(name) for name in LISTENER_DIRECTIVES if name in immutable)

@@ -4,17 +4,24 @@ The previous redis.conf cannot simply be put back. Since it was replaced, the se
 primary or AOF state, and the old values would lock clients out or load stale data.
 """
 
+from __future__ import annotations
+
 import contextlib
+import dataclasses
+import errno
 import json
 import os
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass
 
-from ...host import files, fs, systemd
-from ...host.codes import strip_error_code
+from ...host import files, fs, records, systemd
+from ...host.files import File, FileState
 from ...host.findings import Finding
 from .. import acl, configuration, data_files, modules
-from .contract import Have, Want
-from .plan import STARTUP_DIRECTIVES, diff_settings
+from ..connection import Client
 from .setting_risks import get_settings_after_change
+from .spec import InstanceSpec
+from .state import STARTUP_DIRECTIVES, InstanceState, diff_settings
 
 # CONFIG GET joins the arguments of these directives with spaces.
 MULTIPLE_ARGUMENTS = (
@@ -24,34 +31,54 @@ MULTIPLE_ARGUMENTS = (
 # The guard has approved the start of a stopped server with the new values of these directives only.
 GUARDED_DIRECTIVES = ("replicaof", "slaveof", "appendonly", "maxmemory", "maxmemory-policy")
 
+# {path: the content and permissions to put back, or None if the file did not exist}
+Files = dict[str, "FileState | None"]
+
 
 class StartFailed(RuntimeError):
     """A Redis server failed to start. The other instances may fail too if restarted with the same configuration."""
 
 
-def record_running_config(want: Want, have: Have, client) -> dict:
-    """Record the parts of a running server's configuration that CONFIG GET omits, for a later rollback.
+@dataclass(frozen=True)
+class RunningConfig:
+    """The parts of a running server's configuration that CONFIG GET omits."""
 
-    Return {run_id, files, lines}: the server's run ID, its systemd drop-ins, and the rename-command and loadmodule
-    lines of its redis.conf. The rollback may be needed in a later playbook run, so the record is saved in /run and
-    reused until Redis restarts.
+    run_id: str
+    # Its systemd drop-ins.
+    files: dict[str, FileState | None]
+    # The rename-command and loadmodule lines of its redis.conf.
+    lines: str
+
+
+def require_file(path: str) -> FileState:
+    """Return the current state of a file. Raises FileNotFoundError."""
+    if found := files.read_file_state(path):
+        return found
+    raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT), path)
+
+
+def record_running_config(spec: InstanceSpec, state: InstanceState, client: Client) -> RunningConfig:
+    """Record a running server's configuration for a later rollback.
+
+    The rollback may be needed in a later playbook run, so the record is saved in /run and reused until Redis restarts.
     """
-    path, run_id = os.path.join(systemd.RUNTIME_DIRECTORY, f"{want['unit']}.rollback"), client.info("server")["run_id"]
+    path = os.path.join(systemd.RUNTIME_DIRECTORY, f"{spec.unit}.rollback")
+    run_id = client.info("server").get_text("run_id")
     with contextlib.suppress(FileNotFoundError, ValueError), fs.open(path, encoding="utf-8") as file:
-        if (record := json.load(file))["run_id"] == run_id:
+        if (record := records.load(RunningConfig, json.load(file))).run_id == run_id:
             return record
     lines = [
         f"{line}\n"
-        for name, arguments, line in configuration.parse_directives(_get_observed_config_text(want, have))
+        for name, arguments, line in configuration.parse_directives(state.get_text(spec.conf.path))
         if name in STARTUP_DIRECTIVES and arguments and _is_directive_in_effect(client, name, arguments)
     ]
-    record = {"run_id": run_id, "files": _get_drop_ins(want, have), "lines": "".join(lines)}
+    record = RunningConfig(run_id, _get_drop_ins(spec, state), "".join(lines))
     fs.makedirs(systemd.RUNTIME_DIRECTORY)
-    fs.write_text(path, json.dumps(record), mode=0o600)
+    fs.write_text(path, json.dumps(records.dump(record)), mode=0o600)
     return record
 
 
-def _is_directive_in_effect(client, name, arguments):
+def _is_directive_in_effect(client: Client, name: str, arguments: list[str]) -> bool:
     if name == "loadmodule":
         # Redis 6 does not report the paths.
         return any(
@@ -60,99 +87,91 @@ def _is_directive_in_effect(client, name, arguments):
     return client.execute_command("COMMAND", "INFO", arguments[0]) == [None]
 
 
-def _get_observed_config_text(want, have):
-    found = have["files"][want["conf"]["path"]]
-    return found["text"] if found else ""
+def _get_drop_ins(spec: InstanceSpec, state: InstanceState) -> Files:
+    return {file.path: state.files[file.path] for file in spec.files if file.needs_restart or file.needs_daemon_reload}
 
 
-def _get_drop_ins(want, have):
-    paths = [file["path"] for file in want["files"] if file.get("unit") or file.get("manager")]
-    return {path: have["files"][path] for path in paths}
-
-
-def build_rollback_files_for_restart(want: Want, have: Have, client) -> dict:
-    """Return the configuration files to put back if a running server fails to restart with its new configuration.
-
-    The result is {path: observed file or None}.
-    """
-    record, running, path = record_running_config(want, have, client), have["current"], want["conf"]["path"]
-    conf = files.read_file_states([path])[path]
-    new = get_settings_after_change(want, have)
+def build_rollback_files_for_restart(spec: InstanceSpec, state: InstanceState, client: Client) -> Files:
+    """Return the configuration files to put back if a running server fails to restart with its new configuration."""
+    record, running, conf = record_running_config(spec, state, client), state.current, require_file(spec.conf.path)
+    new = get_settings_after_change(spec, state)
     names = [
         name
-        for name in diff_settings(new, running, want["aliases"])
+        for name in diff_settings(new, running, spec.aliases)
         if name in running and name not in STARTUP_DIRECTIVES and not name.startswith(acl.KEY)
     ]
-    text = conf["text"]
-    if names or configuration.select_directives(text, STARTUP_DIRECTIVES) != record["lines"]:
+    text = conf.text or ""
+    if names or configuration.select_directives(text, STARTUP_DIRECTIVES) != record.lines:
         # Redis rejects the directives of a module that it does not load.
-        unknown = new.keys() - running.keys() if new["loadmodule"] != running["loadmodule"] else ()
-        text = configuration.remove_directives(text, [*names, *unknown, *STARTUP_DIRECTIVES]) + record["lines"]
+        unknown = new.keys() - running.keys() if new["loadmodule"] != running["loadmodule"] else set()
+        text = configuration.remove_directives(text, [*names, *unknown, *STARTUP_DIRECTIVES]) + record.lines
         text += "".join(_format_config_line(name, running[name]) for name in names)
     if "aclfile" in names:
         users = [] if running["aclfile"] else client.execute_command("ACL", "LIST")
         text = configuration.remove_directives(text, ["user"]) + "".join(f"{user}\n" for user in users)
-    return {**record["files"], path: {**conf, "text": text}}
+    return {**record.files, spec.conf.path: dataclasses.replace(conf, text=text)}
 
 
-def _format_config_line(name, value):
+def _format_config_line(name: str, value: str) -> str:
     return f"{name} {value if value and name in MULTIPLE_ARGUMENTS else json.dumps(value, ensure_ascii=False)}\n"
 
 
-def build_rollback_files_for_start(want: Want, have: Have) -> dict:
+def build_rollback_files_for_start(spec: InstanceSpec, state: InstanceState) -> Files:
     """Return the configuration files to put back if a stopped server fails to start with its new configuration.
 
-    The result is {path: previous content and permissions, or None if the file did not exist}. It is {} if a rollback is
-    unsafe: the previous redis.conf is invalid, uses other data files, or is the package's default, which has no
-    password.
+    The result is {} if a rollback is unsafe: the previous redis.conf is invalid, uses other data files, or is the
+    package's default, which has no password.
     """
-    path, text, previous = want["conf"]["path"], _get_observed_config_text(want, have), have["on_disk"]
+    path, text, previous = spec.conf.path, state.get_text(spec.conf.path), state.on_disk
     identity = (*data_files.DEFAULTS, "cluster-enabled")
-    if not previous or any(previous.get(name) != have["wanted"].get(name) for name in identity):
+    if not previous or any(previous.get(name) != state.wanted.get(name) for name in identity):
         return {}
     if configuration.HEADER_MARKER not in text and files.is_unmodified_package_conffile(path, text):
         return {}
-    conf = files.read_file_states([path])[path]
-    if conf["text"] != text:
+    conf = require_file(path)
+    if conf.text != text:
         # The previous file may be older than a unit that needs `supervised` in it.
         names = (*GUARDED_DIRECTIVES, "supervised")
-        text = configuration.remove_directives(text, names) + configuration.select_directives(conf["text"], names)
-    acl_file = {fs.realpath(have["acl_file"]): have["files"][have["acl_file"]]} if have["acl_file"] else {}
-    return {**_get_drop_ins(want, have), **acl_file, path: {**conf, "text": text}}
+        text = configuration.remove_directives(text, names) + configuration.select_directives(conf.text or "", names)
+    acl_file = {fs.realpath(state.acl_file): state.files[state.acl_file]} if state.acl_file else {}
+    return {**_get_drop_ins(spec, state), **acl_file, path: dataclasses.replace(conf, text=text)}
 
 
-def list_changed_files(previous) -> list[str]:
-    """Return the paths whose current content differs from `previous`, which is {path: observed file or None}."""
-    current = files.read_file_states(previous)
-    return [path for path in previous if (previous[path] or {}).get("text") != (current[path] or {}).get("text")]
+def list_changed_files(previous: Files) -> list[str]:
+    """Return the paths whose current content differs from `previous`."""
+
+    def get_text(file: FileState | None) -> str | None:
+        return file.text if file else None
+
+    return [path for path, file in previous.items() if get_text(file) != get_text(files.read_file_state(path))]
 
 
-def _restore_files(previous, paths):
+def _restore_files(previous: Files, paths: Iterable[str]) -> None:
     for path in paths:
-        file = previous[path]
-        files.write_managed_file(
-            {**file, "path": path, "content": file["text"]} if file else {"path": path, "absent": True}
-        )
+        if file := previous[path]:
+            files.write_managed_file(File(path, file.owner, file.group, file.mode, file.text))
+        else:
+            fs.unlink(path, missing_ok=True)
     systemd.run_systemctl("daemon-reload")
 
 
-def revert_config_files(previous, paths):
+def revert_config_files(previous: Files, paths: list[str]) -> None:
     """Restore the configuration files in `paths` to their `previous` content, without restarting the server."""
     _restore_files(previous, paths)
     for path in paths:
         # A drop-in that is newer than the process would cause a restart.
         if file := previous[path]:
-            fs.set_attributes(path, mtime=file["mtime"])
+            fs.set_attributes(path, mtime=file.mtime)
 
 
-def restore_previous_config(unit, previous, start, error) -> StartFailed:
+def restore_previous_config(unit: str, previous: Files, start: Callable[[], None], error: Exception) -> StartFailed:
     """Restore the `previous` configuration after a failed start, start the server, and return the error to report.
 
     `error` is the failure of the first start. Raises StartFailed if no file differs, or if this start fails too.
     """
-    paths = list_changed_files(previous)
+    paths, cause = list_changed_files(previous), Finding.from_error("HOST_STEP_FAILED", error)
     if not paths:
-        raise StartFailed(str(error)) from error
+        raise StartFailed(cause) from error
     try:
         systemd.run_systemctl("stop", unit)
         _restore_files(previous, paths)
@@ -166,7 +185,9 @@ def restore_previous_config(unit, previous, start, error) -> StartFailed:
             )
         ) from error
     return StartFailed(
-        f"[REDIS_CONFIG_ROLLED_BACK] The server did not start with the new {', '.join(paths)}: "
-        f"{strip_error_code(error)}\n"
-        "The previous configuration was restored, and the server is running with it. Fix the cause before the next run."
+        Finding(
+            "REDIS_CONFIG_ROLLED_BACK",
+            f"The server did not start with the new {', '.join(paths)}: {cause.text}\nThe previous configuration was "
+            "restored, and the server is running with it. Fix the cause before the next run.",
+        )
     )

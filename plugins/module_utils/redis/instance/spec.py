@@ -46,6 +46,8 @@ class InstanceSpec:
     remove_users: list[str] = field(default_factory=list)
     # None for a standalone instance.
     deployment: Annotated[Deployment, OPAQUE] | None = None
+    # The port of the cluster bus, in cluster mode.
+    bus_port: int = 0
     # None without TLS.
     certificate: Annotated[Certificate, OPAQUE] | None = None
     # Whether the user `default` is enabled.

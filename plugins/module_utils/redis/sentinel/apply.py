@@ -1,221 +1,152 @@
-"""Apply the steps that redis/sentinel/plan.py has planned."""
+"""Run one phase of the module redis_sentinel: observe, plan, guard, apply and verify."""
 
-import re
-import time
+from __future__ import annotations
 
-from ...host import certificate, files, fs, systemd
-from ...host.findings import Finding
-from .. import acl, configuration, flavors, topology
-from ..connection import Link, WrongPassword
-from . import conf, logins
-from .contract import Have, Step, Want
-from .forget import reset_monitor
-from .observe import check_quorum, connect_to_local_sentinel, query_instances_and_sentinels
+from collections.abc import Callable, Mapping
+from dataclasses import replace
 
-# Suffix of the copy of a drop-in that a rollback restores. systemd reads only *.conf.
-PREVIOUS = ".previous"
+from ...host import certificate, files, safety, secrets, wait
+from ...host.errors import FailedWithResult
+from ...host.files import Diff
+from ...host.findings import Finding, format_all
+from ...host.steps import apply_steps, require_convergence
+from .. import connection, connection_checks
+from ..connection import Link
+from ..connection_checks import Attempt
+from . import conf, observe, plan, steps
+from .drift import detect_sentinel_drift, list_operator_warnings
+from .health import check_sentinel
+from .results import SentinelResult
+from .spec import PHASES, SentinelSpec
+from .state import LocalSentinelState
+from .steps import Sentinel, SentinelStep, get_phase
+
+# Seconds to wait for the quorum. Sentinels announce themselves every 2 s, and take several seconds to detect a failure.
+QUORUM_TIMEOUT_SECONDS = 60
 
 
-def apply_sentinel_step(step: Step, want: Want, have: Have, link: Link):
-    """Apply one planned change to a Sentinel, such as writing a file, changing a monitor or a restart."""
-    do = step["do"]
-    if do in ("write", "remove") and "monitors" not in step:
-        _back_up_drop_in(step, want, have)
-        files.write_managed_file(
-            next(file for file in want["files"] if file["path"] == step["path"]), step.get("modified")
-        )
-    elif do == "write":
-        files.write_managed_file(
-            {
-                **want["conf"],
-                "content": conf.build_initial_config(logins.build_config(want, have), step["monitors"], want["hooks"]),
-            }
-        )
-    elif do == "edit":
-        _update_config_file(want, have)
-    elif do == "attributes":
-        file = want["conf"]
-        fs.set_attributes(file["path"], fs.get_owner(file["owner"], file["group"]), int(file["mode"], 8))
-    elif do == "reload units":
-        systemd.run_systemctl("daemon-reload")
-    elif do == "enable":
-        systemd.run_systemctl("enable", step["unit"])
-    elif do == "start":
-        _start_or_roll_back(want, have, link, None if have["first"] else have["text"])
-    elif do == "restart":
-        _restart_with_new_config(step, want, have, link)
-    elif do == "certificate" and want["certificate"]:
-        certificate.install_certificate_and_key(want["certificate"], flavors.USER)
-    elif do == "client certificate":
-        # The role has already installed it.
-        pass
-    elif do == "make password":
-        acl.apply_acl_user_step(step, want["users"], None)
-    elif do in ("user", "remove user"):
-        acl.apply_acl_user_step(step, want["users"], link.client)
-        link.client.execute_command("SENTINEL", "FLUSHCONFIG")
-    elif do in logins.STEPS:
-        logins.apply_step(step, want, have, link.client)
-    elif do == "forget":
-        _forget_removed_replicas_and_sentinels(step, want, have, link)
-    else:
-        reveals_password = conf.version_logs_passwords(have["running_version"] or have["version"])
-        log = _get_log_path(want) if reveals_password else ""
-        before = fs.stat(log).st_size if log and fs.exists(log) else 0
+def run_phase(spec: SentinelSpec, check_mode: bool, begin_changes: Callable[[], None]) -> SentinelResult:
+    """Run the phase that `spec` selects. Raises Refused, RuntimeError or FailedWithResult."""
+    spec = spec if spec.phase == "change" else _disable_rotation(spec)
+    return _verify(spec, check_mode) if spec.phase == "verify" else _converge(spec, check_mode, begin_changes)
+
+
+def _disable_rotation(spec: SentinelSpec) -> SentinelSpec:
+    return replace(spec, certificate=certificate.disable_rotation_unless_allowed(spec.certificate, False))
+
+
+def _observe_and_plan(
+    spec: SentinelSpec, link: Link, check_mode: bool
+) -> tuple[LocalSentinelState, list[SentinelStep]]:
+    state = observe.read_sentinel_state(spec, link, check_mode)
+    if names := sorted({*plan.list_monitors_to_query(spec, state), *state.blocked}):
         try:
-            _apply_step_to_running_sentinel(step, link.client, reveals_password)
-        finally:
-            # The password is logged even if a later argument of the command is rejected.
-            mask_logged_password(log, before, step.get("set", step.get("want", {})).get("auth-pass"))
+            state = observe.look_up_current_primaries(spec, state, names)
+        except connection.LibraryMissing:
+            # In check mode, a new host does not have its packages yet. The plan then assumes the initial primaries.
+            if not check_mode:
+                raise
+            note = connection.explain_uninspected(f"the current primary of {', '.join(names)}")
+            state = replace(state, uninspected=[note])
+    planned = plan.plan_sentinel_changes(spec, state)
+    safety.refuse_unconfirmed_risks(planned, spec, state)
+    return state, planned
 
 
-def mask_logged_password(log, before, password):
-    """Mask a password in the log after byte offset `before`. Edits in place, because Sentinel keeps the file open."""
-    if not (log and password):
-        return
-    secret = password.encode()
-    with fs.open(log, "r+b") as file:
-        file.seek(before if before <= fs.stat(log).st_size else 0)
-        start, text = file.tell(), file.read()
-        for found in re.finditer(re.escape(b" auth-pass " + secret), text):
-            file.seek(start + found.end() - len(secret))
-            file.write(b"*" * len(secret))
+def _converge(spec: SentinelSpec, check_mode: bool, begin_changes: Callable[[], None]) -> SentinelResult:
+    link = Link()
+    state, planned = _observe_and_plan(spec, link, check_mode)
+    actions = plan.select_steps_for_phase(planned, spec, state)
+    deferred = filter(None, (plan.explain_deferral(each, spec, state) for each in planned if get_phase(each) == spec.phase))
+    result = SentinelResult(
+        changed=bool(actions),
+        steps=[*map(str, actions)],
+        diff=build_diffs(actions, spec, state),
+        notes=list_operator_warnings(spec, state) + format_all(state.uninspected) + sorted(format_all(deferred)),
+    )
+    if actions and not check_mode:
+        begin_changes()
+        apply_steps(actions, Sentinel(spec, state, link))
+        state, planned = _observe_and_plan(_disable_rotation(spec), link, check_mode)
+        try:
+            require_convergence(plan.select_steps_for_phase(planned, spec, state))
+        except RuntimeError as error:
+            raise FailedWithResult(error, result) from error
+    later = [step for step in planned if PHASES.index(get_phase(step)) > PHASES.index(spec.phase)]
+    pending = [step for step in later if isinstance(step, steps.Restart) and step.phase == "restart"]
+    result = replace(
+        result,
+        phases=[phase for phase in PHASES if phase in map(get_phase, later)],
+        has_old_password=any(map(plan.revokes_password, later)),
+        has_old_admin_password=any(isinstance(step, steps.RemoveOldAdminPasswords) for step in later),
+        pending=[step.describe_as_pending() for step in pending],
+        restart_reasons=[reason for step in pending for reason in step.reasons],
+        version=state.effective_version,
+    )
+    unmonitored = [problem for name, problem in state.unknown_primaries.items() if name not in state.monitors]
+    if problems := [*state.blocked.values(), *unmonitored]:
+        raise FailedWithResult(" ".join(map(str, problems)), result)
+    return result
 
 
-def _forget_removed_replicas_and_sentinels(step: Step, want: Want, have: Have, link: Link):
-    deployment = next(each for each in want["deployments"] if each["name"] == step["name"])
-    seen = query_instances_and_sentinels(want, deployment)
-    # Only connected members can be discovered again.
-    replicas = {*seen["nodes"][have["primaries"][step["name"]]].get("replicas", [])} & {*seen["nodes"]}
-    own = topology.normalize_endpoint(have["own"]["announce-ip"], have["own"]["announce-port"])
-    peers = {endpoint for endpoint, state in seen["sentinels"].items() if state["primary"]} - {want["me"], own}
-    reset_monitor(link.client, step["name"], replicas, peers, step["endpoints"])
+def build_diffs(planned: list[SentinelStep], spec: SentinelSpec, state: LocalSentinelState) -> list[Diff]:
+    """Return the --diff entries for files and runtime settings, with secrets masked."""
+    found = []
+    for step in planned:
+        if isinstance(step, (steps.WriteFile, steps.RemoveFile)):
+            found.append(files.build_file_diff(step.file, state.files[step.file.path]))
+        elif isinstance(step, steps.WriteConfig):
+            found += _diff_config_file(step.build_text(spec, state), spec, state)
+        elif isinstance(step, (steps.EditConfig, steps.Restart)):
+            found += _diff_config_file(steps.build_updated_config(state.text or "", spec, state), spec, state)
+        elif isinstance(step, (steps.SetMonitor, steps.SetOptions)):
+            header = f"sentinel {step.name}" if isinstance(step, steps.SetMonitor) else "sentinel"
+            found.append(Diff(header, header, _format_options(step.before), _format_options(step.after)))
+    return found
 
 
-def _apply_step_to_running_sentinel(step: Step, client, reveals_password: bool):
-    """Apply a step to a running Sentinel. Sentinel rewrites sentinel.conf automatically."""
-    do = step["do"]
-    if do == "unmonitor":
-        client.execute_command("SENTINEL", "REMOVE", step["name"])
-    elif do == "monitor":
-        client.execute_command("SENTINEL", "MONITOR", step["name"], step["address"], step["port"], step["quorum"])
-        _set_monitor_options(client, step["name"], step["set"], reveals_password)
-    elif do == "set":
-        _set_monitor_options(client, step["name"], step["want"], reveals_password)
-    elif do == "set own":
-        # One pipeline, so that the Sentinel does not connect with the new user and the old password.
-        client.execute_pipeline([("SENTINEL", "CONFIG", "SET", *pair) for pair in step["want"].items()])
-    elif do == "flush":
-        client.execute_command("SENTINEL", "FLUSHCONFIG")
+def _format_options(options: Mapping[str, str]) -> str:
+    return "".join(f"{name} {secrets.mask_setting(name, value)}\n" for name, value in options.items())
 
 
-def _set_monitor_options(client, name, options, reveals_password):
-    """Run SENTINEL SET. If its event `+set` would contain auth-pass, first disconnect the subscribers.
+def _diff_config_file(text: str, spec: SentinelSpec, state: LocalSentinelState) -> list[Diff]:
+    if text == state.text:
+        return []
+    return [files.build_file_diff(spec.conf.with_text(text), state.files[spec.conf.path], conf.mask_secrets)]
 
-    Sentinel runs a pipeline without serving other clients in between, and subscribers reconnect.
+
+def _verify(spec: SentinelSpec, check_mode: bool) -> SentinelResult:
+    """Test the Sentinel's connections, then wait until it reports no problems.
+
+    A deployment's remaining problems fail the run only if all its hosts are in the current play, because other hosts
+    may be down on purpose.
     """
-    disconnect = [("CLIENT", "KILL", "TYPE", "pubsub")] if reveals_password and "auth-pass" in options else []
-    words = [word for pair in options.items() for word in pair]
-    client.execute_pipeline([*disconnect, ("SENTINEL", "SET", name, *words)])
+    if spec.has_failed_member:
+        # Deferred changes would fail the verification.
+        return SentinelResult(health=detect_sentinel_drift(spec, check_mode).health or {})
+    connection_checks.verify_connections(
+        _list_connections_to_test(spec, observe.read_sentinel_state(spec, Link(), check_mode))
+    )
+    complete = [each.deployment for each in spec.deployments if {one.host for one in each.members} <= {*spec.hosts_in_play}]
+    for elapsed in wait.poll(QUORUM_TIMEOUT_SECONDS, 0.5):
+        health = check_sentinel(spec, observe.read_sentinel_state(spec, Link(), check_mode))
+        errors = [problem.about(name) for name in complete for problem in health.get(name, [])]
+        # Members that are not in the run, or have failed in it, may be down.
+        if not health or (not errors and elapsed > connection_checks.RETRY_SECONDS):
+            break
+    if errors:
+        problem = f"A deployment is still degraded after the run. {'; '.join(map(str, errors))}"
+        raise FailedWithResult(Finding("SENTINEL_DEPLOYMENT_DEGRADED", problem), SentinelResult(health=health))
+    return SentinelResult(health=health)
 
 
-def _get_log_path(want: Want):
-    return conf.get_log_file(want["conf"]["content"])
-
-
-def _update_config_file(want: Want, have: Have):
-    """Update sentinel.conf while the Sentinel is stopped, and return the file's previous text.
-
-    If Cistern did not write the existing file, it is saved once with the suffix .before-cistern.
-    """
-    path = want["conf"]["path"]
-    on_disk = files.read_file_states([path])[path]
-    text = on_disk["text"] if on_disk else ""
-    original = path + ".before-cistern"
-    if on_disk and configuration.HEADER_MARKER not in text and not fs.lexists(original):
-        fs.copy(path, original, 0o640)
-    content = conf.update_config(text, logins.build_config(want, have), want["deployments"], want["hooks"])
-    files.write_managed_file({**want["conf"], "content": content})
-    return text
-
-
-def _reconnect_to_sentinel(want: Want):
-    with fs.open(want["conf"]["path"], encoding="utf-8", errors="surrogateescape") as file:
-        return connect_to_local_sentinel(want, conf.parse_config(file.read()))
-
-
-def _list_drop_ins(want: Want) -> list[str]:
-    return [file["path"] for file in want["files"] if file.get("unit") and f"/{want['unit']}.d/" in file["path"]]
-
-
-def _back_up_drop_in(step: Step, want: Want, have: Have):
-    """Back up a systemd drop-in before it is replaced, so that a failed Sentinel start can be rolled back.
-
-    The backup should be known to work. It is therefore skipped if the drop-in was modified after the Sentinel last
-    started.
-    """
-    found, started = have["files"].get(step["path"]), have["unit"]["started"]
-    is_in_use = found and (not started or found["mtime"] <= started)
-    if is_in_use and step["path"] in _list_drop_ins(want) and "modified" not in step:
-        fs.copy(step["path"], step["path"] + PREVIOUS)
-
-
-def _start_or_roll_back(want: Want, have: Have, link: Link, previous):
-    """Start the Sentinel. If that fails, roll back to `previous`, the earlier content of sentinel.conf or None."""
-    kept = [path for path in _list_drop_ins(want) if fs.exists(path + PREVIOUS)]
-    try:
-        systemd.start_or_restart_unit("start", want["unit"], _get_log_path(want), flavors.USER, notifies=True)
-        link.client = _reconnect_to_sentinel(want)
-    except systemd.NotNotified:  # The Sentinel is running.
-        raise
-    except (RuntimeError, OSError, WrongPassword) as error:
-        if previous is None:
-            raise
-        changed = [path for path in kept if fs.stat(path).st_mtime > have["unit"]["started"]]
-        raise RuntimeError(f"{error}\n{_restore_previous_files(want, previous, changed)}") from error
-    for path in kept:
-        fs.unlink(path + PREVIOUS)
-
-
-def _restore_previous_files(want: Want, previous, drop_ins) -> str:
-    """Restore the previous files, start the Sentinel, and return a message with the outcome."""
-    try:
-        systemd.run_systemctl("stop", want["unit"])
-        files.write_managed_file({**want["conf"], "content": previous})
-        for path in drop_ins:
-            fs.rename(path + PREVIOUS, path)
-        systemd.run_systemctl("daemon-reload")
-        systemd.start_or_restart_unit("start", want["unit"], conf.get_log_file(previous), flavors.USER, notifies=True)
-    except (RuntimeError, OSError) as error:
-        return (
-            "[SENTINEL_ROLLBACK_FAILED] The rollback failed: the Sentinel does not start with its previous "
-            f"configuration either: {error}"
-        )
-    return "[SENTINEL_ROLLED_BACK] The Sentinel is running on its previous configuration."
-
-
-def _restart_with_new_config(step: Step, want: Want, have: Have, link: Link):
-    """Stop the Sentinel, update sentinel.conf, start the Sentinel and wait for a quorum.
-
-    Roll back if the Sentinel does not start.
-    """
-    client, unit = link.client, step["unit"]
-    quorate = [name for name in have["monitors"] if not check_quorum(client, name)]
-    client.execute_command("SENTINEL", "FLUSHCONFIG")
-    systemd.run_systemctl("stop", unit)
-    try:
-        previous = _update_config_file(want, have)
-    except OSError:
-        systemd.run_systemctl("start", unit, notifies=True)
-        raise
-    _start_or_roll_back(want, have, link, previous)
-    until = time.monotonic() + 20
-    while any(check_quorum(link.client, name) for name in quorate):
-        if time.monotonic() > until:
-            raise RuntimeError(
-                Finding(
-                    "SENTINEL_QUORUM_TIMEOUT",
-                    "the Sentinel cannot reach enough peers for a failover 20 s after its restart",
-                )
-            )
-        time.sleep(0.2)
+def _list_connections_to_test(spec: SentinelSpec, state: LocalSentinelState) -> list[Attempt]:
+    """Return the connections from this Sentinel to the monitored instances and to the other Sentinels."""
+    attempts = []
+    own = state.options.get("sentinel-user", ""), state.options.get("sentinel-pass") or spec.password
+    for each in spec.deployments:
+        to_instances = state.monitors.get(each.name, {}).get("auth-user", ""), each.auth_pass
+        for members, (user, password) in ((each.nodes, to_instances), (each.sentinels, own)):
+            peers = connection_checks.select_peers(members, spec.me, spec.hosts_in_play)
+            attempts += [Attempt("a Sentinel", peer.address, peer.port, user, password) for peer in peers]
+    return attempts

@@ -1,5 +1,11 @@
 """Parse sentinel.conf, and edit it without losing the state that Sentinel stores in it."""
 
+from __future__ import annotations
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from ...host import versions
+from .spec import MonitoredDeployment
+
 import hashlib
 import re
 
@@ -57,36 +63,65 @@ GLOBAL_DEFAULTS = {
 }
 
 
-def supports_runtime_config_changes(version):
+@dataclass(frozen=True)
+class SentinelConfig:
+    """The content of a sentinel.conf."""
+
+    # {server directive: arguments}
+    settings: dict[str, list[str]] = field(default_factory=dict)
+    # The global options, written as `sentinel NAME VALUE`.
+    options: dict[str, str] = field(default_factory=dict)
+    # {monitor name: {option: value}}, including the `address`, `port` and `quorum` of the monitor's first line.
+    monitors: dict[str, dict[str, str]] = field(default_factory=dict)
+    # The password hashes of the user `default`.
+    passwords: list[str] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class Monitor:
+    """A monitor to add."""
+
+    name: str
+    address: str
+    port: str
+    quorum: int
+    settings: dict[str, str] = field(repr=False)
+
+    def __str__(self) -> str:
+        return f"monitor {self.name} at {self.address} {self.port}, quorum {self.quorum}"
+
+
+def supports_runtime_config_changes(version: str) -> bool:
     """Whether this Sentinel version can change its global options and passwords without a restart."""
-    return _is_version_at_least(version, [6, 2])
+    return _is_version_at_least(version, (6, 2))
 
 
-def uses_bind_address_as_source_address(version):
+def uses_bind_address_as_source_address(version: str) -> bool:
     """Whether this Sentinel version uses its first bind address as the source address of outgoing connections."""
-    return not _is_version_at_least(version, [7, 0])
+    return not _is_version_at_least(version, (7, 0))
 
 
-def version_logs_passwords(version):
+def version_logs_passwords(version: str) -> bool:
     """Whether this Sentinel version may log and publish the password when auth-pass is set (redis/redis#9652)."""
-    return not _is_version_at_least(version, [7, 0])
+    return not _is_version_at_least(version, (7, 0))
 
 
-def _is_version_at_least(version, first_version):
-    return not version or [int(part) for part in version.split(".")[:2]] >= first_version
+def _is_version_at_least(version: str, first_series: versions.Version) -> bool:
+    """A Sentinel that is not installed yet counts as recent."""
+    return not version or versions.parse_series(version) >= first_series
 
 
-def hash_password(password):
+def hash_password(password: str) -> str:
     """Return the SHA-256 hash of a password, as ACLs store it."""
     return hashlib.sha256(password.encode(errors="surrogateescape")).hexdigest()
 
 
-def is_password_safe_without_quotes(password):
+def is_password_safe_without_quotes(password: str) -> bool:
     """Whether a password survives a rewrite of sentinel.conf, in which Sentinel does not quote it."""
     return bool(password) and not re.search(r"[\s\0\"']", password)
 
 
-def _parse_lines(text):
+def _parse_lines(text: str) -> Iterator[tuple[str, list[str], str]]:
     """Yield (name, arguments, line) for each directive in sentinel.conf.
 
     For lines that start with `sentinel`, the name has two words, such as "sentinel monitor".
@@ -99,33 +134,30 @@ def _parse_lines(text):
             yield name, args, line
 
 
-def parse_config(text):
-    """Parse sentinel.conf into a dictionary.
-
-    It has the server directives (`settings`), the global Sentinel options (`own`), the options of each monitor
-    (`monitors`) and the password hashes of the user `default` (`passwords`).
-    """
-    found: dict = {"settings": {}, "own": {}, "monitors": {}, "passwords": []}
-    users = None
+def parse_config(text: str | None) -> SentinelConfig:
+    settings: dict[str, list[str]] = {}
+    options: dict[str, str] = {}
+    monitors: dict[str, dict[str, str]] = {}
+    digests = None
     for name, args, _line in _parse_lines(text or ""):
         option = name[len("sentinel ") :] if name.startswith("sentinel ") else None
         if option is None:
-            found["settings"][name] = args
+            settings[name] = args
             if name == "user" and args[:1] == ["default"]:
-                users = _extract_password_hashes(args[1:])
+                digests = _extract_password_hashes(args[1:])
         elif option in GLOBAL_OPTIONS:
-            found["own"][option] = " ".join(args)
+            options[option] = " ".join(args)
         elif option == "monitor" and len(args) == 4:
-            monitor = found["monitors"].setdefault(args[0], dict(DEFAULTS))
-            monitor.update(address=args[1], port=args[2], quorum=args[3])
+            monitors.setdefault(args[0], dict(DEFAULTS)).update(address=args[1], port=args[2], quorum=args[3])
         elif option not in STATE_OPTIONS and len(args) > 1:
-            found["monitors"].setdefault(args[0], dict(DEFAULTS))[ALIASES.get(option, option)] = " ".join(args[1:])
-    required = " ".join(found["settings"].get("requirepass", []))
-    found["passwords"] = ([hash_password(required)] if required else []) if users is None else users
-    return found
+            monitors.setdefault(args[0], dict(DEFAULTS))[ALIASES.get(option, option)] = " ".join(args[1:])
+    if digests is None:
+        required = " ".join(settings.get("requirepass", []))
+        digests = [hash_password(required)] if required else []
+    return SentinelConfig(settings, options, monitors, digests)
 
 
-def get_primary(monitor):
+def get_primary(monitor: Mapping[str, str]) -> str:
     """Return the endpoint of the primary that a Sentinel monitors, or '' if the address or port is missing.
 
     `monitor` is a reply to SENTINEL MASTER, or a monitor parsed from sentinel.conf.
@@ -134,21 +166,21 @@ def get_primary(monitor):
     return Endpoint(address, int(port)).format_for_comparison() if address and port.isdigit() else ""
 
 
-def _extract_password_hashes(rules):
+def _extract_password_hashes(rules: Iterable[str]) -> list[str]:
     return [rule[1:] if rule[0] == "#" else hash_password(rule[1:]) for rule in rules if rule[:1] in ("#", ">")]
 
 
-def _is_login_line(name, args):
+def _is_login_line(name: str, args: list[str]) -> bool:
     is_user = name == "user" and args[:1] in (["default"], [ADMIN_USER])
     return is_user or name in ("requirepass", "sentinel sentinel-user", "sentinel sentinel-pass")
 
 
-def select_login_lines(text):
+def select_login_lines(text: str) -> list[str]:
     """Return the lines of sentinel.conf that define the Sentinel's two logins and its login to other Sentinels."""
     return [line for name, args, line in _parse_lines(text) if _is_login_line(name, args)]
 
 
-def adapt_to_version(text, version):
+def adapt_to_version(text: str, version: str) -> str:
     """Return sentinel.conf adapted to a Redis version: unsupported options removed, and bind addresses reordered."""
     refused = [] if supports_runtime_config_changes(version) else [f"sentinel {option}" for option in SINCE_6_2]
     drop = {line for name, _args, line in _parse_lines(text) if name in refused}
@@ -163,7 +195,7 @@ def adapt_to_version(text, version):
     return "".join(ordered.get(line, line) + "\n" for line in configuration.split_lines(text) if line not in drop)
 
 
-def is_same_setting(name, args, found, version):
+def is_same_setting(name: str, args: list[str], found: list[str] | None, version: str) -> bool:
     """Whether a sentinel.conf directive has the desired arguments. From Redis 7.0, `bind` order is ignored."""
     if name == "bind" and found and not uses_bind_address_as_source_address(version):
         return sorted(found) == sorted(args)
@@ -171,7 +203,7 @@ def is_same_setting(name, args, found, version):
     return found == args or (name, found) == ("supervised", ["auto"])
 
 
-def _sort_bind_addresses(addresses, announced):
+def _sort_bind_addresses(addresses: list[str], announced: list[list[str]]) -> list[str]:
     """Sort a Sentinel's bind addresses so that the announced address is first and loopback addresses are last.
 
     Some Sentinel versions use the first bind address as the source address of outgoing connections.
@@ -179,26 +211,25 @@ def _sort_bind_addresses(addresses, announced):
     return sorted(addresses, key=lambda address: (is_loopback(address), [address] not in announced))
 
 
-def format_monitor(monitor, hooks):
-    """Return the sentinel.conf lines that define a new monitor. `monitor` is {name, address, port, quorum, set}."""
-    name = monitor["name"]
-    lines = [f"sentinel monitor {name} {monitor['address']} {monitor['port']} {monitor['quorum']}"]
-    lines += [f"sentinel {option} {name} {value}" for option, value in monitor["set"].items()]
-    return lines + [f"sentinel {option} {name} {path}" for option, path in hooks.items() if path]
+def format_monitor(monitor: Monitor, hooks: Mapping[str, str]) -> list[str]:
+    """Return the sentinel.conf lines that define a new monitor."""
+    lines = [f"sentinel monitor {monitor.name} {monitor.address} {monitor.port} {monitor.quorum}"]
+    lines += [f"sentinel {option} {monitor.name} {value}" for option, value in monitor.settings.items()]
+    return lines + [f"sentinel {option} {monitor.name} {path}" for option, path in hooks.items() if path]
 
 
-def get_log_file(content):
+def get_log_file(content: str) -> str:
     """Return the path of the log file, or "" if Sentinel logs to the journal."""
-    return "".join(parse_config(content)["settings"].get("logfile", []))
+    return "".join(parse_config(content).settings.get("logfile", []))
 
 
-def build_initial_config(content, monitors, hooks):
+def build_initial_config(content: str, monitors: Iterable[Monitor], hooks: Mapping[str, str]) -> str:
     """Return the complete sentinel.conf for a Sentinel that has never run."""
     lines = [line for monitor in monitors for line in format_monitor(monitor, hooks)]
     return content + "".join(line + "\n" for line in lines)
 
 
-def update_config(text, content, deployments, hooks):
+def update_config(text: str, content: str, deployments: Sequence[MonitoredDeployment], hooks: Mapping[str, str]) -> str:
     """Return an updated sentinel.conf: Cistern's new settings, followed by the state that Sentinel has saved.
 
     * text: the existing sentinel.conf
@@ -208,9 +239,9 @@ def update_config(text, content, deployments, hooks):
 
     Write the result only while Sentinel is stopped, or Sentinel overwrites it.
     """
-    names = {each["name"]: each["settings"] for each in deployments}
+    names = {each.name: each.settings for each in deployments}
     current_endpoints = topology.map_tls_and_plaintext_endpoints_to_inventory(
-        [server for each in deployments for server in each["nodes"] + each["sentinels"]]
+        [server for each in deployments for server in each.members]
     )
     managed = {name for name, _args, _line in _parse_lines(content) if name != "user"} | {*TLS}
     kept, present, servers = [], [], set()
@@ -238,13 +269,13 @@ def update_config(text, content, deployments, hooks):
     return content + "".join(line + "\n" for line in kept + added)
 
 
-def _replace_endpoint_in_config_line(name, args, line, current_endpoints):
+def _replace_endpoint_in_config_line(name: str, args: list[str], line: str, current_endpoints: Mapping[str, str]) -> str:
     """Return a sentinel.conf line with the server's port updated after a switch between plaintext and TLS."""
     endpoint = current_endpoints.get(Endpoint(args[1], int(args[2])).format_for_comparison())
     return " ".join([name, args[0], *endpoint.split(), *args[3:]]) if endpoint else line
 
 
-def mask_secrets(text):
+def mask_secrets(text: str) -> str:
     """Return the text with passwords hidden."""
     lines = []
     for line in configuration.split_lines(configuration.mask_secrets(text)):

@@ -1,107 +1,128 @@
 """Detect configuration drift and health problems of a Sentinel. Read-only."""
 
+from __future__ import annotations
+
 from ...host import certificate, safety, systemd
+from ...host.certificate import CertificateState
 from ...host.errors import Refused
+from ...host.findings import Finding
 from .. import data_files
-from ..connection import UNINSPECTED, LibraryMissing, Link, RedisError, WrongPassword
-from ..instance import health as redis_health
+from ..connection import Link, WrongPassword
 from . import conf, logins, observe
-from .contract import Have, MonitoredDeployment, Step, Want
-from .describe import list_operator_warnings
-from .hazards import STEP_HAZARDS
-from .plan import list_monitors_to_query, plan_sentinel_changes
+from .health import check_sentinel
+from .plan import find_members_not_in_inventory, plan_sentinel_changes
+from .results import MonitorSummary, SentinelReport, SentinelSummary
+from .spec import MonitoredDeployment, SentinelSpec
+from .state import LocalSentinelState
+from .steps import list_unmanaged_monitors
 
-FAILURES = (Refused, WrongPassword, RedisError, OSError, RuntimeError)
+FAILURES = (Refused, WrongPassword, OSError, RuntimeError)
 
 
-def detect_sentinel_drift(want: Want) -> dict:
-    """Report whether a Sentinel differs from the inventory, with its health and configuration errors.
-
-    In the result, `differs` is whether changes are needed, `notes` has warnings, and `wrong`, if present, has the
-    errors that must stop the playbook.
-    """
+def detect_sentinel_drift(spec: SentinelSpec, check_mode: bool = False) -> SentinelReport:
+    """Report whether a Sentinel differs from the inventory, with its health and configuration errors."""
     try:
-        if errors := data_files.check_directory_handover(want["files"]):
+        if errors := data_files.check_directory_handover(spec.files):
             raise Refused(*errors)
-        have = observe.read_sentinel_state(want, Link())
-        client_renewal = (
-            "" if have["unread"] else certificate.detect_client_certificate_from_old_ca(want["certificate"])
-        )
-        monitored = [each for each in want["deployments"] if each["name"] in have["monitors"]]
-        may_reset = any(_has_replica_changed_address(have, each) for each in monitored)
-        differs = bool(_plan_and_check_data_safety(want, have) or have["blocked"] or client_renewal or may_reset)
-        health = rekey_by_deployment_name(want, redis_health.check_sentinel(want, have))
-        return {
-            "differs": differs,
-            "notes": list_operator_warnings(want, have),
-            "health": health,
-            "certificate": have["certificate"],
-            "client_certificate": have["client_certificate"] or client_renewal,
-            "tls": "tls-port" in have["settings"],
-            "watches": sorted(each["deployment"] for each in monitored),
-            "running": have["running_version"] is not None,
-            "tls_port": "".join(have["settings"].get("tls-port", [])),
-            "announced": [have["own"]["announce-ip"], have["own"]["announce-port"]],
-            "accepts_login": logins.accepts_cistern(want, have),
-            "monitors": {each["deployment"]: _summarize_monitor(have, each) for each in monitored},
-        }
+        return _build_report(spec, observe.read_sentinel_state(spec, Link(), check_mode))
     except FAILURES as error:
         errors = list(error.args) if isinstance(error, (Refused, systemd.NotNotified)) else []
-        return {
-            "differs": True,
-            "notes": [],
-            "wrong": errors,
-            **certificate.check_certificate_files_for_renewal(want["certificate"]),
-        }
+        return SentinelReport(errors=errors, certificate=certificate.observe_certificate(spec.certificate))
 
 
-def read_state_and_plan_changes(want: Want, link: Link) -> tuple[Have, list[Step]]:
-    """Inspect the local Sentinel, and return its state and the steps that would make it match the inventory."""
-    have = observe.read_sentinel_state(want, link)
-    names = sorted({*list_monitors_to_query(want, have), *have["blocked"]})
-    if names:
-        try:
-            observe.look_up_current_primaries(want, have, names)
-        except LibraryMissing:
-            # In check mode, a new host does not have its packages yet. The plan then assumes the initial primaries.
-            if not want["check"]:
-                raise
-            have["uninspected"] = [UNINSPECTED.format(f"the current primary of {', '.join(names)}")]
-    return have, _plan_and_check_data_safety(want, have)
+def _build_report(spec: SentinelSpec, state: LocalSentinelState) -> SentinelReport:
+    planned = plan_sentinel_changes(spec, state)
+    safety.refuse_unconfirmed_risks(planned, spec, state)
+    old_ca = (
+        None if state.has_unloaded_certificates else certificate.detect_client_certificate_from_old_ca(spec.certificate)
+    )
+    monitored = [each for each in spec.deployments if each.name in state.monitors]
+    may_reset = any(_has_replica_changed_address(state, each) for each in monitored)
+    return SentinelReport(
+        differs=bool(planned or state.blocked or old_ca or may_reset),
+        notes=list_operator_warnings(spec, state),
+        health=check_sentinel(spec, state),
+        certificate=CertificateState(True, state.certificate_renewal, state.client_certificate_renewal or old_ca),
+        summary=SentinelSummary(
+            running=state.is_running,
+            tls_port="".join(state.settings["tls-port"]) if "tls-port" in state.settings else None,
+            announced=(state.options["announce-ip"], state.options["announce-port"]),
+            accepts_login=logins.accepts_cistern(spec, state),
+            monitors={each.deployment: _summarize_monitor(state, each) for each in monitored},
+        ),
+    )
 
 
-def _plan_and_check_data_safety(want: Want, have: Have) -> list[Step]:
-    steps = plan_sentinel_changes(want, have)
-    safety.refuse_unconfirmed_risks(steps, STEP_HAZARDS, want, have)
-    return steps
-
-
-def _has_replica_changed_address(have: Have, each: MonitoredDeployment) -> bool:
+def _has_replica_changed_address(state: LocalSentinelState, each: MonitoredDeployment) -> bool:
     """Whether a replica seems to have changed its address, in which case the Sentinel may need SENTINEL RESET.
 
     That is assumed if the Sentinel lists a replica that is not in the inventory and lacks one that is.
     """
-    unknown = observe.list_replicas_not_in_inventory(have, each)
-    return bool(unknown) and len(have["knows"][each["name"]]["replica"]) - len(unknown) < len(each["nodes"]) - 1
+    unknown = observe.list_replicas_not_in_inventory(state, each)
+    return bool(unknown) and len(state.known[each.name].replicas) - len(unknown) < len(each.nodes) - 1
 
 
-def rekey_by_deployment_name(want: Want, by_monitor: dict) -> dict:
-    """Return a copy of a dictionary in which each key, a Sentinel monitor name, is replaced by the deployment name."""
-    return {each["deployment"]: by_monitor[each["name"]] for each in want["deployments"] if each["name"] in by_monitor}
-
-
-def _summarize_monitor(have: Have, each: MonitoredDeployment) -> dict:
-    """Summarize a deployment as this Sentinel sees it: primary, reachable replicas, quorum and validity of credentials.
-
-    From these, the controller predicts whether this Sentinel can perform a switchover.
-    """
-    name, monitor = each["name"], have["monitors"][each["name"]]
-    lost = have["lost"].get(name, {}).get("replica", [])
+def _summarize_monitor(state: LocalSentinelState, each: MonitoredDeployment) -> MonitorSummary:
+    monitor, unreachable = state.monitors[each.name], state.get_unreachable(each.name).replicas
     # The Sentinels' own ACL user outlives the run that enables the default user again.
-    keeps_user = bool(monitor.get("auth-user")) and "auth-user" not in each["settings"]
-    return {
-        "primary": conf.get_primary(monitor),
-        "replicas": [endpoint for endpoint in have["knows"].get(name, {}).get("replica", []) if endpoint not in lost],
-        "has_quorum": have["quorum"].get(name) == "",
-        "has_credentials": monitor.get("auth-pass") == each["auth_pass"] or keeps_user,
-    }
+    keeps_user = bool(monitor.get("auth-user")) and "auth-user" not in each.settings
+    return MonitorSummary(
+        primary=conf.get_primary(monitor),
+        replicas=[endpoint for endpoint in state.get_known(each.name).replicas if endpoint not in unreachable],
+        has_quorum=state.quorum_errors.get(each.name) == "",
+        has_credentials=monitor.get("auth-pass") == each.auth_pass or keeps_user,
+    )
+
+
+def list_operator_warnings(spec: SentinelSpec, state: LocalSentinelState) -> list[str]:
+    """Return warnings about monitors and servers outside the inventory, and limits of Sentinel 6.0."""
+    found = [
+        Finding(
+            "SENTINEL_UNMANAGED_MONITOR",
+            f"the Sentinel also monitors {name}, which is not in the inventory and is left unchanged. Anyone who "
+            "controls its servers can obtain the Sentinels' password",
+            "If you do not know it, run SENTINEL REMOVE for it as cistern-admin, and change "
+            "redis_sentinel_admin_password",
+        )
+        for name in list_unmanaged_monitors(spec, state)
+    ]
+    found += [
+        Finding(
+            "SENTINEL_UNMANAGED_USER",
+            f"the Sentinel has the ACL user {name}, which is not in the inventory and keeps its permissions",
+            "If you do not know it, run ACL DELUSER for it and then SENTINEL FLUSHCONFIG, as cistern-admin",
+        )
+        for name in state.unmanaged_users
+    ]
+    found += _list_limits_of_old_sentinels(spec, state)
+    for each in spec.deployments:
+        unknown, suffix = find_members_not_in_inventory(each.name, state), f"{each.name}, which is not in the inventory"
+        found += [
+            Finding("SENTINEL_UNKNOWN_REPLICA", f"the Sentinel lists the replica {endpoint} for {suffix}")
+            for endpoint in unknown.replicas
+        ]
+        found += [
+            Finding("SENTINEL_UNKNOWN_PEER", f"the Sentinel lists the peer {endpoint} for {suffix}")
+            for endpoint in unknown.sentinels
+        ]
+    return [*map(str, found)]
+
+
+def _list_limits_of_old_sentinels(spec: SentinelSpec, state: LocalSentinelState) -> list[Finding]:
+    old = [peer.name for peer in state.peers if not peer.has_acl] if state.has_acl else ["this host"]
+    if not old:
+        return []
+    unrestricted = Finding(
+        "SENTINEL_CLIENTS_UNRESTRICTED",
+        f"Sentinel 6.0 on {', '.join(old)} has no ACLs, so any client with redis_sentinel_password can redirect other "
+        "clients and obtain the Sentinels' password for Redis",
+        "Upgrade all Sentinels to 6.2 or later, and then run cistern.core.redis again",
+    )
+    return [unrestricted] + [
+        Finding(
+            "SENTINEL_ACL_UNSUPPORTED",
+            f"Sentinel {state.effective_version} does not support ACLs, so the user {user.name} is not created",
+        )
+        for user in spec.users
+        if not state.has_acl
+    ]

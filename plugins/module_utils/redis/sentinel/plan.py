@@ -4,329 +4,394 @@ Each step belongs to a phase, and all Sentinels finish a phase before the next o
 while their login changes: all accept both logins, then all use the new one, then all revoke the old one.
 """
 
-import typing
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Collection, Mapping
 
 from ...host import files
-from ...host.contract import WantedFile
-from .. import acl, tls, topology
-from . import conf, logins
-from .contract import Have, Monitor, MonitoredDeployment, Reason, Step, Want
-from .validation import validate_settings
+from ...host.errors import Refused
+from ...host.findings import Finding
+from ...host.steps import EnableUnit, ReloadSystemd
+from .. import acl, certificates, restarts, tls, topology
+from ..connection import ADMIN_USER
+from ..restarts import RestartReason
+from . import conf, logins, steps
+from .conf import Monitor, SentinelConfig
+from .spec import PHASES, MonitoredDeployment, SentinelSpec
+from .state import LocalSentinelState, Members
+from .steps import SentinelStep, get_phase
 
-# The `move` phase enables or disables TLS on one Sentinel at a time, so that clients can always reach one.
-PHASES = ("change", "rotate", "move", "restart", "reset", "finish", "forget")
 PASSWORD = "requirepass"
 
 
-def plan_sentinel_changes(want: Want, have: Have) -> list[Step]:
-    """Return the ordered steps that make the Sentinel match the inventory, or [] if it already does."""
-    validate_settings(want, have)
-    steps = sorted(_plan_steps(want, have), key=lambda step: PHASES.index(step["phase"]))
-    if not has_failed_instance_or_sentinel(want):
-        return steps
+def plan_sentinel_changes(spec: SentinelSpec, state: LocalSentinelState) -> list[SentinelStep]:
+    """Return the ordered steps that make the Sentinel match the inventory, or [] if it already does.
+
+    Raises Refused if a password or setting cannot work with this Sentinel version.
+    """
+    _validate_passwords(spec)
+    _validate_settings(spec, state)
+    planned = sorted(_plan_steps(spec, state), key=lambda step: PHASES.index(get_phase(step)))
+    if not spec.has_failed_member:
+        return planned
     # After a failure, only the monitors of unaffected deployments change. They may need the Sentinel to be started.
-    unaffected = _list_monitors_without_failures(want)
-    may_start = bool(unaffected) and have["running_version"] is None
+    unaffected = _list_monitors_without_failures(spec)
+    may_start = bool(unaffected) and not state.is_running
     return [
         step
-        for step in steps
-        if (step["name"] in unaffected if step["do"] in ("monitor", "unmonitor", "set") else may_start)
+        for step in planned
+        if (
+            step.name in unaffected
+            if isinstance(step, (steps.AddMonitor, steps.RemoveMonitor, steps.SetMonitor))
+            else may_start
+        )
     ]
 
 
-def has_failed_instance_or_sentinel(want: Want) -> bool:
-    """Whether an Ansible task has failed in this run on the host of a monitored Redis instance or of a Sentinel."""
-    members = (member for each in want["deployments"] for member in each["nodes"] + each["sentinels"])
-    return bool(want["failed_hosts"]) and any(member["host"] in want["failed_hosts"] for member in members)
-
-
-def _list_monitors_without_failures(want: Want) -> list[str]:
-    """Return the names of the Sentinel monitors whose Redis hosts have had no failed task in this playbook run."""
-    failed = want["failed_hosts"]
-    return [each["name"] for each in want["deployments"] if not any(node["host"] in failed for node in each["nodes"])]
-
-
-def _plan_steps(want: Want, have: Have) -> list[Step]:
-    text = want["conf"]["content"]
-    wanted = conf.parse_config(conf.adapt_to_version(text, have["running_version"] or have["version"]))
-    steps = [_build_step("make password", name=name) for name in have["no_password"]] + _plan_file_changes(want, have)
-    if have["certificate"]:
-        steps.append(_build_step("certificate", why=[{"name": have["certificate"]}]))
-    if have["client_certificate"]:
-        steps.append(_build_step("client certificate", why=[{"name": have["client_certificate"]}]))
-    why = _find_restart_reasons(want, have, wanted)
-    at_start = [reason["name"] for reason in why]
-    changes = _plan_live_changes(want, have, wanted, at_start)
-    enable = [] if have["unit"]["enabled"] == "enabled" else [_build_step("enable", unit=want["unit"])]
-    if have["running_version"] is None:
-        start = [_build_step("start", unit=want["unit"])]
-        is_written = (have["first"] or bool(why)) and not logins.must_keep_in_file(want, have)
-        users = _plan_user_changes(want, logins.predict_state_after_write(want, have) if is_written else have)
-        if have["first"]:
-            names = [name for name in _list_monitors_without_failures(want) if _can_add_monitor(name, have)]
-            monitors = [_build_monitor_definition(each, have) for each in want["deployments"] if each["name"] in names]
-            steps.append(_build_step("write", path=want["conf"]["path"], monitors=monitors))
-            return steps + start + enable + users
-        edit = (
-            [_build_step("edit", path=want["conf"]["path"], why=why)]
-            if why
-            else _plan_config_file_permissions(want, have)
-        )
-        return steps + edit + start + enable + changes + users
-    if why and not have["blocked"]:
-        phase = "move" if "tls-replication" in at_start else "restart"
-        steps.append(_build_step("restart", phase, unit=want["unit"], why=why))
-    steps += _plan_config_file_permissions(want, have) + changes + enable + _plan_user_changes(want, have)
-    steps += _plan_file_removal(want, have) + (
-        _plan_reset_for_servers_not_in_inventory(want, have) if want["forget"] else _plan_stale_replica_removal(have)
-    )
-    return steps
-
-
-def list_monitors_to_query(want: Want, have: Have) -> list[str]:
+def list_monitors_to_query(spec: SentinelSpec, state: LocalSentinelState) -> list[str]:
     """Return the names of the Sentinel monitors whose current primary must be looked up before applying changes."""
-    names = _list_monitors_without_failures(want)
-    steps = plan_sentinel_changes(want, have)
-    if any(step["do"] in ("restart", "write") for step in steps):
+    names, planned = _list_monitors_without_failures(spec), plan_sentinel_changes(spec, state)
+    if any(isinstance(step, (steps.Restart, steps.WriteConfig, steps.WriteFile)) for step in planned):
         return sorted(names)
-    return sorted({step["name"] for step in steps if "name" in step and step["name"] in names})
+    return sorted({step.name for step in planned if isinstance(step, steps.MonitorStep) and step.name in names})
 
 
-def _build_step(do, phase="change", **more) -> Step:
-    return typing.cast("Step", {"do": do, "phase": phase, **more})
+def _list_monitors_without_failures(spec: SentinelSpec) -> list[str]:
+    """Return the names of the Sentinel monitors whose Redis hosts have had no failed task in this playbook run."""
+    return [each.name for each in spec.deployments if not any(node.host in spec.failed_hosts for node in each.nodes)]
+
+
+def _plan_steps(spec: SentinelSpec, state: LocalSentinelState) -> list[SentinelStep]:
+    wanted = conf.parse_config(conf.adapt_to_version(spec.conf_text, state.effective_version))
+    planned: list[SentinelStep] = [*map(acl.GeneratePassword, state.users_without_password)]
+    planned += _plan_file_changes(spec, state)
+    planned += certificates.plan_renewals(spec.certificate, state.certificate_renewal, state.client_certificate_renewal)
+    reasons = _find_restart_reasons(spec, state, wanted)
+    at_start = [reason.name for reason in reasons]
+    changes = _plan_live_changes(spec, state, wanted, at_start)
+    if not state.is_running:
+        return planned + _plan_start(spec, state, reasons, changes)
+    if reasons and not state.blocked:
+        planned.append((steps.RestartForTls if "tls-replication" in at_start else steps.Restart)(spec.unit, reasons))
+    planned += _plan_config_file_permissions(spec, state) + changes + _plan_enable(spec, state)
+    planned += _plan_user_changes(spec, state)
+    planned += [steps.RemoveFile(file) for file in spec.files if file.absent and state.files.get(file.path)]
+    return planned + _plan_resets(spec, state)
+
+
+def _plan_enable(spec: SentinelSpec, state: LocalSentinelState) -> list[SentinelStep]:
+    return [] if state.unit.enabled == "enabled" else [EnableUnit(spec.unit)]
+
+
+def _plan_start(
+    spec: SentinelSpec, state: LocalSentinelState, reasons: list[RestartReason], changes: list[SentinelStep]
+) -> list[SentinelStep]:
+    start = [steps.Start(spec.unit), *_plan_enable(spec, state)]
+    writes_logins = (state.is_new or bool(reasons)) and not logins.must_keep_in_file(spec, state)
+    users = _plan_user_changes(spec, logins.predict_state_after_write(spec, state) if writes_logins else state)
+    if state.is_new:
+        names = [name for name in _list_monitors_without_failures(spec) if _can_add_monitor(name, state)]
+        monitors = [_build_monitor(each, state) for each in spec.deployments if each.name in names]
+        return [steps.WriteConfig(spec.conf.path, monitors), *start, *users]
+    if reasons:
+        return [steps.EditConfig(spec.conf.path, reasons), *start, *changes, *users]
+    return _plan_config_file_permissions(spec, state) + start + changes + users
+
+
+# -- Settings with which a Sentinel cannot run
+
+
+def _validate_passwords(spec: SentinelSpec) -> None:
+    for variable, password in [
+        *([("redis_sentinel_password", spec.password)] if spec.password else []),
+        ("redis_sentinel_admin_password", spec.admin_password),
+        *[(f"redis_password of {each.name}", each.auth_pass) for each in spec.deployments],
+    ]:
+        if not conf.is_password_safe_without_quotes(password):
+            raise Refused(
+                Finding(
+                    "SENTINEL_PASSWORD_INVALID_CHARACTER",
+                    f"{variable} is empty or contains whitespace or quotes. Sentinel writes it to sentinel.conf "
+                    "unquoted and would fail to restart",
+                    "Choose another password.",
+                )
+            )
+
+
+def _validate_settings(spec: SentinelSpec, state: LocalSentinelState) -> None:
+    version, options = state.effective_version, conf.parse_config(spec.conf_text).options
+    if not state.has_acl and "yes" in (options.get("resolve-hostnames"), options.get("announce-hostnames")):
+        raise Refused(
+            Finding(
+                "SENTINEL_HOSTNAMES_UNSUPPORTED",
+                f"Sentinel {version} does not support host names",
+                "Set redis_address to IP addresses, or install Redis 6.2 or later.",
+            )
+        )
+    if not spec.password and (not state.has_acl or state.is_login_shared):
+        raise Refused(
+            Finding(
+                "SENTINEL_ANONYMOUS_UNSUPPORTED",
+                "redis_sentinel_anonymous_discovery requires Redis 6.2 or later on all Sentinels, because Sentinel "
+                "6.0 would allow every command without a password",
+                "Upgrade the Sentinels, or remove the variable and give the clients redis_sentinel_password.",
+            )
+        )
+    if "".join(state.settings.get("aclfile", [])):
+        raise Refused(
+            Finding(
+                "SENTINEL_ACL_FILE_UNSUPPORTED",
+                f"{spec.conf.path} sets aclfile, so a restart would undo the Sentinel's logins",
+                "Stop the Sentinel, replace that line with the lines of the ACL file, and start it.",
+            )
+        )
+    if conf.version_logs_passwords(version) and not state.is_new and not conf.get_log_file(spec.conf_text):
+        for each in spec.deployments:
+            if state.monitors.get(each.name, {}).get("auth-pass") != each.auth_pass and each.name not in state.blocked:
+                raise Refused(
+                    Finding(
+                        "SENTINEL_LOG_FILE_REQUIRED",
+                        f"Sentinel {version} logs the redis_password of {each.name} when Cistern configures the "
+                        "Sentinel, and the password cannot be masked in the systemd journal",
+                        "Set redis_sentinel_log_file to a file path.",
+                    )
+                )
 
 
 # -- Files
 
 
-def _plan_file_changes(want: Want, have: Have) -> list[Step]:
-    changed = [file for file in want["files"] if files.list_differences(file, have["files"].get(file["path"]))]
-    steps = [
-        _build_step("write", path=file["path"], **_keep_mtime_if_only_comments_change(file, have))
+def _plan_file_changes(spec: SentinelSpec, state: LocalSentinelState) -> list[SentinelStep]:
+    changed = [file for file in spec.files if files.list_differences(file, state.files.get(file.path))]
+    planned: list[SentinelStep] = [
+        steps.WriteFile(file, restarts.find_mtime_to_keep(file, state.files.get(file.path)))
         for file in changed
-        if not file.get("absent")
+        if not file.absent
     ]
-    if have["unit"]["reload"] or any(file.get("unit") or file.get("manager") for file in changed):
-        steps.append(_build_step("reload units"))
-    return steps
+    if state.unit.needs_daemon_reload or any(file.needs_restart or file.needs_daemon_reload for file in changed):
+        planned.append(ReloadSystemd())
+    return planned
 
 
-def _keep_mtime_if_only_comments_change(file: WantedFile, have: Have):
-    """Return a unit file's current mtime if only its comments change. A newer mtime would trigger a restart.
-
-    The result is {modified: mtime}, or {} for any other change.
-    """
-    found = have["files"].get(file["path"])
-    if not found or not file.get("unit"):
-        return {}
-    same = files.strip_comments(file["content"]) == files.strip_comments(found["text"])
-    return {"modified": found["mtime"]} if same else {}
-
-
-def _plan_file_removal(want: Want, have: Have) -> list[Step]:
-    """Return the steps that remove files. They run last, because Sentinel cannot start if a hook script is missing."""
-    return [
-        _build_step("remove", phase="finish", path=file["path"])
-        for file in want["files"]
-        if file.get("absent") and have["files"].get(file["path"])
-    ]
-
-
-def find_replicas_and_sentinels_not_in_inventory(each: MonitoredDeployment, have: Have) -> dict[str, list[str]]:
-    """Return the replicas and peer Sentinels that this Sentinel lists but that are not in the inventory.
-
-    The result is {"replica": endpoints, "sentinel": endpoints}.
-    """
-    knows, expected = have["knows"].get(each["name"], {}), have["expected"][each["name"]]
-    return {kind: [endpoint for endpoint in knows.get(kind, []) if endpoint not in expected[kind]] for kind in expected}
-
-
-def _plan_reset_for_servers_not_in_inventory(want: Want, have: Have) -> list[Step]:
-    """Return the SENTINEL RESET steps that remove replicas and Sentinels which are not in the inventory.
-
-    Sentinel would otherwise count them indefinitely.
-    """
-    found = {
-        each["name"]: find_replicas_and_sentinels_not_in_inventory(each, have)
-        for each in want["deployments"]
-        if each["name"] not in have["blocked"]
-    }
-    return [
-        _build_step("forget", phase="forget", name=name, endpoints=sorted(unknown["replica"] + unknown["sentinel"]))
-        for name, unknown in found.items()
-        if any(unknown.values())
-    ]
-
-
-def _plan_stale_replica_removal(have: Have) -> list[Step]:
-    """Return the SENTINEL RESET steps that remove the old endpoints of replicas whose address has changed.
-
-    Promoting a replica that is listed twice breaks the failover.
-    """
-    return [
-        _build_step("forget", "reset", name=name, endpoints=endpoints)
-        for name, endpoints in have["stale"].items()
-        if endpoints and name not in have["blocked"]
-    ]
-
-
-def list_unmanaged_monitors(want: Want, have: Have) -> list[str]:
-    """Return the monitors that belong to no deployment of the inventory. They are never changed or removed."""
-    wanted = [each["name"] for each in want["deployments"]]
-    return [
-        name
-        for name, monitor in have["monitors"].items()
-        if name not in wanted and {"name": name, "endpoint": conf.get_primary(monitor)} not in want["retired"]
-    ]
-
-
-def _plan_config_file_permissions(want: Want, have: Have) -> list[Step]:
-    found = have["files"].get(want["conf"]["path"])
-    differs = found and files.list_differences({**want["conf"], "content": None}, found)
-    return [_build_step("attributes", path=want["conf"]["path"])] if differs else []
+def _plan_config_file_permissions(spec: SentinelSpec, state: LocalSentinelState) -> list[SentinelStep]:
+    found, file = state.files.get(spec.conf.path), dataclasses.replace(spec.conf, content=None, secret_content=None)
+    return [steps.SetPermissions(file)] if found and files.list_differences(file, found) else []
 
 
 # -- Changes that require a restart
 
 
-def _find_restart_reasons(want: Want, have: Have, wanted) -> list[Reason]:
+def _find_restart_reasons(spec: SentinelSpec, state: LocalSentinelState, wanted: SentinelConfig) -> list[RestartReason]:
     """Return the configuration changes that take effect only after a restart of the Sentinel."""
-    if have["first"] and have["running_version"] is None:
+    if state.is_new and not state.is_running:
         return []
-    is_live_configurable = have["running_version"] is not None and conf.supports_runtime_config_changes(
-        have["running_version"]
-    )
-    why: list[Reason] = [] if have["ours"] else [{"name": f"{want['conf']['path']} was not written by Cistern"}]
-    why += [
-        _build_restart_reason(name, have["settings"].get(name), args)
-        for name, args in wanted["settings"].items()
-        if not conf.is_same_setting(name, args, have["settings"].get(name), have["version"])
-    ]
-    surplus = [name for name in conf.TLS if name in have["settings"] and name not in wanted["settings"]]
-    why += [_build_restart_reason(name, have["settings"][name], []) for name in surplus]
-    moved = any(reason["name"] in ("port", "tls-port", "bind") for reason in why)
-    why += [
-        {"name": option, "have": have["own"].get(option), "want": value}
-        for option, value in wanted["own"].items()
-        if have["own"].get(option) != value
+    is_live_configurable = state.is_running and state.has_acl
+    reasons = [] if state.is_written_by_cistern else [RestartReason(f"{spec.conf.path} was not written by Cistern")]
+    reasons += _compare_directives(state, wanted)
+    moved = any(reason.name in ("port", "tls-port", "bind") for reason in reasons)
+    reasons += [
+        RestartReason.for_setting(option, state.options.get(option), value)
+        for option, value in wanted.options.items()
+        if state.options.get(option) != value
         and (not is_live_configurable or (moved and option.startswith("announce-") and option != "announce-hostnames"))
     ]
-    if not is_live_configurable and _must_write_logins(want, have):
-        why.append({"name": PASSWORD, "have": "", "want": ""})
-    for each in want["deployments"]:
-        monitor = have["monitors"].get(each["name"], {})
-        why += [
-            {"name": f"{each['name']} {option}", "have": monitor.get(option, ""), "want": path}
-            for option, path in want["hooks"].items()
+    if not is_live_configurable and _must_write_logins(spec, state):
+        reasons.append(RestartReason.for_setting(PASSWORD, "", ""))
+    for each in spec.deployments:
+        monitor = state.monitors.get(each.name, {})
+        reasons += [
+            RestartReason.for_setting(f"{each.name} {option}", monitor.get(option, ""), path)
+            for option, path in spec.hooks.items()
             if monitor.get(option, "") != path
         ]
-    return why + _find_unit_restart_reasons(want, have)
+    return reasons + _find_unit_restart_reasons(spec, state)
 
 
-def _must_write_logins(want: Want, have: Have) -> bool:
+def _compare_directives(state: LocalSentinelState, wanted: SentinelConfig) -> list[RestartReason]:
+    changed = [
+        name
+        for name, args in wanted.settings.items()
+        if not conf.is_same_setting(name, args, state.settings.get(name), state.version)
+    ]
+    surplus = [name for name in conf.TLS if name in state.settings and name not in wanted.settings]
+    return [
+        RestartReason.for_setting(name, " ".join(state.settings.get(name, [])), " ".join(wanted.settings.get(name, [])))
+        for name in changed + surplus
+    ]
+
+
+def _must_write_logins(spec: SentinelSpec, state: LocalSentinelState) -> bool:
     """Whether the logins in sentinel.conf must be replaced, for a Sentinel that is stopped or has no ACLs."""
-    if not conf.supports_runtime_config_changes(have["running_version"] or have["version"]):
-        return have["default"]["passwords"] != [conf.hash_password(want["password"])]
-    return bool(logins.plan_changes(want, have)) and not logins.must_keep_in_file(want, have)
+    if not state.has_acl:
+        return state.default.passwords != [conf.hash_password(spec.password)]
+    return bool(logins.compare(spec, state)) and not logins.must_keep_in_file(spec, state)
 
 
-def _build_restart_reason(name, before, after) -> Reason:
-    return {"name": name, "have": None if before is None else " ".join(before), "want": " ".join(after)}
-
-
-def _find_unit_restart_reasons(want: Want, have: Have) -> list[Reason]:
-    if have["running_version"] is None:
+def _find_unit_restart_reasons(spec: SentinelSpec, state: LocalSentinelState) -> list[RestartReason]:
+    if not state.is_running:
         return []
-    why: list[Reason] = []
-    if have["version"] != have["running_version"]:
-        why.append({"name": "version", "have": have["running_version"], "want": have["version"]})
-    elif have["unit"]["replaced"]:
-        why.append({"name": f"{have['unit']['replaced']} was replaced by an upgrade"})
-    if "tls-port" in have["settings"] and (have["certificate"] or have["unread"]):
-        why.append({"name": "Sentinel loads its certificate only at startup"})
-    for file in want["files"]:
-        found = have["files"].get(file["path"])
-        changed = files.list_differences(file, found) and not _keep_mtime_if_only_comments_change(file, have)
-        if file.get("unit") and (changed or (found and found["mtime"] > have["unit"]["started"])):
-            why.append({"name": file["path"]})
-    return why
+    reasons = restarts.find_upgrade_reasons(state.version, state.running_version, state.unit)
+    if "tls-port" in state.settings and (state.certificate_renewal or state.has_unloaded_certificates):
+        reasons.append(RestartReason("Sentinel loads its certificate only at startup"))
+    return reasons + restarts.find_unit_file_reasons(spec.files, state.files, state.unit)
 
 
 # -- Runtime changes
 
 
-def _can_add_monitor(name, have: Have) -> bool:
-    return name not in have["blocked"] and name not in have["unknown"]
+def _can_add_monitor(name: str, state: LocalSentinelState) -> bool:
+    return name not in state.blocked and name not in state.unknown_primaries
 
 
-def _build_monitor_definition(each: MonitoredDeployment, have: Have) -> Monitor:
-    address, port = have["primaries"][each["name"]].rsplit(" ", 1)
-    return {
-        "name": each["name"],
-        "address": address,
-        "port": port,
-        "quorum": each["quorum"],
-        "set": _get_monitor_settings(each),
-    }
+def _build_monitor(each: MonitoredDeployment, state: LocalSentinelState) -> Monitor:
+    address, port = state.primaries[each.name].rsplit(" ", 1)
+    return Monitor(each.name, address, port, each.quorum, _get_monitor_settings(each))
 
 
 def _get_monitor_settings(each: MonitoredDeployment) -> dict[str, str]:
-    return {"auth-pass": each["auth_pass"], **{name: str(value) for name, value in each["settings"].items()}}
+    return {"auth-pass": each.auth_pass, **each.settings}
 
 
-def _plan_live_changes(want: Want, have: Have, wanted, at_start) -> list[Step]:
+def _plan_live_changes(
+    spec: SentinelSpec, state: LocalSentinelState, wanted: SentinelConfig, at_start: Collection[str]
+) -> list[SentinelStep]:
     """Return the steps that reconfigure a running Sentinel: SENTINEL REMOVE, CONFIG SET, MONITOR and SET.
 
-    Options for host names are set before any monitor is added.
+    Options for host names are set before any monitor is added. `at_start` names the settings that await a restart.
     """
-    kept = {*have["blocked"], *list_unmanaged_monitors(want, have), *[each["name"] for each in want["deployments"]]}
-    steps = [_build_step("unmonitor", name=name) for name in have["monitors"] if name not in kept]
-    own = {
+    kept = {*state.blocked, *steps.list_unmanaged_monitors(spec, state), *(each.name for each in spec.deployments)}
+    planned: list[SentinelStep] = [steps.RemoveMonitor(name) for name in state.monitors if name not in kept]
+    options = {
         option: value
-        for option, value in wanted["own"].items()
-        if have["own"].get(option) != value and option not in at_start
+        for option, value in wanted.options.items()
+        if state.options.get(option) != value and option not in at_start
     }
-    if own:
-        steps.append(_build_step("set own", have={option: have["own"].get(option) for option in own}, want=own))
-    for each in want["deployments"]:
-        monitor = have["monitors"].get(each["name"])
-        moved = "tls-replication" not in at_start and conf.get_primary(
-            monitor or {}
-        ) in topology.map_tls_and_plaintext_endpoints_to_inventory(each["nodes"])
-        if moved and _can_add_monitor(each["name"], have):
-            steps.append(_build_step("unmonitor", name=each["name"]))
-            monitor = None
-        if monitor is None:
-            steps += (
-                [_build_step("monitor", **_build_monitor_definition(each, have))]
-                if _can_add_monitor(each["name"], have)
-                else []
-            )
-        elif each["name"] not in have["blocked"]:
-            steps += _plan_monitor_settings(
-                each, monitor, tls.MIGRATION_FAILOVER_TIMEOUT[:1] if "tls-replication" in at_start else ()
-            )
-    return steps
+    if options:
+        planned.append(steps.SetOptions({option: state.options.get(option, "") for option in options}, options))
+    for each in spec.deployments:
+        planned += _plan_monitor(each, state, switches_tls="tls-replication" in at_start)
+    return planned
 
 
-def _plan_monitor_settings(each: MonitoredDeployment, monitor, deferred) -> list[Step]:
+def _plan_monitor(each: MonitoredDeployment, state: LocalSentinelState, switches_tls: bool) -> list[SentinelStep]:
+    monitor, can_add = state.monitors.get(each.name), _can_add_monitor(each.name, state)
+    if monitor is None:
+        return [steps.AddMonitor(each.name, _build_monitor(each, state))] if can_add else []
+    has_moved = not switches_tls and conf.get_primary(monitor) in topology.map_other_endpoints(each.nodes)
+    if has_moved and can_add:
+        return [steps.RemoveMonitor(each.name), steps.AddMonitor(each.name, _build_monitor(each, state))]
+    if each.name in state.blocked:
+        return []
+    return _plan_monitor_settings(each, monitor, tls.MIGRATION_FAILOVER_TIMEOUT[:1] if switches_tls else ())
+
+
+def _plan_monitor_settings(
+    each: MonitoredDeployment, monitor: Mapping[str, str], deferred: Collection[str]
+) -> list[SentinelStep]:
     # Options that were removed from the inventory revert to Sentinel's defaults.
     defaults = {option: conf.DEFAULTS[option] for option in ("auth-user", "master-reboot-down-after-period")}
-    wanted = {**defaults, "quorum": str(each["quorum"]), **_get_monitor_settings(each)}
-    found = {**defaults, **monitor, **{option: wanted.get(option) for option in deferred}}
-    drift = {option: value for option, value in wanted.items() if found.get(option, "") != value}
-    if not drift:
-        return []
+    wanted, found = {**defaults, "quorum": str(each.quorum), **_get_monitor_settings(each)}, {**defaults, **monitor}
+    drift = {name: value for name, value in wanted.items() if found.get(name, "") != value and name not in deferred}
+    return [steps.SetMonitor(each.name, {name: monitor.get(name, "") for name in drift}, drift)] if drift else []
+
+
+def find_members_not_in_inventory(name: str, state: LocalSentinelState) -> Members:
+    """Return the replicas and peers that this Sentinel lists for a monitor but that are not in the inventory."""
+    known, expected = state.get_known(name), state.expected[name]
+    return Members(
+        [endpoint for endpoint in known.replicas if endpoint not in expected.replicas],
+        [endpoint for endpoint in known.sentinels if endpoint not in expected.sentinels],
+    )
+
+
+def _plan_resets(spec: SentinelSpec, state: LocalSentinelState) -> list[SentinelStep]:
+    """Return the SENTINEL RESET steps that remove the old endpoints of replicas whose address has changed.
+
+    In the phase `forget`, they remove all members that are not in the inventory, which Sentinel would count forever.
+    """
+    if spec.phase != "forget":
+        return [
+            steps.ForgetOldAddresses(name, endpoints)
+            for name, endpoints in state.stale_replicas.items()
+            if endpoints and name not in state.blocked
+        ]
+    found = {each.name: find_members_not_in_inventory(each.name, state) for each in spec.deployments}
     return [
-        _build_step("set", name=each["name"], have={option: monitor.get(option, "") for option in drift}, want=drift)
+        steps.ForgetMembers(name, sorted(unknown.replicas + unknown.sentinels))
+        for name, unknown in found.items()
+        if unknown != Members() and name not in state.blocked
     ]
 
 
-def _plan_user_changes(want: Want, have: Have) -> list[Step]:
+# -- Logins
+
+
+def _plan_user_changes(spec: SentinelSpec, state: LocalSentinelState) -> list[SentinelStep]:
     """Return the steps that change the Sentinel's logins and other ACL users, and save them to sentinel.conf."""
-    if not conf.supports_runtime_config_changes(have["running_version"] or have["version"]):
+    if not state.has_acl:
         return []
-    steps = [_build_step(**step) for step in acl.plan_acl_user_changes(have["users"], have["users_running"])]
-    steps += logins.plan_changes(want, have)
-    is_saved = have["users_on_disk"] or any(step["phase"] == "change" for step in steps)
-    return steps if is_saved else [_build_step("flush", path=want["conf"]["path"]), *steps]
+    planned = [*acl.plan_acl_user_changes(state.wanted_users, state.running_users), *_plan_logins(spec, state)]
+    is_saved = state.are_users_saved or "change" in map(get_phase, planned)
+    return planned if is_saved else [steps.FlushConfig(spec.conf.path), *planned]
+
+
+def _plan_logins(spec: SentinelSpec, state: LocalSentinelState) -> list[SentinelStep]:
+    found = logins.compare(spec, state)
+    before = {option: state.options.get(option, "") for option in found.outgoing}
+    needed: list[tuple[SentinelStep, bool]] = [
+        (steps.SetAdmin(), found.lacks_admin),
+        (steps.AddPassword(), found.lacks_password),
+        (steps.ShareLogin(), found.lacks_shared_login),
+        (steps.UseNewLogin(before, found.outgoing), bool(found.outgoing)),
+        (steps.RestrictClients(), found.is_unrestricted),
+        (steps.RemoveOldPasswords(), found.has_old_password),
+        (steps.RemoveOldAdminPasswords(), found.has_old_admin_password),
+    ]
+    return [step for step, is_needed in needed if is_needed]
+
+
+def explain_deferral(step: SentinelStep, spec: SentinelSpec, state: LocalSentinelState) -> Finding | None:
+    """Return why a step must wait for a later run, because it would disconnect Sentinels or clients, or None."""
+    is_rotation = isinstance(step, steps.UseNewLogin)
+    affects_clients = isinstance(step, (steps.RestrictClients, steps.RemoveOldPasswords))
+    if not (is_rotation or affects_clients or isinstance(step, steps.RemoveOldAdminPasswords)):
+        return None
+    pending = set() if state.is_check_mode else {*map(get_phase, _plan_logins(spec, state))}
+    waiting = ["this Sentinel"] if pending & ({"change"} if is_rotation else {"change", "rotate"}) else []
+    if not state.is_login_shared:
+        waiting += [peer.name for peer in state.peers if not (peer.accepts if is_rotation else peer.uses)]
+    if waiting:
+        return Finding(
+            "SENTINEL_LOGIN_CHANGE_DEFERRED",
+            f"the Sentinel's previous logins stay valid, with their permissions, until the login {ADMIN_USER} is "
+            f"current on {', '.join(waiting)}",
+            "Run cistern.core.redis on all Sentinels",
+        )
+    is_protected = state.settings.get("protected-mode") == ["yes"] and not state.is_check_mode
+    if is_protected and not spec.password and affects_clients:
+        return Finding(
+            "SENTINEL_LOGIN_CHANGE_DEFERRED",
+            "discovery requires a password until the Sentinel restarts without protected-mode",
+            "Run cistern.core.redis with -e redis_restart_policy=rolling",
+        )
+    return None
+
+
+def select_steps_for_phase(
+    planned: list[SentinelStep], spec: SentinelSpec, state: LocalSentinelState
+) -> list[SentinelStep]:
+    """Return the planned steps that belong to the current phase and need not wait for a later run.
+
+    File removals are left out while a restart is pending, because the running Sentinel may still use the files.
+    """
+    is_restart_pending = any(isinstance(step, steps.Restart) for step in planned)
+    due = [step for step in planned if get_phase(step) == spec.phase and not explain_deferral(step, spec, state)]
+    return [step for step in due if not (is_restart_pending and isinstance(step, steps.RemoveFile))]
+
+
+def revokes_password(step: SentinelStep) -> bool:
+    """Whether a step makes the Sentinel stop accepting a password of its clients."""
+    if isinstance(step, steps.Restart):
+        return any(reason.name == PASSWORD for reason in step.reasons)
+    return isinstance(step, steps.RemoveOldPasswords)

@@ -1,0 +1,131 @@
+"""Adapt the rendered redis.conf to the installed server and to the files that it includes.
+
+The inventory overrides included files, which override Cistern's defaults (the baseline). Unreadable included files are
+skipped here and reported when the configuration is validated.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import itertools
+from collections.abc import Container, Iterable, Mapping
+
+from ...host import certificate, kernel, versions
+from .. import acl, configuration, flavors, modules
+from .spec import InstanceSpec
+
+# The arguments of each line of one directive.
+Rows = list[list[str]]
+
+
+def adapt_to_host(spec: InstanceSpec) -> InstanceSpec:
+    """Return the module's options without the directives, ACL rules and files that this host does not support."""
+    text = _remove_unsupported_directives(spec.conf_text, spec.since)
+    text = _add_packaged_modules(text) if spec.packaged_modules else text
+    return dataclasses.replace(
+        spec,
+        users=acl.remove_unsupported_acl_rules(spec.users, flavors.read_installed_version()),
+        conf=spec.conf.with_text(comment_out_defaults_set_by_includes(text, spec.baseline, spec.aliases)),
+        baseline=configuration.split_lines(_remove_unsupported_directives("\n".join(spec.baseline), spec.since)),
+        files=[
+            dataclasses.replace(file, absent=True) if file.unless_container and kernel.is_container() else file
+            for file in spec.files
+        ],
+        certificate=certificate.disable_rotation_unless_allowed(spec.certificate, spec.phase == "change"),
+    )
+
+
+def _add_packaged_modules(text: str) -> str:
+    """Return redis.conf with loadmodule lines for the modules in the installed package, below its header."""
+    lines = modules.format_packaged_lines(text)
+    if not lines:
+        return text
+    header = "".join(itertools.takewhile(lambda line: line.startswith("#"), text.splitlines(keepends=True)))
+    return f"{header}\n# --- Modules in the server's package (redis_packaged_modules)\n{lines}{text[len(header) :]}"
+
+
+def _remove_unsupported_directives(text: str, since: Mapping[str, str]) -> str:
+    """Return the configuration without directives that the installed version does not support."""
+    names = [name for name in since if configuration.get_directive_value(text, name) is not None]
+    if not names or not flavors.is_redis_installed():
+        return text
+    installed = versions.parse_series(flavors.read_installed_version())
+    return configuration.remove_directives(
+        text, [name for name in names if installed < versions.parse_series(since[name])]
+    )
+
+
+def comment_out_defaults_set_by_includes(text: str, baseline: list[str], aliases: Mapping[str, str]) -> str:
+    """Return redis.conf with each of Cistern's default directives commented out if an included file also sets it.
+
+    Putting the include last is not enough, because `save` lines add up instead of replacing each other.
+    """
+    included = _group_lines_by_directive(
+        (line for path, _number, line in configuration.iter_lines_with_location("", text) if path), aliases
+    )
+    if not included:
+        return text
+    own = _group_lines_by_directive(configuration.split_lines(text), aliases)
+    names = [
+        name
+        for name, rows in _group_lines_by_directive(baseline, aliases).items()
+        if name in included and own.get(name) == rows
+    ]
+    text = _comment_out_directives(text, names, "Overridden by an included file")
+    if "save" in included and "save" in own and "save" not in names:
+        text = _comment_out_directives(text, ["save"], "Moved to the end") + _format_final_save_points(own["save"])
+    return text
+
+
+def find_overridden_defaults(
+    text: str, baseline: list[str], aliases: Mapping[str, str]
+) -> dict[str, str | list[str] | None]:
+    """Return Cistern's default redis.conf settings that an included file or a custom template overrides.
+
+    The result is {directive: effective value, or None if unset}.
+    """
+    effective = _group_lines_by_directive(
+        (line for _path, _number, line in configuration.iter_lines_with_location("", text)), aliases
+    )
+    values = {name: " ".join(rows[-1]) for name, rows in effective.items()}
+    names = [name for name, rows in _group_lines_by_directive(baseline, aliases).items() if effective.get(name) != rows]
+    overrides: dict[str, str | list[str] | None] = {name: values.get(name) for name in names}
+    if overrides.get("save") is not None:
+        overrides["save"] = _list_save_points(effective["save"])
+        # Without snapshots, the controller would otherwise warn that the server has no persistence.
+        if "appendonly" in values:
+            overrides["appendonly"] = values["appendonly"].lower()
+    return overrides
+
+
+def _group_lines_by_directive(lines: Iterable[str], aliases: Mapping[str, str]) -> dict[str, Rows]:
+    found: dict[str, Rows] = {}
+    for name, arguments, _line in configuration.parse_directives("\n".join(lines)):
+        found.setdefault(aliases.get(name, name), []).append(arguments or [])
+    return found
+
+
+def _comment_out_directives(text: str, names: Container[str], reason: str) -> str:
+    lines = {line for name, _arguments, line in configuration.parse_directives(text) if name in names}
+    return "".join(
+        f"# {reason}: {line}\n" if line in lines else f"{line}\n" for line in configuration.split_lines(text)
+    )
+
+
+def _list_save_points(rows: Rows) -> list[str]:
+    points: list[str] = []
+    for arguments in rows:
+        points = [*points, " ".join(arguments)] if any(arguments) else []
+    return points
+
+
+def _format_final_save_points(rows: Rows) -> str:
+    """Return the `save` lines for the end of redis.conf, which replace the save points of any included file.
+
+    For Redis 7 and later, all save points go on one line, because only the last `save` line counts after an include.
+    For Redis 6, each save point needs its own line.
+    """
+    points = _list_save_points(rows)
+    if points and versions.parse_series(flavors.read_installed_version()) >= (7, 0):
+        points = [" ".join(points)]
+    return "# Replace the save points of included files.\n" + "".join(f"save {point}\n" for point in ['""', *points])

@@ -1,0 +1,61 @@
+#!/usr/bin/python
+"""Inspect a host with a Redis instance or a Sentinel, in one module call."""
+
+from ..module_utils.host.findings import Finding
+from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.redis.connection import LibraryMissing
+from ..module_utils.redis.inspection.observe import observe_redis_host
+from ..module_utils.redis.inspection.spec import RedisRequest
+
+DOCUMENTATION = r"""
+module: redis_observe
+short_description: Gather a Redis host's facts and detect configuration drift
+description:
+  - Returns what M(cistern.core.observe) returns, and whether a run would change the Redis instance and the Sentinel.
+  - The module is read-only.
+  - A component whose changes cannot be planned is reported as different. The module that changes it reports the reason.
+  - Used through the action plugin M(cistern.core.observe), which renders the files.
+author: Cistern (@cistern)
+version_added: 0.1.0
+extends_documentation_fragment: [cistern.core.observe]
+options:
+  instance: {description: A Redis instance. Takes the options of M(cistern.core.redis_config)., type: dict}
+  sentinel: {description: A Sentinel. Takes the options of M(cistern.core.redis_sentinel)., type: dict}
+  probe: {description: Whether to check the availability of the whole Redis deployment., type: bool, default: false}
+"""
+EXAMPLES = r"""
+- name: Inspect the host and its Redis instance
+  cistern.core.observe:
+    requests: "{{ query('cistern.core.spec', 'redis.observation') }}"
+"""
+RETURN = r"""
+facts: {description: "The host's operating system, memory, packages and files.", type: dict, returned: success}
+instance:
+  description: "C(differs), C(notes), C(errors), C(health), the replication C(role), and C(unavailable) with O(probe)."
+  type: dict
+  returned: when requested
+sentinel: {description: "C(differs), C(notes), C(errors), C(health).", type: dict, returned: when requested}
+installed_flavor: {description: "C(redis), C(valkey) or an empty string.", type: str, returned: success}
+resolved_paths:
+  description: The paths that the instance writes to, and their targets after resolving symbolic links.
+  type: dict
+  returned: success
+notes: {description: Differences that Cistern reports but does not change., type: list, returned: success}
+needs_redis_py: {description: Whether the inspection failed because redis-py is missing., type: bool, returned: failure}
+"""
+
+OPTIONS = RedisRequest
+
+
+def main() -> None:
+    module = AnsibleModule(OPTIONS, supports_check_mode=True)
+    try:
+        module.exit_json(observe_redis_host(module.options, module.check_mode), changed=False)
+    except LibraryMissing as error:
+        module.fail_json(error, needs_redis_py=True)
+    except RuntimeError as error:
+        module.fail_json(Finding.from_error("HOST_OBSERVATION_FAILED", error), needs_redis_py=False)
+
+
+if __name__ == "__main__":
+    run_main(main)
