@@ -1,5 +1,8 @@
 """Render the files of a Redis instance and run the module of the same name."""
 
+from __future__ import annotations
+from ..plugin_utils.ansible_compat import TaskData, Variables
+
 from ..plugin_utils.common.action import ReportingAction
 from ..plugin_utils.redis import module_args
 
@@ -10,6 +13,6 @@ class ActionModule(ReportingAction):
     The module's options that describe the instance are nested in the dictionary `instance`.
     """
 
-    def execute(self, args, task_vars):
-        args |= module_args.build_instance_args(self, task_vars, args.pop("instance"))
-        return super().execute(args, task_vars)
+    def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
+        instance = module_args.build_instance_args(self, task_vars, args.pop("instance"))
+        return super().execute(instance | args, task_vars)

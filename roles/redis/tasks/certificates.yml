@@ -23,14 +23,14 @@
   vars:
     certificates_authority: "{{ __redis_tls.authority }}"
     certificates_server: "{{ __redis_tls.server }}"
-  when: __redis_tls.reason != '' and __redis_tls.server.issued and not ansible_check_mode
+  when: __redis_tls.server is not none and __redis_tls.is_external and not ansible_check_mode
 
 - name: Issue the client certificate for local services
   ansible.builtin.include_role: {name: certificates, tasks_from: client, rolespec_validate: false}
   vars:
     certificates_authority: "{{ __redis_tls.authority }}"
     certificates_server: "{{ __redis_tls.client }}"
-  when: __redis_tls.client_reason != '' and not ansible_check_mode
+  when: __redis_tls.client is not none and not ansible_check_mode
 
 # This comes last, because the server's module reads the most recently signed certificate.
 - name: Issue the server certificate
@@ -38,4 +38,4 @@
   vars:
     certificates_authority: "{{ __redis_tls.authority }}"
     certificates_server: "{{ __redis_tls.server }}"
-  when: __redis_tls.reason != '' and not __redis_tls.server.issued and not ansible_check_mode
+  when: __redis_tls.server is not none and not __redis_tls.is_external and not ansible_check_mode

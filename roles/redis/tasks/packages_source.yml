@@ -27,11 +27,11 @@
     packages: []
   register: __redis_signature
   check_mode: false
-  when: __redis_apt.source != {}
+  when: __redis_apt.source is not none
 
 - name: Configure the repository, its key and the version pin
   cistern.core.managed_files:
-    files: "{{ (__redis_signature.key_files if __redis_apt.source.key_url | default('') else []) + __redis_apt.files }}"
+    files: "{{ (__redis_signature.key_files if __redis_apt.source is not none and __redis_apt.source.key_url else []) + __redis_apt.files }}"
 
 - name: Install the packages
   ansible.builtin.import_tasks: packages.yml

@@ -14,7 +14,7 @@
 
 - name: Rebalance the slots
   cistern.core.redis_cluster:
-    cluster: "{{ __redis_server.deployment }}"
+    cluster: "{{ __redis_server.cluster }}"
     confirm: "{{ cistern_confirm | default([]) }}"
     password: "{{ redis_password }}"
     balance: "{{ redis_rebalance_by | default('slots') }}"

@@ -38,7 +38,7 @@
 
 - name: Move the slots off the removed cluster nodes
   cistern.core.redis_cluster:
-    cluster: "{{ __redis_server.deployment }}"
+    cluster: "{{ __redis_server.cluster }}"
     confirm: "{{ cistern_confirm | default([]) }}"
     password: "{{ redis_password }}"
   when: __redis_removal.changes_cluster
@@ -78,7 +78,7 @@
 
     - name: Remove the nodes from the cluster
       cistern.core.redis_cluster:
-        cluster: "{{ __redis_server.deployment }}"
+        cluster: "{{ __redis_server.cluster }}"
         confirm: "{{ cistern_confirm | default([]) }}"
         password: "{{ redis_password }}"
       when: __redis_removal.changes_cluster and not ansible_check_mode

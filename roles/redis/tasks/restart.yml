@@ -17,7 +17,7 @@
 
 - name: Spread the cluster's primaries over the machines
   cistern.core.redis_cluster:
-    cluster: "{{ __redis_server.deployment }}"
+    cluster: "{{ __redis_server.cluster }}"
     confirm: "{{ cistern_confirm | default([]) }}"
     password: "{{ redis_password }}"
   when: __redis_restart.balances_cluster and not ansible_check_mode

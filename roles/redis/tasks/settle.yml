@@ -3,7 +3,7 @@
 
 - name: Create or update the Redis Cluster topology
   cistern.core.redis_cluster:
-    cluster: "{{ __redis_server.deployment }}"
+    cluster: "{{ __redis_server.cluster }}"
     confirm: "{{ cistern_confirm | default([]) }}"
     password: "{{ redis_password }}"
   when: __redis_rollout.forms_cluster

@@ -76,6 +76,16 @@ def find_refused_connections(spec: InstanceSpec, state: InstanceState) -> list[F
     ]
 
 
+def find_availability_problems(spec: InstanceSpec) -> list[Finding]:
+    """Run the check of the module redis_health once, without waiting for problems to clear."""
+    # Import lazily: most module calls would compile these files for nothing.
+    from ..availability.observe import HealthSpec, check_availability
+
+    return check_availability(
+        HealthSpec(spec.host, spec.addresses, spec.port, spec.password, spec.sentinel_passwords, spec.deployment, timeout=0)
+    ).health
+
+
 # -- TLS
 
 

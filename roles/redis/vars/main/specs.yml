@@ -2,7 +2,7 @@
 # The desired state, from plugins/plugin_utils/model/redis.py. Each part is evaluated when a task uses it.
 
 # -- The Redis instance
-# conf, port, deployment, is_linked, is_cluster, is_leader and the derived passwords
+# conf, port, deployment, cluster, is_linked, is_cluster, is_leader and the derived passwords
 __redis_server: "{{ lookup('cistern.core.spec', 'redis.server') }}"
 # The `instance` option of redis_config
 __redis_instance: "{{ lookup('cistern.core.spec', 'redis.instance') }}"
