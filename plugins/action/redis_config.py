@@ -1,8 +1,8 @@
 """Render the files of a Redis instance and run the module of the same name."""
 
 from __future__ import annotations
-from ..plugin_utils.ansible_compat import TaskData, Variables
 
+from ..plugin_utils.ansible_compat import TaskData, Variables
 from ..plugin_utils.common.action import ReportingAction
 from ..plugin_utils.redis import module_args
 

@@ -9,7 +9,6 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from functools import cached_property
 
-from ...module_utils.host import records
 from ...module_utils.host.certificate import Certificate, CertificateState
 from ...module_utils.host.facts import Facts
 from ...module_utils.host.files import File

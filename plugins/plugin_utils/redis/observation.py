@@ -32,7 +32,9 @@ def decide_changes(result: Variables, due: Variables) -> dict[str, bool]:
         return {}
     observed = records.load(RedisObservation, result, ignore_unknown=True)
     return {
-        name: rule(observed, records.load(PackageRequirements, due[name])) for name, rule in rules.items() if name in due
+        name: rule(observed, records.load(PackageRequirements, due[name]))
+        for name, rule in rules.items()
+        if name in due
     }
 
 

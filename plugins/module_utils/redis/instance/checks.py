@@ -82,7 +82,9 @@ def find_availability_problems(spec: InstanceSpec) -> list[Finding]:
     from ..availability.observe import HealthSpec, check_availability
 
     return check_availability(
-        HealthSpec(spec.host, spec.addresses, spec.port, spec.password, spec.sentinel_passwords, spec.deployment, timeout=0)
+        HealthSpec(
+            spec.host, spec.addresses, spec.port, spec.password, spec.sentinel_passwords, spec.deployment, timeout=0
+        )
     ).health
 
 

@@ -1,22 +1,18 @@
 """Save an instance's data before a restart or a risky change, and locate the data files of a stopped instance."""
 
 from __future__ import annotations
-from collections.abc import Iterator
-from ...host import versions
-from ...host.findings import Finding
-from ..connection import Client
-from ..data_files import DataFiles
-from .spec import InstanceSpec
-from .state import InstanceState, Settings
 
 import contextlib
 import pwd
+from collections.abc import Iterator
 
 from ...host import fs, logs, systemd
 from ...host.errors import ConfigRejected
 from ...host.files import read_file_states
+from ...host.findings import Finding
 from .. import configuration, data_files, flavors, runtime, temporary_server
-from ..connection import RedisError
+from ..connection import Client, RedisError
+from .state import InstanceState, Settings
 
 # Makes a server without persistence save at shutdown. The unusual value identifies it after an interrupted run.
 TEMPORARY_SAVE_POINT = "999999999 1"
@@ -107,9 +103,7 @@ def _detect_persistence_format(settings: Settings) -> Settings:
     """
     rdb, aof = (max((stat.st_mtime for stat in each.values()), default=0) for each in data_files.list_files(settings))
     with_aof = {**settings, "appendonly": "yes"}
-    if aof > rdb and (
-        settings == with_aof or data_files.inspect_rdb_and_aof_files(with_aof, count_keys=True).has_data
-    ):
+    if aof > rdb and (settings == with_aof or data_files.inspect_rdb_and_aof_files(with_aof, count_keys=True).has_data):
         return with_aof
     return {**settings, "appendonly": "no"} if rdb and not aof else settings
 

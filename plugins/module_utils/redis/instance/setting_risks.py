@@ -1,21 +1,19 @@
 """Find the setting changes and restarts that endanger an instance's current data. Does no I/O."""
 
 from __future__ import annotations
-from collections.abc import Iterator
-from ...host import versions
-from ...host.findings import Finding
-from ..connection import Client
-from ..data_files import DataFiles
-from .spec import InstanceSpec
-from .state import InstanceState, Settings
 
 import math
+from collections.abc import Iterator
 from dataclasses import dataclass
 
+from ...host import versions
 from ...host.formatting import format_redis_size, format_size
 from ...host.safety import Risk
-from .. import data_files, modes, modules
+from .. import data_files, modules
+from ..data_files import DataFiles
 from .persistence import TEMPORARY_SAVE_POINT
+from .spec import InstanceSpec
+from .state import InstanceState, Settings
 
 # A server counts as full from this share of maxmemory. Eviction keeps a cache slightly below its limit.
 FULL_RATIO = 0.9
@@ -66,7 +64,9 @@ def find_risks_of_new_settings(spec: InstanceSpec, state: InstanceState) -> Iter
     if not data or not (state.keys if state.running else data.has_data):
         return
     amount = f"{state.keys} keys" if state.running else data_files.describe_data_size(data)
-    change = _Change(spec, state, data, f"{spec.host} ({amount})", state.current, get_settings_after_change(spec, state))
+    change = _Change(
+        spec, state, data, f"{spec.host} ({amount})", state.current, get_settings_after_change(spec, state)
+    )
     for assess in (
         _find_risks_of_data_path_change,
         _find_risks_of_keyspace_change,
@@ -86,8 +86,7 @@ def _find_risks_of_data_path_change(change: _Change) -> Iterator[Risk]:
             variable = "redis_data_dir" if name == "dir" else f"{name} in redis_config"
             yield Risk(
                 "REDIS_DATA_PATH_CHANGED",
-                f"{variable} is {new.get(name)}, but {subject} stores its data in "
-                f"{old[name]} and would start empty.",
+                f"{variable} is {new.get(name)}, but {subject} stores its data in {old[name]} and would start empty.",
                 f"Move the data while the server is stopped, or restore the previous value, {old[name]}.",
             )
 
@@ -182,7 +181,11 @@ def _find_risks_of_maxmemory_change(change: _Change) -> Iterator[Risk]:
         if scope == 0:
             yield Risk("REDIS_SETTING_BLOCKS_WRITES", f"{usage} writes would fail.", f"{remedy}.", spec.deployment_name)
         else:
-            loss = "keys with a TTL would be evicted, and then writes would fail" if scope == 1 else "keys would be evicted"
+            loss = (
+                "keys with a TTL would be evicted, and then writes would fail"
+                if scope == 1
+                else "keys would be evicted"
+            )
             yield Risk("REDIS_SETTING_EVICTS_KEYS", f"{usage} {loss}.", f"{remedy}.", spec.deployment_name)
     elif is_stricter and not state.running and not data.exact and (data.loads == "aof" or not used):
         yield _build_unverifiable_setting_risk(subject, setting, spec)
@@ -253,6 +256,7 @@ def _stops_writes_after_failed_save(settings: Settings) -> bool:
 
 def _find_blocked_write_risks(change: _Change) -> Iterator[Risk]:
     subject, old, new, spec, state = change.subject, change.old, change.new, change.spec, change.state
+
     def build_blocked_write_risk(reason: str, remedy: str) -> Risk:
         return Risk(
             "REDIS_SETTING_BLOCKS_WRITES",

@@ -57,7 +57,9 @@ def _converge(spec: SentinelSpec, check_mode: bool, begin_changes: Callable[[], 
     link = Link()
     state, planned = _observe_and_plan(spec, link, check_mode)
     actions = plan.select_steps_for_phase(planned, spec, state)
-    deferred = filter(None, (plan.explain_deferral(each, spec, state) for each in planned if get_phase(each) == spec.phase))
+    deferred = filter(
+        None, (plan.explain_deferral(each, spec, state) for each in planned if get_phase(each) == spec.phase)
+    )
     result = SentinelResult(
         changed=bool(actions),
         steps=[*map(str, actions)],
@@ -127,7 +129,9 @@ def _verify(spec: SentinelSpec, check_mode: bool) -> SentinelResult:
     connection_checks.verify_connections(
         _list_connections_to_test(spec, observe.read_sentinel_state(spec, Link(), check_mode))
     )
-    complete = [each.deployment for each in spec.deployments if {one.host for one in each.members} <= {*spec.hosts_in_play}]
+    complete = [
+        each.deployment for each in spec.deployments if {one.host for one in each.members} <= {*spec.hosts_in_play}
+    ]
     for elapsed in wait.poll(QUORUM_TIMEOUT_SECONDS, 0.5):
         health = check_sentinel(spec, observe.read_sentinel_state(spec, Link(), check_mode))
         errors = [problem.about(name) for name in complete for problem in health.get(name, [])]

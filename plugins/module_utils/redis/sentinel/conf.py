@@ -1,18 +1,19 @@
 """Parse sentinel.conf, and edit it without losing the state that Sentinel stores in it."""
 
 from __future__ import annotations
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
-from ...host import versions
-from .spec import MonitoredDeployment
+from .. import topology
+
 
 import hashlib
 import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
 
-from ...host import secrets
+from ...host import secrets, versions
 from ...host.endpoint import Endpoint, is_loopback
 from .. import configuration, tls, topology
 from ..connection import ADMIN_USER
+from .spec import MonitoredDeployment
 
 # Global options, written as `sentinel NAME VALUE`. All other `sentinel` lines belong to a monitor.
 GLOBAL_OPTIONS = (
@@ -269,7 +270,9 @@ def update_config(text: str, content: str, deployments: Sequence[MonitoredDeploy
     return content + "".join(line + "\n" for line in kept + added)
 
 
-def _replace_endpoint_in_config_line(name: str, args: list[str], line: str, current_endpoints: Mapping[str, str]) -> str:
+def _replace_endpoint_in_config_line(
+    name: str, args: list[str], line: str, current_endpoints: Mapping[str, str]
+) -> str:
     """Return a sentinel.conf line with the server's port updated after a switch between plaintext and TLS."""
     endpoint = current_endpoints.get(Endpoint(args[1], int(args[2])).format_for_comparison())
     return " ".join([name, args[0], *endpoint.split(), *args[3:]]) if endpoint else line

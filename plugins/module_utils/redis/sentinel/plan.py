@@ -331,7 +331,8 @@ def _plan_user_changes(spec: SentinelSpec, state: LocalSentinelState) -> list[Se
     """Return the steps that change the Sentinel's logins and other ACL users, and save them to sentinel.conf."""
     if not state.has_acl:
         return []
-    planned = [*acl.plan_acl_user_changes(state.wanted_users, state.running_users), *_plan_logins(spec, state)]
+    planned: list[SentinelStep] = [*acl.plan_acl_user_changes(state.wanted_users, state.running_users)]
+    planned += _plan_logins(spec, state)
     is_saved = state.are_users_saved or "change" in map(get_phase, planned)
     return planned if is_saved else [steps.FlushConfig(spec.conf.path), *planned]
 

@@ -221,7 +221,8 @@ class Start(SentinelStep):
 class Restart(LaterStep):
     """Stops the Sentinel, updates sentinel.conf, starts the Sentinel and waits for a quorum."""
 
-    code, phase = "UNIT_RESTART", "restart"
+    code = "UNIT_RESTART"
+    phase: ClassVar[Phase] = "restart"
     hazard = Hazard(Effect.BLOCKS_WRITES, safeguard="Sentinels restart one at a time and roll back on failure.")
     unit: str
     reasons: list[RestartReason]
@@ -513,7 +514,8 @@ class ForgetMembers(MonitorStep, LaterStep):
     Until it has rediscovered the others, it may lack a quorum.
     """
 
-    code, phase = "SENTINEL_RESET_MONITOR", "forget"
+    code = "SENTINEL_RESET_MONITOR"
+    phase: ClassVar[Phase] = "forget"
     hazard = Hazard(Effect.BLOCKS_WRITES, safeguard="Sentinels are reset one at a time while the primary is up.")
     endpoints: list[str]
 
