@@ -1,8 +1,6 @@
 """Parse sentinel.conf, and edit it without losing the state that Sentinel stores in it."""
 
 from __future__ import annotations
-from .. import topology
-
 
 import hashlib
 import re
