@@ -10,9 +10,9 @@ servers and the client have the highest real-time priority and the scan has the 
     molecule converge -s cache; python bench/cache_report.py
 """
 
-import dataclasses
 import argparse
 import contextlib
+import dataclasses
 import datetime
 import json
 import os

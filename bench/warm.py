@@ -66,7 +66,18 @@ def main():
             server = start_server(network)
             host, port, password = server.address, server.port, server.password
         families = {"bench_warm": FAMILY}
-        job = Job("bench", "redis", host, port, families, directory, rate=0, maxmemory_ratio=0.9, timeout=3600, password=password)
+        job = Job(
+            "bench",
+            "redis",
+            host,
+            port,
+            families,
+            directory,
+            rate=0,
+            maxmemory_ratio=0.9,
+            timeout=3600,
+            password=password,
+        )
         delete_keys(job, args.lines)
         try:
             measure_warming(job, directory, "Empty cache")

@@ -6,17 +6,15 @@ on_primary, on_replica = cache.invalidate(cache_family="message", check=True)
 report = cache.report()
 """
 
-from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
-from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Policy
-from ansible_collections.cistern.core.plugins.module_utils.cache.warm.job import sample_data_files
-from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.survey import InstanceResult
-from ansible_collections.cistern.core.plugins.module_utils.host import records
 import shutil
 from unittest import mock
 
-from ansible_collections.cistern.core.plugins.action import cache_warm as warm_action
+from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.survey import InstanceResult
+from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Policy
+from ansible_collections.cistern.core.plugins.module_utils.cache.warm.job import sample_data_files
+from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployments, invalidation, policy, report
-from ansible_collections.cistern.core.plugins.plugin_utils.model import cache as model
+from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 
 DEFAULTS = role_files.read_role_file("cache", "defaults/main.yml")
 
@@ -54,7 +52,10 @@ class LocalCache:
                 )
                 for server in self.servers
             }
-        return report.build_report(self.policy, {name: records.load(InstanceResult, each, ignore_unknown=True) for name, each in results.items()})
+        return report.build_report(
+            self.policy,
+            {name: records.load(InstanceResult, each, ignore_unknown=True) for name, each in results.items()},
+        )
 
     def warm(self, names="", check=False, **options):
         """Return the result of cache_warm for each server. `names` is cache_warm_families."""

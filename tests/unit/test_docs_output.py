@@ -4,7 +4,6 @@ A block or inline code after `<!-- output: name -->` is compared with the result
 Output without codes is compared literally.
 """
 
-from ansible_collections.cistern.core.plugins.module_utils.cache.warm.spec import Report
 import os
 import re
 import shutil
@@ -17,6 +16,7 @@ import pytest
 import yaml
 from ansible_collections.cistern.core.plugins.callback.steps import CallbackModule
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import describe as warming
+from ansible_collections.cistern.core.plugins.module_utils.cache.warm.spec import Report
 from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance import plan as citus_rebalance
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.describe import describe_phase
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import describe_step

@@ -1,7 +1,5 @@
 """The cache layer against real Redis servers: races, leases and invalidation."""
 
-from ansible_collections.cistern.core.plugins.module_utils.host import records
-from ansible_collections.cistern.core.plugins.module_utils.cache import policy as cache_policy
 import asyncio
 import itertools
 import json
@@ -10,6 +8,8 @@ import time
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.cache import invalidate
+from ansible_collections.cistern.core.plugins.module_utils.cache import policy as cache_policy
+from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import invalidation
 from servers import wait_for
 from simulated_users import wait_until

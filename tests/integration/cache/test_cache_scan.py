@@ -1,6 +1,5 @@
 """The cache report finds policy violations with a read-only scan, preferably of a replica."""
 
-import json
 import re
 from pathlib import Path
 

@@ -1,9 +1,9 @@
 """The doctor and cache warming find the primary among several coordinator members."""
 
-from ansible_collections.cistern.core.plugins.module_utils.cache.warm.spec import Database
-from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Warming
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Warming
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import sources
+from ansible_collections.cistern.core.plugins.module_utils.cache.warm.spec import Database
 from ansible_collections.cistern.core.plugins.module_utils.doctor import application
 from local_standby import run_primary_and_standby
 

@@ -14,8 +14,14 @@ import local_role
 import psycopg
 import pytest
 import yaml
+from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Family, Policy, Warming
+from ansible_collections.cistern.core.plugins.module_utils.host import records
+from ansible_collections.cistern.core.plugins.module_utils.host.findings import format_all
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import delivery, env_file
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
+from ansible_collections.cistern.core.plugins.plugin_utils.app_env.spec import Services
+from ansible_collections.cistern.core.plugins.plugin_utils.citus.result import CitusCheck
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import Deployment
 from env_values import VALUES
 from messages import Message, extract_codes, extract_messages, raises
 
@@ -116,7 +122,7 @@ def test_env_file_separates_trailing_backslash_from_closing_quote():
 @pytest.mark.parametrize("value", ["a\nb", "a\rb", "a\0b", "\n", ["a"], {"a": 1}, None, "\udc80"])
 def test_rejects_unsupported_env_values_without_printing_them(value):
     error = env.validate_value(value)
-    assert extract_codes(error) and repr(value) not in error
+    assert extract_codes(error) and repr(value) not in str(error)
     with pytest.raises(ValueError):
         env.format_lines({"A": value})
 
@@ -163,20 +169,25 @@ def inventory(mode="standalone", **own):
     return "app1", hostvars, {"cache": deployment}, BASELINE
 
 
-def build(host, hosts, *arguments, **options):
-    return env_file.build_env_file(
-        host, local_role.resolve_host_variables("app_env", host, hosts).inventory, *arguments, **options
-    )
+def load_services(deployments, cluster, policies):
+    citus = records.load(CitusCheck, cluster) if cluster else None
+    return Services(records.load(dict[str, Deployment], deployments), citus, policies or {})
 
 
-def find_errors(names, hosts, *arguments, **options):
-    return env_file.find_env_variable_errors(
-        names, local_role.resolve_host_variables("app_env", names[0], hosts).inventory, *arguments, **options
+def build(host, hosts, deployments, baseline, cluster=None, policies=None):
+    variables = local_role.resolve_host_variables("app_env", host, hosts)
+    return env_file.build_env_file(variables, load_services(deployments, cluster, policies), baseline)
+
+
+def find_errors(names, hosts, deployments, baseline, policies=None):
+    found = local_role.resolve_host_variables("app_env", names[0], hosts).inventory
+    return format_all(
+        env_file.find_env_variable_errors(names, found, load_services(deployments, None, policies), baseline)
     )
 
 
 def values(*arguments):
-    return build(*arguments)["values"]
+    return build(*arguments).values
 
 
 def collect_errors(arguments):
@@ -184,22 +195,23 @@ def collect_errors(arguments):
     with pytest.raises(env_file.InvalidVariables) as wrong:
         build(host, *others)
     assert find_errors([host], *others) == [f"{text} [{host}]" for text in wrong.value.args]
-    return list(wrong.value.args)
+    return format_all(wrong.value.args)
 
 
 def test_standalone_redis_url_points_to_the_server():
     file = build(*inventory())
     url, password = "redis://10.0.0.1:6379/0", "it's sixteen letters"
-    assert file.pop("values") == {"REDIS_URL": url, "REDIS_PASSWORD": password, **BASELINE}
-    assert file == {"path": "/srv/app/.env", "owner": "root", "group": "root", "notes": [], "ca": "", "policy": {}}
+    assert file.values == {"REDIS_URL": url, "REDIS_PASSWORD": password, **BASELINE}
+    assert (file.settings.path, file.settings.owner, file.settings.group) == ("/srv/app/.env", "root", "root")
+    assert (file.notes, file.ca, file.policy, file.tls_deployment) == ([], "", None, None)
 
 
 @pytest.mark.parametrize("primary, url, replicas", [(None, "2", "13"), ("redis3", "3", "12")])
 def test_env_file_lists_primary_and_replicas_in_replication_mode(primary, url, replicas):
     file = build(*inventory("replication", app_env_primary=primary))
-    assert file["values"]["REDIS_URL"] == f"redis://10.0.0.{url}:6379/0"
-    assert file["values"]["REDIS_REPLICAS"] == ",".join(f"10.0.0.{number}:6379" for number in replicas)
-    assert "app_env_primary" in " ".join(file["notes"])
+    assert file.values["REDIS_URL"] == f"redis://10.0.0.{url}:6379/0"
+    assert file.values["REDIS_REPLICAS"] == ",".join(f"10.0.0.{number}:6379" for number in replicas)
+    assert "app_env_primary" in " ".join(file.notes)
 
 
 def test_env_file_lists_all_sentinels_in_sentinel_mode():
@@ -247,7 +259,10 @@ def test_env_file_of_an_acl_user_never_contains_the_password_of_another_deployme
     _host, hostvars, deployments, _baseline = arguments
     hostvars["redis1"]["redis_users"] = [{"name": "cart", "password": "of the cart"}]
     hostvars["redis1"]["redis_sentinel_password"] = "of the Sentinels"
-    deployments["sessions"], hostvars["other"] = {"nodes": [{"host": "other"}]}, {"redis_password": secret}
+    deployments["sessions"], hostvars["other"] = (
+        {**deployments["cache"], "nodes": [{"host": "other", "address": "10.0.0.7", "port": 6379}]},
+        {"redis_password": secret},
+    )
     assert collect_errors(arguments) == [Message(code, "sessions")]
 
 
@@ -255,7 +270,7 @@ def test_env_file_lists_all_nodes_in_cluster_mode():
     arguments = inventory("cluster")
     ends = "10.0.0.1:6379,10.0.0.2:6379,10.0.0.3:6379"
     assert values(*arguments) == {"REDIS_CLUSTER_NODES": ends, "REDIS_PASSWORD": "it's sixteen letters", **BASELINE}
-    assert "cart:{7}:items" in " ".join(build(*arguments)["notes"])
+    assert "cart:{7}:items" in " ".join(build(*arguments).notes)
     assert collect_errors(inventory("cluster", app_env_primary="redis1")) == [Message("APP_PRIMARY_NOT_APPLICABLE")]
     assert collect_errors(inventory(app_env={"REDIS_CLUSTER_NODES": ends})) == [Message("APP_ENV_KEY_COMPUTED")]
 
@@ -282,9 +297,9 @@ def test_env_file_has_no_password_for_a_certificate_authenticated_user():
     deployments["cache"].update(name="cache", tls="linked", clients="yes")
     file = build(*arguments)
     # With a user name, the client would send AUTH with an empty password.
-    assert not {"REDIS_USERNAME", "REDIS_PASSWORD"} & {*file["values"]}
-    assert file["values"]["REDIS_TLS_CERT"].endswith("/application.crt")
-    assert "REDIS_TLS_CERT" in file["notes"][-1] and "cart" in file["notes"][-1]
+    assert not {"REDIS_USERNAME", "REDIS_PASSWORD"} & {*file.values}
+    assert file.values["REDIS_TLS_CERT"].endswith("/application.crt")
+    assert "REDIS_TLS_CERT" in file.notes[-1] and "cart" in file.notes[-1]
 
 
 def test_env_file_puts_ipv6_addresses_in_brackets():
@@ -313,13 +328,13 @@ def test_inventory_can_override_add_and_remove_env_file_entries():
     assert BASELINE == {"CACHE_ENABLED": True, "CACHE_DEFAULT_TTL": 3600}
 
 
-POLICIES = {"cache": {"ttls": {"CACHE_USER_TTL": 900, "CACHE_NEWS_TTL": 60}}}
+POLICIES = {"cache": Policy("cache", ttls={"CACHE_USER_TTL": 900, "CACHE_NEWS_TTL": 60})}
 
 
 def test_env_file_exports_ttls_from_the_cache_policy():
-    found = build(*inventory(), policies=POLICIES)["values"]
+    found = build(*inventory(), policies=POLICIES).values
     assert (found["CACHE_USER_TTL"], found["CACHE_NEWS_TTL"]) == (900, 60)
-    other = build(*inventory(), policies={"sessions": POLICIES["cache"]})["values"]
+    other = build(*inventory(), policies={"sessions": POLICIES["cache"]}).values
     assert "CACHE_USER_TTL" not in other, "TTLs of another deployment must not be exported"
 
 
@@ -331,11 +346,10 @@ def test_cache_ttls_cannot_be_overridden_through_the_app_env_variable():
 
 def test_cache_key_families_are_exported_to_a_json_file_for_the_application():
     family = {"key": "news:{id}", "ttl": 60, "jitter": 0, "type": "string", "description": "", "invalidated_by": {}}
-    warmed = {**family, "ttl_name": None, "warm": {"sql": "SELECT 1"}}
-    policy = {"deployment": "cache", "ttls": {}, "events": {"a": ["id"]}, "families": {"news": warmed}}
+    policy = Policy("cache", {"news": Family(**family, warm=Warming("SELECT 1"))}, events={"a": ["id"]})
     file = build(*inventory(), policies={"cache": policy})
-    assert file["values"]["CACHE_POLICY"] == file["policy"]["path"] == "/srv/app/cache-policy.json"
-    content = json.loads(file["policy"]["content"])
+    assert file.values["CACHE_POLICY"] == file.policy.path == "/srv/app/cache-policy.json"
+    content = json.loads(file.policy.content)
     assert (content["deployment"], content["events"]) == ("cache", {"a": ["id"]})
     assert content["families"] == {"news": family}, "cache warming settings must not be exported"
     [error] = collect_errors(inventory(app_env={"CACHE_POLICY": "x"}))
@@ -499,8 +513,22 @@ def test_example_playbook_rejects_invalid_input_before_connecting(variables, err
     assert not re.search(r"(changed|unreachable)=[1-9]", output)
 
 
-COORDINATOR = {"host": "db1", "address": "10.0.0.9", "port": 5432}
-CLUSTER = {"coordinator": COORDINATOR, "nodes": [COORDINATOR], "database": "chat", "role": "chat_app"}
+COORDINATOR = {
+    "host": "db1",
+    "address": "10.0.0.9",
+    "port": 5432,
+    "state": "present",
+    "is_coordinator": True,
+    "group": None,
+}
+CLUSTER = {
+    "coordinator": COORDINATOR,
+    "nodes": [COORDINATOR],
+    "database": "chat",
+    "role": "chat_app",
+    "roles": [],
+    "ha": False,
+}
 
 
 @pytest.mark.parametrize(
@@ -515,9 +543,9 @@ def test_env_file_contains_the_citus_database_url(mode, options, ca):
     hostvars["db1"] = {"citus_password": "it's: sixteen/@ lett?rs #"}
     file = build(host, hostvars, deployments, baseline, CLUSTER)
     secret = "it%27s%3A%20sixteen%2F%40%20lett%3Frs%20%23"
-    assert file["values"]["DATABASE_URL"] == f"postgresql://chat_app:{secret}@10.0.0.9:5432/chat{options}"
-    assert file["ca"] == ca and file["values"]["REDIS_URL"]
-    assert psycopg.conninfo.conninfo_to_dict(file["values"]["DATABASE_URL"])["password"] == "it's: sixteen/@ lett?rs #"
+    assert file.values["DATABASE_URL"] == f"postgresql://chat_app:{secret}@10.0.0.9:5432/chat{options}"
+    assert file.ca == ca and file.values["REDIS_URL"]
+    assert psycopg.conninfo.conninfo_to_dict(file.values["DATABASE_URL"])["password"] == "it's: sixteen/@ lett?rs #"
 
 
 def test_database_url_lists_the_coordinator_and_its_standbys_except_those_being_removed():
@@ -531,7 +559,7 @@ def test_database_url_lists_the_coordinator_and_its_standbys_except_those_being_
         {**member, "host": "db4", "is_coordinator": False},
     ]
     file = build(host, hostvars, deployments, baseline, {**CLUSTER, "ha": True, "nodes": nodes})
-    options = psycopg.conninfo.conninfo_to_dict(file["values"]["DATABASE_URL"])
+    options = psycopg.conninfo.conninfo_to_dict(file.values["DATABASE_URL"])
     assert (options["host"], options["port"]) == ("10.0.0.9,2001:db8::2", "5432,5433")
     assert options["target_session_attrs"] == "read-write" and {"connect_timeout", "tcp_user_timeout"} <= {*options}
 
@@ -539,7 +567,7 @@ def test_database_url_lists_the_coordinator_and_its_standbys_except_those_being_
 def test_env_file_has_only_the_database_url_without_redis():
     host, hostvars, _deployments, baseline = inventory()
     hostvars["db1"] = {"citus_password": "sixteen letters."}
-    values = build(host, hostvars, {}, baseline, CLUSTER)["values"]
+    values = build(host, hostvars, {}, baseline, CLUSTER).values
     assert "REDIS_URL" not in values and values["DATABASE_URL"].startswith("postgresql://chat_app:")
 
 
@@ -603,10 +631,9 @@ def test_reports_app_hosts_whose_env_file_update_or_restart_failed(results, depl
     hosts = {"a": {"app_env_deployment": "cache"}, "b": {"app_env_deployment": "sessions"}}
     registers = {host: {"__app_env_restarted": result} for host, result in results.items() if result}
     variables = local_role.resolve_host_variables("", "a", hosts, {"app": list(results)}, registers)
-    assert delivery.check_env_files_are_deployed(variables.inventory, deployments) == {
-        "missing": missing,
-        "restarted": restarted,
-    }
+    assert delivery.check_env_files_are_deployed(variables.inventory, deployments) == delivery.Delivery(
+        missing, restarted
+    )
 
 
 def test_app_env_role_uses_play_variables_and_needs_no_app_group(tmp_path):

@@ -1,7 +1,7 @@
 """The ACL rules that an application gets for its key families."""
 
-from messages import raises
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import acl_rules, policy
+from messages import raises
 
 
 def test_app_acl_rules_allow_only_the_key_patterns_and_data_types_declared_in_the_cache_policy():

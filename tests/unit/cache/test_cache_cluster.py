@@ -1,12 +1,5 @@
 """Invalidation, warming and reports on a Redis Cluster, where each server holds only the keys of its slots."""
 
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import validation
-from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Node
-from ansible_collections.cistern.core.plugins.module_utils.redis.info import Info
-from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Family, Policy
-from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.survey import InstanceResult, ShardSlots
-from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.key_stats import KeyShape, Totals
-from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.key_scan import Keyspace, ScanStats
 import dataclasses
 import random
 import types
@@ -16,16 +9,19 @@ import redis
 from ansible_collections.cistern.core.plugins.module_utils.cache import invalidate
 from ansible_collections.cistern.core.plugins.module_utils.cache import node as cache_node
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect import metrics
-from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.key_stats import Tally
-from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Families
+from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.key_scan import Keyspace, ScanStats
+from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.key_stats import KeyShape, Totals
+from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.survey import InstanceResult, ShardSlots
+from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Family, Policy
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm.slots import Slots
 from ansible_collections.cistern.core.plugins.module_utils.redis import job_instance
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import nodes
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.modules import cache_invalidate
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import hash_tags, shards
+from ansible_collections.cistern.core.plugins.module_utils.redis.info import Info
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Node
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report as cache_pages
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report_html as cache_html
+from ansible_collections.cistern.core.plugins.plugin_utils.cache import shards, validation
 from messages import Message, extract_codes
 from promtool import check_metrics
 from redis.crc import key_slot
@@ -186,7 +182,9 @@ def test_invalidation_propagates_cluster_errors():
 
 
 def connection(text, enabled="1"):
-    return types.SimpleNamespace(info=lambda _section: Info({"cluster_enabled": enabled}), call=lambda *_words: text.encode())
+    return types.SimpleNamespace(
+        info=lambda _section: Info({"cluster_enabled": enabled}), call=lambda *_words: text.encode()
+    )
 
 
 def test_cache_warming_writes_only_keys_in_slots_that_the_node_owns():

@@ -4,21 +4,19 @@
 are message codes with their values.
 """
 
-from ansible_collections.cistern.core.plugins.plugin_utils.cache.spec import CacheCheck, Location
-from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Node
-from ansible_collections.cistern.core.plugins.module_utils.redis import connection
-from ansible_collections.cistern.core.plugins.module_utils.host import records
 import dataclasses
 import fnmatch
 import importlib
-import types
 from unittest import mock
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.cache import invalidate
-from ansible_collections.cistern.core.plugins.modules import cache_invalidate
+from ansible_collections.cistern.core.plugins.module_utils.host import records
+from ansible_collections.cistern.core.plugins.module_utils.redis import connection
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Node
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import invalidation as cache_events
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy
+from ansible_collections.cistern.core.plugins.plugin_utils.cache.spec import CacheCheck, Location
 from ansible_collections.cistern.core.plugins.plugin_utils.model import cache as cache_model
 from case_files import Cases
 from local_role import resolve_host_variables
@@ -58,7 +56,9 @@ def test_at_least_10_yaml_test_cases_for_cache_invalidation_are_loaded():
 )
 def test_cache_flush_locks_the_deployment_but_other_invalidations_do_not(deployments, variables, locks):
     check = {"policies": dict.fromkeys(deployments, POLICY), "members": {n: ["a"] for n in deployments}}
-    host = resolve_host_variables("cache", "a", {"a": variables}, registers={"a": {"__cache_check": records.dump(check)}})
+    host = resolve_host_variables(
+        "cache", "a", {"a": variables}, registers={"a": {"__cache_check": records.dump(check)}}
+    )
     assert [lock.name for lock in cache_model.SPECS["flush_locks"](host)] == locks
 
 
@@ -93,9 +93,7 @@ class Server:
 def run_module(monkeypatch, databases, check, **run_variables):
     """Run the module for a request, and return (steps, number of deleted keys by family)."""
     request = cache_events.resolve_key_patterns_to_delete(run_variables, {"cache": POLICY})
-    monkeypatch.setattr(
-        connection, "connect_to_first_address", lambda *_words, db=0, **_options: Server(databases, db)
-    )
+    monkeypatch.setattr(connection, "connect_to_first_address", lambda *_words, db=0, **_options: Server(databases, db))
     result = invalidate.invalidate_keys(invalidate.Request(["a"], 1, "secret", request.targets), check, lambda: None)
     assert result.changed == bool(result.dropped)
     return result.steps, result.dropped

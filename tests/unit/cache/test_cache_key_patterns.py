@@ -1,6 +1,5 @@
 """Key patterns: matching, substitution, and overlap between two patterns."""
 
-from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Family, Policy
 import random
 import re
 
@@ -10,6 +9,7 @@ from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns im
     Pattern,
     find_key_matching_both_patterns,
 )
+from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Family, Policy
 from messages import Message
 
 OVERLAPS = [
@@ -68,7 +68,9 @@ def test_rejects_invalid_key_pattern(text):
 
 
 def test_keys_are_assigned_to_the_key_family_whose_pattern_they_match():
-    policy = Policy("cache", {"one": Family("one:{id}", 1), "page": Family("c:{a}:{b}:{limit}", 1), "only": Family("only", 1)})
+    policy = Policy(
+        "cache", {"one": Family("one:{id}", 1), "page": Family("c:{a}:{b}:{limit}", 1), "only": Family("only", 1)}
+    )
     families = Families(policy)
     found = {
         key: families.find_family_matching_key(key)

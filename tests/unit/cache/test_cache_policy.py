@@ -4,23 +4,20 @@
 values, in order. `cluster` is the inventory's Citus cluster.
 """
 
-from ansible_collections.cistern.core.plugins.module_utils.cache.warm.spec import Job
-import citus_specs
-from ansible_collections.cistern.core.plugins.module_utils.host.findings import format_all
-from ansible_collections.cistern.core.plugins.plugin_utils.cache.spec import SourceDatabase
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import spec, validation
-from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Family, Policy
-from ansible_collections.cistern.core.plugins.module_utils.host import records
-import redis_specs
 import dataclasses
 from pathlib import Path
 
+import citus_specs
 import local_role
 import pytest
+import redis_specs
 from ansible.errors import AnsibleError
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import warming as cache_warming
-from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
+from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Family, Policy
+from ansible_collections.cistern.core.plugins.module_utils.cache.warm.spec import Job
+from ansible_collections.cistern.core.plugins.module_utils.host import records
+from ansible_collections.cistern.core.plugins.module_utils.host.findings import format_all
+from ansible_collections.cistern.core.plugins.plugin_utils.cache import spec, validation
+from ansible_collections.cistern.core.plugins.plugin_utils.cache.spec import SourceDatabase
 from ansible_collections.cistern.core.plugins.plugin_utils.model import cache as model
 from case_files import Cases
 from messages import extract_codes, parse_expected_messages
@@ -47,8 +44,8 @@ def test_cache_policy_validation_reports_the_expected_errors(path):
     assert errors == parse_expected_messages(case.get("errors"))
     assert all(error.endswith(f"[{', '.join(case.get('hosts', ['a']))}]") for error in errors)
     for name, family in case.get("families", {}).items():
-        found = records.dump(policy.families[name])
-        assert {key: found[key] for key in family} == family
+        found = policy.families[name]
+        assert records.load(Family, {**vars(found), **family}) == found
 
 
 def test_yaml_test_cases_for_cache_policy_exist():
@@ -106,7 +103,12 @@ def test_cache_warming_reads_from_the_citus_cluster_by_default(own, cluster, fou
 def test_cache_warming_connects_to_the_coordinator_and_its_standbys():
     hosts = {"a": {}, "b": {"citus_port": 5433}, "c": {"citus_node_state": "absent"}}
     found = spec.read_citus_database(citus_specs.build_inventory(hosts, "abc", citus_ha=True, citus_ca_dir="/ca"))
-    assert (found.host, found.port, found.sslmode, found.sslrootcert) == ("a,b", "5432,5433", "verify-full", "/ca/ca.crt")
+    assert (found.host, found.port, found.sslmode, found.sslrootcert) == (
+        "a,b",
+        "5432,5433",
+        "verify-full",
+        "/ca/ca.crt",
+    )
 
 
 # -- The role's model

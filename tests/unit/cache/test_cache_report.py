@@ -5,18 +5,6 @@ lists the findings, most important first; `severity`, `title`, `evidence` and `a
 given as the list of values that it contains.
 """
 
-from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.key_stats import KeyShape, KeySize
-from local_host import ModuleFailed, run_module
-from ansible_collections.cistern.core.plugins.plugin_utils.cache.spec import CacheCheck, Location
-from ansible_collections.cistern.core.plugins.plugin_utils.cache.shards import ScanSummary
-from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.survey import InstanceResult
-from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.key_stats import FamilyStats, UnknownKeyStats, sum_up
-from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.key_scan import Keyspace, ScanStats
-from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Family, Policy
-from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Node
-from ansible_collections.cistern.core.plugins.module_utils.redis.info import Info
-from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
-from ansible_collections.cistern.core.plugins.module_utils.host import records
 import dataclasses
 import html.parser
 import importlib
@@ -33,17 +21,33 @@ import redis
 from ansible_collections.cistern.core.plugins.module_utils.cache import key_names as names
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect import key_scan, metrics
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect import server_facts as facts
-from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.key_stats import Tally
-from ansible_collections.cistern.core.plugins.module_utils.cache.key_patterns import Families
+from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.key_scan import Keyspace, ScanStats
+from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.key_stats import (
+    FamilyStats,
+    KeyShape,
+    KeySize,
+    Tally,
+    UnknownKeyStats,
+    sum_up,
+)
+from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.survey import InstanceResult
+from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Family, Policy
+from ansible_collections.cistern.core.plugins.module_utils.host import records
+from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
 from ansible_collections.cistern.core.plugins.module_utils.redis import connection, job_instance
+from ansible_collections.cistern.core.plugins.module_utils.redis.info import Info
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Node
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployments as cache_members
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import formatting as cache_said
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report as cache_pages
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report_html as cache_html
 from ansible_collections.cistern.core.plugins.plugin_utils.cache.advice import build_recommendations
+from ansible_collections.cistern.core.plugins.plugin_utils.cache.shards import ScanSummary
+from ansible_collections.cistern.core.plugins.plugin_utils.cache.spec import CacheCheck, Location
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import build_python_package_file_specs
 from case_files import Cases
 from deep_merge import deep_merge
+from local_host import ModuleFailed, run_module
 from messages import Message, raises
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -433,7 +437,13 @@ def test_cache_report_scans_the_primary_if_it_is_the_only_server():
 
 @pytest.mark.parametrize(
     ("named", "policies", "found"),
-    [("cache", "ab cache", "cache"), ("", "cache", "cache"), ("cash", "cache", None), ("", "a b", None), ("", "", None)],
+    [
+        ("cache", "ab cache", "cache"),
+        ("", "cache", "cache"),
+        ("cash", "cache", None),
+        ("", "a b", None),
+        ("", "", None),
+    ],
 )
 def test_cache_report_uses_the_named_deployment_or_else_the_only_one(named, policies, found):
     deployment = cache_members.select_deployment(named, policies.split())
@@ -675,7 +685,9 @@ def test_ten_largest_key_families_get_their_own_chart_colour():
 def test_scan_summary_handles_zero_duration():
     scan = ScanSummary(7, 1, 0, 1, 0, 0, "script", host="a", role="primary", reason="it is alone")
     assert cache_pages.summarize_key_scan(scan) == Text("a", scan.reason, "0.0 s", 0)
-    assert cache_pages.summarize_key_scan(scan) != cache_pages.summarize_key_scan(dataclasses.replace(scan, role="replica"))
+    assert cache_pages.summarize_key_scan(scan) != cache_pages.summarize_key_scan(
+        dataclasses.replace(scan, role="replica")
+    )
     scan = dataclasses.replace(scan, seconds=2, page_seconds=0.0005, role="replica")
     assert cache_pages.summarize_key_scan(scan) == Text("a", scan.reason, "2.0 s", 4, "500 µs")
 
@@ -713,7 +725,7 @@ def test_maxclients_is_shown_as_unknown_on_redis_6_0():
 
 @pytest.mark.parametrize("broken", ["page", "directory"])
 def test_terminal_report_is_printed_even_if_the_html_file_cannot_be_written(monkeypatch, tmp_path, broken):
-    action = importlib.import_module("ansible_collections.cistern.core.plugins.action.report")
+    action = importlib.import_module("ansible_collections.cistern.core.plugins.action.cache_pages")
     (tmp_path / "file").write_text("conflicting file")
     report = build_report({})
     monkeypatch.setattr(action.report, "build_report", lambda *_words: report)
@@ -732,7 +744,9 @@ def test_terminal_report_is_printed_even_if_the_html_file_cannot_be_written(monk
     assert summary["failed"] and summary["msg"] == Message("CACHE_REPORT_WRITE_FAILED", tmp_path)
     assert lines == list(cache_pages.format_report(report))
     # The JSON file is still written.
-    assert broken == "directory" or json.loads((tmp_path / "reports/cache.json").read_text("utf-8")) == cache_pages.export_report(report)
+    assert broken == "directory" or json.loads(
+        (tmp_path / "reports/cache.json").read_text("utf-8")
+    ) == cache_pages.export_report(report)
 
 
 def test_terminal_report_columns_are_aligned():

@@ -1,10 +1,5 @@
 """Cache warming: converting rows to commands, resuming, error handling, the module, and request validation."""
 
-from local_host import ModuleFailed, run_module
-from ansible_collections.cistern.core.plugins.module_utils.cache.warm.spec import Database, Estimate, Job, JobResult, Report
-from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Family, Policy, Warming
-from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
-from ansible_collections.cistern.core.plugins.module_utils.host import records
 import dataclasses
 import functools
 import json
@@ -15,6 +10,7 @@ from unittest import mock
 
 import pytest
 from ansible_collections.cistern.core.plugins.action import cache_warm as cache_warm_action
+from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Family, Policy, Warming
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import checkpoint, sources, watch
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import commands as values
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import describe as cache_warm_report
@@ -22,12 +18,20 @@ from ansible_collections.cistern.core.plugins.module_utils.cache.warm import job
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import program as warm_program
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import warmer as warm
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import worker as warm_worker
+from ansible_collections.cistern.core.plugins.module_utils.cache.warm.spec import (
+    Database,
+    Estimate,
+    Job,
+    JobResult,
+    Report,
+)
+from ansible_collections.cistern.core.plugins.module_utils.host import records
+from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
 from ansible_collections.cistern.core.plugins.module_utils.redis import connection
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import Connection, pack_command, socket
-from ansible_collections.cistern.core.plugins.modules import cache_warm as cache_warm_module
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import acl_rules, deployments
+from local_host import ModuleFailed, run_module
 from messages import Message, raises
-
 
 DATABASE = Database("db1", "5432", "chat", "reader", "require", 300)
 LOST, ENOUGH = Finding("SOURCE_LOST", "lost"), Finding("RUN_STOPPED", "enough")
@@ -470,9 +474,7 @@ def test_warming_stops_at_the_memory_limit(tmp_path):
 def test_warming_after_failover_skips_a_key_family_that_is_already_cached(tmp_path):
     server, _checkpoints, report = warm_family(tmp_path, lambda _number: b"$-1", 50_000, probe=True)
     assert report.state == "warm" and server.sent <= 3000
-    assert (
-        warm_family(tmp_path, lambda number: b"+OK" if number == 7 else b"$-1", 5000, probe=True)[2].state == "done"
-    )
+    assert warm_family(tmp_path, lambda number: b"+OK" if number == 7 else b"$-1", 5000, probe=True)[2].state == "done"
 
 
 def test_warming_reads_all_pending_redis_replies_before_starting_the_next_key_family(tmp_path):
@@ -589,16 +591,12 @@ def test_unexpected_warming_error_is_logged_once_and_not_retried(tmp_path, monke
 
     monkeypatch.setattr(warm_job, "warm_all_key_families", broken)
     signals = mock.Mock(stops=False)
-    assert not warm_program.warm_cache_and_log_result(
-        build_job({"a": family()}), os.fspath(tmp_path), signals
-    )
+    assert not warm_program.warm_cache_and_log_result(build_job({"a": family()}), os.fspath(tmp_path), signals)
     assert capsys.readouterr().out.splitlines() == [
         Message("CACHE_WARM_INTERNAL_ERROR", "cache", "KeyError", "evicted_keys")
     ]
     (tmp_path / "file").write_text("")
-    assert not warm_program.warm_cache_and_log_result(
-        build_job({}), os.fspath(tmp_path / "file" / "redis"), signals
-    )
+    assert not warm_program.warm_cache_and_log_result(build_job({}), os.fspath(tmp_path / "file" / "redis"), signals)
     assert capsys.readouterr().out == Message("CACHE_WARM_FAILED", "cache", tmp_path)
 
 
@@ -615,7 +613,9 @@ def test_background_warming_stops_at_its_timeout(tmp_path, monkeypatch, value):
             yield {"user_id": number, "value": value}, (number + 1,)
 
     source.iter_rows = rows
-    one, two = run(tmp_path, Server(lambda _number: b"+OK"), {"one": source, "two": Rows(9)}, job={"timeout": 7}).reports
+    one, two = run(
+        tmp_path, Server(lambda _number: b"+OK"), {"one": source, "two": Rows(9)}, job={"timeout": 7}
+    ).reports
     assert one.state == two.state == "interrupted" and 7000 <= one.read <= 9000 and not two.read
     assert one.reason == Message("CACHE_WARM_TIMEOUT", 7, "cache_warm_timeout")
 
@@ -626,7 +626,9 @@ def test_automatic_warming_service_passes_the_timeout_to_the_warming_job(tmp_pat
     monkeypatch.setattr(warm_program, "read_job_config", lambda: (job, os.fspath(tmp_path)))
     monkeypatch.setattr(warm_program, "Signals", lambda: mock.Mock(stops=False))
     monkeypatch.setattr(
-        warm_job, "warm_all_key_families", lambda job, *_, **_more: found.append(job.timeout) or JobResult(primary=False)
+        warm_job,
+        "warm_all_key_families",
+        lambda job, *_, **_more: found.append(job.timeout) or JobResult(primary=False),
     )
     monkeypatch.setattr(watch, "watch_for_restart_or_failover", lambda _job, _directory, fill, _stops: fill("restart"))
     warm_program.warm_cache_after_restart_or_failover()
@@ -634,8 +636,6 @@ def test_automatic_warming_service_passes_the_timeout_to_the_warming_job(tmp_pat
 
 
 # -- The module
-
-
 
 
 @pytest.fixture
@@ -658,9 +658,7 @@ def module(tmp_path):
 
 def test_module_passes_the_timeout_to_the_warming_job(module, monkeypatch):
     found = []
-    monkeypatch.setattr(
-        warm_worker, "start_background_job", lambda job, *_: found.append(job.timeout) or "a"
-    )
+    monkeypatch.setattr(warm_worker, "start_background_job", lambda job, *_: found.append(job.timeout) or "a")
     monkeypatch.setattr(warm_worker, "poll_job_state", lambda *_: warm_worker.JobState())
     result = module(Server(None), timeout=70, poll=0, families={"user_profile": family()})
     assert found == [70] and result["progress"]["follow"] == {"follow": "a"}
@@ -728,7 +726,9 @@ def test_stopping_cache_warming_reads_no_data_file_on_the_controller(monkeypatch
 
 
 def test_cancelled_warming_has_its_own_error_code():
-    assert warm_job.make_cancel_and_timeout_check(build_job({}), stops=lambda: True)() == Message("CACHE_WARM_CANCELLED")
+    assert warm_job.make_cancel_and_timeout_check(build_job({}), stops=lambda: True)() == Message(
+        "CACHE_WARM_CANCELLED"
+    )
 
 
 # -- Request validation and messages
@@ -784,10 +784,7 @@ def test_warming_acl_user_can_write_only_the_keys_of_the_families_it_warms():
 
 
 def test_warming_progress_line_shows_the_current_key_family_and_key_counts():
-    reports = [
-        Report("a", "done"),
-        Report("b", "filling", read=7),
-    ]
+    reports = [Report("a", "done"), Report("b", "filling", read=7)]
     assert cache_warm_report.describe_progress(reports) == Message("CACHE_WARM_PROGRESS", [1, 2, "b", 7, 0, 0])
     assert cache_warm_report.describe_progress([]) == Message("CACHE_WARM_START")
     reports[1] = dataclasses.replace(reports[1], resumed_at=100, written=4, kept=3)

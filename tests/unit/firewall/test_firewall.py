@@ -1,36 +1,48 @@
 """The allowed sources of each port, and the open connections that new rules would block."""
 
+import dataclasses
 import runpy
 
 import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
-from ansible_collections.cistern.core.plugins.plugin_utils.firewall import port_rules
+from ansible_collections.cistern.core.plugins.plugin_utils.firewall import port_rules, spec
+from ansible_collections.cistern.core.plugins.plugin_utils.firewall.spec import Port
+from local_role import resolve_host_variables
 from messages import Message
 
-OPTIONS = role_files.load_role_argument_spec("firewall")
-REDIS, BUS = {"variable": "redis_port", "port": 6379}, {"variable": "cluster-port", "port": 16379}
-CITUS = {"variable": "citus_port", "port": 5432}
+REDIS, BUS, CITUS = Port("redis_port", 6379), Port("cluster-port", 16379), Port("citus_port", 5432)
 
 
-def host(name, address, *ports, callers=(), networks=None, machine=None, **values):
-    return port_rules.Host(
+def host(name, address, *ports, callers=(), networks=None, cistern_firewall=True, **values):
+    variables = resolve_host_variables("firewall", name, {name: values})
+    return spec.Host(
         name=name,
-        machine=(machine or address, 22),
+        machine=(address, 22),
         addresses=[address],
-        ports=list(ports),
-        callers={port["variable"]: list(callers) for port in ports},
-        networks=networks or {},
-        is_enabled=values.pop("cistern_firewall", True),
-        values=values,
-        origins={},
-        broken={},
+        ports=[
+            dataclasses.replace(port, clients=list(callers), networks=(networks or {}).get(port.variable, []))
+            for port in ports
+        ],
+        is_enabled=cistern_firewall,
+        settings=spec.read_settings(variables),
+        declared=variables.inventory.read(name, "firewall", ("firewall_",)),
     )
 
 
 def allowed_sources(hosts, name="a"):
     """Return {port: allowed networks} for the machine of a host."""
-    found = port_rules.build_port_rules(hosts, OPTIONS, [each.name for each in hosts])
-    return {rule["port"]: rule["networks"] for rule in found[name]["protected_ports"]}
+    found = port_rules.build_port_rules(hosts, [each.name for each in hosts])
+    return {rule.port: rule.networks for rule in found[name].protected_ports}
+
+
+def test_firewall_omits_networks_that_another_one_contains():
+    allow = ["10.0.0.0/24", "10.0.0.0/8", "10.255.255.255", "11.0.0.0", "9.255.255.255", "::1"]
+    hosts = [
+        host("a", "192.0.2.1", REDIS, firewall_allow=allow),
+        host("b", "192.0.2.2", CITUS, networks={"citus_port": ["all", *allow]}),
+    ]
+    assert allowed_sources(hosts) == {6379: {"ip": ["9.255.255.255", "10.0.0.0/8", "11.0.0.0"], "ip6": ["::1"]}}
+    assert allowed_sources(hosts, "b") == {5432: {"ip": ["0.0.0.0/0"], "ip6": ["::/0"]}}
 
 
 def test_firewall_admits_peers_and_the_configured_networks():
@@ -41,7 +53,7 @@ def test_firewall_admits_peers_and_the_configured_networks():
         host("c", "db.example.com", firewall_source_addresses=["192.0.2.3", "192.0.2.4"]),
         host("d", "192.0.2.9"),
     ]
-    assert port_rules.validate_firewall_variables(hosts, OPTIONS) == []
+    assert port_rules.validate_firewall_variables(hosts) == []
     peers = ["192.0.2.2", "192.0.2.3", "192.0.2.4"]
     # The cluster bus has no authentication, so only nodes may reach it.
     assert allowed_sources(hosts) == {
@@ -53,33 +65,35 @@ def test_firewall_admits_peers_and_the_configured_networks():
 def test_firewall_has_no_rules_for_the_ports_of_a_host_with_the_firewall_disabled():
     hosts = [
         host("a", "192.0.2.1", REDIS),
-        host("b", "192.0.2.1", {**REDIS, "port": 6380}, cistern_firewall=False),
+        host("b", "192.0.2.1", Port("redis_port", 6380), cistern_firewall=False),
         host("c", "192.0.2.1", CITUS, networks={"citus_port": ["198.51.100.0/24"]}),
     ]
     assert allowed_sources(hosts) == allowed_sources(hosts, "b") == {6379: {}, 5432: {"ip": ["198.51.100.0/24"]}}
-    found = port_rules.build_port_rules(hosts, OPTIONS, ["b", "c"])
-    assert [each["is_owner"] for each in found.values()] == [False, True, False]
+    found = port_rules.build_port_rules(hosts, ["b", "c"])
+    assert [each.is_owner for each in found.values()] == [False, True, False]
 
 
 def test_firewall_rejects_a_port_above_65535_but_ignores_an_unused_tls_port():
-    spare = {"variable": "redis_tls_port", "port": 66535, "spare": True}
-    assert (
-        port_rules.validate_firewall_variables([host("a", "192.0.2.1", {**REDIS, "port": 65535}, spare)], OPTIONS) == []
-    )
-    assert port_rules.validate_firewall_variables(
-        [host("a", "192.0.2.1", {**REDIS, "port": 65536}, spare)], OPTIONS
-    ) == [Message("VAR_OUT_OF_RANGE", "redis_port", "a", [65536, 65535])]
+    spare = Port("redis_tls_port", 66535, is_spare=True)
+    assert port_rules.validate_firewall_variables([host("a", "192.0.2.1", Port("redis_port", 65535), spare)]) == []
+    assert port_rules.validate_firewall_variables([host("a", "192.0.2.1", Port("redis_port", 65536), spare)]) == [
+        Message("VAR_OUT_OF_RANGE", "redis_port", "a", [65536, 65535])
+    ]
 
 
 def test_shared_port_gets_one_rule_with_all_allowed_sources():
     """The hosts of a machine share its exporter port. A spare port yields to the server that uses that port."""
-    exporter, spare_port = (
-        {"variable": "monitoring_node_exporter_port", "port": 9100},
-        {"variable": "redis_tls_port", "spare": True},
-    )
+    exporter = Port("monitoring_node_exporter_port", 9100)
     hosts = [
-        host("a", "192.0.2.1", exporter, {**spare_port, "port": 7379}, {**spare_port, "port": 66000}, callers="c"),
-        host("b", "192.0.2.1", exporter, {**REDIS, "port": 7379}, callers="d", firewall_allow=["198.51.100.7"]),
+        host(
+            "a",
+            "192.0.2.1",
+            exporter,
+            Port("redis_tls_port", 7379, is_spare=True),
+            Port("redis_tls_port", 66000, is_spare=True),
+            callers="c",
+        ),
+        host("b", "192.0.2.1", exporter, Port("redis_port", 7379), callers="d", firewall_allow=["198.51.100.7"]),
         host("c", "192.0.2.3"),
         host("d", "192.0.2.4"),
     ]
@@ -118,7 +132,7 @@ def test_shared_port_gets_one_rule_with_all_allowed_sources():
 )
 def test_rejects_invalid_firewall_variables(more, error):
     hosts = [host("a", "192.0.2.1", CITUS, **more), host("b", "b.example.com")]
-    assert port_rules.validate_firewall_variables(hosts, OPTIONS) == [Message(*error)]
+    assert port_rules.validate_firewall_variables(hosts) == [Message(*error)]
 
 
 # -- The firewall script on the host

@@ -1,8 +1,10 @@
 """The firewall's desired state, and the selection of the host that applies it."""
 
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host import records
+from ansible_collections.cistern.core.plugins.module_utils.host.facts import FIREWALL
 from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars, role_files
-from ansible_collections.cistern.core.plugins.plugin_utils.model.firewall import SPECS, UNIT_FILE
+from ansible_collections.cistern.core.plugins.plugin_utils.model.firewall import SPECS
 from local_role import render_file, resolve_host_variables
 
 PORT_RULES = [{"port": 6379, "description": "a, redis_port", "networks": {"ip": ["192.0.2.8"]}}]
@@ -33,7 +35,7 @@ def test_firewall_role_runs_if_any_server_sets_cistern_firewall(host, variables,
 
 def test_firewall_ruleset_is_rendered_in_nftables_syntax():
     variables = resolve_host("a")
-    rules = render_file("firewall", variables, SPECS["units"](variables)["files"][-1])["content"]
+    rules = render_file("firewall", variables, records.dump(SPECS["units"](variables).files[-1]))["content"]
     assert rules.startswith("# Written") and "tcp dport 6379 ip saddr { 192.0.2.8 } accept" in rules
 
 
@@ -47,17 +49,17 @@ def test_firewall_state_is_read_once_per_machine():
     assert SPECS["observation"](resolve_host_variables("firewall", "a", HOSTS)) == {}
 
 
-@pytest.mark.parametrize(("programs", "expected"), [(None, True), ([UNIT_FILE], True), ([], False)])
+@pytest.mark.parametrize(("programs", "expected"), [(None, True), ([FIREWALL], True), ([], False)])
 def test_disabling_the_firewall_runs_the_removal_tasks_unless_no_firewall_is_known_to_be_installed(programs, expected):
     observed = {} if programs is None else {"__observed": {"facts": {"programs": programs}}}
     state = SPECS["state"](resolve_host("a", [], a=observed))
-    assert (state["is_needed"], state["needs_inspection"]) == (expected, programs is None)
+    assert (state.is_needed, state.needs_inspection) == (expected, programs is None)
 
 
 @pytest.mark.parametrize(("running", "winner"), [("ab", "a"), ("b", "b")])
 def test_only_one_inventory_host_applies_the_firewall_on_a_shared_machine(running, winner):
-    tickets = {host: {"__firewall_ticket": SPECS["election"](resolve_host(host))["ticket"]} for host in running}
-    assert [host for host in running if SPECS["election"](resolve_host(host, **tickets))["is_winner"]] == [winner]
+    tickets = {host: {"__firewall_ticket": records.dump(SPECS["election"](resolve_host(host)))} for host in running}
+    assert [host for host in running if SPECS["election"](resolve_host(host, **tickets)).is_winner] == [winner]
 
 
 @pytest.mark.parametrize(("parent", "expected"), [(role_files.ROLES / "redis", "redis"), ("/srv/roles/redis", None)])

@@ -9,7 +9,7 @@ import queries
 import yaml
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus import metrics as citus_metrics
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import metrics as redis_metrics
-from ansible_collections.cistern.core.plugins.plugin_utils.model.monitoring import THRESHOLDS
+from ansible_collections.cistern.core.plugins.plugin_utils.monitoring.spec import THRESHOLDS
 from grafana_foundation_sdk.cog import plugins
 from grafana_foundation_sdk.cog.encoder import JSONEncoder
 from grafana_foundation_sdk.models.dashboard import Dashboard

@@ -24,8 +24,10 @@ def inventory():
         hosts = {f"{name}{each}": {"ansible_host": f"10.0.{number}.{each}"} for each in (1, 2, 3)}
         variables = {"redis_deployment": name, "redis_tls": declared}
         if found:
-            sentinel = {"tls": found in ("linked", "required"), "watches": [name]}
-            variables["reported"] = {"instance": {"tls": found}, "sentinel": sentinel}
+            monitor = {"primary": "", "replicas": [], "has_quorum": True, "has_credentials": True}
+            summary = {"running": True, "announced": ["", ""], "accepts_login": True, "monitors": {name: monitor}}
+            summary["tls_port"] = "27379" if found in ("linked", "required") else None
+            variables["reported"] = {"facts": {}, "instance": {"tls": found}, "sentinel": {"summary": summary}}
         children[name] = {"vars": variables, "hosts": hosts}
     common = {"ansible_connection": "local", "redis_mode": "sentinel", "redis_password": "a-password-of-the-test"}
     common["cistern_monitoring"] = True

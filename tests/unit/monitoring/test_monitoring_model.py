@@ -4,6 +4,7 @@ import json
 
 import pytest
 import yaml
+from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.model.monitoring import SPECS
 from local_role import render_file, resolve_host_variables
@@ -13,8 +14,8 @@ TARGETS = [{"targets": ["10.0.0.1:9100"], "labels": {"instance": "a"}}]
 MACHINE = {
     "is_owner": True,
     "address": "10.0.0.1",
-    "watches": True,
-    "shown": "",
+    "runs_prometheus": True,
+    "client_certificate": "",
     "redis_hosts": [],
     "redis": ["redis://127.0.0.1:6379"],
     "postgresql": {"port": 5432, "database": "chat"},
@@ -22,7 +23,7 @@ MACHINE = {
 }
 CHECK = {
     "machines": {"a": MACHINE, "b": {**MACHINE, "is_owner": False}},
-    "claims": {"a": {"needs": ["password"]}},
+    "claims": {"a": {"host": "a", "prerequisites": [{"path": "password", "made_by": "redis.yml"}]}},
     "targets": {"node": TARGETS},
     **{key: [] for key in ("prometheus_addresses", "deployments", "instances", "families")},
     "backs_up_citus": False,
@@ -40,7 +41,7 @@ def contents(tmp_path_factory):
     rule = tmp_path_factory.mktemp("rules") / "mine.yml"
     rule.write_text("groups: []\n")
     variables = resolve_host("a", monitoring_rules=[str(rule)], monitoring_bind="::")
-    files = [render_file("monitoring", variables, file) for file in SPECS["units"](variables)["files"]]
+    files = [render_file("monitoring", variables, file) for file in records.dump(SPECS["units"](variables).files)]
     return {file["path"]: file.get("content") for file in files}
 
 
@@ -61,9 +62,10 @@ def test_alertmanager_sends_no_notifications_by_default(contents):
 
 def test_check_mode_does_not_require_the_exporter_password_file_to_exist():
     found = [
-        SPECS["prerequisites"](resolve_host("a", ansible_check_mode=mode))["claims"]["needs"] for mode in (False, True)
+        SPECS["guarded_units"](resolve_host("a", ansible_check_mode=mode)).claims.prerequisites
+        for mode in (False, True)
     ]
-    assert found == [["password"], []]
+    assert [[each.path for each in files] for files in found] == [["password"], []]
 
 
 def test_monitoring_state_is_read_once_per_machine():
@@ -88,6 +90,8 @@ def test_monitoring_error_counts_and_lists_the_resource_conflicts():
 def test_postgres_exporter_has_replication_queries_only_with_high_availability(group):
     machine = {**MACHINE, "postgresql": {**MACHINE["postgresql"], "group": group}}
     variables = resolve_host("a", {"__monitoring_check": {**CHECK, "machines": {"a": machine}}})
-    [file] = [each for each in SPECS["units"](variables)["files"] if each["path"].endswith("exporter-citus.yml")]
+    [file] = [
+        each for each in records.dump(SPECS["units"](variables).files) if each["path"].endswith("exporter-citus.yml")
+    ]
     queries = yaml.safe_load(render_file("monitoring", variables, file)["content"])
     assert "citus_node" in queries and ("citus_ha" in queries) == (group == 0)
