@@ -19,6 +19,7 @@ from unittest import mock
 
 import local_role
 from ansible_collections.cistern.core.plugins.module_utils.backup.__main__ import OPERATIONS
+from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_backup import Backup
 from backups import parse_metrics
@@ -107,8 +108,8 @@ class BackupJobs:
     def configure(self, overrides=None):
         """Write the credentials from the current inventory. `overrides` replaces constants below module_utils."""
         model = Backup(self.instance.role_variables())
-        files = {Path(file["path"]).suffix: file.get("content") for file in model.describe_systemd_units()["files"]}
-        job = self.host.relocate({**model.job, "metrics": "/run/backup.prom"})
+        files = {Path(file.path).suffix: file.content for file in model.describe_systemd_units().files}
+        job = self.host.relocate({**records.dump(model.describe_job(model.spec.backup)), "metrics": "/run/backup.prom"})
         credentials = {
             "job.json": json.dumps(job),
             "repository.password": files[".password"],
@@ -149,7 +150,7 @@ class BackupJobs:
         variables = self.instance.role_variables(**request, redis_restore_to=backup)
         [task] = role_files.read_role_file("redis", "tasks/restore_module.yml")
         private = {
-            "__redis_restore": Backup(variables).build_restore_task_options(),
+            "__redis_restore": records.dump(Backup(variables).build_restore_task_options()),
             "__redis_restore_listings": listings,
         }
         arguments = local_role.evaluate_task_options(

@@ -10,6 +10,10 @@ from __future__ import annotations
 import dataclasses
 
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import steps as cluster_steps
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.apply import select_migrations_to_mark
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.nodes import NodeEntry, OpenSlot
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.state import ClusterState, NodeView
 
 
 class Error(Exception):
@@ -146,19 +150,13 @@ class SimulatedCluster:
             name: [] if each.of else redis_slots.convert_to_ranges(each.slots) for name, each in self.servers.items()
         }
         up = {each.endpoint: each for each in self.up()}
-        views = {
-            (endpoint := each["endpoint"]): self._view(up[endpoint], slots)
-            if endpoint in up
-            else {"answers": False, "why": "Connection refused"}
-            for each in [*want["nodes"], *want["leaving"]]
-        }
-        answering = [each for each in views.values() if each["answers"]]
+        observed = [up[each.endpoint] for each in want.members if each.endpoint in up]
         doubtful = set(range(redis_slots.COUNT)).difference(*(each.slots for each in self.servers.values()))
-        doubtful |= {mark["slot"] for view in answering for mark in view["open"]}
-        for view in answering:
-            data = self._data(self.servers[view["id"]])
-            view["held"] = {slot: len(keys) for slot, keys in sorted(data.items()) if keys and slot in doubtful}
-        return {"nodes": views}
+        doubtful |= {slot for server in observed for slot in server.marks}
+        down = NodeView(reachable=False, error="Connection refused")
+        return ClusterState(
+            {each: self._view(up[each], slots, doubtful) if each in up else down for each in want.hosts}
+        )
 
     def _data(self, server):
         seen = set()
@@ -167,26 +165,25 @@ class SimulatedCluster:
             server = self.servers[server.of]
         return server.data
 
-    def _view(self, server, slots):
-        knows = {name: self._line(self.servers[name], slots[name]) for name in sorted({server.id, *server.knows})}
+    def _view(self, server, slots, doubtful):
+        entries = {name: self._line(self.servers[name], slots[name]) for name in sorted({server.id, *server.knows})}
         if not server.knows:
             # A server learns its own address from other nodes.
-            knows[server.id]["endpoint"] = " 6379"
-        return {
-            "answers": True,
-            "id": server.id,
-            "ok": True,
-            "epoch": self._epoch(),
-            "knows": knows,
-            "open": [{"slot": slot, "state": state, "node": node} for slot, (state, node) in server.marks.items()],
-            "keys": sum(map(len, self._data(server).values())),
-            "linked": bool(server.of) and self.servers[server.of].up,
-            "syncs": False,
-            "offset": 0,
-            "version": "7.0.15",
-            "memory": 1,
-            "maxmemory": 0,
-        }
+            entries[server.id] = dataclasses.replace(entries[server.id], endpoint=" 6379")
+        data = self._data(server)
+        return NodeView(
+            reachable=True,
+            id=server.id,
+            ok=True,
+            epoch=self._epoch(),
+            entries=entries,
+            open_slots=[OpenSlot(slot, state, node) for slot, (state, node) in server.marks.items()],
+            keys=sum(map(len, data.values())),
+            link_up=bool(server.of) and self.servers[server.of].up,
+            version="7.0.15",
+            memory=1,
+            open_slot_keys={slot: len(keys) for slot, keys in sorted(data.items()) if keys and slot in doubtful},
+        )
 
     def _line(self, other, slots):
         flags = ["slave" if other.of else "master"]
@@ -194,35 +191,36 @@ class SimulatedCluster:
             flags.append("fail" if other.failed else "fail?")
         # A replica reports the epoch of its primary.
         epoch = self.servers[other.of].epoch if other.of in self.servers else other.epoch
-        return {
-            "endpoint": other.endpoint,
-            "flags": flags,
-            "of": other.of,
-            "epoch": epoch,
-            "linked": other.up,
-            "slots": slots,
-        }
+        return NodeEntry(other.endpoint, flags, other.of, epoch, other.up, slots)
 
     # -- Steps, as the commands that the module sends
 
     def take(self, steps):
         """Execute the steps. After each command, yield the number of completed steps."""
+        commands = {
+            cluster_steps.SetEpochs: self._number,
+            cluster_steps.AssignSlots: self._assign,
+            cluster_steps.Meet: lambda step: self._meet(step.seed.endpoint, [each.endpoint for each in step.nodes]),
+            cluster_steps.FailOver: self._fail_over,
+            cluster_steps.DetachReplica: self._detach,
+            cluster_steps.Replicate: self._replicate,
+            cluster_steps.MoveSlots: self._move,
+            cluster_steps.ReturnKeys: self._take_back,
+            cluster_steps.CloseSlots: self._close,
+            cluster_steps.ForgetNode: self._forget,
+        }
         for number, step in enumerate(steps):
-            if step["do"] == "move" and (not number or steps[number - 1]["do"] != "move"):
-                replicas = {each["at"] for each in steps[number:] if each["do"] in ("fail over", "detach")}
-                moves = [each for each in steps[number:] if each["do"] == "move"]
-                for each in {each["to"]: each for each in moves if not {each["at"], each["to"]} & replicas}.values():
-                    self._mark(
-                        each["to"], redis_slots.expand_ranges(each["slots"])[-1], "importing", self.at(each["at"])
-                    )
-                    yield number
-            for _command in getattr(self, f"_{step['do'].replace(' ', '_')}")(step):
+            for move in select_migrations_to_mark(steps, number):
+                slot = redis_slots.expand_ranges(move.slots)[-1]
+                self._mark(move.target.endpoint, slot, "importing", self.at(move.source.endpoint))
+                yield number
+            for _command in commands[type(step)](step):
                 yield number
             self.gossip()
             yield number + 1
 
     def _number(self, step):
-        for epoch, endpoint in enumerate(step["nodes"], 1):
+        for epoch, endpoint in enumerate((node.endpoint for node in step.nodes), 1):
             server = self.at(endpoint)
             if server.epoch or server.knows:
                 raise Error(f"{endpoint} has an epoch, or knows others")
@@ -230,16 +228,16 @@ class SimulatedCluster:
             yield
 
     def _assign(self, step):
-        server, slots = self.at(step["at"]), set(redis_slots.expand_ranges(step["slots"]))
+        server, slots = self.at(step.node.endpoint), set(redis_slots.expand_ranges(step.slots))
         known = [server, *(self.servers[name] for name in server.knows)]
         if server.of or any(slots & each.slots for each in known):
             raise Error(f"{server.endpoint} is a replica, or a slot is already busy")
         server.slots |= slots
         yield
 
-    def _meet(self, step):
-        seed = self.at(step["at"])
-        for endpoint in step["nodes"]:
+    def _meet(self, seed_endpoint, joining):
+        seed = self.at(seed_endpoint)
+        for endpoint in joining:
             server = self.at(endpoint)
             server.knows.add(seed.id)
             seed.knows.add(server.id)
@@ -253,23 +251,23 @@ class SimulatedCluster:
         yield
 
     def _fail_over(self, step):
-        replica, old_primary = self.at(step["at"]), self.at(step["of"])
+        replica, old_primary = self.at(step.replica.endpoint), self.at(step.primary.endpoint)
         if replica.of != old_primary.id:
             raise Error(f"{replica.endpoint} is no replica of {old_primary.endpoint}")
         self.promote(replica, old_primary)
         yield
 
     def _detach(self, step):
-        server = self.at(step["at"])
+        server = self.at(step.replica.endpoint)
         if not server.of and server.data:
             raise Error("CLUSTER RESET at a primary with keys")
         server.of, server.data, server.slots, server.marks, server.knows = "", {}, set(), {}, set()
         yield
         seed = next(each for each in self.up() if each is not server and server.id in each.knows)
-        yield from self._meet({"at": seed.endpoint, "nodes": [step["at"]]})
+        yield from self._meet(seed.endpoint, [server.endpoint])
 
     def _replicate(self, step):
-        server, primary = self.at(step["at"]), self.at(step["of"])
+        server, primary = self.at(step.replica.endpoint), self.at(step.primary.endpoint)
         if primary.id not in server.knows or primary.of or primary is server:
             raise Error(f"{server.endpoint} cannot follow {primary.endpoint}")
         if not server.of and (server.slots or any(server.data.values())):
@@ -285,7 +283,7 @@ class SimulatedCluster:
 
     def _ends(self, step):
         """Return (source, target). A node that imports a slot from a former primary reports CLUSTERDOWN."""
-        servers = [self.at(step[each]) for each in ("at", "to")]
+        servers = [self.at(each.endpoint) for each in (step.source, step.target)]
         for server in servers:
             for slot, (state, name) in server.marks.items():
                 if state == "importing" and not (name in self.servers and slot in self.servers[name].slots):
@@ -294,10 +292,10 @@ class SimulatedCluster:
 
     def _move(self, step):
         source, target = self._ends(step)
-        for slot in redis_slots.expand_ranges(step["slots"]):
-            self._mark(step["to"], slot, "importing", source)
+        for slot in redis_slots.expand_ranges(step.slots):
+            self._mark(step.target.endpoint, slot, "importing", source)
             yield
-            self._mark(step["at"], slot, "migrating", target)
+            self._mark(step.source.endpoint, slot, "migrating", target)
             yield
             for key in list(source.data.get(slot, {})):
                 target.data.setdefault(slot, {})[key] = source.data[slot].pop(key)
@@ -314,9 +312,9 @@ class SimulatedCluster:
 
     def _take_back(self, step):
         source, target = self._ends(step)
-        for slot in redis_slots.expand_ranges(step["slots"]):
+        for slot in redis_slots.expand_ranges(step.slots):
             target.marks.pop(slot, None)
-            self._mark(step["at"], slot, "importing", target)
+            self._mark(step.source.endpoint, slot, "importing", target)
             yield
             for key in list(source.data.get(slot, {})):
                 # Keep the slot owner's value, which is the one that clients see.
@@ -328,16 +326,16 @@ class SimulatedCluster:
             yield
 
     def _close(self, step):
-        for slot in redis_slots.expand_ranges(step["slots"]):
-            self.at(step["at"]).marks.pop(slot, None)
+        for slot in redis_slots.expand_ranges(step.slots):
+            self.at(step.node.endpoint).marks.pop(slot, None)
             yield
 
     def _forget(self, step):
         for server in self.up():
-            if server.id == step["id"]:
+            if server.id == step.node_id:
                 continue
-            if server.of == step["id"]:
+            if server.of == step.node_id:
                 raise Error("Can't forget my master!")
-            server.knows.discard(step["id"])
-            server.banned.add(step["id"])
+            server.knows.discard(step.node_id)
+            server.banned.add(step.node_id)
             yield

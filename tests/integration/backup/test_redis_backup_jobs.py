@@ -91,7 +91,7 @@ def test_backup_verification_detects_a_flipped_bit(jobs, primary, replicas):
     verified, metrics = result["snapshot"], job.metrics()
     samples = range(10, 201)
     assert result["text"] in [Message("BACKUP_VERIFY", created["id"], 1000, compared) for compared in samples]
-    assert verified["was"] == created["id"]
+    assert verified["original_id"] == created["id"]
     assert verified["verified"] > created["at"] == verified["at"] == metrics["timestamp_seconds"]
     assert (metrics["run_success"], metrics["verify_success"], metrics["keys"]) == (1, 1, 1000)
     assert int(metrics["verified_timestamp_seconds"]) == verified["verified"]

@@ -7,7 +7,7 @@ import background
 import pytest
 import redis
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import Client
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.apply import Restore
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.steps import SaveCurrentData, WaitForReplicas
 from contents import dump_keys, write_mixed_keys
 from local_backups import kill_current_process, run_until_killed
 from local_host import ModuleFailed
@@ -131,7 +131,7 @@ def test_refused_restore_leaves_the_data_unchanged(job, primary, data, assert_se
 
 
 def kill_before_saving():
-    Restore.create_rollback_backup = kill_current_process
+    SaveCurrentData.apply = kill_current_process
 
 
 def kill_while_loading():
@@ -147,7 +147,7 @@ def kill_while_loading():
 
 
 def kill_after_loading():
-    Restore.wait_for_replicas_and_persist = kill_current_process
+    WaitForReplicas.apply = kill_current_process
 
 
 @pytest.mark.parametrize("arrange_kill", [kill_before_saving, kill_while_loading, kill_after_loading])
@@ -161,7 +161,7 @@ def test_rerun_completes_a_restore_that_was_killed(cache, job, primary, data, as
     assert int(primary.get_config("min-replicas-to-write")) >= WRITES_BLOCKED
     assert read_down_after(cache) == {DOWN_AFTER_MILLISECONDS + FAILOVER_SUSPENDED}
     journal = job.state / "journal.json"
-    saved = json.loads(journal.read_text())["way_back"] if journal.exists() else None
+    saved = json.loads(journal.read_text())["rollback_backup"] if journal.exists() else None
     assert bool(saved) == (arrange_kill is not kill_before_saving)
 
     result = job.restore()
@@ -173,14 +173,14 @@ def test_rerun_completes_a_restore_that_was_killed(cache, job, primary, data, as
 
 @pytest.mark.slow
 def test_rerun_completes_restore_after_a_primary_crash(cache, jobs, job, primary, find_primary, data, assert_serves):
-    save = Restore.create_rollback_backup
+    save = SaveCurrentData.apply
 
-    def crash_then_save(restore, step):
+    def crash_then_save(step, run):
         primary.service.kill()
-        save(restore, step)
+        save(step, run)
 
     with pytest.MonkeyPatch.context() as patch, raises(ModuleFailed, "RESTORE_ROLLBACK_INCOMPLETE"):
-        patch.setattr(Restore, "create_rollback_backup", crash_then_save)
+        patch.setattr(SaveCurrentData, "apply", crash_then_save)
         job.restore()
     primary.service.start()
     assert read_down_after(cache) == {DOWN_AFTER_MILLISECONDS}

@@ -15,7 +15,7 @@ def configure(nodes, check=False, **options):
     def describe(servers):
         return [{**each.member, "bus_port": each.port + 10000, "machine": each.name, "zone": ""} for each in servers]
 
-    cluster = {"name": "feed", "replicas": 0, "nodes": describe(nodes)}
+    cluster = {"name": "feed", "replicas": 0, "rebalance": True, "nodes": describe(nodes)}
     return nodes[0].host.run("redis_cluster", {"cluster": cluster, "password": PASSWORD, "poll": 600, **options}, check)
 
 

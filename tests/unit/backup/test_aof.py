@@ -1,11 +1,14 @@
 """Copying and truncating the append-only file, and selecting a backup for point-in-time recovery."""
 
+import dataclasses
 import subprocess
 import types
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed, Damaged
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import aof, listing, take
+from ansible_collections.cistern.core.plugins.module_utils.backup.redis.job import AofLocation
+from fake_redis_job import Job, build_backup
 from messages import raises
 
 MANIFEST = (
@@ -15,7 +18,7 @@ MANIFEST = (
 
 @pytest.fixture
 def server(tmp_path, monkeypatch):
-    """Create an AOF directory. Return {job, ran: arguments of each redis-check-aof call, fails: its exit code}."""
+    """Create an AOF directory. Return {aof, ran: arguments of each redis-check-aof call, fails: its exit code}."""
     directory = tmp_path / "appendonlydir"
     directory.mkdir()
     (directory / "appendonly.aof.manifest").write_text(MANIFEST)
@@ -30,42 +33,39 @@ def server(tmp_path, monkeypatch):
         return types.SimpleNamespace(returncode=state["fails"], stdout="AOF is not valid\n", stderr="")
 
     monkeypatch.setattr(subprocess, "run", run)
-    state["job"] = types.SimpleNamespace(aof={"folder": str(directory), "file": "appendonly.aof"})
+    state["aof"] = AofLocation(str(directory), "appendonly.aof")
     return state
 
 
 def test_aof_backup_copies_all_files_and_reports_their_time_range(server, tmp_path):
-    found = aof.copy_aof(server["job"], str(tmp_path / "copy"))
+    found = aof.copy_aof(server["aof"], str(tmp_path / "copy"))
     copied = tmp_path / "copy/aof"
     assert {path.name for path in copied.iterdir()} == {path.name for path in (tmp_path / "appendonlydir").iterdir()}
-    assert found == {
-        "aof_since": 1000,
-        "aof_until": 1060,
-        "aof_bytes": sum(path.stat().st_size for path in copied.iterdir()),
-    }
+    assert found == aof.AofCopy(1000, 1060, sum(path.stat().st_size for path in copied.iterdir()))
     # The last command may be incomplete.
     assert server["ran"] == [["--fix", str(copied / "appendonly.aof.manifest")]]
 
 
 def test_copies_nothing_if_aof_backup_is_disabled(tmp_path):
-    assert aof.copy_aof(types.SimpleNamespace(aof={}), str(tmp_path)) == {} and list(tmp_path.iterdir()) == []
+    assert aof.copy_aof(None, str(tmp_path)) == aof.AofCopy() and list(tmp_path.iterdir()) == []
 
 
 def test_aof_without_timestamps_has_no_time_range(server, tmp_path):
     (tmp_path / "appendonlydir/appendonly.aof.5.incr.aof").write_bytes(b"*1\r\n$4\r\nPING\r\n")
-    assert set(aof.copy_aof(server["job"], str(tmp_path / "copy"))) == {"aof_bytes"}
+    found = aof.copy_aof(server["aof"], str(tmp_path / "copy"))
+    assert (found.since, found.until) == (None, None) and found.size
 
 
 def test_finds_aof_timestamp_across_a_read_block_boundary(server, tmp_path, monkeypatch):
     monkeypatch.setattr(aof, "_BLOCK", 7)
-    found = aof.copy_aof(server["job"], str(tmp_path / "copy"))
-    assert (found["aof_since"], found["aof_until"]) == (1000, 1060)
+    found = aof.copy_aof(server["aof"], str(tmp_path / "copy"))
+    assert (found.since, found.until) == (1000, 1060)
 
 
 def test_ignores_aof_timestamp_marker_inside_a_value(server, tmp_path):
     path = tmp_path / "appendonlydir/appendonly.aof.5.incr.aof"
     path.write_bytes(b"#TS:1000\r\n$9\r\nx #TS:99\r\n")
-    assert aof.copy_aof(server["job"], str(tmp_path / "copy"))["aof_until"] == 1000
+    assert aof.copy_aof(server["aof"], str(tmp_path / "copy")).until == 1000
 
 
 def test_aof_copy_is_repeated_after_a_concurrent_rewrite(server, tmp_path, monkeypatch):
@@ -76,17 +76,17 @@ def test_aof_copy_is_repeated_after_a_concurrent_rewrite(server, tmp_path, monke
         return real(directory, name) if len(calls) != 2 else ["another"]
 
     monkeypatch.setattr(aof, "_read_manifest", manifest)
-    assert aof.copy_aof(server["job"], str(tmp_path / "copy"))["aof_since"] == 1000 and len(calls) == 5
+    assert aof.copy_aof(server["aof"], str(tmp_path / "copy")).since == 1000 and len(calls) == 5
 
 
 def test_aof_copy_fails_if_a_file_stays_missing(server, tmp_path):
     (tmp_path / "appendonlydir/appendonly.aof.5.base.rdb").unlink()
     with raises(BackupFailed, "BACKUP_AOF_UNSTABLE", "auto-aof-rewrite-percentage"):
-        aof.copy_aof(server["job"], str(tmp_path / "copy"))
+        aof.copy_aof(server["aof"], str(tmp_path / "copy"))
 
 
 def test_aof_is_checked_and_truncated_with_redis_check_aof(server, tmp_path):
-    aof.copy_aof(server["job"], str(tmp_path))
+    aof.copy_aof(server["aof"], str(tmp_path))
     manifest = str(tmp_path / "aof/appendonly.aof.manifest")
     aof.validate_aof(str(tmp_path))
     assert aof.truncate_aof(str(tmp_path), 1030.9) == "appendonly.aof"
@@ -109,17 +109,8 @@ NOON = 1795867200
 
 def make_listing(**at):
     """Return a listing, newest first, from name=(backup time, aof_since, aof_until)."""
-    found = [
-        {
-            "id": name,
-            "was": name,
-            "at": when,
-            "kept": False,
-            **({"aof_since": since, "aof_until": until} if since else {}),
-        }
-        for name, (when, since, until) in at.items()
-    ]
-    return sorted(found, key=lambda each: each["at"], reverse=True)
+    found = [build_backup(name, when, aof_since=since, aof_until=until) for name, (when, since, until) in at.items()]
+    return sorted(found, key=lambda each: each.at, reverse=True)
 
 
 @pytest.mark.parametrize(
@@ -140,15 +131,15 @@ def test_selects_point_in_time_recovery_if_an_aof_backup_covers_the_requested_ti
         second=(NOON + 3600, NOON, NOON + 3590),
     )
     chosen = listing.select_backup(found, str(wanted))
-    assert (chosen["id"], chosen.get("moment")) == (meant, moment)
+    assert (chosen.id, chosen.moment) == (meant, moment)
 
 
 def test_selecting_a_backup_by_time_skips_safety_backups_taken_before_a_restore():
     found = [
-        {**each, "kept": each["id"] == "kept"}
+        dataclasses.replace(each, kept=each.id == "kept")
         for each in make_listing(taken=(NOON, None, None), kept=(NOON + 9, NOON, NOON + 8))
     ]
-    assert listing.select_backup(found, str(NOON + 5))["id"] == "taken"
+    assert listing.select_backup(found, str(NOON + 5)).id == "taken"
 
 
 # -- Retention
@@ -157,7 +148,7 @@ def test_selecting_a_backup_by_time_skips_safety_backups_taken_before_a_restore(
 def test_manual_backups_have_a_different_retention_policy_than_scheduled_backups():
     called = []
     restic = types.SimpleNamespace(call=lambda *words: called.append(words), snapshots=lambda _series: [])
-    take._apply_retention(types.SimpleNamespace(restic=restic, series="cache", keep={"hourly": 24, "daily": 0}))
+    take._apply_retention(Job(restic=restic, keep={"hourly": 24, "daily": 0}))
     common = ("forget", "--host", "cache", "--tag")
     more = ("--group-by", "host", "--keep-tag", "verified")
     assert called == [
@@ -170,5 +161,5 @@ def test_refuses_a_manifest_that_names_a_file_outside_its_directory(server, tmp_
     (tmp_path / "password").write_text("of the backup job")
     (tmp_path / "appendonlydir/appendonly.aof.manifest").write_text("file ../password seq 1 type i\n")
     with raises(BackupFailed, "BACKUP_AOF_MANIFEST_INVALID"):
-        aof.copy_aof(server["job"], str(tmp_path / "copy"))
+        aof.copy_aof(server["aof"], str(tmp_path / "copy"))
     assert not (tmp_path / "copy/password").exists()

@@ -1,5 +1,6 @@
 """The backup entry point, job state and results, and the redis_backup module."""
 
+import dataclasses
 import json
 import shutil
 import subprocess
@@ -7,13 +8,19 @@ import sys
 import types
 from pathlib import Path
 
+import fake_module
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup import __main__ as program
 from ansible_collections.cistern.core.plugins.module_utils.backup import job as jobs
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed, NotReachable
-from ansible_collections.cistern.core.plugins.module_utils.backup.redis.job import WORK_DIRS, Job
+from ansible_collections.cistern.core.plugins.module_utils.backup.redis.job import WORK_DIRS, Job, Run, State
+from ansible_collections.cistern.core.plugins.module_utils.host import records
+from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
+from ansible_collections.cistern.core.plugins.module_utils.host.programs import JobResult
+from ansible_collections.cistern.core.plugins.module_utils.redis.backups import ListRequest, Source, TakeResult
 from ansible_collections.cistern.core.plugins.modules import redis_backup
 from ansible_collections.cistern.core.plugins.plugin_utils.model.base import build_python_package_file_specs
+from fake_redis_job import CONFIG, build_backup
 from messages import Message, raises
 
 NOON = 1795867200  # 2026-11-28 12:00 UTC
@@ -25,8 +32,8 @@ NOON = 1795867200  # 2026-11-28 12:00 UTC
 def test_backup_job_files_can_be_imported_without_database_drivers(tmp_path):
     """Import only the files that are copied to a host."""
     for file in build_python_package_file_specs(str(tmp_path / "cistern"), "backup"):
-        Path(file["path"]).parent.mkdir(parents=True, exist_ok=True)
-        shutil.copy(file["source"], file["path"])
+        Path(file.path).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copy(file.source, file.path)
     loaded = (
         "import importlib, sys; sys.modules.update(redis=None, psycopg2=None, prometheus_client=None); "
         "from cistern.backup import __main__; "
@@ -46,8 +53,6 @@ def test_unknown_backup_operation_prints_usage(monkeypatch, words):
 
 # -- Jobs
 
-JOB_CONFIG = {"deployment": "cache", "series": "cache", "host": "redis2", "keep": {"daily": 7}}
-
 
 @pytest.fixture
 def unit(tmp_path, monkeypatch):
@@ -57,7 +62,7 @@ def unit(tmp_path, monkeypatch):
         directory.mkdir()
     where = {"repository": "/srv/backup", "environment": {}, "known_hosts": "vault ssh-ed25519 AAAA"}
     (directories["credentials"] / "repository.json").write_text(json.dumps(where), encoding="utf-8")
-    text = f"# Written by Cistern from redis_backup.\n{json.dumps(JOB_CONFIG, indent=4)}\n"
+    text = f"# Written by Cistern from redis_backup.\n{json.dumps(records.dump(CONFIG), indent=4)}\n"
     (directories["credentials"] / "job.json").write_text(text, encoding="utf-8")
     monkeypatch.setenv("CREDENTIALS_DIRECTORY", str(directories["credentials"]))
     monkeypatch.setenv("STATE_DIRECTORY", str(directories["state"]))
@@ -69,20 +74,20 @@ def unit(tmp_path, monkeypatch):
 
 def test_backup_job_loads_its_settings_from_a_file_with_a_header_comment(unit):
     job = jobs.load_job(Job)
-    assert (job.deployment, job.keep, job.restic.repository) == ("cache", {"daily": 7}, "/srv/backup")
+    assert (job.config.deployment, job.config.keep, job.restic.repository) == ("cache", {"daily": 7}, "/srv/backup")
     assert (unit.state / "known_hosts").read_text("utf-8") == "vault ssh-ed25519 AAAA\n"
     with pytest.raises(AttributeError, match="shedule"):
-        _ = job.shedule
+        _ = job.config.shedule
 
 
 def test_backup_job_state_is_merged_and_a_corrupt_state_file_is_ignored(unit):
     job = jobs.load_job(Job)
-    assert job.load_state() == {}
-    job.update_state(repository="/srv/backup", run={"ok": True, "at": 1})
-    job.update_state(run={"ok": False})
-    assert jobs.load_job(Job).load_state() == {"repository": "/srv/backup", "run": {"ok": False}}
+    assert job.load_state() == State()
+    job.update_state(lambda _state: State("/srv/backup", Run(at=1)))
+    job.update_state(lambda state: dataclasses.replace(state, run=Run(ok=False)))
+    assert jobs.load_job(Job).load_state() == State("/srv/backup", Run(ok=False))
     (unit.state / "facts.json").write_text('{"run"', encoding="utf-8")
-    assert job.load_state() == {}
+    assert job.load_state() == State()
 
 
 def test_cleanup_after_a_killed_backup_removes_work_files_and_unlocks_restic(unit, monkeypatch):
@@ -109,27 +114,26 @@ def test_concurrent_backup_job_times_out_waiting_for_the_lock(unit, monkeypatch)
 
 def test_backup_job_reads_its_parameters_from_request_json_and_then_deletes_the_file(unit):
     job = jobs.load_job(Job)
-    (unit.state / "request.json").write_text('{"from": "latest"}', encoding="utf-8")
-    assert job.request() == {"from": "latest"} and job.request() == {}
+    (unit.state / "request.json").write_text('{"backup": "latest"}', encoding="utf-8")
+    assert job.request(ListRequest) == ListRequest("latest") and job.request(ListRequest) is None
     assert not (unit.state / "request.json").exists()
 
 
 def test_backup_job_result_includes_the_request_id(unit):
-    (unit.state / "request.json").write_text('{"from": "latest", "id": "4711"}', encoding="utf-8")
+    (unit.state / "request.json").write_text('{"backup": "latest", "id": "4711"}', encoding="utf-8")
     job = jobs.load_job(Job)
-    assert job.request() == {"from": "latest"}
-    job.result("list", ok=True)
+    assert job.request(ListRequest) == ListRequest("latest")
+    job.operation = "list"
+    job.write_result(JobResult(Finding("BACKUP_LIST", "done")), ok=True)
     assert read_result(unit, "list")["asked"] == "4711"
 
 
 def test_credentials_for_restoring_from_another_repository_are_private_files_deleted_after_use(unit):
     job = jobs.load_job(Job)
-    assert job.open_source_repository({}) == (job.restic, "cache")
-    source = {"repository": "sftp:vault:/srv/other", "environment": {}, "series": "other", "known_hosts": "vault A"}
+    assert job.open_source_repository(ListRequest()) == (job.restic, "cache")
+    source = Source("sftp:vault:/srv/other", "geheim", known_hosts="vault A", ssh_key="geheim-key")
     with job.locked():
-        restic, series = job.open_source_repository(
-            {"source": {**source, "repository.password": "geheim", "ssh.key": "geheim-key"}}
-        )
+        restic, series = job.open_source_repository(ListRequest(source=source, series="other"))
         files = {path.name: path for path in (unit.state / "source").iterdir()}
         assert (restic.repository, series) == ("sftp:vault:/srv/other", "other")
         assert {name: path.read_text("utf-8") for name, path in files.items()} == {
@@ -148,12 +152,15 @@ def read_result(unit, operation):
 
 def test_backup_job_writes_a_private_result_file(unit, capsys):
     jobs.run_operation_and_write_result(
-        "take", lambda job: {"text": "7 keys", "took": True, "snapshot": {"id": job.host}}, Job
+        "take",
+        lambda job: TakeResult(Finding("BACKUP_CREATE", "7 keys"), None, True, build_backup(job.config.host)),
+        Job,
     )
-    assert capsys.readouterr().out == "cache: 7 keys\n"
+    assert capsys.readouterr().out == "[BACKUP_CREATE] cache: 7 keys\n"
     found = read_result(unit, "take")
     assert found.pop("at") > NOON
-    result = {"text": "7 keys", "took": True, "snapshot": {"id": "redis2"}}
+    result = records.dump(TakeResult(Finding("BACKUP_CREATE", "7 keys"), None, True, build_backup("redis2")))
+    result |= {"text": "[BACKUP_CREATE] 7 keys", "unreachable": False}
     assert found == {"invocation": "0123", "asked": "", "ok": True, **result}
     assert (unit.state / "take.json").stat().st_mode & 0o777 == 0o600
 
@@ -181,31 +188,13 @@ def run_module(monkeypatch, tmp_path):
     """Return a function (start, check_mode) that runs the module and returns its result. `start` fakes the unit."""
 
     def run(start, check_mode=False):
-        ended = []
-
-        class Fake:
-            def __init__(self, **_options):
-                self.params = {"unit": "backup@take.service", "result": str(tmp_path / "take.json")}
-                self.params.update(timestamp=None, confirm=[])
-                self.check_mode = check_mode
-
-            def exit_json(self, **result):
-                ended.append({"failed": False, **result})
-                raise SystemExit
-
-            def fail_json(self, **result):
-                ended.append({"failed": True, **result})
-                raise SystemExit
-
-        monkeypatch.setattr(redis_backup, "AnsibleModule", Fake)
         monkeypatch.setattr(
             redis_backup.systemd,
             "run_systemctl",
             lambda operation, unit, seconds: start(tmp_path / "take.json", operation, unit),
         )
-        with pytest.raises(SystemExit):
-            redis_backup.main()
-        return ended[0]
+        options = {"unit": "backup@take.service", "result": str(tmp_path / "take.json")}
+        return fake_module.run_module(redis_backup, options, check_mode)
 
     return run
 
@@ -214,7 +203,7 @@ def fake_unit(error=None, **result):
     def start(path, operation, unit):
         assert (operation, unit) == ("start", "backup@take.service")
         if result:
-            path.write_text(json.dumps(result), encoding="utf-8")
+            path.write_text(json.dumps(records.dump({"warning": None, **result})), encoding="utf-8")
         if error:
             raise RuntimeError(error)
 
@@ -226,24 +215,34 @@ def test_backup_in_check_mode_does_not_start_the_systemd_unit(run_module):
         raise AssertionError("is started")
 
     steps = [Message("BACKUP_CREATE", "backup@take.service")]
-    assert run_module(start, check_mode=True) == {"failed": False, "changed": True, "steps": steps}
+    assert run_module(start, check_mode=True) == {
+        "failed": False,
+        "changed": True,
+        "steps": steps,
+        "performed": False,
+        "snapshot": None,
+    }
 
 
 @pytest.mark.parametrize("mine", [True, False])
 def test_backup_module_reports_changed_only_on_the_instance_that_took_the_backup(run_module, mine):
-    found = run_module(fake_unit(ok=True, text="what it did", took=mine, snapshot={"id": "1"}, at=1))
+    found = run_module(
+        fake_unit(ok=True, message=Finding("BACKUP_CREATE", "what it did"), took=mine, snapshot=build_backup("1"), at=1)
+    )
     assert found == {
         "failed": False,
         "changed": mine,
-        "steps": ["what it did"],
+        "steps": ["[BACKUP_CREATE] what it did"],
         "performed": mine,
-        "snapshot": {"id": "1"},
+        "snapshot": records.dump(build_backup("1")),
     }
 
 
 def test_backup_module_fails_with_job_error_message(run_module):
     found = run_module(
-        fake_unit("systemctl start failed: exit-code", ok=False, text="[BACKUP_REPOSITORY_FULL] full", at=1)
+        fake_unit(
+            "systemctl start failed: exit-code", ok=False, message=Finding("BACKUP_REPOSITORY_FULL", "full"), at=1
+        )
     )
     assert found["failed"] and found["msg"] == Message(
         "BACKUP_REPOSITORY_FULL", "full", "journalctl -u backup@take.service"
@@ -256,6 +255,11 @@ def test_backup_module_fails_with_job_error_message(run_module):
 
 
 def test_backup_module_fails_if_the_systemd_job_leaves_no_new_result_file(run_module):
-    assert run_module(fake_unit(ok=True, text="done", took=True, snapshot=None, at=1))["changed"] is True
+    assert (
+        run_module(fake_unit(ok=True, message=Finding("BACKUP_CREATE", "done"), took=True, snapshot=None, at=1))[
+            "changed"
+        ]
+        is True
+    )
     found = run_module(fake_unit())
     assert found["failed"] and found["msg"] == Message("BACKUP_JOB_NO_RESULT", "backup@take.service")

@@ -6,13 +6,15 @@ import types
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import listing, retention
+from ansible_collections.cistern.core.plugins.module_utils.backup.restic import Snapshot
+from ansible_collections.cistern.core.plugins.module_utils.redis.backups import ListRequest
 from messages import Message, raises
 
 NOON = 1795867200  # 2026-11-28 12:00 UTC
 
 
 def snapshot(number, at, *tags):
-    return {"short_id": f"{number:08x}", "time": at, "tags": list(tags) or None}
+    return Snapshot(f"{number:08x}", at, list(tags))
 
 
 @pytest.mark.parametrize(
@@ -33,20 +35,20 @@ def test_backup_details_are_read_from_the_restic_snapshot_tags():
     tags = ["redis", "keys=7", "bytes=900", "redis=7.0.15", "rdb=10", "host=redis2", "verified", "verified=1795867300"]
     [found] = listing.list_backups([snapshot(1, "2026-11-28T12:00:00Z", *tags)])
     known = {"id": "00000001", "at": NOON, "keys": 7, "bytes": 900, "redis": "7.0.15", "rdb": 10, "host": "redis2"}
-    assert {name: found[name] for name in known} == known and found["verified"] == NOON + 100
+    assert {name: getattr(found, name) for name in known} == known and found.verified == NOON + 100
 
 
 @pytest.mark.parametrize("tags", [(), ("redis",), ("redis", "keys")])
 def test_backup_list_includes_a_snapshot_without_tags(tags):
     [found] = listing.list_backups([snapshot(1, "2026-11-28T12:00:00Z", *tags)])
-    assert (found["id"], found["verified"], "keys" in found, "host" in found) == ("00000001", 0, False, False)
+    assert (found.id, found.verified, found.keys, found.host) == ("00000001", 0, None, "")
 
 
 def test_backups_are_sorted_newest_first_across_time_zones():
     # 23:30, 00:30 and 00:10 in UTC. As strings, they sort differently.
     times = ["2026-10-24T23:30:00Z", "2026-10-25T01:30:00+01:00", "2026-10-25T02:10:00+02:00"]
     found = listing.list_backups([snapshot(number, at) for number, at in enumerate(times)])
-    assert [int(each["id"], 16) for each in found] == [1, 2, 0]
+    assert [int(each.id, 16) for each in found] == [1, 2, 0]
 
 
 # -- Selection
@@ -55,12 +57,7 @@ def test_backups_are_sorted_newest_first_across_time_zones():
 TAGS = {"aaaa0004": ("kept",), "aaaa0003": (), "12345678": (), "bbbb0001": ()}
 FOUND = listing.list_backups(
     [
-        {
-            "short_id": name,
-            "time": f"2026-11-28T{12 - hours:02}:00:00Z",
-            "tags": ["redis", *tags],
-            "original": f"{name[::-1]}ff",
-        }
+        Snapshot(name, f"2026-11-28T{12 - hours:02}:00:00Z", ["redis", *tags], f"{name[::-1]}ff")
         for hours, (name, tags) in enumerate(TAGS.items())
     ]
 )
@@ -90,7 +87,7 @@ FOUND = listing.list_backups(
     ],
 )
 def test_selects_backup_by_id_or_time(wanted, name):
-    assert listing.select_backup(FOUND, wanted)["id"] == name
+    assert listing.select_backup(FOUND, wanted).id == name
 
 
 @pytest.mark.parametrize(
@@ -111,7 +108,7 @@ def test_rejects_an_id_or_time_that_matches_no_backup(wanted, why):
     assert raised.value == why
 
 
-@pytest.mark.parametrize("found", [[], [each for each in FOUND if each["kept"]]])
+@pytest.mark.parametrize("found", [[], [each for each in FOUND if each.kept]])
 def test_backup_selection_fails_on_empty_repository(found):
     with raises(BackupFailed, "BACKUP_REPOSITORY_EMPTY"):
         listing.select_backup(found, "latest")
@@ -119,16 +116,16 @@ def test_backup_selection_fails_on_empty_repository(found):
 
 @pytest.mark.parametrize(("wanted", "name"), [(None, None), ("latest", "aaaa0003")])
 def test_backup_listing_returns_all_backups_and_the_selected_one(wanted, name):
-    taken = {"short_id": "aaaa0003", "time": "2026-11-28T11:00:00Z", "tags": ["redis"]}
+    taken = Snapshot("aaaa0003", "2026-11-28T11:00:00Z", ["redis"])
     restic = types.SimpleNamespace(snapshots=lambda series: [taken] if series == "cache" else [])
     job = types.SimpleNamespace(
         locked=contextlib.nullcontext,
-        request=lambda: {"from": wanted},
+        request=lambda _type: ListRequest(wanted or ""),
         open_source_repository=lambda _request: (restic, "cache"),
     )
     found = listing.main(job)
-    assert found["text"] == Message("BACKUP_LIST", 1) and [each["id"] for each in found["snapshots"]] == ["aaaa0003"]
-    assert (found["snapshot"] or {}).get("id") == name
+    assert found.message == Message("BACKUP_LIST", 1) and [each.id for each in found.snapshots] == ["aaaa0003"]
+    assert (found.snapshot and found.snapshot.id) == name
 
 
 # -- Shrunk backups
@@ -154,7 +151,7 @@ def list_hourly(*tag_lists):
     ],
 )
 def test_detects_a_backup_that_is_much_smaller_than_the_previous_backup(older, newer, measure):
-    assert (list_hourly(older, newer)[0]["shrunk"] or {}).get("measure") == measure
+    assert getattr(list_hourly(older, newer)[0].shrunk, "measure", None) == measure
 
 
 def test_retention_keeps_the_last_backup_from_before_a_large_key_loss_until_the_operator_accepts_the_loss():
@@ -166,6 +163,6 @@ def test_retention_keeps_the_last_backup_from_before_a_large_key_loss_until_the_
 
 def test_backup_visible_from_several_hosts_is_listed_only_once():
     found = list_hourly("keys=1")
-    assert [each["stored_on"] for each in listing.merge_backup_listings({"a": found, "b": found, "c": found}, "b")] == [
+    assert [each.stored_on for each in listing.merge_backup_listings({"a": found, "b": found, "c": found}, "b")] == [
         "b"
     ]

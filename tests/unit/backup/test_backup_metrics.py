@@ -1,31 +1,37 @@
 """Redis backup metrics and schedule intervals."""
 
-import contextlib
 import re
 import subprocess
 import sys
 import time
 import types
+from dataclasses import replace
 from pathlib import Path
 
+import fake_redis_job
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup import metrics as calendars
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import NotReachable
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import metrics, rdb, samples, take
-from ansible_collections.cistern.core.plugins.module_utils.redis.job_instance import Election
+from ansible_collections.cistern.core.plugins.module_utils.backup.redis.job import Run, State, Verification
+from ansible_collections.cistern.core.plugins.module_utils.backup.redis.manifest import Latency
+from ansible_collections.cistern.core.plugins.module_utils.backup.restic import Snapshot
+from ansible_collections.cistern.core.plugins.module_utils.redis.job_instance import Selection
+from fake_redis_job import MANIFEST, build_backup
 from messages import Message
 from promtool import check_metrics
 
 NOON = 1795867200  # 2026-11-28 12:00 UTC
-NEWEST = {"id": "2", "at": NOON, "keys": 70, "bytes": 900, "verified": 0, "kept": False}
-OLDER = {"id": "1", "at": NOON - 3600, "keys": 60, "bytes": 800, "verified": NOON - 60.0, "kept": False}
-RUN = {"ok": True, "at": NOON, "seconds": 2.5, "took": True, "worst": 0.25, "reachable": True}
+NEWEST = build_backup("2", keys=70, bytes=900)
+OLDER = build_backup("1", NOON - 3600, keys=60, bytes=800, verified=NOON - 60.0)
+RUN = Run(ok=True, at=NOON, seconds=2.5, took=True, latency=0.25, reachable=True)
+TAKEN = Snapshot("2", "2026-11-28T12:00:00Z", ["redis", "keys=70"])
 PERIODS = {"period_seconds": 3600.0, "verify_period_seconds": 604800.0}
 
 
 def reported(facts, periods=PERIODS):
     """Return {name: value} of the metrics, and check their TYPE and HELP lines."""
-    lines = metrics.format_metrics("cache", facts, periods).splitlines()
+    lines = metrics.format_metrics("cache", State(**facts), *periods.values()).splitlines()
     values = {}
     for meaning, kind, line in zip(lines[::3], lines[1::3], lines[2::3]):
         name, value = re.fullmatch(r'cistern_redis_backup_(\w+)\{deployment="cache"\} (\S+)', line).groups()
@@ -36,10 +42,10 @@ def reported(facts, periods=PERIODS):
 
 
 def test_every_defined_backup_metric_is_exported():
-    facts = {"run": RUN, "verify": {"ok": True, "at": NOON - 120}, "snapshots": [NEWEST, OLDER]}
+    facts = {"run": RUN, "verify": Verification(ok=True, at=NOON - 120), "snapshots": [NEWEST, OLDER]}
     found = reported(facts)
     assert set(found) == set(metrics.METRICS)
-    check_metrics(metrics.format_metrics("cache", facts, PERIODS))
+    check_metrics(metrics.format_metrics("cache", State(**facts), *PERIODS.values()))
     known = {
         "timestamp_seconds": NOON,
         "keys": 70,
@@ -69,20 +75,20 @@ def test_omits_backup_metrics_without_a_backup():
 @pytest.mark.parametrize(
     ("change", "name", "value"),
     [
-        ({"run": {**RUN, "ok": False}}, "run_success", 0),
-        ({"run": {**RUN, "reachable": False}}, "repository_reachable", 0),
-        ({"run": {**RUN, "took": False}}, "duration_seconds", None),
-        ({"verify": {"ok": False, "at": NOON}}, "verify_success", 0),
+        ({"run": replace(RUN, ok=False)}, "run_success", 0),
+        ({"run": replace(RUN, reachable=False)}, "repository_reachable", 0),
+        ({"run": replace(RUN, took=False)}, "duration_seconds", None),
+        ({"verify": Verification(ok=False, at=NOON)}, "verify_success", 0),
         # A failed verification does not update the timestamp.
-        ({"verify": {"ok": False, "at": NOON}}, "verified_timestamp_seconds", NOON - 60),
+        ({"verify": Verification(ok=False, at=NOON)}, "verified_timestamp_seconds", NOON - 60),
         # An append-only repository cannot store the tag.
-        ({"verify": {"ok": True, "at": NOON}}, "verified_timestamp_seconds", NOON),
-        ({"snapshots": [NEWEST, OLDER, {**OLDER, "keys": 50}]}, "previous_keys", 60),
-        ({"snapshots": [NEWEST, OLDER, {**OLDER, "keys": 50}]}, "snapshots", 3),
+        ({"verify": Verification(ok=True, at=NOON)}, "verified_timestamp_seconds", NOON),
+        ({"snapshots": [NEWEST, OLDER, replace(OLDER, keys=50)]}, "previous_keys", 60),
+        ({"snapshots": [NEWEST, OLDER, replace(OLDER, keys=50)]}, "snapshots", 3),
         ({"snapshots": [NEWEST]}, "previous_keys", None),
         # a snapshot without tags
-        ({"snapshots": [{"id": "2", "at": NOON}]}, "keys", None),
-        ({"snapshots": [{"id": "2", "at": NOON}]}, "timestamp_seconds", NOON),
+        ({"snapshots": [build_backup("2")]}, "keys", None),
+        ({"snapshots": [build_backup("2")]}, "timestamp_seconds", NOON),
     ],
 )
 def test_backup_metrics_reflect_the_saved_job_state(change, name, value):
@@ -92,16 +98,12 @@ def test_backup_metrics_reflect_the_saved_job_state(change, name, value):
 # -- Job results
 
 
-class Job(types.SimpleNamespace):
-    """A fake job. `found` is the list of snapshots, or an exception to raise."""
+class Job(fake_redis_job.Job):
+    """`found` is the list of snapshots, or an exception to raise."""
 
     def __init__(self, directory, found=(), file=""):
-        config = {"deployment": "cache", "series": "cache", "host": "redis2", "sentinels": False}
-        super().__init__(**config, schedule="hourly", verify="weekly", metrics=file, facts={}, found=found, cleaned=0)
-        self.aof, self.operation, self.has_slots = {}, "take", False
-        self.restic = types.SimpleNamespace(snapshots=self.snapshots)
-        self.path = lambda *names: str(directory.joinpath(*names))
-        self.locked = contextlib.nullcontext
+        super().__init__(directory, types.SimpleNamespace(snapshots=self.snapshots), metrics=file)
+        self.found = found
 
     def snapshots(self, series):
         assert series == "cache"
@@ -109,29 +111,19 @@ class Job(types.SimpleNamespace):
             raise self.found
         return self.found
 
-    def load_state(self):
-        return self.facts
-
-    def update_state(self, **facts):
-        self.facts = {**self.facts, **facts}
-
-    def clean(self):
-        self.cleaned += 1
-
 
 def test_backup_saves_job_state_and_writes_metrics_file(tmp_path, monkeypatch):
     monkeypatch.setattr(metrics, "compute_longest_schedule_interval", {"hourly": 3600.0, "weekly": 604800.0}.get)
-    taken = {"short_id": "2", "time": "2026-11-28T12:00:00Z", "tags": ["redis", "keys=70"]}
     file = tmp_path / "backup.prom"
-    job = Job(tmp_path, [taken], str(file))
-    assert metrics.record_job_results(job, run=RUN, verify={"ok": True, "at": NOON})["keys"] == 70
+    job = Job(tmp_path, [TAKEN], str(file))
+    assert metrics.record_job_results(job, run=RUN, verify=Verification(ok=True, at=NOON)).keys == 70
     assert 'cistern_redis_backup_period_seconds{deployment="cache"} 3600.0\n' in file.read_text("utf-8")
-    assert file.stat().st_mode & 0o777 == 0o644 and job.facts["run"] == RUN
+    assert file.stat().st_mode & 0o777 == 0o644 and job.load_state().run == RUN
     # If the repository is unreachable, the last known backups are reported.
     job.found = NotReachable("away")
-    assert metrics.record_job_results(job, run={"ok": False, "at": NOON + 9})["keys"] == 70
-    assert job.facts["run"] == {**RUN, "ok": False, "at": NOON + 9, "reachable": False}
-    assert job.facts["verify"] == {"ok": True, "at": NOON}
+    assert metrics.record_job_results(job, run=replace(RUN, ok=False, at=NOON + 9)).keys == 70
+    assert job.load_state().run == replace(RUN, ok=False, at=NOON + 9, reachable=False)
+    assert job.load_state().verify == Verification(ok=True, at=NOON)
     assert 'repository_reachable{deployment="cache"} 0' in file.read_text("utf-8")
 
 
@@ -140,38 +132,38 @@ def test_backup_succeeds_if_metrics_cannot_be_written(missing, tmp_path, monkeyp
     file = tmp_path / ("backup.prom" if missing == "library" else "missing/backup.prom")
     if missing == "library":
         monkeypatch.setitem(sys.modules, "prometheus_client", None)
-    job = Job(tmp_path, [{"short_id": "2", "time": "2026-11-28T12:00:00Z", "tags": ["redis", "keys=70"]}], str(file))
-    assert metrics.record_job_results(job, run=RUN)["keys"] == 70 and not file.exists()
+    job = Job(tmp_path, [TAKEN], str(file))
+    assert metrics.record_job_results(job, run=RUN).keys == 70 and not file.exists()
     assert capsys.readouterr().err == Message("BACKUP_METRICS_NOT_WRITTEN", str(file))
 
 
 def test_backup_saves_job_state_if_metrics_are_disabled(tmp_path):
     job = Job(tmp_path)
     assert metrics.record_job_results(job, run=RUN) is None
-    assert job.facts == {"run": RUN, "verify": {}, "snapshots": []} and list(tmp_path.iterdir()) == []
+    assert job.load_state() == State(run=RUN) and list(tmp_path.glob("*.prom")) == []
 
 
 def test_backup_metrics_report_the_highest_redis_latency_during_the_backup(tmp_path, monkeypatch):
     answers = {"persistence": {}, "memory": {"used_memory": 9}, "keyspace": {"db0": {"keys": 1}}}
-    runs = []
-    monkeypatch.setattr(take, "_elect_backup_source", lambda _job: Election(True, "replica", "redis2 is a replica"))
-    monkeypatch.setattr(
-        take, "make_database_connector", lambda _job: lambda _number: types.SimpleNamespace(info=answers.get)
-    )
-    monkeypatch.setattr(rdb, "download_rdb", lambda *_: {"mean": 0.1, "worst": 0.25})
+    monkeypatch.setattr(take, "_select_backup_source", lambda _job: Selection(True, "replica", "redis2 is a replica"))
+    monkeypatch.setattr(Job, "connect", lambda *_: types.SimpleNamespace(info=answers.get))
+    monkeypatch.setattr(rdb, "download_rdb", lambda *_: Latency(0.1, 0.25, 1))
     monkeypatch.setattr(rdb, "require_free_space", lambda *_: None)
     monkeypatch.setattr(samples, "sample_keys", lambda *_: {})
-    monkeypatch.setattr(take, "write_manifest", lambda *_, **more: {"keys": 1, "role": "replica", "bytes": 9, **more})
+    monkeypatch.setattr(
+        take, "build_manifest", lambda _job, _client, copy: replace(MANIFEST, keys=1, bytes=9, latency=copy.latency)
+    )
     monkeypatch.setattr(take, "upload_snapshot", lambda *_: "4e00c3e738f4")
     monkeypatch.setattr(take, "_apply_retention", lambda _job: None)
-    monkeypatch.setattr(metrics, "record_job_results", lambda _job, run: runs.append(run))
     job = Job(tmp_path)
-    assert take.main(job)["text"] == Message("BACKUP_CREATE", 1, "redis2", "replica", 9) and job.cleaned == 1
-    assert [runs[0][name] for name in ("ok", "took", "worst", "reachable")] == [True, True, 0.25, True]
+    assert take.main(job).message == Message("BACKUP_CREATE", 1, "redis2", "replica", 9) and job.cleaned == 1
+    run = job.load_state().run
+    assert [run.ok, run.took, run.latency, run.reachable] == [True, True, 0.25, True]
     assert not (tmp_path / "copy").exists()
     # An instance that is not elected keeps its last measurement.
-    monkeypatch.setattr(take, "_elect_backup_source", lambda _job: Election(False, "primary", "not elected"))
-    assert take.main(job)["text"] == Message("BACKUP_SKIPPED", "not elected") and "worst" not in runs[1]
+    monkeypatch.setattr(take, "_select_backup_source", lambda _job: Selection(False, "primary", "not elected"))
+    assert take.main(job).message == Message("BACKUP_SKIPPED", "not elected")
+    assert (job.load_state().run.took, job.load_state().run.latency) == (False, 0.25)
 
 
 # -- Schedule intervals

@@ -6,6 +6,7 @@ import types
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import rdb
+from fake_redis_job import Job
 from messages import Message, raises
 
 INTACT_OUTPUT = """\
@@ -47,7 +48,7 @@ def check_rdb(monkeypatch, tmp_path):
 @pytest.mark.parametrize(("magic", "version"), [(b"REDIS0010", 10), (b"REDIS0012", 12), (b"VALKEY080", 80)])
 def test_accepts_intact_rdb_file(check_rdb, magic, version):
     found = check_rdb(magic + b"\xfa" * 91, INTACT_OUTPUT)
-    assert found == {"keys": 17, "expires": 3, "rdb": version, "bytes": 100}
+    assert found == rdb.RdbFile(keys=17, expires=3, version=version, size=100)
 
 
 @pytest.mark.parametrize("content", [b"", b"REDIS", b"redis0010..", b"SSIDER0010", b"<html>\n<body>", b"REDIS 010."])
@@ -102,7 +103,7 @@ def fetch_rdb(monkeypatch, tmp_path):
         )
         tool.chmod(0o755)
         monkeypatch.setattr(rdb, "CLI", str(tool))
-        job = types.SimpleNamespace(port=6380, user="cistern-backup", secret=lambda name: f"geheim of {name}\n")
+        job = Job(port=6380)
         return rdb.download_rdb(job, CLIENT, str(tmp_path / "dump.rdb"))
 
     return fetch
@@ -115,7 +116,7 @@ def test_passes_password_to_redis_cli_in_environment(fetch_rdb, tmp_path):
     words = f"-h 192.0.2.2 -p 6380 --user cistern-backup --no-auth-warning --rdb {tmp_path}/dump.rdb\n"
     assert (tmp_path / "arguments").read_text("utf-8") == words
     # The server was pinged during the download.
-    assert 0.02 <= found["mean"] <= found["worst"] < 5 and 2 <= found["answers"] <= 10
+    assert 0.02 <= found.mean <= found.worst < 5 and 2 <= found.answers <= 10
 
 
 @pytest.mark.parametrize(

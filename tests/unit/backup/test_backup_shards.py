@@ -1,13 +1,16 @@
 """Electing the instance that backs up a shard, and waiting for slot migrations, with fake nodes."""
 
+import time
 import types
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import shards
-from messages import Message, raises
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Node
+from fake_redis_job import Job
+from messages import raises
 
-NODES = [{"host": f"feed{number}", "address": f"192.0.2.1{number}", "port": 6379} for number in (1, 2, 3, 4)]
+NODES = [Node(f"feed{number}", f"192.0.2.1{number}", 6379) for number in (1, 2, 3, 4)]
 # feed1 and feed2 are primaries, feed3 and feed4 their replicas
 PARTS = {1: ("0-8191", 0), 2: ("8192-16383", 0), 3: ("", 1), 4: ("", 2)}
 
@@ -29,10 +32,10 @@ class FakeCluster:
     def __init__(self, monkeypatch):
         self.marks, self.slots, self.gone, self.roles, self.slept = {}, {}, [], {}, 0
         monkeypatch.setattr(shards.connection, "connect_to_first_address", self.connect)
-        monkeypatch.setattr(shards.time, "sleep", self.sleep)
-        monkeypatch.setattr(shards.time, "monotonic", lambda: self.slept)
+        monkeypatch.setattr(time, "sleep", self.sleep)
+        monkeypatch.setattr(time, "monotonic", lambda: self.slept)
         monkeypatch.setattr(
-            shards, "make_replica_sync_check", lambda *_: lambda node: int(node["host"][4:]) not in self.gone
+            shards, "make_replica_sync_check", lambda *_: lambda node: int(node.host[4:]) not in self.gone
         )
 
     def sleep(self, seconds):
@@ -71,21 +74,21 @@ def fake_cluster(monkeypatch):
     return FakeCluster(monkeypatch)
 
 
-def job(number):
-    return types.SimpleNamespace(host=f"feed{number}", nodes=NODES, user="cistern-backup", cluster_password="x")
+def job(number, nodes=NODES):
+    return Job(host=f"feed{number}", nodes=nodes)
 
 
 def run_election(fake_cluster, number):
-    return shards.elect_backup_source(job(number), fake_cluster.client(number))
+    return shards.select_backup_source(job(number), fake_cluster.client(number))
 
 
 def test_backup_runs_on_one_instance_per_shard_preferring_replicas(fake_cluster):
-    assert [run_election(fake_cluster, number).mine for number in (1, 2, 3, 4)] == [False, False, True, True]
+    assert [run_election(fake_cluster, number).is_selected for number in (1, 2, 3, 4)] == [False, False, True, True]
     fake_cluster.gone = [3]
     assert (
-        run_election(fake_cluster, 1).mine
+        run_election(fake_cluster, 1).is_selected
         and run_election(fake_cluster, 1).role == "primary"
-        and not run_election(fake_cluster, 2).mine
+        and not run_election(fake_cluster, 2).is_selected
     )
 
 
@@ -93,12 +96,13 @@ def test_replica_of_a_failed_primary_waits_a_minute_for_a_failover_and_then_skip
     lost = {"role": "slave", "master_link_status": "down", "master_host": "192.0.2.11", "master_port": 6379}
     fake_cluster.roles[3] = lost
     found = run_election(fake_cluster, 3)
-    assert (found.mine, found.role) == (False, "replica") and 60 <= fake_cluster.slept <= 62
+    assert (found.is_selected, found.role) == (False, "replica") and 60 <= fake_cluster.slept <= 62
 
 
 def test_backup_skips_a_cluster_node_without_slots(fake_cluster):
     fake_cluster.slots = {1: "", 2: "0-16383"}
-    assert run_election(fake_cluster, 1) == (False, "primary", Message("BACKUP_SHARD_HAS_NO_SLOTS", "feed1"))
+    found = run_election(fake_cluster, 1)
+    assert (found.is_selected, found.role) == (False, "primary") and "feed1 serves no slots" in found.reason
 
 
 def test_backup_waits_for_slot_migrations_on_all_nodes(fake_cluster):
@@ -120,8 +124,8 @@ def test_shard_backup_is_repeated_if_slots_migrated_during_the_copy(fake_cluster
             fake_cluster.slots = {1: "0-8000", 2: "8001-16383"}
         return len(copies)
 
-    found, more = shards.copy_shard_and_retry_if_slots_moved(job(3), fake_cluster.client(3), copy)
-    assert found == 2 and more["slots"] == "0-8000" and len(more["cluster"]) == 4
+    found, slots, lines = shards.copy_shard_and_retry_if_slots_moved(job(3), fake_cluster.client(3), copy)
+    assert found == 2 and slots == ["0-8000"] and len(lines) == 4
 
     def moving():
         copies.append(len(copies))
@@ -141,8 +145,7 @@ def test_backup_reports_a_cluster_node_that_rejects_the_login_of_the_backup_user
 
 
 def test_safety_backup_before_a_restore_reads_from_all_primaries(fake_cluster):
-    assert [node["host"] for node in shards.find_primaries(job(3))] == ["feed1", "feed2"]
-    strange = job(3)
-    strange.nodes = [NODES[0], NODES[2]]
+    assert [node.host for node in shards.find_primaries(job(3))] == ["feed1", "feed2"]
+    strange = job(3, [NODES[0], NODES[2]])
     with raises(BackupFailed, "BACKUP_UNKNOWN_NODE"):
         shards.find_primaries(strange)

@@ -2,10 +2,13 @@
 
 import json
 import types
+from dataclasses import replace
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import samples, verify
+from ansible_collections.cistern.core.plugins.module_utils.backup.redis.manifest import Keyspace
 from ansible_collections.cistern.core.plugins.module_utils.redis import runtime
+from fake_redis_job import MANIFEST
 from messages import Message
 
 # -- Samples
@@ -32,7 +35,7 @@ def test_sampled_binary_keys_survive_json_serialization():
     ],
 )
 def test_sampled_keys_match_the_backup_only_if_value_and_expiry_time_are_equal(one, other, same):
-    assert samples.has_same_digest_and_expiry(one, other) is same
+    assert samples.has_same_digest_and_expiry(samples.Digest(*one), samples.Digest(*other)) is same
 
 
 class Server:
@@ -127,8 +130,8 @@ class FakeTemporaryServer:
 
 
 def manifest(count=1000, after=None, sample=(), **more):
-    keyspace = {"before": {"0": count}, "after": {"0": count if after is None else after}}
-    return {"keys": count, "expires": 0, "redis": "7.0.15", "keyspace": keyspace, "sample": list(sample), **more}
+    keyspace = Keyspace({0: count}, {0: count if after is None else after})
+    return replace(MANIFEST, keys=count, keyspace=keyspace, sample=list(sample), **more)
 
 
 @pytest.mark.parametrize(
@@ -219,4 +222,4 @@ def test_backup_verification_ignores_value_differences_across_redis_versions():
     changed = FakeTemporaryServer({0: Server({b"a": (b"y", None)}, 1000)})
     recorded = manifest(sample=make_samples({b"a": (b"x", None)}))
     assert len(list(verify.find_differences_from_manifest(changed, recorded))) == 1
-    assert list(verify.find_differences_from_manifest(changed, {**recorded, "redis": "7.2.4"})) == []
+    assert list(verify.find_differences_from_manifest(changed, replace(recorded, redis="7.2.4"))) == []

@@ -1,29 +1,30 @@
 """Which host creates a deployment's repository, and how long the others wait."""
 
+import time
 import types
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import repository
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Node
+from fake_redis_job import Job
 from messages import raises
 
-NODES = [{"host": name, "address": f"192.0.2.{number}"} for name, number in (("a", 1), ("b", 2), ("c", 1), ("d", 3))]
+NODES = [Node(name, f"192.0.2.{number}", 6379) for name, number in (("a", 1), ("b", 2), ("c", 1), ("d", 3))]
 
 
 @pytest.fixture
 def clock(monkeypatch):
     """Fake the clock so that only sleep() advances it. Return the list of sleep durations."""
     slept = []
-    monkeypatch.setattr(repository.time, "monotonic", lambda: sum(slept))
-    monkeypatch.setattr(repository.time, "sleep", slept.append)
+    monkeypatch.setattr(time, "monotonic", lambda: sum(slept))
+    monkeypatch.setattr(time, "sleep", slept.append)
     return slept
 
 
 def wait_for_creation(path, host, appears=False):
     restic = types.SimpleNamespace(repository_exists=lambda _seconds: appears)
-    return repository._wait_for_repository_creation(
-        types.SimpleNamespace(nodes=NODES, host=host, shown=path, restic=restic)
-    )
+    return repository._wait_for_repository_creation(Job(nodes=NODES, host=host, repository=path, restic=restic))
 
 
 @pytest.mark.parametrize(

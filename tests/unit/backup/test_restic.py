@@ -14,7 +14,7 @@ from ansible_collections.cistern.core.plugins.module_utils.backup.errors import 
 )
 from messages import Message, raises
 
-WHERE = {"repository": "s3:https://s3.example.net/cistern", "environment": {}, "known_hosts": ""}
+REPOSITORY = "s3:https://s3.example.net/cistern"
 CONFIG = "unable to open config file: "
 ASKS = "\nIs there a repository at the following location?\n/srv/backup\n"
 LOCKED = (
@@ -41,12 +41,12 @@ class FakeRun:
         return subprocess.CompletedProcess(command, code, output, complaint)
 
 
-def fake_restic(monkeypatch, tmp_path, *answers, **where):
+def fake_restic(monkeypatch, tmp_path, *answers, repository=REPOSITORY, environment=None):
     """Return a Restic client and the fake that records its calls."""
     called = FakeRun(*answers)
     monkeypatch.setattr(restic.subprocess, "run", called)
     (tmp_path / "state").mkdir(exist_ok=True)
-    return restic.Restic({**WHERE, **where}, str(tmp_path), str(tmp_path / "state")), called
+    return restic.Restic(repository, environment or {}, str(tmp_path), str(tmp_path / "state")), called
 
 
 # -- Errors
@@ -183,8 +183,12 @@ def test_restic_init_tolerates_existing_repository(monkeypatch, tmp_path):
 
 
 def test_restic_snapshots_are_filtered_by_deployment(monkeypatch, tmp_path):
-    found, called = fake_restic(monkeypatch, tmp_path, (0, '[{"short_id":"1"},{"short_id":"2"}]\n', ""))
-    assert found.snapshots("cache") == [{"short_id": "1"}, {"short_id": "2"}]
+    listed = [
+        {"short_id": "1", "time": "t", "tags": None, "tree": "a"},
+        {"short_id": "2", "time": "t", "tags": ["redis"]},
+    ]
+    found, called = fake_restic(monkeypatch, tmp_path, (0, json.dumps(listed), ""))
+    assert found.snapshots("cache") == [restic.Snapshot("1", "t"), restic.Snapshot("2", "t", ["redis"])]
     assert called.commands[0][1:] == ["snapshots", "--host", "cache", "--tag", "redis", "--json"]
     for nothing in ("[]\n", "null\n", ""):
         assert fake_restic(monkeypatch, tmp_path, (0, nothing, ""))[0].snapshots("cache") == []
@@ -193,7 +197,7 @@ def test_restic_snapshots_are_filtered_by_deployment(monkeypatch, tmp_path):
 def test_restic_json_lines_output_is_parsed(monkeypatch, tmp_path):
     printed = '{"message_type":"status"}\n\n{"message_type":"summary","snapshot_id":"4e00c3e7"}\n'
     found, called = fake_restic(monkeypatch, tmp_path, (0, printed, ""))
-    assert [each["message_type"] for each in found.call_json("backup", "dump.rdb", cwd="/srv")] == ["status", "summary"]
+    assert found.back_up("dump.rdb", cwd="/srv") == "4e00c3e7"
     assert called.commands[0][1:] == ["backup", "dump.rdb", "--json"] and called.options[0]["cwd"] == "/srv"
 
 
@@ -202,7 +206,7 @@ def test_restic_arguments_contain_no_secrets(monkeypatch, tmp_path):
     for name, text in (("repository.password", "geheim-3"), ("ssh.key", "geheim-4")):
         (tmp_path / name).write_text(text, encoding="utf-8")
     for repository in ("rest:https://u:geheim-5@vault/", "sftp://backup@vault//srv", "/srv/geheim-6"):
-        where = {"repository": repository, "environment": secrets, "known_hosts": "geheim-7"}
+        where = {"repository": repository, "environment": secrets}
         found, called = fake_restic(monkeypatch, tmp_path, (0, "", ""), **where)
         found.call("backup", "dump.rdb")
         environment = called.options[0]["env"]

@@ -12,21 +12,32 @@ The steps of each case are also applied to a simulated cluster until the plan is
 import itertools
 import random
 import re
+from dataclasses import replace
 
 import messages
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData, Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import hazards, moves, placement
+from ansible_collections.cistern.core.plugins.module_utils.host.facts import Facts
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import moves, placement
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.cluster_state import (
-    find_nodes_not_in_inventory,
-)
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.describe import describe_step
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.plan import (
     NodesUnreachable,
     plan_cluster_changes,
+    refuse_unconfirmed_risks,
 )
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.spec import ClusterSpec, Member, NodeRef
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.state import ClusterState, NodeView
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.steps import (
+    AssignSlots,
+    CopyFunctions,
+    FailOver,
+    MoveSlots,
+)
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.topology import find_nodes_not_in_inventory
+from ansible_collections.cistern.core.plugins.module_utils.redis.inspection.spec import RedisObservation
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.results import InstanceReport
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.clusters import compare_clusters_with_inventory
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import Deployment
 from case_files import Cases
 from simulated_cluster import Server, SimulatedCluster
 
@@ -55,14 +66,8 @@ def member(host, changed):
     """Return a declared node. By default, each replica is on the machine of the next primary (r4 with r2)."""
     number = int(host[1:])
     machine = (number - 1 if number <= 3 else number) % 3
-    node = {
-        "host": host,
-        "address": f"192.0.2.{number}",
-        "port": 6379,
-        "bus_port": 16379,
-        "endpoint": endpoint_of(host),
-    }
-    return {**node, "machine": changed.get("machine", f"m{machine + 1}"), "zone": changed.get("zone", "")}
+    placed = {"machine": changed.get("machine", f"m{machine + 1}"), "zone": changed.get("zone", "")}
+    return Member(host, f"192.0.2.{number}", 6379, bus_port=16379, **placed)
 
 
 def build_state(case):
@@ -81,12 +86,12 @@ def build_state(case):
     wanted = {"nodes": ["r1", "r2", "r3", "r4", "r5", "r6"], "leaving": [], **case.get("want", {})}
     for name in ("nodes", "leaving"):
         wanted[name] = [member(host, described.get(host, {})) for host in wanted[name]]
-    return {"name": "feed", "replicas": 1, "rebalance": True, **wanted}, SimulatedCluster(servers)
+    return ClusterSpec(**{"name": "feed", "replicas": 1, "rebalance": True, **wanted}), SimulatedCluster(servers)
 
 
 def guarded_plan(want, have, confirm=()):
     steps = plan_cluster_changes(want, have)
-    hazards.refuse_unconfirmed_risks(steps, want, have, confirm)
+    refuse_unconfirmed_risks(steps, want, have, confirm)
     return steps
 
 
@@ -99,7 +104,6 @@ def test_cluster_plan_has_the_expected_steps_or_refusals(path):
     case = CASES.read(path)
     want, cluster = build_state(case)
     have = cluster.observe(want)
-    hosts = {each["endpoint"]: each["host"] for each in [*want["nodes"], *want["leaving"]]}
     if "unknown_nodes" in case:
         found = [[each.id, each.endpoint, each.lost, *each.slots] for each in find_nodes_not_in_inventory(want, have)]
         assert found == case["unknown_nodes"]
@@ -109,10 +113,10 @@ def test_cluster_plan_has_the_expected_steps_or_refusals(path):
         assert isinstance(caught.value, LosesData) == case.get("loses_data", False)
         return
     steps = guarded_plan(want, have)
-    assert [describe_step(step, hosts) for step in steps] == messages.parse_expected_messages(case["steps"])
+    assert list(map(str, steps)) == messages.parse_expected_messages(case["steps"])
     for step, entry in zip(steps, case["steps"]):
         # A message also matches if it contains additional nodes.
-        assert {hosts[node] for node in step.get("nodes", [])} <= set(re.findall(r"r\d+", str(entry)))
+        assert {node.host for node in getattr(step, "nodes", [])} <= set(re.findall(r"r\d+", str(entry)))
     for _round in range(8):
         if not steps:
             break
@@ -126,7 +130,7 @@ def test_refuses_duplicate_node_ids():
     """This happens when a machine is cloned together with its nodes.conf."""
     want, cluster = build_state({})
     have = cluster.observe(want)
-    have["nodes"][endpoint_of("r6")] = have["nodes"][endpoint_of("r5")]
+    have.nodes[endpoint_of("r6")] = have.nodes[endpoint_of("r5")]
     with messages.raises(Refused, "CLUSTER_DUPLICATE_NODE_ID", "r5", "r6", "nodes.conf"):
         plan_cluster_changes(want, have)
 
@@ -135,22 +139,23 @@ def test_slot_ownership_is_taken_from_what_each_node_reports_about_itself():
     """A node that was down when a slot was unassigned still reports the previous owner."""
     want, cluster = build_state({})
     have = cluster.observe(want)
-    have["nodes"][endpoint_of("r2")]["knows"]["r2"]["slots"] = ["5462-10922"]
+    entries = have.nodes[endpoint_of("r2")].entries
+    entries["r2"] = replace(entries["r2"], slots=["5462-10922"])
     [step] = plan_cluster_changes(want, have)
-    assert (step["do"], step["slots"]) == ("assign", ["5461"])
+    assert (type(step), step.slots) == (AssignSlots, ["5461"])
 
 
 def test_cluster_node_that_was_not_inspected_is_reported_as_unreachable():
     want, cluster = build_state({"servers": {"r5": {"of": None}}})
     have = cluster.observe(want)
-    del have["nodes"][endpoint_of("r4")]
+    del have.nodes[endpoint_of("r4")]
     with messages.raises(NodesUnreachable, "CLUSTER_NODE_UNREACHABLE", "r4"):
         plan_cluster_changes(want, have)
 
 
 def test_no_cluster_node_is_reported_as_missing_from_the_inventory_if_no_server_is_running():
     want, _cluster = build_state({})
-    assert find_nodes_not_in_inventory(want, {"nodes": {}}) == []
+    assert find_nodes_not_in_inventory(want, ClusterState({})) == []
 
 
 def test_slot_counts_assigned_to_weighted_shards_add_up_to_16384():
@@ -176,9 +181,9 @@ def test_rebalancing_moves_the_fewest_slots():
 def test_replica_placement_is_optimal(seed):
     """Compare the result with every possible placement."""
     rng = random.Random(seed)
-    nodes = [{"endpoint": str(n), "machine": f"m{rng.randrange(4)}", "zone": ""} for n in range(8)]
-    primaries = [each["endpoint"] for each in nodes[:4]]
-    present = {str(n): rng.choice(["", *primaries]) for n in range(4, 8)}
+    nodes = [Member(f"r{n}", f"192.0.2.{n}", 6379, machine=f"m{rng.randrange(4)}") for n in range(8)]
+    primaries = [each.endpoint for each in nodes[:4]]
+    present = {each.endpoint: rng.choice(["", *primaries]) for each in nodes[4:]}
 
     def cost(follows):
         colocated = len(placement.find_replicas_in_failure_domain_of_primary(nodes, follows, "machine"))
@@ -198,8 +203,8 @@ def with_data(case, **fields):
     """Return (want, have) of a case in which each node holds 100 MiB."""
     want, cluster = build_state(case)
     have = cluster.observe(want)
-    for view in have["nodes"].values():
-        view.update(memory=100 << 20, keys=int(view["id"] in USUAL), **fields)
+    for endpoint, view in have.nodes.items():
+        have.nodes[endpoint] = replace(view, memory=100 << 20, keys=int(view.id in USUAL), **fields)
     return want, have
 
 
@@ -222,30 +227,36 @@ def test_refuses_slot_migration_to_a_node_with_too_little_memory(case, limit, ev
         with messages.raises(LosesData, "CLUSTER_INSUFFICIENT_MEMORY", limit):
             guarded_plan(want, have)
     else:
-        assert "move" in {step["do"] for step in guarded_plan(want, have)}
+        assert MoveSlots in {type(step) for step in guarded_plan(want, have)}
 
 
 def test_does_not_promote_a_replica_with_too_little_memory():
     want, have = with_data({})
-    have["nodes"][endpoint_of("r4")]["maxmemory"] = 50 << 20
+    have.nodes[endpoint_of("r4")] = replace(have.nodes[endpoint_of("r4")], maxmemory=50 << 20)
     with messages.raises(LosesData, "CLUSTER_INSUFFICIENT_MEMORY", "cistern_confirm=r4"):
-        hazards.refuse_unconfirmed_risks(
-            [{"do": "fail over", "at": endpoint_of("r4"), "of": endpoint_of("r1")}], want, have
+        refuse_unconfirmed_risks(
+            [FailOver(NodeRef(endpoint_of("r4"), "r4"), NodeRef(endpoint_of("r1"), "r1"))], want, have
         )
 
 
 def test_replicas_that_become_primaries_receive_the_function_libraries():
     want, have = with_data({"want": {"replicas": 0}}, libraries={"shop": "v1"})
-    targets = [step["to"] for step in guarded_plan(want, have) if step["do"] == "copy functions"]
+    targets = [step.target.endpoint for step in guarded_plan(want, have) if isinstance(step, CopyFunctions)]
     assert sorted(targets) == [endpoint_of(host) for host in ("r4", "r5", "r6")]
 
 
 def validate(want, have, stopped, confirm=()):
     """Return the controller's errors. `stopped` has the observations of stopped nodes by host."""
-    views = {node["host"]: have["nodes"][node["endpoint"]] for node in want["nodes"]}
-    views |= {host: {"answers": False, "why": "stopped", **fields} for host, fields in stopped.items()}
-    observed = {host: {"instance": {"node": view, "confirm": confirm}} for host, view in views.items()}
-    return compare_clusters_with_inventory({"feed": {**want, "mode": "cluster"}}, observed)[1]
+    views = {node.host: have.nodes[node.endpoint] for node in want.nodes}
+    views |= {host: NodeView(reachable=False, error="stopped", **fields) for host, fields in stopped.items()}
+    observed = {
+        host: RedisObservation(facts=Facts(), instance=InstanceReport(node=view, confirm=list(confirm)))
+        for host, view in views.items()
+    }
+    feed = Deployment(
+        "feed", "cluster", want.nodes, replicas=1, initial_primary="r1", cluster_nodes=want.nodes, rebalance=True
+    )
+    return [each for each in compare_clusters_with_inventory({"feed": feed}, observed).findings if each.is_critical]
 
 
 def test_cluster_check_distinguishes_a_stopped_shard_from_a_reinstalled_one():
@@ -258,10 +269,9 @@ def test_cluster_check_distinguishes_a_stopped_shard_from_a_reinstalled_one():
 
 def test_new_cluster_node_is_rejected_if_it_has_keys_or_too_little_memory():
     want, cluster = build_state({"want": GROWING["want"]})
-    have = {"nodes": cluster.observe(want)["nodes"] | with_data({})[1]["nodes"]}
+    have = ClusterState(cluster.observe(want).nodes | with_data({})[1].nodes)
     assert validate(want, have, {}) == []
     errors = validate(want, have, {"r7": {"is_member": False, "keys": 5000}})
     assert errors == [messages.Message("CLUSTER_JOINING_NODE_HAS_KEYS", "r7", 5000)]
-    for node in want["nodes"][-2:]:
-        node["maxmemory"] = 50 << 20
+    want.nodes[-2:] = [replace(node, maxmemory=50 << 20) for node in want.nodes[-2:]]
     assert validate(want, have, {}) == [messages.Message("CLUSTER_INSUFFICIENT_MEMORY", 50)]

@@ -5,6 +5,7 @@ import types
 import messages
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import atomic, slots, tasks
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.nodes import OpenSlot
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import RedisError
 
 SOURCE, TARGET = "192.0.2.1 6379", "192.0.2.2 6379"
@@ -154,7 +155,7 @@ def test_falls_back_to_key_migration_unless_both_nodes_support_atomic_migration(
 def test_waits_for_a_migration_started_by_an_interrupted_run():
     server = Server()
     server.task = status(slots="0-9 20", state="accumulate-buffer")
-    assert tasks.list_open_slots(server) == [{"slot": 20, "state": "importing", "node": IDS[SOURCE]}]
+    assert tasks.list_open_slots(server) == [OpenSlot(20, "importing", IDS[SOURCE])]
     server.task["state"] = "accumulate-buffer"
     assert tasks.wait_for_slot_import(server)
     assert server.task["state"] == "completed"

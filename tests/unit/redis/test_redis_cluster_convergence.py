@@ -6,14 +6,17 @@ simulation uses few slots, which does not affect the logic.
 
 import collections
 import random
+from dataclasses import replace
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData, Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import hazards, placement, slots
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import moves, placement, plan, slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.plan import (
     NodesUnreachable,
     plan_cluster_changes,
+    refuse_unconfirmed_risks,
 )
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.spec import ClusterSpec, Member
 from simulated_cluster import Server, SimulatedCluster
 
 STATES, SLOTS = 500, 40
@@ -23,14 +26,14 @@ ROUNDS, RUNS = 8, 12
 
 @pytest.fixture(autouse=True)
 def few_slots(monkeypatch):
-    monkeypatch.setattr(slots, "COUNT", SLOTS)
+    for module in (slots, moves, plan):
+        monkeypatch.setattr(module, "COUNT", SLOTS)
 
 
 def member(number, machine, zones):
     address = f"192.0.2.{number}"
     where = {"machine": f"m{machine}", "zone": f"z{machine % zones}" if zones else ""}
-    node = {"host": f"r{number}", "address": address, "port": 6379, "bus_port": 16379}
-    return {**node, "endpoint": f"{address} 6379", **where}
+    return Member(f"r{number}", address, 6379, bus_port=16379, **where)
 
 
 class Scenario:
@@ -43,8 +46,7 @@ class Scenario:
         count = 3 * (self.replicas + 1) + self.random.choice([0, 0, 1, 2, 3])
         self.members = [member(number, number % machines, zones) for number in range(1, count + 4)]
         nodes, spare = self.members[:count], self.members[count:]
-        self.want = {"name": "feed", "nodes": nodes, "replicas": self.replicas, "rebalance": self.random.random() < 0.9}
-        self.want["leaving"] = []
+        self.want = ClusterSpec("feed", nodes, self.replicas, rebalance=self.random.random() < 0.9)
         self.undeclared = []
         self.cluster = SimulatedCluster([self.server(each) for each in nodes])
         if self.random.random() < 0.9:
@@ -69,7 +71,7 @@ class Scenario:
         self.unserved = {}
 
     def server(self, member):
-        return Server(f"{self.random.randrange(16**8):08x}", member["endpoint"])
+        return Server(f"{self.random.randrange(16**8):08x}", member.endpoint)
 
     def form_cluster(self):
         servers = list(self.cluster.servers.values())
@@ -98,43 +100,43 @@ class Scenario:
         self.add(spare[: self.random.randint(1, 3)])
 
     def add(self, members):
-        self.want["nodes"] = [*self.want["nodes"], *members]
+        self.want = replace(self.want, nodes=[*self.want.nodes, *members])
         for each in members:
             server = self.server(each)
             self.cluster.servers[server.id] = server
 
     def shrink(self, spare):
-        most = len(self.want["nodes"]) - 3 * (self.replicas + 1)
+        most = len(self.want.nodes) - 3 * (self.replicas + 1)
         if most < 1:
             self.add(spare[:2])
             most = 2
-        leaving = self.random.sample(self.want["nodes"], self.random.randint(1, most))
-        self.want |= {"nodes": [each for each in self.want["nodes"] if each not in leaving], "leaving": leaving}
+        leaving = self.random.sample(self.want.nodes, self.random.randint(1, most))
+        self.want = replace(self.want, nodes=[each for each in self.want.nodes if each not in leaving], leaving=leaving)
 
     def undeclare_node(self, spare):
         """Remove a node from the inventory without draining it."""
-        gone = self.random.choice(self.want["nodes"])
-        self.want["nodes"] = [each for each in self.want["nodes"] if each is not gone]
-        self.undeclared = [gone["endpoint"]]
+        gone = self.random.choice(self.want.nodes)
+        self.want = replace(self.want, nodes=[each for each in self.want.nodes if each is not gone])
+        self.undeclared = [gone.endpoint]
         self.add(spare[: self.random.randint(1, 3)])
         if self.replicas and self.random.random() < 0.5:
             self.kill(gone)
 
     def replace_node(self, spare):
-        dead = self.random.choice(self.want["nodes"])
+        dead = self.random.choice(self.want.nodes)
         self.kill(dead)
-        self.want["nodes"] = [each for each in self.want["nodes"] if each is not dead]
-        self.want["leaving"] = [dead]
+        self.want = replace(self.want, nodes=[each for each in self.want.nodes if each is not dead])
+        self.want = replace(self.want, leaving=[dead])
         self.add(spare[:1])
 
     def wipe_node(self, spare):
-        member = self.random.choice(self.want["nodes"])
+        member = self.random.choice(self.want.nodes)
         self.kill(member)
         server = self.server(member)
         self.cluster.servers[server.id] = server
 
     def kill(self, member):
-        self.cluster.at(member["endpoint"]).up = False
+        self.cluster.at(member.endpoint).up = False
         if self.random.random() < 0.7:
             self.cluster.elapse()
 
@@ -194,7 +196,7 @@ class Scenario:
         owner.slots -= {*self.random.sample(sorted(owner.slots), len(owner.slots) // 2)} - marked
 
     def kill_random_node(self):
-        declared = [each["endpoint"] for each in self.want["nodes"]]
+        declared = [each.endpoint for each in self.want.nodes]
         up = [each for each in self.cluster.up() if each.endpoint in declared and not each.marks]
         if up:
             self.random.choice(up).up = False
@@ -247,7 +249,7 @@ class Scenario:
         for _round in range(ROUNDS):
             have = self.cluster.observe(self.want)
             steps = plan_cluster_changes(self.want, have)
-            hazards.refuse_unconfirmed_risks(steps, self.want, have)
+            refuse_unconfirmed_risks(steps, self.want, have)
             if not steps:
                 return True
             self.unserved.clear()
@@ -277,10 +279,10 @@ class Scenario:
                 self.cluster.elapse()
             commands = None
             # The role starts stopped servers.
-            started = [self.cluster.start(each["endpoint"]) for each in self.want["nodes"]]
+            started = [self.cluster.start(each.endpoint) for each in self.want.nodes]
             if not converged or any(started):
                 continue
-            leaving = [each["endpoint"] for each in self.want["leaving"]]
+            leaving = [each.endpoint for each in self.want.leaving]
             left = [each for each in self.cluster.up() if each.endpoint in leaving]
             if is_quiet and not left:
                 return
@@ -293,7 +295,7 @@ class Scenario:
 
     def assert_matches_declaration(self):
         """Compare the final state of the servers with the declaration, independently of the planner."""
-        declared = {each["endpoint"]: each for each in self.want["nodes"]}
+        declared = {each.endpoint: each for each in self.want.nodes}
         servers = {self.cluster.at(endpoint).id: self.cluster.at(endpoint) for endpoint in declared}
         assert self.visible_keys() == self.keys
         assert sorted(slot for each in self.primaries() for slot in each.slots) == list(range(SLOTS))
@@ -303,7 +305,7 @@ class Scenario:
         undeclared_ids = {each.id for each in self.cluster.servers.values() if each.endpoint in self.undeclared}
         for name, each in servers.items():
             assert each.knows - undeclared_ids == {*servers} - {name}
-        if undeclared_ids or not self.want["rebalance"]:
+        if undeclared_ids or not self.want.rebalance:
             # Undeclared nodes and disabled rebalancing prevent the planner from enforcing the layout.
             return
         primaries = [each for each in servers.values() if not each.of]
@@ -313,15 +315,11 @@ class Scenario:
         assert {*copies} <= {each.id for each in primaries}
         assert min(copies.values(), default=0) >= self.replicas
         follows = {each.endpoint: servers[each.of].endpoint for each in servers.values() if each.of}
-        possible = placement.assign_replicas(
-            self.want["nodes"], [each.endpoint for each in primaries], self.replicas, {}
-        )
+        possible = placement.assign_replicas(self.want.nodes, [each.endpoint for each in primaries], self.replicas, {})
         for failure_domain in ("machine", "zone"):
-            colocated = placement.find_replicas_in_failure_domain_of_primary(
-                self.want["nodes"], follows, failure_domain
-            )
+            colocated = placement.find_replicas_in_failure_domain_of_primary(self.want.nodes, follows, failure_domain)
             assert len(colocated) <= len(
-                placement.find_replicas_in_failure_domain_of_primary(self.want["nodes"], possible, failure_domain)
+                placement.find_replicas_in_failure_domain_of_primary(self.want.nodes, possible, failure_domain)
             )
 
 

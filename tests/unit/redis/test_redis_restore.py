@@ -8,20 +8,37 @@ endpoint of redis1, and s1 that of its Sentinel.
 import copy
 import os
 import time
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
 from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner
+from ansible_collections.cistern.core.plugins.module_utils.redis import runtime
+from ansible_collections.cistern.core.plugins.module_utils.redis.backups import FetchRequest, SaveResult
+from ansible_collections.cistern.core.plugins.module_utils.redis.backups import Source as Repository
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import RedisError
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore import apply, observe
+from ansible_collections.cistern.core.plugins.module_utils.redis.info import Database, Info
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore import observe
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore import steps as restore_steps
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.observe import Journal, RestoreState
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.plan import (
-    describe_step,
-    is_restore_target,
+    explain_why_host_skips_restore,
     plan_restore,
-    validate_backup_fits_server,
 )
-from ansible_collections.cistern.core.plugins.module_utils.redis.topology import map_endpoints_to_hosts
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.risks import validate_backup_fits_server
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.run import Context, Run
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.spec import RestoreSpec
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.steps import (
+    AllowWrites,
+    BlockWrites,
+    CompareData,
+    ResumeFailover,
+    SuspendFailover,
+)
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Decision, NodeState, Reason, View
 from case_files import Cases
 from messages import Message, extract_codes, extract_messages, parse_expected_messages, raises
 
@@ -43,35 +60,37 @@ def usual():
             "nodes": nodes,
             "sentinels": [{**node, "port": 26379} for node in nodes],
         },
-        "snapshot": {"id": "3810fb4c", "at": 1795867200, "keys": 7, "bytes": 900, "redis": "7.0.15"},
+        "backup": {
+            "id": "3810fb4c",
+            "original_id": "3810fb4c",
+            "at": 1795867200,
+            "keys": 7,
+            "bytes": 900,
+            "redis": "7.0.15",
+        },
         "include_patterns": [],
         "exclude_patterns": [],
         "source": None,
         "modules": "",
     }
     replica = {
-        "answers": True,
         "role": "replica",
-        "of": R1,
-        "link": True,
-        "syncs": False,
-        "loading": False,
+        "upstream": R1,
+        "is_link_up": True,
         "offset": 100,
-        "history": ["a", "0" * 40],
+        "replication_id": "a",
         "keys": 9,
         "replicas": [],
     }
     have = {
         "primary": R1,
         "settled": True,
-        "why": "the Sentinels say so",
+        "reason": None,
         "journal": None,
-        "nodes": {R1: {**replica, "role": "primary", "of": None}, R2: replica, R3: dict(replica)},
-        "sentinels": {
-            each: {"answers": True, "primary": R1, "flags": ["master"], "replicas": [R2, R3]} for each in (S1, S2, S3)
-        },
+        "nodes": {R1: {**replica, "role": "primary", "upstream": None}, R2: replica, R3: dict(replica)},
+        "sentinels": {each: {"primary": R1, "flags": ["master"], "replicas": [R2, R3]} for each in (S1, S2, S3)},
         "settings": {REPLICAS: "1", "min-replicas-max-lag": "10", "maxmemory": "0", "save": "3600 1"},
-        "timeout": {S1: 5000, S2: 5000, S3: 5000},
+        "down_after": {S1: 5000, S2: 5000, S3: 5000},
     }
     return want, have
 
@@ -89,16 +108,19 @@ def build_state(change=None):
     """Return (want, have) of a case."""
     want, have = usual()
     want, have = merged(want, (change or {}).get("want", {})), merged(have, (change or {}).get("have", {}))
-    # An unreachable server has no settings.
-    return want, {**have, "settings": have["settings"] or {}}
+    reason = records.load(Finding, have["reason"]) if have["reason"] else Reason.NAMED_BY_SENTINELS
+    return records.load(RestoreSpec, want), RestoreState(
+        records.load(View, have, ignore_unknown=True),
+        Decision(have["primary"], have["settled"], reason),
+        # An unreachable server has no settings.
+        have["settings"] or {},
+        have["down_after"],
+        None if have["journal"] is None else Journal(**have["journal"]),
+    )
 
 
 def describe_plan(want, have):
-    sentinels = {endpoint: f"redis{endpoint[9]}" for endpoint in have["sentinels"]}
-    return [
-        describe_step(step, want, map_endpoints_to_hosts(want["deployment"]), sentinels)
-        for step in plan_restore(want, have)
-    ]
+    return list(map(str, plan_restore(want, have)))
 
 
 def test_yaml_test_cases_for_restore_exist():
@@ -131,15 +153,15 @@ def test_redis_restore_plan_has_the_expected_steps_or_refusals(path):
 )
 def test_restore_resets_min_replicas_to_write_to_its_original_value(found, blocking_values, original):
     steps = plan_restore(*build_state({"have": {"settings": {REPLICAS: found}}}))
-    assert [step["to"] for step in steps if step["do"] == "close"] == blocking_values
-    assert [step["to"] for step in steps if step["do"] == "open"] == [original]
+    assert [step.min_replicas + 1000000 for step in steps if isinstance(step, BlockWrites)] == blocking_values
+    assert [step.min_replicas for step in steps if isinstance(step, AllowWrites)] == [original]
 
 
 def test_restore_resets_down_after_milliseconds_on_each_sentinel_to_its_previous_value():
     timeout = {"s1": 5000, "s2": 1000030000, "s3": 1000000001}
-    steps = plan_restore(*build_state({"have": {"timeout": timeout}}))
-    assert [step["endpoint"] for step in steps if step["do"] == "hold"] == [S1]
-    found = [(step["endpoint"], step["to"]) for step in steps if step["do"] == "release"]
+    steps = plan_restore(*build_state({"have": {"down_after": timeout}}))
+    assert [step.sentinel.endpoint for step in steps if isinstance(step, SuspendFailover)] == [S1]
+    found = [(step.sentinel.endpoint, step.down_after) for step in steps if isinstance(step, ResumeFailover)]
     assert found == [(S1, 5000), (S2, 30000), (S3, 1)]
 
 
@@ -154,23 +176,22 @@ def test_restore_resets_down_after_milliseconds_on_each_sentinel_to_its_previous
     ],
 )
 def test_restore_runs_on_the_primary_or_on_the_host_where_a_restore_was_interrupted(me, change, is_responsible):
-    assert is_restore_target(me, {**usual()[1], **change}) is is_responsible
+    want, have = build_state({"want": {"deployment": {"me": me}}, "have": change})
+    assert (explain_why_host_skips_restore(want.deployment, have) is None) is is_responsible
 
 
 def test_refuses_backup_that_exceeds_maxmemory_or_the_database_count():
     limit = 64 << 20
     settings = {"maxmemory": str(limit), "databases": "16"}
-    validate_backup_fits_server({"settings": settings}, {"memory": limit, "databases": 16})
+    validate_backup_fits_server(settings, limit, 16)
     with raises(Refused, "RESTORE_EXCEEDS_MAXMEMORY", [64, 64]):
-        validate_backup_fits_server({"settings": settings}, {"memory": limit + 1, "databases": 16})
+        validate_backup_fits_server(settings, limit + 1, 16)
     with raises(Refused, "RESTORE_TOO_FEW_DATABASES", [16, 16]):
-        validate_backup_fits_server({"settings": settings}, {"memory": limit, "databases": 17})
-    validate_backup_fits_server(
-        {"settings": {"maxmemory": "0", "databases": "17"}}, {"memory": 1 << 60, "databases": 17}
-    )
+        validate_backup_fits_server(settings, limit, 17)
+    validate_backup_fits_server({"maxmemory": "0", "databases": "17"}, 1 << 60, 17)
     # Missing settings mean the server's defaults, not "unlimited".
     with raises(Refused, "RESTORE_TOO_FEW_DATABASES", 16):
-        validate_backup_fits_server({"settings": {}}, {"memory": 1 << 60, "databases": 17})
+        validate_backup_fits_server({}, 1 << 60, 17)
 
 
 # -- Applying the steps to fake servers
@@ -193,7 +214,7 @@ class Server:
             self.number = words[1]
             return "OK"
         if words == ("CONFIG", "GET", "save"):
-            return ["save", self.world.have["settings"].get("save", "")]
+            return ["save", self.world.have.settings.get("save", "")]
         found = self.keys.get(self.number, {})
         if command == "RANDOMKEY":
             self.draws = self.draws or sorted(found)
@@ -206,6 +227,9 @@ class Server:
         return self.world.do(self.name, words)
 
     def info(self, section=None):
+        return Info.from_parsed(self._describe(section))
+
+    def _describe(self, section):
         if section == "keyspace":
             return {
                 f"db{number}": {"keys": len(keys), "expires": len([key for key in keys if key in self.ttl])}
@@ -236,17 +260,16 @@ class FakeDeployment:
         self.state = directory / "state"
         self.state.mkdir()
         self.dump = directory / "dump.rdb"
-        have["settings"].update(dir=str(directory), dbfilename="dump.rdb")
-        self.settings = {name: int(have["settings"][name]) for name in (REPLICAS, "min-replicas-max-lag")}
-        self.timeout = dict(have["timeout"])
-        self.deployment, self.hosts = {**want["deployment"], "me": None}, map_endpoints_to_hosts(want["deployment"])
-        self.sentinels = {endpoint: f"redis{endpoint[9]}" for endpoint in have["sentinels"]}
+        have.settings.update(dir=str(directory), dbfilename="dump.rdb")
+        self.settings = {name: int(have.settings[name]) for name in (REPLICAS, "min-replicas-max-lag")}
+        self.timeout = dict(have.down_after)
+        self.deployment, self.hosts = replace(want.deployment, me=None), want.deployment.hosts
         old = {0: {"old": "1", "more": "2"}}
         self.nodes = {endpoint: Server(self, host, copy.deepcopy(old)) for endpoint, host in self.hosts.items()}
         self.source = Server(self, "source", {0: {"a": "1", "b": "2"}, 3: {"c": "3"}}, ttl=("b",))
         self.states, self.steps, self.requests, self.renews = [], [], [], False
-        if have["journal"]:
-            observe.write_journal(self.state, have["journal"])
+        if have.journal:
+            observe.write_journal(self.state, have.journal)
 
     # The interface of Servers
 
@@ -267,8 +290,8 @@ class FakeDeployment:
         return self.do(endpoint, words)
 
     def query_deployment_state(self):
-        follow = {**usual()[1]["nodes"][R2]}
-        return {"nodes": {each: follow if each != R1 else {**follow, "role": "primary"} for each in self.nodes}}
+        follow = build_state()[1].view.nodes[R2]
+        return View({each: follow if each != R1 else replace(follow, role="primary") for each in self.nodes})
 
     # Command execution
 
@@ -317,15 +340,15 @@ class FakeDeployment:
     def downloads(self):
         return str(self.state / "restore")
 
-    def run_backup_operation(self, operation, request=None):
+    def run_backup_operation(self, operation, _result_type, request=None):
         self.requests += [request] if request else []
-        self.do("program", (operation, *([request["from"]] if request else ())))
+        self.do("program", (operation, *([request.backup] if request else ())))
         if operation == "fetch":
             directory = self.state / "restore"
             directory.mkdir()
             (directory / "dump.rdb").write_bytes(b"REDIS")
-            return {}
-        return {"id": "4e00c3e7"}
+            return None
+        return SaveResult(Finding("RESTORE_SAVE_CURRENT_DATA", "saved"), "4e00c3e7")
 
     def copy_into_state_directory(self, source, name):
         assert Path(source.name) == self.dump and self.dump.exists() and name == "copy/dump.rdb"
@@ -337,10 +360,10 @@ class FakeDeployment:
 
     def has_original_state(self):
         """Return whether the original settings are in effect and no journal or temporary file remains."""
-        settings = int(self.have["settings"][REPLICAS]) % 1_000_000
+        settings = int(self.have.settings[REPLICAS]) % 1_000_000
         return (self.settings[REPLICAS], self.nodes[R1].follows, self.journal(), sorted(os.listdir(self.state))) == (
             *(settings, None, None, []),
-        ) and self.timeout == {each: value % 1_000_000_000 for each, value in self.have["timeout"].items()}
+        ) and self.timeout == {each: value % 1_000_000_000 for each, value in self.have.down_after.items()}
 
     def commands(self, *excluded):
         return [(name, text) for name, text, _journal in self.done if text.split()[0] not in excluded]
@@ -371,7 +394,7 @@ class Source:
 @pytest.fixture
 def run_restore(tmp_path, monkeypatch):
     """Return a function that applies the plan of a case and returns (fake deployment, error message or None)."""
-    monkeypatch.setattr(apply, "TemporaryServer", Source)
+    monkeypatch.setattr(restore_steps, "TemporaryServer", Source)
     monkeypatch.setattr(time, "sleep", lambda _seconds: None)
 
     def take(fails=None, change=None, before=None):
@@ -384,8 +407,8 @@ def run_restore(tmp_path, monkeypatch):
             world.run_backup_operation,
             world.copy_into_state_directory,
         )
-        restore = apply.Restore(world, programs, want, have, world.steps.append)
-        world.way_back = lambda: restore.way_back
+        restore = Run(world, Context(programs, world.steps.append, lambda *_: None), want, have)
+        world.rollback_backup = lambda: restore.journal.rollback_backup
         try:
             restore.apply_steps(plan_restore(want, have))
         except Failed as error:
@@ -420,7 +443,7 @@ def test_restore_fetches_and_loads_the_backup_before_changing_the_deployment(run
         ("source", "end"),
     ]
     assert world.commands() == expected
-    assert world.has_original_state() and world.way_back() == "4e00c3e7"
+    assert world.has_original_state() and world.rollback_backup() == "4e00c3e7"
     rollback_point = Message("RESTORE_ROLLBACK_POINT", "-e redis_restore_to=4e00c3e7")
     assert rollback_point in world.steps
     assert [text for text in world.steps if text != rollback_point] == describe_plan(world.want, world.have)
@@ -449,7 +472,7 @@ def test_restore_into_an_empty_server_takes_no_safety_backup(run_restore):
         world.nodes[R1].keys = {}
 
     world, error = run_restore(before=emptied)
-    assert error is None and ("program", "store") not in world.commands() and world.way_back() == ""
+    assert error is None and ("program", "store") not in world.commands() and world.rollback_backup() == ""
     assert [journal for name, text, journal in world.done if text.startswith("REPLICAOF")] == [True, True]
 
 
@@ -464,9 +487,9 @@ def test_temporary_restore_server_gets_the_replication_credentials_and_key_filte
 
 @pytest.mark.parametrize("moment", [None, 1795867201])
 def test_backup_download_request_includes_the_recovery_time_and_source_repository(run_restore, moment):
-    source = {"repository": "/srv/other"}
-    world, error = run_restore(change={"want": {"source": source, "snapshot": {"moment": moment}}})
-    assert error is None and world.requests == [{"from": "3810fb4c", "moment": moment, "source": source}]
+    source = Repository("/srv/other", "x")
+    world, error = run_restore(change={"want": {"source": source, "backup": {"moment": moment}}})
+    assert error is None and world.requests == [FetchRequest("3810fb4c", source, moment=moment)]
 
 
 # -- Failures before the data is replaced
@@ -531,10 +554,10 @@ def test_incomplete_restore_rollback_is_reported_and_keeps_the_progress_file(run
     # Everything else is rolled back, and the next run resumes.
     assert world.settings[REPLICAS] == 1 and world.timeout[S1] == world.timeout[S3] == 5000
     assert world.nodes[R1].follows is None
-    assert world.journal() == {"snapshot": "3810fb4c", "way_back": "4e00c3e7"}
+    assert world.journal() == Journal("3810fb4c", "4e00c3e7")
 
 
-KILLED = {"settings": {REPLICAS: "1000000"}, "timeout": {"s1": 1000030000, "s2": 1000005000}}
+KILLED = {"settings": {REPLICAS: "1000000"}, "down_after": {"s1": 1000030000, "s2": 1000005000}}
 
 
 @pytest.mark.parametrize(
@@ -555,7 +578,7 @@ OTHER_PRIMARY = {"master_port": 1}
 
 def assert_not_rolled_back(world):
     """Assert that writes and failovers are still blocked and that the journal exists for the next run."""
-    assert world.journal()["snapshot"] == "3810fb4c"
+    assert world.journal().snapshot == "3810fb4c"
     assert world.settings[REPLICAS] >= 1_000_000 and min(world.timeout.values()) >= 1_000_000_000
     assert not (world.state / "restore").exists() and not Path(f"{world.state}.restore").exists()
     return True
@@ -581,7 +604,7 @@ def test_restore_is_not_rolled_back_once_loading_the_backup_has_started(run_rest
     ("states", "restored_nothing"), [([{"master_sync_read_bytes": 5}] * 9, True), ([{"loading": 1}] * 9, False)]
 )
 def test_restore_fails_if_loading_stalls(run_restore, monkeypatch, states, restored_nothing):
-    monkeypatch.setattr(apply, "STALL_TIMEOUT_SECONDS", 0)
+    monkeypatch.setattr(restore_steps, "STALL_TIMEOUT_SECONDS", 0)
     world, found = run_restore(before=lambda world: world.states.extend(states))
     assert found == Message("RESTORE_LOAD_STALLED", "redis1")
     assert (world.has_original_state() and "RESTORE_ROLLED_BACK" in extract_codes(found)) is restored_nothing
@@ -591,7 +614,7 @@ def test_restore_fails_if_loading_stalls(run_restore, monkeypatch, states, resto
 def test_restore_waits_while_loading_makes_progress(run_restore, monkeypatch):
     clock = iter(range(0, 10**6, 100))
     monkeypatch.setattr(time, "monotonic", lambda: next(clock))
-    monkeypatch.setattr(apply, "STALL_TIMEOUT_SECONDS", 250)
+    monkeypatch.setattr(restore_steps, "STALL_TIMEOUT_SECONDS", 250)
     states = [{"master_sync_read_bytes": number} for number in range(20)]
     states += [{"loading": 1, "loading_loaded_bytes": number} for number in range(20)]
     world, error = run_restore(before=lambda world: world.states.extend(states))
@@ -600,13 +623,13 @@ def test_restore_waits_while_loading_makes_progress(run_restore, monkeypatch):
 
 def test_restore_succeeds_if_the_temporary_server_with_the_backup_changes_its_replication_id(run_restore, monkeypatch):
     """The ID changes with the first replica if the backed-up server had none, and always in 6.x (syncCommand)."""
-    monkeypatch.setattr(apply, "STALL_TIMEOUT_SECONDS", 0)
+    monkeypatch.setattr(restore_steps, "STALL_TIMEOUT_SECONDS", 0)
     world, error = run_restore(before=lambda world: setattr(world, "renews", True))
     assert error is None and world.has_original_state()
 
 
 def test_restore_fails_if_redis_replicates_from_a_server_other_than_the_one_with_the_backup(run_restore, monkeypatch):
-    monkeypatch.setattr(apply, "STALL_TIMEOUT_SECONDS", 0)
+    monkeypatch.setattr(restore_steps, "STALL_TIMEOUT_SECONDS", 0)
     other = {"master_link_status": "up", "master_replid": "id of an older source"}
     world, found = run_restore(before=lambda world: world.states.extend([other] * 9))
     assert found == Message("RESTORE_LOAD_STALLED", "redis1") and assert_not_rolled_back(world)
@@ -619,7 +642,7 @@ def test_restore_rolls_back_if_the_server_role_changes_externally(run_restore):
 
 
 def make_unreachable(world):
-    world.query_deployment_state = lambda: {"nodes": {R1: {"answers": False}}}
+    world.query_deployment_state = lambda: View({R1: NodeState.unreachable("gone")})
 
 
 LOADED_ALL = {"role": "slave", "master_port": PORT, "master_link_status": "up", "master_replid": "id of source"}
@@ -642,7 +665,7 @@ def drop_a_key(world):
     ids=["promotion fails", "primary unreachable", "AOF rewrite fails", "keys missing"],
 )
 def test_failure_after_loading_reports_an_incomplete_restore(run_restore, monkeypatch, fails, before, outcome):
-    monkeypatch.setattr(apply, "TOTAL_TIMEOUT_SECONDS", 0)
+    monkeypatch.setattr(restore_steps, "TOTAL_TIMEOUT_SECONDS", 0)
     world, found = run_restore(fails, before=before)
     assert found == outcome and INCOMPLETE in extract_messages(found) and assert_not_rolled_back(world)
 
@@ -662,7 +685,7 @@ def test_failed_cleanup_after_a_restore_keeps_the_restored_data(run_restore, whe
 @pytest.mark.parametrize(("previous_status", "new_status"), [("ok", "ok"), ("err", "ok"), ("ok", "err")])
 def test_restore_waits_for_the_aof_rewrite(run_restore, monkeypatch, previous_status, new_status):
     """While the rewrite is only scheduled, aof_last_bgrewrite_status still describes the previous one."""
-    monkeypatch.setattr(apply.redis_server, "save_snapshot", lambda client: client.execute_command("BGSAVE"))
+    monkeypatch.setattr(runtime, "save_snapshot", lambda client: client.execute_command("BGSAVE"))
 
     def busy(world):
         world.nodes[R1].busy, world.nodes[R1].status = [previous_status] * 3, new_status
@@ -677,14 +700,14 @@ INTERRUPTED = {
     "primary": None,
     "settled": False,
     "settings": {REPLICAS: "1000001"},
-    "timeout": {"s1": 1000005000, "s2": 1000005000, "s3": 1000005000},
-    "journal": {"snapshot": "3810fb4c", "way_back": "4e00c3e7"},
+    "down_after": {"s1": 1000005000, "s2": 1000005000, "s3": 1000005000},
+    "journal": {"snapshot": "3810fb4c", "rollback_backup": "4e00c3e7"},
 }
 
 
 def test_resumed_restore_keeps_the_safety_backup_of_the_first_attempt(run_restore):
     world, error = run_restore(change={"have": INTERRUPTED})
-    assert error is None and world.has_original_state() and world.way_back() == "4e00c3e7"
+    assert error is None and world.has_original_state() and world.rollback_backup() == "4e00c3e7"
     assert world.commands() == [*FETCHED, *LOADED, *WRITTEN, *WRITES_RESUMED, *FAILOVER_RESUMED, ("source", "end")]
 
 
@@ -696,12 +719,12 @@ def test_resumed_restore_keeps_the_safety_backup_of_the_first_attempt(run_restor
 def test_resumed_restore_that_fails_early_keeps_the_progress_file(run_restore, where):
     world, found = run_restore({where: Refused("no")}, {"have": INTERRUPTED})
     assert extract_messages(found) == [Message("RESTORE_FAILED", "no"), INCOMPLETE] and assert_not_rolled_back(world)
-    assert world.journal() == INTERRUPTED["journal"]
+    assert world.journal() == Journal(**INTERRUPTED["journal"])
     assert not [text for _name, text in world.commands() if text.startswith(("SET", "CONFIG", "REPLICAOF NO"))]
 
 
 def test_incomplete_restore_suggests_no_rollback_if_there_is_no_safety_backup(run_restore):
-    interrupted = {**INTERRUPTED, "journal": {"snapshot": "3810fb4c", "way_back": ""}}
+    interrupted = {**INTERRUPTED, "journal": {"snapshot": "3810fb4c", "rollback_backup": ""}}
     _world, found = run_restore({("program", "fetch"): Refused("no")}, {"have": interrupted})
     assert extract_codes(found)[-1] == "RESTORE_INCOMPLETE"
 
@@ -715,19 +738,19 @@ def compare_with_backup(tmp_path):
 
     The backup has 5 keys in database 0, of which 2 expire.
     """
-    want, have = usual()
+    want, have = build_state()
     world = FakeDeployment(tmp_path, want, have)
 
     def compare(source=None, keyspace=None, **keys):
-        restore = apply.Restore(world, None, want, have, None)
+        restore = Run(world, Context(BackupJobRunner("", ""), None, None), want, have)
         world.source.keys = {0: source or {}}
         world.source.draws = []
-        restore._backup_keyspace = {"db0": {"keys": 5, "expires": 2}} if keyspace is None else keyspace
+        restore.keyspace = {0: Database(5, 2)} if keyspace is None else keyspace
         restore.source = type("Source", (), {"client": world.source})
         for endpoint in world.nodes:
             world.nodes[endpoint].keys = keys.get(world.hosts[endpoint], {0: dict.fromkeys("abcde", "1")})
         try:
-            restore.compare_data_with_backup({"do": "compare"})
+            CompareData([]).apply(restore)
         except Failed as error:
             return str(error)
         return ""
@@ -760,7 +783,7 @@ def test_restore_verifies_the_key_count_of_every_instance(compare_with_backup, h
 
 
 def test_restore_verification_accepts_an_empty_database_if_all_its_keys_had_a_ttl(compare_with_backup):
-    assert compare_with_backup(keyspace={"db0": {"keys": 5, "expires": 0}, "db7": {"keys": 2, "expires": 2}}) == ""
+    assert compare_with_backup(keyspace={0: Database(5, 0), 7: Database(2, 2)}) == ""
     assert compare_with_backup(keyspace={}, redis1={}, redis2={}, redis3={}) == ""
 
 
@@ -782,7 +805,7 @@ def test_restore_verifies_sampled_values_against_the_backup(compare_with_backup,
 
 def test_restore_verification_does_not_report_a_key_that_expires_while_it_is_checked(compare_with_backup, monkeypatch):
     gone = iter(["one", "other", ""])
-    monkeypatch.setattr(apply.value, "hash_value", lambda *_: next(gone))
+    monkeypatch.setattr(runtime, "hash_value", lambda *_: next(gone))
     assert compare_with_backup(source={"a": "1"}) == ""
 
 

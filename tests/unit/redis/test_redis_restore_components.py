@@ -3,27 +3,40 @@
 import json
 import os
 import time
-import types
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host import fs, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import fs, records, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner
+from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
+from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner, JobResult
 from ansible_collections.cistern.core.plugins.module_utils.redis import configuration, runtime, temporary_server
+from ansible_collections.cistern.core.plugins.module_utils.redis.backups import FetchRequest, ListRequest, Source
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import RedisError, WrongPassword
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore import apply, observe, server
+from ansible_collections.cistern.core.plugins.module_utils.redis.info import Info
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore import observe, server
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.observe import Journal, RestoreState
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.run import Context, Run
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.spec import RestoreSpec
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.steps import ResumeFailover
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import (
+    Deployment,
+    Node,
+    NodeState,
+    SentinelState,
+    View,
+)
 from messages import Message, raises
 
 R1, R2 = "192.0.2.11 6379", "192.0.2.12 6379"
 S1, S2, S3, S4 = (f"192.0.2.1{number} 26379" for number in (1, 2, 3, 4))
-JOURNAL = {"snapshot": "3810fb4c", "way_back": "4e00c3e7"}
+JOURNAL = Journal("3810fb4c", "4e00c3e7")
 
 # -- Journal
 
 
 def test_restore_progress_file_is_written_read_and_deleted(tmp_path):
     assert observe.read_journal(tmp_path) is None
-    observe.write_journal(tmp_path, {"snapshot": "0", "way_back": ""})
+    observe.write_journal(tmp_path, Journal("0"))
     observe.write_journal(tmp_path, JOURNAL)
     assert observe.read_journal(tmp_path) == JOURNAL
     [file] = tmp_path.iterdir()
@@ -40,14 +53,13 @@ class Servers:
     """Two fake instances, and Sentinels that return their settings or raise an error."""
 
     def __init__(self, answers, sentinels=(), own_answers=True):
-        nodes = [{"host": f"redis{number}", "address": f"192.0.2.1{number}", "port": 6379} for number in (1, 2)]
-        self.deployment = {"name": "cache", "me": None, "initial": R1, "nodes": nodes, "sentinels": []}
+        nodes = [Node(f"redis{number}", f"192.0.2.1{number}", 6379) for number in (1, 2)]
+        self.deployment = Deployment("cache", "sentinel", nodes, initial=R1)
         self.answers, self.connected, self.running = answers, [], {"maxmemory": "0", "min-replicas-to-write": "1"}
-        own = {"answers": True, "role": "primary", "of": None, "replicas": [R2], "keys": 1, "history": ["a", "b"]}
-        other = {**own, "role": "replica", "of": R1, "replicas": []}
-        own = own if own_answers else {"answers": False, "why": "nothing answers"}
-        sentinel_state = {"answers": True, "primary": R1, "flags": ["master"], "replicas": [R2]}
-        self.view = {"nodes": {R1: own, R2: other}, "sentinels": dict.fromkeys(sentinels, sentinel_state)}
+        own = NodeState(role="primary", replicas=[R2], keys=1) if own_answers else NodeState.unreachable("no answer")
+        other = NodeState(role="replica", upstream=R1, keys=1)
+        sentinel_state = SentinelState(primary=R1, flags=["master"], replicas=[R2])
+        self.view = View({R1: own, R2: other}, dict.fromkeys(sentinels, sentinel_state))
 
     def query_deployment_state(self):
         return self.view
@@ -73,16 +85,16 @@ def test_state_read_before_a_restore_includes_redis_settings_sentinel_timeouts_a
         {S1: ["name", "cache", "down-after-milliseconds", "1000005000"], **answers}, sentinels=[S1, S2, S3, S4]
     )
     found = observe.read_state_before_restore(servers, R1, str(tmp_path), 0)
-    assert (found["primary"], found["settled"]) == (R1, True) and found["why"]
-    assert found["settings"] == servers.running and [endpoint for endpoint, _seconds in servers.connected] == [R1]
-    assert found["timeout"] == {S1: 1000005000, S2: None, S3: None, S4: None}
-    assert found["journal"] == JOURNAL and found["nodes"] is servers.view["nodes"]
+    assert (found.decision.primary, found.decision.settled) == (R1, True)
+    assert found.settings == servers.running and [endpoint for endpoint, _seconds in servers.connected] == [R1]
+    assert found.down_after == {S1: 1000005000, S2: None, S3: None, S4: None}
+    assert found.journal == JOURNAL and found.view is servers.view
 
 
 def test_no_settings_are_read_from_an_unreachable_instance(tmp_path):
     servers = Servers({}, own_answers=False)
     found = observe.read_state_before_restore(servers, R1, str(tmp_path), 0)
-    assert (found["settings"], servers.connected, found["timeout"], found["journal"]) == ({}, [], {}, None)
+    assert (found.settings, servers.connected, found.down_after, found.journal) == ({}, [], {}, None)
 
 
 def test_restore_reenables_failover_only_after_sentinel_sees_the_server_as_primary(monkeypatch):
@@ -90,23 +102,26 @@ def test_restore_reenables_failover_only_after_sentinel_sees_the_server_as_prima
     commands = []
 
     class FakeSentinels:
-        deployment, reported = {"name": "cache", "me": R1}, ["slave", "slave", "master"]
+        deployment, reported = Deployment("cache", "sentinel", [], me=R1), ["slave", "slave", "master"]
 
         def run_sentinel_command(self, _endpoint, *words):
             commands.append(words[0])
             return ["role-reported", self.reported.pop(0)] if words[0] == "MASTER" else "OK"
 
     monkeypatch.setattr(time, "sleep", lambda _seconds: None)
-    want = {"deployment": FakeSentinels.deployment}
-    restore = apply.Restore(FakeSentinels(), None, want, {"journal": None}, None)
-    restore.resume_sentinel_failover({"do": "release", "endpoint": S1, "to": 5000})
+    state = RestoreState(View(), None, {"min-replicas-to-write": "0"}, {}, None)
+    context = Context(BackupJobRunner("", ""), None, None)
+    run = Run(FakeSentinels(), context, RestoreSpec(FakeSentinels.deployment, None), state)
+    ResumeFailover(Node("redis1", "192.0.2.11", 26379), 5000).apply(run)
     assert commands == ["MASTER", "MASTER", "MASTER", "SET"]
 
 
 # -- Backup jobs
 
 SECRET = "open-sesame-open"
-SOURCE = {"repository": "s3:https://s3.example.net/x", "repository.password": f"{SECRET}\n"}
+SOURCE = Source("s3:https://s3.example.net/x", f"{SECRET}\n")
+LIST, FETCH = ListRequest(source=SOURCE), FetchRequest("3810fb4c", SOURCE)
+LISTED = Finding("BACKUP_LIST", "3 backups")
 
 
 @pytest.fixture
@@ -114,7 +129,7 @@ def unit(tmp_path, monkeypatch):
     """Return a fake job unit that records its request, writes `found` as its result and raises `failure`."""
 
     class Unit:
-        state, found, failure = tmp_path / "state", {"ok": True, "text": "3 backups"}, None
+        state, found, failure = tmp_path / "state", {"ok": True, "message": LISTED}, None
         started, request, mode, owner = [], None, None, None
 
         def __init__(self):
@@ -130,7 +145,8 @@ def unit(tmp_path, monkeypatch):
             if self.found:
                 [name] = units
                 file = self.state / f"{name.split('@')[1].removesuffix('.service')}.json"
-                file.write_text(json.dumps(self.found), "utf-8")
+                result = {"asked": self.request.get("id", ""), **self.found}
+                file.write_text(json.dumps(records.dump(result)), "utf-8")
                 path.unlink()
             if self.failure:
                 raise self.failure
@@ -144,34 +160,40 @@ def test_backup_job_receives_its_request_and_returns_its_result(unit):
     if os.geteuid() == 0:
         os.chown(unit.state, 12345, 12346)
     owner = unit.state.stat()
-    assert unit.programs.run_backup_operation("fetch", {"from": "3810fb4c", "source": SOURCE}) == unit.found
+    assert unit.programs.run_backup_operation("fetch", JobResult, FETCH) == JobResult(LISTED)
     assert unit.started == [("start", "cistern-redis-backup-redis@fetch.service")]
-    assert unit.request.pop("id") and unit.request == {"from": "3810fb4c", "source": SOURCE} and unit.mode == 0o600
+    assert unit.request.pop("id") and unit.request == records.dump(FETCH) and unit.mode == 0o600
     assert unit.owner == (owner.st_uid, owner.st_gid)
-    unit.programs.run_backup_operation("store")
+    unit.programs.run_backup_operation("store", JobResult)
     assert unit.request == {}
 
 
 def test_failed_backup_job_raises_its_error_message(unit):
-    unit.found, unit.failure = {"ok": False, "text": "the repository does not answer"}, RuntimeError("systemctl failed")
-    with pytest.raises(Refused, match="^the repository does not answer$"):
-        unit.programs.run_backup_operation("list")
+    unit.found, unit.failure = (
+        {"ok": False, "message": Finding("BACKUP_FAILED", "the repository does not answer")},
+        RuntimeError("systemctl failed"),
+    )
+    with raises(Refused, "BACKUP_FAILED", "the repository does not answer"):
+        unit.programs.run_backup_operation("list", JobResult)
     # The job failed, but systemctl reported success.
     unit.failure = None
-    with pytest.raises(Refused, match="^the repository does not answer$"):
-        unit.programs.run_backup_operation("list")
+    with raises(Refused, "BACKUP_FAILED", "the repository does not answer"):
+        unit.programs.run_backup_operation("list", JobResult)
 
 
 def test_backup_job_fails_if_systemctl_times_out_even_if_its_result_file_reports_success(unit):
     unit.failure = RuntimeError("systemctl start x failed: Job timed out.")
-    with pytest.raises(Refused, match=r"^systemctl start x failed: Job timed out\.$"):
-        unit.programs.run_backup_operation("list")
+    with raises(Refused, "BACKUP_FAILED", "systemctl start x failed: Job timed out."):
+        unit.programs.run_backup_operation("list", JobResult)
 
 
 @pytest.mark.parametrize(
     ("failure", "outcome"),
     [
-        (RuntimeError("systemctl start x failed: Unit x not found."), "systemctl start x failed: Unit x not found."),
+        (
+            RuntimeError("systemctl start x failed: Unit x not found."),
+            Message("BACKUP_FAILED", "systemctl start x failed: Unit x not found."),
+        ),
         (None, Message("BACKUP_JOB_NO_RESULT", "journalctl -u cistern-redis-backup-redis@list.service")),
     ],
 )
@@ -182,7 +204,7 @@ def test_result_file_of_an_earlier_backup_job_is_ignored(unit, failure, outcome,
     os.utime(earlier, (time.time() - seconds,) * 2)
     unit.found, unit.failure = None, failure
     with pytest.raises(Refused) as refused:
-        unit.programs.run_backup_operation("list", {"source": SOURCE})
+        unit.programs.run_backup_operation("list", JobResult, LIST)
     assert str(refused.value) == outcome and SECRET not in str(refused.value)
 
 
@@ -191,9 +213,9 @@ def test_request_file_is_deleted_even_if_the_backup_job_never_read_it(unit, fail
     """The request can contain repository secrets, and the next job would execute it."""
     unit.found, unit.failure = None, failure
     with pytest.raises((Refused, KeyboardInterrupt)):
-        unit.programs.run_backup_operation("fetch", {"from": "3810fb4c", "source": SOURCE})
+        unit.programs.run_backup_operation("fetch", JobResult, FETCH)
     assert [file for file in unit.state.iterdir() if SECRET in file.read_text("utf-8")] == []
-    assert unit.request["source"] == SOURCE and not (unit.state / "request.json").exists()
+    assert unit.request["source"] == records.dump(SOURCE) and not (unit.state / "request.json").exists()
 
 
 @pytest.mark.parametrize(
@@ -205,12 +227,15 @@ def test_request_file_is_deleted_even_if_the_backup_job_never_read_it(unit, fail
         ({"ok": True, "asked": ""}, True),
         # It timed out waiting for another job and read no request.
         ({"ok": False, "asked": ""}, False),
-        # An older version of the job, which reports no request ID.
+        # The result of this request.
         ({"ok": True}, False),
     ],
 )
 def test_backup_job_is_rerun_if_its_result_belongs_to_another_request(unit, monkeypatch, first, is_retried):
-    answers = [{"text": "first", **first}, {"ok": True, "text": "second"}]
+    answers = [
+        {"message": Finding("BACKUP_LIST", "first"), **first},
+        {"ok": True, "message": Finding("BACKUP_LIST", "second")},
+    ]
 
     def start(*words, seconds):
         unit.found = answers.pop(0)
@@ -218,18 +243,18 @@ def test_backup_job_is_rerun_if_its_result_belongs_to_another_request(unit, monk
 
     monkeypatch.setattr(systemd, "run_systemctl", start)
     if is_retried or first["ok"]:
-        assert unit.programs.run_backup_operation("fetch", {"from": "3810fb4c"})["text"] == (
+        assert unit.programs.run_backup_operation("fetch", JobResult, FETCH).message.problem == (
             "second" if is_retried else "first"
         )
     else:
-        with pytest.raises(Refused, match="^first$"):
-            unit.programs.run_backup_operation("fetch", {"from": "3810fb4c"})
+        with raises(Refused, "BACKUP_LIST", "first"):
+            unit.programs.run_backup_operation("fetch", JobResult, FETCH)
 
 
 def test_error_for_missing_backup_setup_names_the_playbook_to_run(tmp_path, unit):
     programs = BackupJobRunner("cistern-redis-backup-redis", str(tmp_path / "none"))
     with raises(Refused, "BACKUP_NOT_INSTALLED", "/none", "playbooks/redis_backup.yml"):
-        programs.run_backup_operation("list", {"source": SOURCE})
+        programs.run_backup_operation("list", JobResult, LIST)
     assert unit.started == [] and not (tmp_path / "none").exists()
 
 
@@ -299,7 +324,7 @@ class Client:
 
     def info(self, section):
         assert section == "keyspace"
-        return {f"db{number}": {"keys": len(keys), "expires": 0} for number, keys in self.keys.items()}
+        return Info({f"db{number}": f"keys={len(keys)},expires=0" for number, keys in self.keys.items()})
 
     def execute_command(self, command, *words):
         self.done.append((command, *words))
@@ -333,8 +358,3 @@ def test_restore_does_not_scan_keys_without_key_filters():
     source.client = Client({0: ["a"]})
     source.delete_excluded_keys([], [])
     assert {command for command, *_words in source.client.done} <= {"SELECT"}
-
-
-def test_key_count_per_database_is_read_from_info_keyspace():
-    client = types.SimpleNamespace(info=lambda _section: {"db0": {"keys": 3, "expires": 1}, "db11": {"keys": 2}})
-    assert server.count_keys_by_database(client) == {0: 3, 11: 2}

@@ -2,33 +2,45 @@
 
 import re
 import signal
-import types
+from dataclasses import replace
 
+import fake_module
 import pytest
 import redis
+from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
 from ansible_collections.cistern.core.plugins.module_utils.redis import runtime
+from ansible_collections.cistern.core.plugins.module_utils.redis.backups import Backup, ListRequest, ListResult, Source
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import RedisError, WrongPassword
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.observe import Journal, RestoreState
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import (
+    Decision,
+    NodeState,
+    Reason,
+    SentinelState,
+    View,
+)
 from ansible_collections.cistern.core.plugins.modules import redis_restore
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_backup import (
-    build_partial_restore_key_filters,
-    build_restore_source_option,
+    KeyFilters,
+    build_key_filters,
+    build_source,
     format_backups,
 )
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.spec import parse_backup
+from fake_redis_job import build_backup
 from messages import Message, raises
 
 NOON = 1795867200  # 2026-11-28 12:00 UTC
 R1, R2 = "192.0.2.11 6379", "192.0.2.12 6379"
 S1 = "192.0.2.11 26379"
 SECRETS = {"password": "geheim-one", "sentinel_passwords": ["geheim-two"]}
-# The backup job's user can add any field to its results.
-FORGED = {"path": "/etc/passwd", "stored_on": "redis2"}
+# The backup job's user can write any value into its results.
+FORGED = {"stored_on": "redis2"}
+BEFORE_LOADING = ["FetchBackup", "SuspendFailover", "BlockWrites", "SaveCurrentData"]
 
 # -- Module
-
-
-class ModuleExit(Exception):
-    """Raised by the fake exit_json and fail_json, with the module result."""
 
 
 def deployment():
@@ -43,18 +55,12 @@ def deployment():
     }
 
 
-def observed():
-    node = {"answers": True, "role": "replica", "of": R1, "link": True, "syncs": False, "loading": False, "offset": 1}
-    return {
-        "primary": R1,
-        "settled": True,
-        "why": "the Sentinels say so",
-        "nodes": {R1: {**node, "role": "primary"}, R2: node},
-        "sentinels": {S1: {"answers": True, "primary": R1, "flags": ["master"], "replicas": [R2]}},
-        "settings": {"min-replicas-to-write": "1", "min-replicas-max-lag": "10"},
-        "timeout": {S1: 5000},
-        "journal": None,
-    }
+def observed(primary=R1, settled=True, reason=Reason.NAMED_BY_SENTINELS, journal=None):
+    nodes = {R1: NodeState(role="primary"), R2: NodeState(role="replica", upstream=R1, is_link_up=True)}
+    view = View(nodes, {S1: SentinelState(primary=R1, flags=["master"], replicas=[R2])})
+    settings = {"min-replicas-to-write": "1", "min-replicas-max-lag": "10"}
+    journal = None if journal is None else Journal(**journal)
+    return RestoreState(view, Decision(primary, settled, reason), settings, {S1: 5000}, journal)
 
 
 @pytest.fixture
@@ -69,78 +75,60 @@ def module(monkeypatch, tmp_path):
                 assert (unit, state) == ("cistern-redis-backup-redis", str(tmp_path))
                 self.state = state
 
-            def run_backup_operation(self, operation, request):
+            def run_backup_operation(self, operation, _result_type, request):
                 run.requests.append((operation, request))
                 if programs:
                     raise programs
-                found = {"id": request.get("from", ""), "at": NOON, "keys": 7, **FORGED}
-                return {"ok": True, "snapshots": [found, found], "snapshot": found if found["id"] else None}
+                found = build_backup(request.backup, keys=7, **FORGED)
+                return ListResult(Finding("BACKUP_LIST", "2 backups"), [found, found], found if found.id else None)
 
-        class Restore:
-            def __init__(self, servers, _programs, want, _have, report):
-                self.servers, self.want, self.report, self.way_back = servers, want, report, ""
+        class Run:
+            def __init__(self, _servers, context, _spec, _state):
+                self.report, self.journal = context.report, Journal()
 
-            def apply_steps(self, steps, _check_keys):
-                for step in steps:
-                    if take and step["do"] == "load":
+            def apply_steps(self, steps):
+                for name in (type(step).__name__ for step in steps):
+                    if take and name == "LoadBackup":
                         raise take
-                    run.taken.append(step["do"])
-                    self.report(step["do"])
-                self.way_back = "4e00c3e7"
+                    run.taken.append(name)
+                    self.report(name)
+                self.journal = Journal(rollback_backup="4e00c3e7")
 
         def observe(_servers, me, state):
             assert (me, state) == (R1, str(tmp_path))
             if isinstance(have, Exception):
                 raise have
-            return {**observed(), **(have or {})}
+            return observed(**(have or {}))
 
         given = {"deployment": deployment(), "unit": "cistern-redis-backup-redis", "state": str(tmp_path), **SECRETS}
-        params = {
-            name: {**given, **options}.get(name, spec.get("default")) for name, spec in redis_restore.SPEC.items()
-        }
-        fake = types.SimpleNamespace(
-            params=params, check_mode=check, exit_json=make_exit(False), fail_json=make_exit(True)
-        )
-        for name, stand_in in (
-            ("BackupJobRunner", Programs),
-            ("Restore", Restore),
-            ("read_state_before_restore", observe),
-            ("AnsibleModule", lambda **_: fake),
-        ):
-            monkeypatch.setattr(redis_restore, name, stand_in)
+        monkeypatch.setattr(redis_restore, "BackupJobRunner", Programs)
+        monkeypatch.setattr(redis_restore, "Run", Run)
+        monkeypatch.setattr(redis_restore.observe, "read_state_before_restore", observe)
         monkeypatch.setattr(redis_restore.signal, "signal", run.signals.__setitem__)
-        monkeypatch.setattr(redis_restore.os, "umask", lambda _mask: None)
-        with pytest.raises(ModuleExit) as ended:
-            redis_restore.main()
-        [result] = ended.value.args
+        result = fake_module.run_module(redis_restore, {**given, "modules": {}, **options}, check)
         assert "geheim" not in str(result)
         return result
 
     return run
 
 
-def make_exit(failed):
-    def end(**result):
-        raise ModuleExit({"failed": failed, **result})
-
-    return end
-
-
 def test_restore_lists_backups_if_none_is_specified(module):
-    source = {"repository": "/srv/other", "repository.password": "geheim"}
+    source = Source("/srv/other", "geheim")
     for check in (False, True):
         # Listing works even if no server responds.
         result = module(ConnectionError("nothing answers"), check, source=source, source_deployment="other")
-        assert module.requests == [("list", {"source": {**source, "series": "other"}})] and module.taken == []
+        assert module.requests == [("list", ListRequest("", source, "other"))] and module.taken == []
         assert (result["failed"], result["changed"], result["steps"], result["performed"]) == (False, False, [], True)
         assert [each["keys"] for each in result["snapshots"]] == [7, 7]
 
 
 def test_restore_takes_no_path_from_the_backup_job(module):
-    listed = {"id": "3810fb4c", "was": "3810fb4c", "kept": "", "at": NOON, "keys": 7, **FORGED}
+    listed = build_backup("3810fb4c", keys=7, **FORGED)
     for listings in (None, {"redis1": [listed], "redis2": []}):
         result = module(check=True, backup="3810fb4c", listings=listings)
-        assert result["performed"] and "transfer" not in result and "path" not in result["snapshot"]
+        assert result["performed"] and result["transfer"] is None and "path" not in result["snapshot"]
+    with pytest.raises(records.InvalidRecord, match="path"):
+        records.load(Backup, {**records.dump(listed), "path": "/etc/passwd"})
 
 
 def test_restore_is_skipped_on_hosts_other_than_the_primary(module):
@@ -148,13 +136,14 @@ def test_restore_is_skipped_on_hosts_other_than_the_primary(module):
     assert module.requests == [] and module.taken == []
     assert (result["failed"], result["changed"], result["performed"]) == (False, False, False)
     assert (result["reason"], result["rollback_backup"]) == (Message("RESTORE_ON_OTHER_HOST", "redis2"), "")
-    result = module({"primary": None, "settled": False, "why": "a failover is in progress"}, backup="latest")
-    assert (result["performed"], result["reason"]) == (False, "a failover is in progress")
+    failover = Finding("SENTINEL_FAILOVER_IN_PROGRESS", "a failover is in progress")
+    result = module({"primary": None, "settled": False, "reason": failover}, backup="latest")
+    assert (result["performed"], result["reason"]) == (False, records.dump(failover))
 
 
 def test_restore_in_check_mode_lists_steps_without_applying_them(module):
     result = module(check=True, backup="3810fb4c", include_patterns=["a"])
-    assert module.taken == [] and module.requests == [("list", {"from": "3810fb4c", "source": None})]
+    assert module.taken == [] and module.requests == [("list", ListRequest("3810fb4c"))]
     assert (result["failed"], result["changed"], result["performed"], result["rollback_backup"]) == (
         False,
         True,
@@ -176,7 +165,7 @@ def test_restore_in_check_mode_lists_steps_without_applying_them(module):
 
 def test_restore_applies_its_steps_and_returns_the_safety_backup_for_rollback(module):
     result = module(backup="latest")
-    taken = ["fetch", "hold", "close", "save", "load", "follow", "compare", "open", "release"]
+    taken = [*BEFORE_LOADING, "LoadBackup", "WaitForReplicas", "CompareData", "AllowWrites", "ResumeFailover"]
     assert module.taken == taken and result["steps"] == taken
     assert (result["failed"], result["changed"], result["performed"], result["rollback_backup"]) == (
         False,
@@ -184,7 +173,7 @@ def test_restore_applies_its_steps_and_returns_the_safety_backup_for_rollback(mo
         True,
         "4e00c3e7",
     )
-    assert module.requests == [("list", {"from": "latest", "source": None})]
+    assert module.requests == [("list", ListRequest("latest"))]
 
 
 @pytest.mark.parametrize(
@@ -192,24 +181,27 @@ def test_restore_applies_its_steps_and_returns_the_safety_backup_for_rollback(mo
     [
         (None, "latest", "latest"),
         # A newer backup may contain the partially restored data.
-        ({"snapshot": "3810fb4c", "way_back": "4e00c3e7"}, "latest", "3810fb4c"),
-        ({"snapshot": "3810fb4c", "way_back": "4e00c3e7"}, "4e00c3e7", "4e00c3e7"),
-        ({"snapshot": "3810fb4c", "way_back": ""}, "2026-11-28 20:15", "2026-11-28 20:15"),
+        ({"snapshot": "3810fb4c", "rollback_backup": "4e00c3e7"}, "latest", "3810fb4c"),
+        ({"snapshot": "3810fb4c", "rollback_backup": "4e00c3e7"}, "4e00c3e7", "4e00c3e7"),
+        ({"snapshot": "3810fb4c", "rollback_backup": ""}, "2026-11-28 20:15", "2026-11-28 20:15"),
         ({}, "latest", "latest"),
     ],
 )
 def test_resumed_restore_keeps_its_original_backup_even_if_latest_is_requested(module, journal, backup, resolved):
     for check in (False, True):
         module({"journal": journal, "primary": None, "settled": False} if journal else {}, check, backup=backup)
-        assert [request["from"] for _operation, request in module.requests] == [resolved]
+        assert [request.backup for _operation, request in module.requests] == [resolved]
 
 
 @pytest.mark.parametrize(
     ("options", "outcome"),
     [
-        ({"have": {"settled": False, "why": "nobody agrees"}}, Message("RESTORE_FAILED", "nobody agrees")),
-        ({"programs": Refused("[BACKUP_NOT_INSTALLED] /state")}, Message("BACKUP_NOT_INSTALLED", "/state")),
-        ({"have": Failed("[RESTORE_INTERRUPTED] SIGTERM")}, Message("RESTORE_INTERRUPTED", "SIGTERM")),
+        (
+            {"have": {"settled": False, "reason": Finding("SENTINEL_PRIMARY_DISAGREEMENT", "nobody agrees")}},
+            Message("SENTINEL_PRIMARY_DISAGREEMENT", "nobody agrees"),
+        ),
+        ({"programs": Refused(Finding("BACKUP_NOT_INSTALLED", "/state"))}, Message("BACKUP_NOT_INSTALLED", "/state")),
+        ({"have": Failed(Finding("RESTORE_INTERRUPTED", "SIGTERM"))}, Message("RESTORE_INTERRUPTED", "SIGTERM")),
         ({"have": ConnectionError("nothing answers")}, Message("RESTORE_FAILED", "nothing answers")),
         ({"have": WrongPassword("WRONGPASS")}, Message("RESTORE_FAILED", "WRONGPASS")),
         ({"have": RedisError("NOPERM")}, Message("RESTORE_FAILED", "NOPERM")),
@@ -225,7 +217,7 @@ def test_failed_restore_returns_the_completed_steps(module):
     failed = Failed("gone. redis1 takes no writes")
     result = module(take=failed, backup="latest")
     assert result["failed"] and result["changed"] and result["msg"] == str(failed)
-    assert result["steps"] == ["fetch", "hold", "close", "save"]
+    assert result["steps"] == BEFORE_LOADING
 
 
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGHUP, signal.SIGINT])
@@ -244,7 +236,6 @@ DECLARED = {"pictures": {"key": "pictures:{user_id}.{size}", "ttl": 60}, "online
     ("names", "only", "without"),
     [
         ("", [], []),
-        (None, [], []),
         (" , ,", [], []),
         ("user_online", ["user_online:[^:]+"], []),
         ("-user_online", [], ["user_online:[^:]+"]),
@@ -255,11 +246,7 @@ DECLARED = {"pictures": {"key": "pictures:{user_id}.{size}", "ttl": 60}, "online
     ],
 )
 def test_key_family_names_are_converted_to_include_and_exclude_patterns(names, only, without):
-    assert build_partial_restore_key_filters(names, DECLARED) == {
-        "include_patterns": only,
-        "exclude_patterns": without,
-        "errors": [],
-    }
+    assert build_key_filters(names, DECLARED) == KeyFilters(only, without, [])
 
 
 @pytest.mark.parametrize(
@@ -275,17 +262,17 @@ def test_key_family_names_are_converted_to_include_and_exclude_patterns(names, o
     ],
 )
 def test_restore_rejects_unknown_key_family(names, error):
-    found = build_partial_restore_key_filters(f"unread_count,{names}", DECLARED)
-    assert found["errors"] == [Message("RESTORE_UNKNOWN_FAMILY", ["redis_restore_families", *error])]
-    assert (found["include_patterns"], found["exclude_patterns"]) == (["unread_count:[^:]+"], [])
+    found = build_key_filters(f"unread_count,{names}", DECLARED)
+    assert found.errors == [Message("RESTORE_UNKNOWN_FAMILY", ["redis_restore_families", *error])]
+    assert (found.include_patterns, found.exclude_patterns) == (["unread_count:[^:]+"], [])
 
 
 def test_restore_reports_every_unknown_key_family():
-    assert len(build_partial_restore_key_filters("a1b2,-c3d4", None)["errors"]) == 2
+    assert len(build_key_filters("a1b2,-c3d4", None).errors) == 2
 
 
 def test_key_family_pattern_matches_only_the_keys_of_that_family():
-    [only] = build_partial_restore_key_filters("pictures", DECLARED)["include_patterns"]
+    [only] = build_key_filters("pictures", DECLARED).include_patterns
     keys = ("pictures:7.png", "pictures:7xpng", "pictures:7:8.png", "x:pictures:7.png")
     assert [key for key in keys if re.fullmatch(only, key)] == ["pictures:7.png"]
 
@@ -299,31 +286,31 @@ def test_restore_source_repository_settings_include_password_and_ssh_key():
         "known_hosts": "vault.example.net ssh-ed25519 x",
         "schedule": "daily",
     }
-    assert build_restore_source_option(declared) == {
+    assert records.dump(build_source(parse_backup(declared))) == {
         "repository": declared["repository"],
         "environment": {"A": "b"},
-        "known_hosts": declared["known_hosts"],
-        "repository.password": "open-sesame-open\n",
-        "ssh.key": "-----BEGIN-----\nx\n-----END-----\n",
+        "known_hosts": declared.known_hosts,
+        "password": "open-sesame-open\n",
+        "ssh_key": "-----BEGIN-----\nx\n-----END-----\n",
     }
 
 
 def test_restore_source_repository_needs_no_ssh_key():
-    found = build_restore_source_option({"repository": "/srv/backup", "password": "x", "environment": None})
-    assert (found["environment"], found["known_hosts"], found["ssh.key"]) == ({}, "", "")
-    assert found["repository.password"] == "x\n"
+    found = build_source(parse_backup({"repository": "/srv/backup", "password": "x", "environment": None}))
+    assert (found.environment, found.known_hosts, found.ssh_key) == ({}, "", "")
+    assert found.password == "x\n"
 
 
 def test_backup_list_has_one_line_per_backup():
-    taken = {"id": "3810fb4c", "at": NOON, "keys": 7, "bytes": 3 << 19, "redis": "7.0.15", "host": "redis2"}
+    taken = build_backup("3810fb4c", keys=7, bytes=3 << 19, redis="7.0.15", host="redis2")
     assert format_backups([]) == [Message("BACKUP_REPOSITORY_EMPTY")]
     [line] = format_backups([taken])
     assert re.search(r"3810fb4c +2026-11-28 12:00:00 UTC +7 .* 1\.5 .* 7\.0\.15 .*redis2", line)
-    variants = [{**taken, "verified": verified, "kept": kept} for verified in (0, 1.0) for kept in (False, True)]
+    variants = [replace(taken, verified=verified, kept=kept) for verified in (0, 1.0) for kept in (False, True)]
     lines = format_backups(variants)
     assert lines[0] == line and len(set(lines)) == 4 and all(each.startswith(line) for each in lines)
     # A snapshot from another program has no tags.
-    [untagged] = format_backups([{"id": "3810fb4c", "at": NOON}])
+    [untagged] = format_backups([build_backup("3810fb4c")])
     assert untagged.startswith("3810fb4c  2026-11-28 12:00:00 UTC") and untagged.count("?") == 3
 
 

@@ -6,20 +6,28 @@ skips the restore) are message codes with their values. f1 is the endpoint of fe
 """
 
 import copy
+import time
+from dataclasses import replace
 
 import messages
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import RedisError
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import send, users
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.observe import ClusterRestoreState
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.plan import (
-    describe_step,
     explain_why_host_skips_restore,
+    list_shard_backups,
     plan_cluster_restore,
+)
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.steps import (
     validate_backup_fits_maxmemory,
 )
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.spec import RestoreSpec
 from case_files import Cases
+from fake_redis_job import build_backup
 
 CASES = Cases("redis/restore_shards", "want", "have", "steps", "refused", "idle")
 ENDPOINTS = {f"f{number}": f"192.0.2.1{number} 6379" for number in (1, 2, 3, 4)}
@@ -35,39 +43,35 @@ def usual():
         ids[endpoint]: {
             "endpoint": endpoint,
             "flags": ["slave" if of else "master"],
-            "of": ids.get(of, ""),
+            "primary_id": ids.get(of, ""),
             "epoch": 1,
-            "linked": True,
             "slots": slots,
         }
         for endpoint, (of, slots) in SHARDS.items()
     }
-    parts = [{"id": "1", "was": "1", "slots": ["0-8191"]}, {"id": "2", "was": "2", "slots": ["8192-16383"]}]
+    parts = [
+        {"id": "1", "original_id": "1", "at": 0, "slots": ["0-8191"]},
+        {"id": "2", "original_id": "2", "at": 0, "slots": ["8192-16383"]},
+    ]
+    members = [{"host": host, "address": endpoint.split()[0], "port": 6379} for endpoint, host in HOSTS.items()]
     want = {
-        "name": "feed",
-        "me": F1,
-        "hosts": HOSTS,
-        "snapshot": {"id": "6b0ac240", "at": 1795867200, "keys": 30, "parts": parts, "lacks": []},
-        "include_patterns": [],
-        "exclude_patterns": [],
-        "source": None,
+        "deployment": {"name": "feed", "mode": "cluster", "nodes": members, "me": F1},
+        "backup": {"id": "6b0ac240", "original_id": "6b0ac240", "at": 1795867200, "keys": 30, "parts": parts},
     }
     nodes = {
         endpoint: {
-            "answers": True,
+            "reachable": True,
             "id": ids[endpoint],
             "ok": True,
             "epoch": 1,
-            "knows": knows,
-            "open": [],
+            "entries": knows,
             "keys": 10,
-            "linked": bool(of),
-            "syncs": False,
+            "link_up": bool(of),
             "maxmemory": 0,
         }
         for endpoint, (of, _slots) in SHARDS.items()
     }
-    return want, {"nodes": nodes, "closed": False, "settings": {"tls-cluster": "no"}, "journal": None}
+    return want, {"nodes": nodes, "is_write_blocked": False, "settings": {"tls-cluster": "no"}, "journal": None}
 
 
 def merged(base, change):
@@ -79,28 +83,35 @@ def merged(base, change):
     return {key: each for key, each in {**base, **changed}.items() if each != "gone"}
 
 
+def build_state(case):
+    """Return the RestoreSpec and the ClusterRestoreState of a case."""
+    want, have = (merged(base, case.get(name, {})) for base, name in zip(usual(), ("want", "have")))
+    cluster = {"nodes": have.pop("nodes")}
+    return records.load(RestoreSpec, want), records.load(ClusterRestoreState, {**have, "cluster": cluster})
+
+
 @CASES.each
 def test_cluster_restore_plan_has_the_expected_steps_or_refusals(path):
     case = CASES.read(path)
-    want, have = (merged(base, case.get(name, {})) for base, name in zip(usual(), ("want", "have")))
+    want, have = build_state(case)
     untouched = copy.deepcopy((want, have))
-    skip_reason = explain_why_host_skips_restore(want["me"], have, HOSTS)
+    skip_reason = explain_why_host_skips_restore(want.deployment, have)
     if "idle" in case:
-        assert skip_reason == (messages.Message(*case["idle"]) if case["idle"] else "")
+        assert skip_reason == (messages.Message(*case["idle"]) if case["idle"] else None)
     elif "refused" in case:
         with messages.raises(Refused, *case["refused"]):
             plan_cluster_restore(want, have)
     else:
-        assert [
-            describe_step(step, want) for step in plan_cluster_restore(want, have)
-        ] == messages.parse_expected_messages(case["steps"]) and not skip_reason
+        assert [str(step) for step in plan_cluster_restore(want, have)] == messages.parse_expected_messages(
+            case["steps"]
+        ) and not skip_reason
     assert (want, have) == untouched
 
 
 def test_cluster_restore_step_description_mentions_key_filters():
-    want, _have = usual()
-    step = {"do": "send", "part": 0}
-    assert describe_step(step, {**want, "exclude_patterns": ["session:.*"]}) != describe_step(step, want)
+    want, have = build_state({})
+    filtered = replace(want, exclude_patterns=["session:.*"])
+    assert list(map(str, plan_cluster_restore(filtered, have))) != list(map(str, plan_cluster_restore(want, have)))
 
 
 def test_yaml_test_cases_for_cluster_restore_exist():
@@ -108,15 +119,14 @@ def test_yaml_test_cases_for_cluster_restore_exist():
 
 
 def test_refuses_a_shard_backup_that_exceeds_the_maxmemory_of_the_node_that_would_receive_it():
-    want, have = usual()
     size = 100 << 20
-    have["nodes"][F1]["maxmemory"] = size
-    validate_backup_fits_maxmemory(want, have, [size, 9 * size])
+    want, have = build_state({"have": {"nodes": {"f1": {"maxmemory": size}}}})
+    validate_backup_fits_maxmemory(want.backup.parts, [size, 9 * size], have.cluster, HOSTS)
     with messages.raises(Refused, "RESTORE_EXCEEDS_MAXMEMORY", "feed1", [101, 100]):
-        validate_backup_fits_maxmemory(want, have, [size + (1 << 20), 0])
+        validate_backup_fits_maxmemory(want.backup.parts, [size + (1 << 20), 0], have.cluster, HOSTS)
     # The backup of a single server is spread across all shards.
     with messages.raises(Refused, "RESTORE_EXCEEDS_MAXMEMORY", 150):
-        validate_backup_fits_maxmemory({**want, "snapshot": {"id": "3810fb4c"}}, have, [3 * size])
+        validate_backup_fits_maxmemory(list_shard_backups(build_backup("3810fb4c")), [3 * size], have.cluster, HOSTS)
 
 
 # -- Blocking writes
@@ -197,10 +207,10 @@ def sender(monkeypatch):
 
     def observe():
         nodes.observations += 1
-        return usual()[1]
+        return build_state({})[1].cluster
 
     nodes.query_all_nodes = observe
-    monkeypatch.setattr(send.time, "sleep", lambda _seconds: None)
+    monkeypatch.setattr(time, "sleep", lambda _seconds: None)
     return send.Sender(nodes, "x")
 
 

@@ -1,5 +1,5 @@
 # The restart discarded the runtime settings.
-have: {journal: {snapshot: 3810fb4c, way_back: 4e00c3e7}}
+have: {journal: {snapshot: 3810fb4c, rollback_backup: 4e00c3e7}}
 steps:
   - [RESTORE_FETCH, 3810fb4c, 7, redis1]
   - [RESTORE_SUSPEND_FAILOVER, redis1]

@@ -1,2 +1,2 @@
-have: {sentinels: {s2: {answers: false, why: no route, primary: null}}, timeout: {s2: null}}
+have: {sentinels: {s2: {is_reachable: false, error: no route, primary: null}}, down_after: {s2: null}}
 refused: [RESTORE_SENTINEL_UNREACHABLE, redis2, no route]

@@ -1,2 +1,2 @@
-have: {settled: false, why: '[SENTINEL_PRIMARY_DISAGREEMENT] cache'}
+have: {settled: false, reason: {code: SENTINEL_PRIMARY_DISAGREEMENT, problem: cache}}
 refused: [SENTINEL_PRIMARY_DISAGREEMENT, cache]

@@ -3,7 +3,7 @@ want:
     mode: standalone
     nodes: [{host: redis1, address: 192.0.2.11, port: 6379}]
     sentinels: []
-have: {nodes: {r2: gone, r3: gone}, sentinels: {s1: gone, s2: gone, s3: gone}, timeout: {s1: gone, s2: gone, s3: gone}}
+have: {nodes: {r2: gone, r3: gone}, sentinels: {s1: gone, s2: gone, s3: gone}, down_after: {s1: gone, s2: gone, s3: gone}}
 steps:
   - [RESTORE_FETCH, 3810fb4c, 7, redis1]
   - [RESTORE_BLOCK_WRITES, redis1]

@@ -1,4 +1,4 @@
-want: {snapshot: {moment: 1795867201}}
+want: {backup: {moment: 1795867201}}
 steps:
   - [RESTORE_FETCH, 3810fb4c, 7, '2026-11-28 12:00:01 UTC', redis1]
   - [RESTORE_SUSPEND_FAILOVER, redis1]

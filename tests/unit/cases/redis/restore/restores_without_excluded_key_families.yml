@@ -1,5 +1,5 @@
 # A snapshot taken by another tool has no tags, so its key count is unknown.
-want: {exclude_patterns: ['online_users'], snapshot: {id: 4e00c3e7, keys: '?'}}
+want: {exclude_patterns: ['online_users'], backup: {id: 4e00c3e7, keys: null}}
 steps:
   - [RESTORE_FETCH, 4e00c3e7, '?', redis1]
   - [RESTORE_SUSPEND_FAILOVER, redis1]

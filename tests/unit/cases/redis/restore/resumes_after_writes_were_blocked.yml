@@ -1,5 +1,5 @@
 # The data is still unchanged, so it is saved first.
-have: {settings: {min-replicas-to-write: '1000001'}, timeout: {s1: 1000005000, s2: 1000005000, s3: 1000005000}}
+have: {settings: {min-replicas-to-write: '1000001'}, down_after: {s1: 1000005000, s2: 1000005000, s3: 1000005000}}
 steps:
   - [RESTORE_FETCH, 3810fb4c, 7, redis1]
   - [RESTORE_SAVE_CURRENT_DATA, redis1]

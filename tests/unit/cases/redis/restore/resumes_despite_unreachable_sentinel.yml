@@ -1,9 +1,9 @@
 # A started restore is completed. Failover stays suspended on the unreachable Sentinel.
 have:
-  sentinels: {s1: {answers: false, why: no route, primary: null}}
+  sentinels: {s1: {is_reachable: false, error: no route, primary: null}}
   settings: {min-replicas-to-write: '1000001'}
-  timeout: {s1: null, s2: 1000005000, s3: 1000005000}
-  journal: {snapshot: 3810fb4c, way_back: 4e00c3e7}
+  down_after: {s1: null, s2: 1000005000, s3: 1000005000}
+  journal: {snapshot: 3810fb4c, rollback_backup: 4e00c3e7}
 steps:
   - [RESTORE_FETCH, 3810fb4c, 7, redis1]
   - [RESTORE_LOAD, 3810fb4c, 7, redis1]

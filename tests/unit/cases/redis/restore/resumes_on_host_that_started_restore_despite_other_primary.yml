@@ -1,7 +1,7 @@
 # The host with the restore journal continues, whichever primary the others report.
 have:
   primary: r2
-  journal: {snapshot: 3810fb4c, way_back: ''}
+  journal: {snapshot: 3810fb4c, rollback_backup: ''}
 steps:
   - [RESTORE_FETCH, 3810fb4c, 7, redis1]
   - [RESTORE_SUSPEND_FAILOVER, redis1]

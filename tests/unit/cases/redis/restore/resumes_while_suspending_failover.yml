@@ -1,5 +1,5 @@
 # Failover is already suspended on two Sentinels.
-have: {timeout: {s1: 1000005000, s2: 1000005000}}
+have: {down_after: {s1: 1000005000, s2: 1000005000}}
 steps:
   - [RESTORE_FETCH, 3810fb4c, 7, redis1]
   - [RESTORE_SUSPEND_FAILOVER, redis3]

@@ -1,8 +1,8 @@
 # Partly restored data must not replace the rollback backup.
 have:
   settings: {min-replicas-to-write: '1000000'}
-  timeout: {s1: 1000005000, s2: 1000005000, s3: 1000005000}
-  journal: {snapshot: 3810fb4c, way_back: 4e00c3e7}
+  down_after: {s1: 1000005000, s2: 1000005000, s3: 1000005000}
+  journal: {snapshot: 3810fb4c, rollback_backup: 4e00c3e7}
 steps:
   - [RESTORE_FETCH, 3810fb4c, 7, redis1]
   - [RESTORE_LOAD, 3810fb4c, 7, redis1]

@@ -1,4 +1,4 @@
-have: {journal: {snapshot: '', way_back: ''}}
+have: {journal: {snapshot: '', rollback_backup: ''}}
 steps:
   - [RESTORE_FETCH, 3810fb4c, 7, redis1]
   - [RESTORE_SUSPEND_FAILOVER, redis1]

@@ -1,2 +1,2 @@
-want: {me: f2}
+want: {deployment: {me: f2}}
 idle: [RESTORE_ON_OTHER_HOST, feed1]

@@ -1,4 +1,4 @@
-want: {snapshot: {id: 3810fb4c, keys: 7, parts: gone, lacks: gone}, exclude_patterns: [session:.*]}
+want: {backup: {id: 3810fb4c, keys: 7, parts: gone, missing_slots: gone}, exclude_patterns: [session:.*]}
 steps:
   - [RESTORE_FETCH, 3810fb4c, 7, feed1]
   - [RESTORE_BLOCK_WRITES, 4, feed]

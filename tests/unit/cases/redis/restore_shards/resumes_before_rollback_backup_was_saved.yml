@@ -1,4 +1,4 @@
-have: {journal: {users: {}}, closed: true}
+have: {journal: {users: {}}, is_write_blocked: true}
 steps:
   - [RESTORE_FETCH, 6b0ac240, 30, feed1]
   - [RESTORE_BLOCK_WRITES, 4, feed]

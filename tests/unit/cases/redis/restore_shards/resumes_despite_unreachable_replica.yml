@@ -1,7 +1,7 @@
 have:
-  closed: true
-  journal: {users: {}, snapshot: 6b0ac240, way_back: 6b0ac111}
-  nodes: {f4: {answers: false, why: connection refused}}
+  is_write_blocked: true
+  journal: {users: {}, snapshot: 6b0ac240, rollback_backup: 6b0ac111}
+  nodes: {f4: {reachable: false, error: connection refused}}
 steps:
   - [RESTORE_FETCH, 6b0ac240, 30, feed1]
   - [RESTORE_BLOCK_WRITES, 4, feed]

@@ -1,3 +1,3 @@
-want: {me: f3}
-have: {closed: true, journal: {users: {}}}
-idle: ''
+want: {deployment: {me: f3}}
+have: {is_write_blocked: true, journal: {users: {}}}
+idle: null

@@ -1,3 +1,3 @@
-want: {me: f2}
-have: {nodes: {f1: {answers: false, why: it is gone}}}
-idle: ''
+want: {deployment: {me: f2}}
+have: {nodes: {f1: {reachable: false, error: it is gone}}}
+idle: null
