@@ -14,23 +14,18 @@ import functools
 from unittest import mock
 
 import local_role
-from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+import redis_specs
+from ansible_collections.cistern.core.plugins.module_utils.host import records
+from ansible_collections.cistern.core.plugins.module_utils.host.facts import Facts
+from ansible_collections.cistern.core.plugins.module_utils.redis.inspection.spec import RedisObservation
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.conf import adapt_to_host
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.drift import detect_instance_drift
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.options import INSTANCE, build_desired_state
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import drift, options
-from ansible_collections.cistern.core.plugins.plugin_utils.common import health
-from ansible_collections.cistern.core.plugins.plugin_utils.model.redis import SPECS
-from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import RedisHost
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import (
-    candidates,
-    deployments,
-    inventory,
-    module_args,
-    rollout,
-    schema,
-    stopped_members,
-)
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.instance import Instance as InventoryHost
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.spec import InstanceSpec
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.drift import detect_sentinel_drift
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.spec import SentinelSpec
+from ansible_collections.cistern.core.plugins.plugin_utils.model import redis_instance, redis_sentinel
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments, module_args, rollout, start_risks
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.spec import Spec
 from local_host import ModuleFailed
 from local_redis import PASSWORD, PORT, SENTINEL_PORT, Sentinel, Server
 from local_start_guard import run_start_guard
@@ -45,30 +40,29 @@ class _Managed(Server):
 
     @property
     def hostvars(self):
-        addresses = {"redis_address": self.address, "redis_bind": [self.address], "redis_sentinel_bind": [self.address]}
+        addresses = dict.fromkeys(("ansible_host", "redis_address"), self.address)
+        addresses |= dict.fromkeys(("redis_bind", "redis_sentinel_bind"), [self.address])
         return {"inventory_hostname": self.name, **addresses, **self.deployment.variables, **self.variables}
 
     def role_variables(self, **play):
         """Return the variables that the role's model receives on this host, with these play variables."""
-        hosts, groups = self.deployment.hostvars, {"redis": [instance.name for instance in self.deployment.instances]}
-        groups |= self.deployment.variables.get("groups", {})
-        registers = dict.fromkeys(hosts, {"__redis_check": self.deployment.check_result()})
-        play["inventory_dir"] = str(self.deployment.network.directory)
-        return local_role.resolve_host_variables("redis", self.name, hosts, groups, registers, **play)
+        registers = dict.fromkeys(self.deployment.hostvars, {"__redis_check": self.deployment.check_result()})
+        return self.deployment.build_inventory(registers, **play)[self.name]
 
     def arguments(self):
         """Return the arguments that the role passes to the module."""
         variables = self.role_variables()
+        unrendered = records.dump(self.describe_desired_state(variables))
 
         def render(_action, _task_vars, files, role):
             files = [local_role.render_file(role, variables, file) for file in files]
             for file in files:
-                if file.pop("secret", False):
+                if file.pop("secret", False) and not file["absent"]:
                     file["secret_content"] = file.pop("content")
             return files
 
         with mock.patch.object(module_args, "render_file_templates", render):
-            arguments = getattr(module_args, f"build_{self.kind}_args")(None, variables, SPECS[self.kind](variables))
+            arguments = getattr(module_args, f"build_{self.kind}_args")(None, variables, unrendered)
         return self.host.relocate(arguments)
 
     def configure(self, phase="change", check=False, **options):
@@ -86,6 +80,9 @@ class ManagedInstance(_Managed):
         super().__init__(deployment, host, variables)
         self.service.hook = functools.partial(run_start_guard, self)
 
+    def describe_desired_state(self, variables):
+        return redis_instance.RedisInstance(variables).describe_desired_instance_state()
+
     @property
     def port(self):
         return self.hostvars["redis_port"]
@@ -99,14 +96,17 @@ class ManagedInstance(_Managed):
         return self.hostvars["redis_password"]
 
     def observe(self):
-        """Return the drift and health that the role's first task finds, without gathering the machine's facts."""
-        parameters = ArgumentSpecValidator(INSTANCE).validate(self.arguments()).validated_parameters
+        """Return the InstanceReport that the role's first task finds, without gathering the machine's facts."""
+        spec = records.load(InstanceSpec, self.arguments())
         with self.host.activated():
-            return detect_instance_drift(build_desired_state(parameters, "observe"))
+            return detect_instance_drift(adapt_to_host(spec))
 
 
 class ManagedSentinel(_Managed, Sentinel):
     module, kind, username = "redis_sentinel", "sentinel", "cistern-admin"
+
+    def describe_desired_state(self, variables):
+        return redis_sentinel.Sentinel(variables).describe_desired_sentinel_state()
 
     @property
     def port(self):
@@ -119,12 +119,12 @@ class ManagedSentinel(_Managed, Sentinel):
     @property
     def passwords(self):
         """[password of cistern-admin, password of the clients]. client() logs in as cistern-admin."""
-        return RedisHost(self.role_variables()).get_sentinel_passwords(self.deployment.describe())
+        return redis_instance.RedisHost(self.role_variables()).get_sentinel_passwords(self.deployment.describe())
 
     def observe(self):
-        parameters = ArgumentSpecValidator(options.SENTINEL).validate(self.arguments()).validated_parameters
+        spec = records.load(SentinelSpec, self.arguments())
         with self.host.activated():
-            return drift.detect_sentinel_drift(options.build_desired_state(parameters, "observe"))
+            return detect_sentinel_drift(spec)
 
 
 class Deployment:
@@ -162,29 +162,20 @@ class Deployment:
     def hostvars(self):
         return {server.name: server.hostvars for server in self.instances + self.sentinels}
 
-    def inventory_hosts(self, servers):
-        """Return servers in the form that the controller's validation uses."""
-        baselines = schema.load_default_redis_settings()
-        return [InventoryHost(each.name, (each.address, 22), each.hostvars, {}, {}, **baselines) for each in servers]
+    def build_inventory(self, registers=None, **play):
+        """Return the Inventory, with these registered results by host and these play variables."""
+        hosts = self.hostvars
+        groups = {"redis": [instance.name for instance in self.instances], **self.variables.get("groups", {})}
+        play["inventory_dir"] = str(self.network.directory)
+        return local_role.resolve_host_variables("redis", next(iter(hosts)), hosts, groups, registers, **play).inventory
 
     def describe(self):
-        """Return the deployment as redis_check reports it: name, mode, nodes, sentinels, ..."""
-        instances, sentinels = self.inventory_hosts(self.instances), self.inventory_hosts(self.sentinels)
-        return deployments.build_deployments(instances, sentinels, schema.load_role_argument_spec())[self.name]
+        """Return the deployments.Deployment that redis_check reports."""
+        return deployments.build_deployments(Spec.read(self.build_inventory()))[self.name]
 
     def check_result(self):
         """Return what redis_check registers."""
-        declared, names = {self.name: self.describe()}, [instance.name for instance in self.instances]
-        return {
-            "deployments": declared,
-            "instances": names,
-            "members": deployments.list_hosts_by_deployment(self.inventory_hosts(self.instances), declared),
-            "leaving": {"instances": {}},
-            "sentinels": deployments.list_sentinels(declared),
-            "machines": inventory.describe_machine_wide_settings(
-                self.inventory_hosts(self.instances + self.sentinels), names
-            ),
-        }
+        return redis_specs.check(self.build_inventory())
 
     def configure(self, phase="change", check=False, **options):
         """Run one phase of redis_config on each instance in inventory order, and return the results."""
@@ -192,25 +183,23 @@ class Deployment:
 
     def configure_cluster(self, check=False, **options):
         """Run redis_cluster once on the first host and return its result."""
-        first, declared = self.instances[0], self.describe()
-        cluster = {
-            key: declared[key] for key in ("name", "nodes", "replicas", "rebalance", "leaving") if key in declared
-        }
+        first = self.instances[0]
+        cluster = records.dump(redis_instance.RedisInstance(first.role_variables()).build_connection_args().cluster)
         return first.host.run("redis_cluster", {"cluster": cluster, "password": first.password, **options}, check)
 
     def validate(self):
         """Observe all servers and return the results by host, or raise ModuleFailed with all refusals in `errors`."""
-        observed = {name: {} for name in self.hostvars}
+        reports = {name: {} for name in self.hostvars}
         for server in self.instances + self.sentinels:
-            observed[server.name][server.kind] = server.observe()
-        errors = [error for instance in self.instances for error in observed[instance.name]["instance"]["wrong"]]
-        errors += rollout.find_unsafe_address_changes_and_restarts(
-            self.inventory_hosts(self.instances), {self.name: self.describe()}, observed
-        )
-        errors += stopped_members.find_data_loss_risks_on_start({self.name: self.describe()}, observed)
-        errors += candidates.find_split_brain_errors({self.name: self.describe()}, observed)
+            reports[server.name][server.kind] = server.observe()
+        observed = {name: RedisObservation(Facts(), **each) for name, each in reports.items()}
+        declared = {self.name: self.describe()}
+        errors = [error for instance in self.instances for error in observed[instance.name].instance.errors]
+        errors += rollout.find_unsafe_changes(Spec.read(self.build_inventory()), declared, observed)
+        errors += start_risks.find_data_loss_risks_on_start(declared, observed)
+        errors += start_risks.find_split_brain_errors(declared, observed)
         if errors:
-            raise ModuleFailed({"msg": "\n".join(errors), "errors": errors})
+            raise ModuleFailed({"msg": "\n".join(map(str, errors)), "errors": errors})
         return observed
 
     def health(self, timeout=0):
@@ -218,6 +207,8 @@ class Deployment:
 
         A run waits up to 30 seconds for transient problems to clear.
         """
+        from ansible_collections.cistern.core.plugins.plugin_utils.common import health
+
         names, hosts = ("host", "addresses", "port", "password", "sentinel_passwords", "deployment"), {}
         for instance in self.instances if self.variables["redis_mode"] == "standalone" else self.instances[-1:]:
             arguments = {name: value for name, value in instance.arguments().items() if name in names}

@@ -2,6 +2,7 @@
 
 from unittest import mock
 
+from ansible_collections.cistern.core.plugins.module_utils.host import records
 from load import Load
 from local_deployment import Deployment
 from sentinel_health import is_healthy, read_monitors
@@ -66,9 +67,8 @@ class SentinelDeployment(Deployment):
         return Load(endpoints, self.monitor, instance.password, self.sentinels[0].passwords[1], user=instance.username)
 
     def switchover_arguments(self, target=None):
-        declared = self.describe()
         return {
-            "deployment": {key: declared[key] for key in ("name", "monitor", "mode", "initial", "nodes", "sentinels")},
+            "deployment": records.dump(self.describe().for_module()),
             "to": target.name if target else "",
             "password": self.instances[0].password,
             "sentinel_passwords": self.sentinels[0].passwords,

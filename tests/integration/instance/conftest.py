@@ -1,11 +1,10 @@
 """Deployments for the tests of the redis_config module."""
 
-import time
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.redis import topology
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import connection_checks
+from ansible_collections.cistern.core.plugins.module_utils.host import wait
+from ansible_collections.cistern.core.plugins.module_utils.redis import connection_checks, topology
 from local_deployment import Deployment
 
 
@@ -34,6 +33,13 @@ def reconfigure(instance):
 
 @pytest.fixture
 def short_timeouts(monkeypatch):
-    """Speed up the clock of the health gates, for tests that expect them to time out."""
+    """Shorten the timeouts of the health gates, for tests that expect them to time out."""
+
+    def shorten(function, position):
+        return lambda *args: function(*args[:position], args[position] / 100, *args[position + 1 :])
+
+    fast = SimpleNamespace(
+        poll=shorten(wait.poll, 0), until=shorten(wait.until, 1), until_empty=shorten(wait.until_empty, 1)
+    )
     for module in (topology, connection_checks):
-        monkeypatch.setattr(module, "time", SimpleNamespace(monotonic=lambda: time.monotonic() * 100, sleep=time.sleep))
+        monkeypatch.setattr(module, "wait", fast)

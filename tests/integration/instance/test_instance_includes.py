@@ -21,7 +21,7 @@ def test_included_conf_file_overrides_defaults_but_not_directives_set_by_the_rol
     change, expected = {"include": str(included), "timeout": 300}, ["noeviction", "60 1", "300", "notice"]
     assert reconfigure(change) == [Message("REDIS_SET_CONFIG", "noeviction"), Message("FILE_WRITE")]
     assert read_values() == expected
-    assert instance.observe()["baseline_overrides"] == {"maxmemory-policy": "noeviction", "save": ["60 1"]}
+    assert instance.observe().baseline_overrides == {"maxmemory-policy": "noeviction", "save": ["60 1"]}
     for _ in range(2):
         instance.service.restart()
         assert read_values() == expected

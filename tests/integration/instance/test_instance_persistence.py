@@ -96,9 +96,9 @@ def test_failed_rdb_snapshot_is_a_health_problem_until_a_later_snapshot_succeeds
     instance.call("BGSAVE")
     wait_for(lambda: instance.call("INFO")[status] == "err")
     observed = instance.observe()
-    assert not observed["differs"]
-    assert observed["health"]["instance"] == [Message("REDIS_PERSISTENCE_FAILED", [status, "err"])]
+    assert not observed.differs
+    assert observed.health.instance == [Message("REDIS_PERSISTENCE_FAILED", [status, "err"])]
 
     snapshot.rmdir()
     instance.call("SAVE")
-    assert instance.observe()["health"]["instance"] == []
+    assert instance.observe().health.instance == []

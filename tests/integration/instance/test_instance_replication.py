@@ -7,7 +7,7 @@ from waiting import wait_for
 
 
 def has_drift(deployment):
-    return any(instance.observe()["differs"] for instance in deployment.instances)
+    return any(instance.observe().differs for instance in deployment.instances)
 
 
 def wait_for_primary(deployment, primary):
@@ -130,5 +130,5 @@ def test_detects_wrong_replication_credentials_while_the_existing_replication_li
     with raises(ModuleFailed, "REDIS_CONNECTION_CHECK_FAILED", primary.address, other.address):
         replica.configure("verify")
     observed = replica.observe()
-    assert replica.is_replica_of(primary) and not observed["differs"]
-    assert Message("REDIS_NEW_CONNECTION_REFUSED", primary.address, primary.port) in observed["health"]["instance"]
+    assert replica.is_replica_of(primary) and not observed.differs
+    assert Message("REDIS_NEW_CONNECTION_REFUSED", primary.address, primary.port) in observed.health.instance

@@ -20,9 +20,9 @@ def read_drop_ins(instance):
 def test_restart_is_refused_in_advance_when_the_disk_is_full(instance, monkeypatch):
     write_keys(instance)
     monkeypatch.setattr(fs, "read_free_bytes", lambda _path: 4096)
-    assert instance.observe()["wrong"] == []
+    assert instance.observe().errors == []
     instance.variables["redis_config"] = {"databases": 20}
-    assert instance.observe()["wrong"] == [Message("REDIS_DISK_SPACE_LOW", instance.data_directory, "4.0 KiB")]
+    assert instance.observe().errors == [Message("REDIS_DISK_SPACE_LOW", instance.data_directory, "4.0 KiB")]
 
 
 def test_redis_is_not_restarted_while_it_cannot_save_an_rdb_snapshot(instance, reconfigure):
@@ -107,7 +107,7 @@ def test_failed_restart_of_one_instance_leaves_the_others_with_a_config_that_can
 
     # The reverted files need neither a change nor a restart.
     deployment.variables["redis_config"] = {"hz": 20}
-    assert not any(each.observe()["differs"] for each in deployment.instances)
+    assert not any(each.observe().differs for each in deployment.instances)
     others[-1].service.restart()
     assert others[-1].get_config("hz") == "20"
 
@@ -141,7 +141,7 @@ def test_pending_config_change_is_rolled_back_even_after_it_is_removed_from_the_
 def test_reports_the_rename_command_line_that_disables_a_required_command(instance, rename):
     instance.config_file.write_text(f"\nrename-command {rename}\n{instance.config_file.read_text()}")
     instance.service.restart()
-    [error] = instance.observe()["wrong"]
+    [error] = instance.observe().errors
     assert error == Message("REDIS_COMMAND_UNAVAILABLE", [instance.config_file, 2], rename.split()[0], instance.unit)
     assert "hidden-name" not in error
     instance.service.stop()

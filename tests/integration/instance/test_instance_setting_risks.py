@@ -77,7 +77,7 @@ def test_refuses_to_discard_an_aof_enabled_only_by_config_set(instance, reconfig
     wait_for(lambda: instance.call("INFO")["aof_buffer_length"] == 0)
     instance.service.kill()
     instance.config_file.write_text(instance.config_file.read_text() + line)
-    assert instance.observe()["wrong"] == [Message("REDIS_SETTING_REDUCES_DURABILITY", "appendonly")]
+    assert instance.observe().errors == [Message("REDIS_SETTING_REDUCES_DURABILITY", "appendonly")]
     reconfigure({"appendonly": True})
     assert instance.call("DBSIZE") == KEYS
 

@@ -135,7 +135,7 @@ def test_included_conf_files_are_applied_and_validated(instance, reconfigure):
 
     included.write_text("replicaof 127.0.0.1 1\n")
     error = Message("REDIS_INCLUDE_FORBIDDEN_DIRECTIVE", [included, 1], "replicaof")
-    assert instance.observe()["wrong"] == [error]
+    assert instance.observe().errors == [error]
     with raises(ModuleFailed, error.code):
         reconfigure(change)
     assert instance.get_config("maxclients") == "600"

@@ -44,7 +44,7 @@ def test_switching_from_the_old_redis_conf_template_to_the_current_one_changes_n
     pid, running = instance.service.pid, instance.client().config_get("*")
 
     instance.variables.clear()
-    assert not instance.observe()["differs"]
+    assert not instance.observe().differs
     assert instance.configure()["steps"] == instance.configure("restart")["steps"] == []
     instance.config_file.chmod(0o600)
     assert instance.configure()["steps"] == [Message("FILE_WRITE")] and instance.configure("restart")["steps"] == []
@@ -55,7 +55,7 @@ def test_switching_from_the_old_redis_conf_template_to_the_current_one_changes_n
 
 def test_custom_redis_conf_template_is_applied_idempotently(instance, use_template, reconfigure):
     use_template(instance, "maxmemory 64mb\nhz 20")
-    assert instance.observe()["baseline_overrides"] == {"maxmemory": "64mb"}
+    assert instance.observe().baseline_overrides == {"maxmemory": "64mb"}
     assert reconfigure({}) == [Message("REDIS_SET_CONFIG", "hz", "maxmemory"), Message("FILE_WRITE")]
     assert configuration.HEADER_MARKER in instance.config_file.read_text()
     instance.call("CONFIG REWRITE")
@@ -65,7 +65,7 @@ def test_custom_redis_conf_template_is_applied_idempotently(instance, use_templa
 def test_refuses_an_invalid_custom_redis_conf_template(instance, use_template, reconfigure):
     before = instance.config_file.read_text()
     use_template(instance, 'requirepass ""')
-    assert instance.observe()["wrong"] == [Message("REDIS_TEMPLATE_MISMATCH", "requirepass")]
+    assert instance.observe().errors == [Message("REDIS_TEMPLATE_MISMATCH", "requirepass")]
     with raises(ModuleFailed, "REDIS_TEMPLATE_MISMATCH"):
         reconfigure({"hz": 20})
     use_template(instance, "no-such-directive 1")

@@ -27,7 +27,7 @@ def install(network):
             link.unlink(missing_ok=True)
             link.symlink_to(path)
             constant = "SENTINEL" if server.kind == "sentinel" else "BINARY"
-            server.host.overrides[f"module_utils.redis.client.{constant}"] = server.service.command[0] = str(link)
+            server.host.overrides[f"module_utils.redis.flavors.{constant}"] = server.service.command[0] = str(link)
         temporary_server._query_settings_cached.cache_clear()
 
     yield install

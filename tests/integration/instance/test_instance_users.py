@@ -125,7 +125,7 @@ def test_removes_a_manually_added_nopass_from_the_default_user(instance, acl_fil
 
 def test_rejects_an_acl_file_that_disables_authentication(instance, acl_file, reconfigure):
     acl_file.write_text(APP_ACL_LINE)
-    assert instance.observe()["wrong"] == [Message("ACL_FILE_DEFAULT_NOPASS", acl_file)]
+    assert instance.observe().errors == [Message("ACL_FILE_DEFAULT_NOPASS", acl_file)]
     with raises(ModuleFailed, "ACL_FILE_DEFAULT_NOPASS"):
         instance.configure()
     assert acl_file.read_text() == APP_ACL_LINE

@@ -48,7 +48,7 @@ def test_check_mode_works_without_redis_py_on_new_hosts(network, mode):
         instance.host.overrides |= {f"module_utils.redis.flavors.{name}": "/missing" for name in ("BINARY", "SENTINEL")}
     with without_redis_py():
         for server in [*deployment.instances, *deployment.sentinels]:
-            assert server.observe()["differs"]
+            assert server.observe().differs
             result = server.configure(check=True)
             assert result["changed"] and Message("REDIS_NOT_INSPECTED") not in result["notes"]
         if mode == "cluster":

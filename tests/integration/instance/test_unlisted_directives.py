@@ -13,7 +13,7 @@ def validate(instance, directives):
     instance.variables["redis_config"] = directives
     observed = instance.observe()
     packages = {"redis-server": {"version": observed.get("version") or "99.0.0", "hold": False}}
-    facts = {"memory_mb": 4096, "container": False, "packages": packages, "wrong": observed["wrong"]}
+    facts = {"memory_mb": 4096, "container": False, "packages": packages, "wrong": observed.errors}
     [host] = instance.deployment.inventory_hosts([instance])
     values = {name: value for name, value in host.values.items() if name.startswith("redis_")}
     origins = {("redis_config", name): "redis.yml:7" for name in directives}

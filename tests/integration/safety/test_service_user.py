@@ -81,7 +81,7 @@ def test_refuses_a_link_in_place_of_an_instance_file(instance, marker, name, che
 def test_refuses_a_link_in_place_of_the_sentinel_configuration(network, marker):
     sentinel = SentinelDeployment(network).converge().sentinels[0]
     plant(sentinel.config_file, marker)
-    assert sentinel.observe()["wrong"] == [Message("FILE_LINK_UNTRUSTED", sentinel.config_file)]
+    assert sentinel.observe().errors == [Message("FILE_LINK_UNTRUSTED", sentinel.config_file)]
     with raises(ModuleFailed, "FILE_LINK_UNTRUSTED", sentinel.config_file):
         sentinel.configure()
 
@@ -129,7 +129,7 @@ def test_does_not_report_a_file_of_root_as_the_log_of_a_failed_start(network, mo
         append(log, SECRET)
         raise RuntimeError("failed")
 
-    monkeypatch.setattr(systemd.systemd, "run_systemctl", fail)
+    monkeypatch.setattr(systemd, "run_systemctl", fail)
     with pytest.raises(RuntimeError, match="^failed$"):
         systemd.start_or_restart_unit("start", "redis-server.service", str(log), ATTACKER.pw_name)
 

@@ -3,6 +3,7 @@
 import time
 
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology
 from local_host import ModuleFailed
 from local_sentinel import SentinelDeployment
@@ -60,7 +61,7 @@ def test_replica_can_be_added_and_removed_after_a_switchover(cache):
     arguments = {
         "unit": added.unit,
         "conf": str(added.config_file),
-        "deployment": {**cache.describe(), "me": added.endpoint},
+        "deployment": records.dump(cache.describe().for_module(added.endpoint)),
         "password": added.password,
         "sentinel_passwords": cache.sentinels[0].passwords,
     }

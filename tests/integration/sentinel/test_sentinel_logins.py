@@ -122,7 +122,7 @@ def test_reports_a_user_that_is_not_in_the_inventory(cache):
 
 def test_conversion_keeps_clients_and_quorum_and_resumes(cache):
     share_login(cache)
-    assert all(sentinel.observe()["accepts_login"] for sentinel in cache.sentinels)
+    assert all(sentinel.observe().summary.accepts_login for sentinel in cache.sentinels)
     first, pids = cache.sentinels[0], [sentinel.service.pid for sentinel in cache.sentinels]
     events = connect(first).pubsub()
     events.subscribe("+switch-master")
@@ -180,7 +180,7 @@ def test_conversion_does_not_wait_for_a_stopped_sentinel(cache):
 def test_reverts_manual_changes_to_the_client_login(cache, rule):
     sentinel = cache.sentinels[0]
     sentinel.call("ACL", "SETUSER", "default", rule)
-    assert sentinel.observe()["differs"]
+    assert sentinel.observe().differs
     run_phases(cache, ("change", "finish"))
     assert call(connect(sentinel), "PING")
     for password in (None, "another"):

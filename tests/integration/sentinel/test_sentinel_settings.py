@@ -5,7 +5,7 @@ The tests share one deployment. A change that was applied stays in its inventory
 
 import pytest
 import redis
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import connection_checks
+from ansible_collections.cistern.core.plugins.module_utils.redis import connection_checks
 from local_host import ModuleFailed
 from local_sentinel import SentinelDeployment
 from messages import Message, extract_codes, raises
