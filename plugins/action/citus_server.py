@@ -1,5 +1,6 @@
 """Render the files of a Citus node and run the module of the same name."""
 
+from ..plugin_utils.ansible_compat import TaskData, Variables
 from ..plugin_utils.citus import module_args
 from ..plugin_utils.common.action import ReportingAction
 
@@ -10,6 +11,6 @@ class ActionModule(ReportingAction):
     The module's options that describe the node are nested in the dictionary `node`.
     """
 
-    def execute(self, args, task_vars):
+    def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
         args.update(module_args.build_citus_server_args(self, task_vars, args.pop("node")))
         return self._execute_module(module_args=args, task_vars=task_vars)

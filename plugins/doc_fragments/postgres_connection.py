@@ -5,7 +5,7 @@ class ModuleDocFragment:
     DOCUMENTATION = """
 options:
   database: {description: Database to connect to., type: str, required: true}
-  port: {description: Port of the server., type: int, default: 5432}
+  port: {description: Port of the server., type: int, required: true}
   socket_dir: {description: Directory of the server's Unix socket., type: path, default: /var/run/postgresql}
   user: {description: Database role and operating system user for peer authentication., type: str, default: postgres}
 """
@@ -17,6 +17,6 @@ options:
     type: str
     choices: [auto, force_logical, block_writes]
     default: auto
-  timeout: {description: Timeout for the shard moves in seconds., type: int, default: 3600}
+  timeout: {description: Timeout for the shard moves in seconds., type: int, required: true}
   poll: {description: Seconds after which the module returns to report progress., type: int, default: 5}
 """

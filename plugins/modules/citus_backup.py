@@ -1,13 +1,11 @@
 #!/usr/bin/python
 """Back up a Citus node or create a restore point, using the same systemd unit as the timer."""
 
-import os
-
-from ..module_utils.host.codes import add_context_to_message, add_default_error_code
+from ..module_utils.backup.citus.spec import BackupSpec, CitusBackupResult, PointRequest
 from ..module_utils.host.errors import Refused
-from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.host.findings import Finding
 from ..module_utils.host.programs import BackupJobRunner
-from ..module_utils.host.safety import CONFIRM_OPTION
+from ..module_utils.host.module import AnsibleModule, run_main
 
 DOCUMENTATION = r"""
 module: citus_backup
@@ -36,13 +34,7 @@ RETURN = r"""
 steps: {description: "Actions that were taken, or would be taken in check mode.", type: list, returned: always}
 """
 
-SPEC = {
-    "unit": {"type": "str", "required": True},
-    "state": {"type": "path", "required": True},
-    "operation": {"type": "str", "choices": ["full", "differential", "point"], "required": True},
-    "name": {"type": "str", "default": ""},
-    **CONFIRM_OPTION,
-}
+OPTIONS = BackupSpec
 CHECK_MODE_STEPS = {
     "full": "[BACKUP_CREATE] take a full backup of this node",
     "differential": "[BACKUP_CREATE] take a differential backup of this node",
@@ -50,26 +42,23 @@ CHECK_MODE_STEPS = {
 }
 
 
-def main():
-    os.umask(0o022)  # A stricter inherited umask would make new files unreadable for services.
-    module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
-    params = module.params
+def main() -> None:
+    module = AnsibleModule(OPTIONS, supports_check_mode=True)
+    spec = module.options
     if module.check_mode:
-        module.exit_json(changed=True, steps=[CHECK_MODE_STEPS[params["operation"]]])
-    programs = BackupJobRunner(params["unit"], params["state"], "citus.yml")
-    request = {"name": params["name"], "confirm": [target.strip() for target in params["confirm"]]}
+        module.exit_json(changed=True, steps=[CHECK_MODE_STEPS[spec.operation]])
+    programs = BackupJobRunner(spec.unit, spec.state, "citus.yml")
+    request = PointRequest(spec.name, [target.strip() for target in spec.confirm]) if spec.name or spec.confirm else None
     try:
-        found = programs.run_backup_operation(
-            params["operation"], {key: value for key, value in request.items() if value}
-        )
+        result = programs.run_backup_operation(spec.operation, CitusBackupResult, request)
     except Refused as error:
-        problem = add_context_to_message("Backup failed", add_default_error_code("[BACKUP_FAILED]", error))
-        module.fail_json(msg=f"{problem}. See journalctl -u '{params['unit']}@*'", steps=[])
-    if found.get("is_skipped"):
-        module.fail_json(msg=f"{found['text']}. Rerun when the group has a running primary", steps=[])
-    if found.get("warning"):
-        module.warn(found["warning"])
-    module.exit_json(changed=True, steps=[found["text"]])
+        problem = Finding.from_error("BACKUP_FAILED", error).about("Backup failed")
+        module.fail_json(f"{problem}. See journalctl -u '{spec.unit}@*'", steps=[])
+    if result.is_skipped:
+        module.fail_json(f"{result.message}. Rerun when the group has a running primary", steps=[])
+    if result.warning:
+        module.warn(str(result.warning))
+    module.exit_json(changed=True, steps=[str(result.message)])
 
 
 if __name__ == "__main__":

@@ -1,12 +1,11 @@
 #!/usr/bin/python
 """Check whether all nodes of a Citus cluster serve their shards."""
 
-import os
-
-from ..module_utils.citus.health import find_cluster_health_problems
-from ..module_utils.citus.options import CONNECTION
+from ..module_utils.citus.cluster import find_health_problems
+from ..module_utils.citus.health import HealthResult, HealthSpec
+from ..module_utils.citus.spec import map_endpoints_to_hosts
+from ..module_utils.host import wait
 from ..module_utils.host.module import AnsibleModule, run_main
-from ..module_utils.host.recovery import wait_until_no_problems
 
 DOCUMENTATION = r"""
 module: citus_health
@@ -19,31 +18,35 @@ version_added: 0.1.0
 extends_documentation_fragment:
   - cistern.core.postgres_connection
 options:
-  nodes: {description: "The C(host), C(address) and C(port) of each node.", type: list, elements: dict, default: []}
+  nodes:
+    description: Node names for messages, with the coordinator first.
+    type: list
+    elements: dict
+    default: []
+    suboptions:
+      host: {description: Inventory host name., type: str, required: true}
+      address: {description: IP address or DNS name., type: str, required: true}
+      port: {description: TCP port., type: int, required: true}
   timeout: {description: Seconds to wait for problems to clear., type: int, default: 10}
 """
 EXAMPLES = r"""
 - name: Check the cluster
-  cistern.core.citus_health: {database: chat}
+  cistern.core.citus_health: {database: chat, port: 5432}
   become: true
 """
 RETURN = r"""
-health: {description: Problems as coded messages., type: list, elements: str, returned: always}
+health: {description: "Problems, each with its code and severity.", type: list, elements: dict, returned: always}
 scope: {description: Always V(Citus)., type: str, returned: always}
 """
 
-SPEC = {
-    **CONNECTION,
-    "nodes": {"type": "list", "elements": "dict", "default": []},
-    "timeout": {"type": "int", "default": 10},
-}
+OPTIONS = HealthSpec
 
 
-def main():
-    os.umask(0o022)
-    module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
-    problems = wait_until_no_problems(lambda: find_cluster_health_problems(module.params), module.params["timeout"])
-    module.exit_json(changed=False, health=problems, scope="Citus")
+def main() -> None:
+    module = AnsibleModule(OPTIONS, supports_check_mode=True)
+    spec = module.options
+    problems = wait.until_empty(lambda: find_health_problems(spec, map_endpoints_to_hosts(spec.nodes)), spec.timeout)
+    module.exit_json(HealthResult(problems), changed=False)
 
 
 if __name__ == "__main__":

@@ -1,15 +1,10 @@
 #!/usr/bin/python
 """Set or rotate the application's password for a Citus database."""
 
-import os
-import time
-
 from ..module_utils.citus import client
-from ..module_utils.citus import roles as citus_roles
-from ..module_utils.citus.options import CONNECTION
-from ..module_utils.host.converge import apply_and_verify_steps
+from ..module_utils.citus.password.apply import run_phase
+from ..module_utils.citus.password.spec import PasswordSpec
 from ..module_utils.host.module import AnsibleModule, run_main
-from ..module_utils.host.safety import refuse_unconfirmed_risks
 
 DOCUMENTATION = r"""
 module: citus_password
@@ -37,13 +32,14 @@ options:
     choices: [observe, replace, add, wait]
     default: replace
   nodes: {description: Node certificate names that V(wait) ignores., type: list, elements: str, default: []}
-  grace_seconds: {description: Grace period for V(wait) in seconds., type: int, default: 300}
+  grace_seconds: {description: Grace period for V(wait) in seconds., type: int, default: 0}
   restarted: {description: Whether all applications were restarted. For V(wait)., type: bool, default: false}
 """
 EXAMPLES = r"""
 - name: Set the application's password
   cistern.core.citus_password:
     database: postgres
+    port: 5432
     roles: [chat_app, chat_app_b]
     role: chat_app
     password: "{{ citus_password }}"
@@ -58,96 +54,15 @@ old_connections:
   returned: with phase wait
 """
 
-SPEC = {
-    **CONNECTION,
-    "roles": {"type": "list", "elements": "str", "required": True},
-    "role": {"type": "str", "default": ""},
-    "password": {"type": "str", "required": True, "no_log": True},
-    "phase": {"type": "str", "choices": ["observe", "replace", "add", "wait"], "default": "replace"},
-    "nodes": {"type": "list", "elements": "str", "default": []},
-    "grace_seconds": {"type": "int", "default": 300},
-    "restarted": {"type": "bool", "default": False},
-}
-# A client that connects for each request has no session between requests.
-QUIET_SECONDS = 10
+OPTIONS = PasswordSpec
 
 
-def report_active_login_role(module):
-    """Exit the module, reporting which PostgreSQL login role the application currently uses.
-
-    The application has two login roles, and each password rotation switches to the other one.
-    """
-    params = module.params
-    connection = client.connect_to_local_server(params)
-    have = citus_roles.read_role_login_state(connection, params["roles"], params["password"])
-    [server] = client.fetch_rows(connection, "SELECT NOT pg_is_in_recovery() AS is_primary")
-    state = citus_roles.determine_password_rotation_state(params["roles"], have)
-    module.exit_json(changed=False, steps=[], role=state["name"] if state else "", is_primary=server["is_primary"])
-
-
-def create_roles_and_set_passwords(module):
-    """Create the application's PostgreSQL roles and set their passwords."""
-    params = module.params
-    roles, password = params["roles"], params["password"]
-
-    def plan_role_changes(have):
-        steps = citus_roles.plan_password_changes(roles, have, params["role"], params["phase"] == "replace")
-        refuse_unconfirmed_risks(steps, citus_roles.STEP_HAZARDS, params, have)
-        return steps
-
+def main() -> None:
+    module = AnsibleModule(OPTIONS, supports_check_mode=True)
     try:
-        with client.connect_with_advisory_lock(module) as connection:
-
-            def plan_remaining_role_changes():
-                return plan_role_changes(citus_roles.read_role_login_state(connection, roles, password))
-
-            def apply_role_changes(steps):
-                for step in steps:
-                    citus_roles.apply_role_change(connection, step, roles, password)
-
-            steps = plan_remaining_role_changes()
-            result = {"steps": [citus_roles.describe_step(step) for step in steps]}
-            apply_and_verify_steps(
-                module, steps, apply_role_changes, plan_remaining_role_changes, citus_roles.describe_step, result
-            )
-    except client.Absent:
-        if not module.check_mode:
-            raise
-        result = {"steps": [citus_roles.describe_step(step) for step in plan_role_changes({})]}
-    module.exit_json(changed=bool(result["steps"]), **result)
-
-
-def wait_for_old_role_to_be_unused(module):
-    """Wait for clients to stop using the old PostgreSQL login role during a password rotation.
-
-    The wait lasts `grace_seconds`. It ends earlier if all applications were restarted and the old role has had no
-    sessions for 10 seconds. The module then exits, and reports the remaining sessions in `old_connections`.
-    """
-    params, left = module.params, []
-    others = [name for name in params["roles"] if name != params["role"]]
-    began = seen = time.monotonic()
-    connection = None if module.check_mode else client.connect_to_local_server(params)
-    while connection:
-        left, now = citus_roles.list_client_sessions(connection, others, params["nodes"]), time.monotonic()
-        seen = now if left else seen
-        if (params["restarted"] and now - seen > QUIET_SECONDS) or now - began > params["grace_seconds"]:
-            break
-        time.sleep(0.5)
-    module.exit_json(changed=False, steps=[], old_connections=left)
-
-
-def main():
-    os.umask(0o022)  # A stricter inherited umask would make new files unreadable for services.
-    module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
-    try:
-        {
-            "observe": report_active_login_role,
-            "replace": create_roles_and_set_passwords,
-            "add": create_roles_and_set_passwords,
-            "wait": wait_for_old_role_to_be_unused,
-        }[module.params["phase"]](module)
-    except (client.Absent, client.Error, client.Busy, OSError, RuntimeError) as error:
-        module.fail_json(msg=f"{client.format_error_with_code(error)}.")
+        module.exit_json(run_phase(module.options, module.check_mode, module.begin_changes))
+    except client.FAILURES as error:
+        module.fail_json(client.describe_error(error))
 
 
 if __name__ == "__main__":

@@ -1,24 +1,11 @@
 #!/usr/bin/python
 """Distribute the tables of a Citus database as the inventory declares."""
 
-import os
-
 from ..module_utils.citus import client
-from ..module_utils.citus.cluster import format_refusal_reasons
-from ..module_utils.citus.tables.contract import Step
-from ..module_utils.citus.tables.drift import read_tables_on_coordinator
-from ..module_utils.citus.tables.options import TABLES
-from ..module_utils.citus.tables.plan import (
-    STEP_HAZARDS,
-    collect_table_warnings,
-    describe_step,
-    plan_table_distribution,
-)
-from ..module_utils.host.codes import add_context_to_message, strip_error_code
-from ..module_utils.host.converge import fail_unless_converged, report_changed_on_failure
+from ..module_utils.citus.tables.apply import converge
+from ..module_utils.citus.tables.spec import TablesSpec
 from ..module_utils.host.errors import Refused
 from ..module_utils.host.module import AnsibleModule, run_main
-from ..module_utils.host.safety import refuse_unconfirmed_risks
 
 DOCUMENTATION = r"""
 module: citus_table
@@ -49,6 +36,7 @@ EXAMPLES = r"""
 - name: Distribute the tables
   cistern.core.citus_table:
     database: chat
+    port: 5432
     tables:
       countries: {type: reference}
       users: {column: user_id, shard_count: 32, colocate_with: none}
@@ -62,57 +50,21 @@ steps: {description: "Actions that were taken, or would be taken in check mode."
 notes: {description: Warnings about conditions that were left unchanged., type: list, returned: on success}
 """
 
-SPEC = TABLES
+OPTIONS = TablesSpec
 
 
-def distribute_table(connection, step: Step):
-    """Create one distributed or reference table, in a separate transaction."""
-    for name, value in step["settings"].items():
-        client.execute_statement(connection, "SELECT pg_catalog.set_config(%s, %s, false)", (name, value))
-    if step["do"] == "reference":
-        client.execute_statement(
-            connection, "SELECT pg_catalog.create_reference_table(%s::oid::regclass)", (step["oid"],)
-        )
-        return
-    client.execute_statement(
-        connection,
-        "SELECT pg_catalog.create_distributed_table(%s::oid::regclass, %s, colocate_with := %s, shard_count := %s)",
-        (step["oid"], step["column"], step["with"], step["shards"]),
-    )
-
-
-def main():
-    os.umask(0o022)  # A stricter inherited umask would make new files unreadable for services.
-    module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
-    want, done = module.params["tables"], []
+def main() -> None:
+    module = AnsibleModule(OPTIONS, supports_check_mode=True)
     try:
-        with client.connect_with_advisory_lock(module) as connection:
-            have = read_tables_on_coordinator(connection)
-            steps = plan_table_distribution(want, have)
-            refuse_unconfirmed_risks(steps, STEP_HAZARDS, module.params, have)
-            for step in steps if not module.check_mode else []:
-                report_changed_on_failure(module)
-                done.append(describe_step(step))
-                distribute_table(connection, step)
-            if steps and not module.check_mode:
-                have = read_tables_on_coordinator(connection)
-                fail_unless_converged(module, plan_table_distribution(want, have), describe_step, {"steps": done})
-    except client.Absent as error:
-        if not module.check_mode:
-            module.fail_json(msg=add_context_to_message("The cluster is not available", f"{error}."), steps=[])
-        module.exit_json(
-            changed=False, steps=[], notes=[f"[CITUS_NOT_PROVISIONED] no tables exist yet: {strip_error_code(error)}"]
-        )
+        module.exit_json(converge(module.options, module.check_mode, module.begin_changes))
+    except client.Incomplete as error:
+        module.fail_json(error, error.result)
     except Refused as error:
-        module.fail_json(msg=format_refusal_reasons(error), steps=done)
-    except (client.Error, client.Busy, OSError, RuntimeError) as error:
-        problem = f"{client.format_error_with_code(error)}."
-        if done:
-            problem = add_context_to_message(f"Failed to {strip_error_code(done[-1])}", problem)
-        module.fail_json(msg=problem, steps=done)
-    module.exit_json(
-        changed=bool(steps), steps=[describe_step(step) for step in steps], notes=collect_table_warnings(want, have)
-    )
+        module.fail_json(client.describe_refusal(error), steps=[])
+    except client.Absent as error:
+        module.fail_json(client.describe_error(error).about("The cluster is not available"), steps=[])
+    except client.FAILURES as error:
+        module.fail_json(client.describe_error(error), steps=[])
 
 
 if __name__ == "__main__":

@@ -1,12 +1,9 @@
 #!/usr/bin/python
 """Configure, start, add and remove the members of the etcd cluster that Patroni uses."""
 
-import os
-
-from ..module_utils.etcd import apply, plan
-from ..module_utils.etcd.options import MEMBER
-from ..module_utils.host.codes import add_default_error_code
-from ..module_utils.host.converge import report_changed_on_failure
+from ..module_utils.etcd.apply import run_phase
+from ..module_utils.etcd.spec import EtcdRequest
+from ..module_utils.host.findings import Finding
 from ..module_utils.host.module import AnsibleModule, run_main
 
 DOCUMENTATION = r"""
@@ -25,7 +22,7 @@ options:
     suboptions:
       name: {description: The member's inventory name., type: str, required: true}
       members:
-        description: The members in the inventory, each with C(name), C(peer_url) and C(client_url).
+        description: The members in the inventory, each with its name, address, ports and URLs.
         type: list
         elements: dict
         required: true
@@ -37,16 +34,22 @@ options:
         elements: dict
         required: true
         suboptions:
-          path: {description: The path on the host., type: path, required: true}
-          owner: {description: The owner., type: str, required: true}
-          group: {description: The group., type: str, required: true}
-          mode: {description: The permissions in octal., type: str, required: true}
-          content: {description: The content., type: str, required: true}
+          path: {description: Path on the host., type: path, required: true}
+          owner: {description: Owner of the file., type: str, required: true}
+          group: {description: Group of the file., type: str, required: true}
+          mode: {description: Permissions as four octal digits., type: str, required: true}
+          content: {description: Content of the file. An entry without content is a directory., type: str}
+          secret_content: {description: Content that contains a secret. It is masked in all output., type: str}
+          absent: {description: Whether to remove the file., type: bool, default: false}
+          needs_restart: {description: Whether a change requires a restart of the service., type: bool, default: false}
+          needs_daemon_reload: {description: Whether a change requires only a daemon-reload., type: bool, default: false}
+          unless_container: {description: Whether to omit the file in a container., type: bool, default: false}
       tls: {description: The paths and names of the certificate and the trusted CAs., type: dict, required: true}
       confirm: {description: Members outside the inventory to remove., type: list, elements: str, default: []}
       new_cluster_id: {description: A unique token if this run creates the cluster., type: str, default: ''}
       empty: {description: The members that must join the cluster., type: list, elements: str, default: []}
       excluded: {description: The members outside this run., type: list, elements: str, default: []}
+      changes_ca: {description: Whether this run replaces the CA of any member., type: bool, default: false}
   phase:
     description:
       - V(prepare) writes the files and the certificate, and starts a stopped member that has data.
@@ -73,21 +76,15 @@ pending: {description: A restart that was postponed., type: list, returned: succ
 health: {description: The problems of the cluster., type: list, returned: in the phase verify}
 """
 
-SPEC = {
-    "member": {"type": "dict", "required": True, "options": MEMBER},
-    "phase": {"type": "str", "choices": list(plan.PHASES), "required": True},
-}
+OPTIONS = EtcdRequest
 
 
-def main():
-    os.umask(0o022)
-    module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
-    want, phase = module.params["member"], module.params["phase"]
+def main() -> None:
+    module = AnsibleModule(OPTIONS, supports_check_mode=True)
     try:
-        result = apply.run_phase(want, phase, module.check_mode, lambda: report_changed_on_failure(module))
+        module.exit_json(run_phase(module.options.member, module.options.phase, module.check_mode, module.begin_changes))
     except (OSError, RuntimeError) as error:
-        module.fail_json(msg=add_default_error_code("[HOST_STEP_FAILED]", error))
-    module.exit_json(**result)
+        module.fail_json(Finding.from_error("HOST_STEP_FAILED", error))
 
 
 if __name__ == "__main__":

@@ -11,6 +11,7 @@ import re
 import subprocess
 from dataclasses import dataclass, field
 
+from ..citus.restore.points import BaseBackup
 from ..host import records
 from ..host.findings import Finding
 from .errors import BackupFailed, Damaged, NoRepository, NotReachable, OtherCluster
@@ -69,23 +70,6 @@ class Failure(BackupFailed):
     """An unclassified pgBackRest error. `code` is the exit code."""
 
     code = 0
-
-
-@dataclass(frozen=True)
-class BaseBackup:
-    label: str
-    # "full", "diff" or "incr".
-    type: str
-    # The Unix time at which the backup ended.
-    at: float
-    timeline: int
-    # The WAL position at which the backup becomes consistent.
-    lsn: str
-    # The size of the database cluster.
-    bytes: int
-    # Whether any page had an invalid checksum.
-    error: bool = False
-    annotations: dict[str, str] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from typing import Any, TypeVar
 
 from ..host import fs, records, wait
-from ..host.errors import Refused
+from ..host.errors import Failed, Refused
 from ..host.findings import Finding
 from .spec import SUPERUSER, Connection
 
@@ -40,6 +40,18 @@ class Absent(Exception):
 
 class Busy(Exception):
     """Another playbook run is changing this database and holds the PostgreSQL advisory lock."""
+
+
+class Incomplete(Failed):
+    """A change failed. `result` is the module's result so far."""
+
+    def __init__(self, finding: Finding, result: object) -> None:
+        super().__init__(finding)
+        self.result = result
+
+
+# The expected errors of an operation on a database.
+FAILURES = (Absent, Busy, Error, Failed, Refused, OSError, RuntimeError)
 
 
 class Session:
@@ -127,6 +139,37 @@ def restrict_remote_query(query: str) -> str:
     )
 
 
+@dataclass(frozen=True)
+class Reply:
+    """A node's reply to a query for one value. `result` is the value, or else the error."""
+
+    address: str
+    port: int
+    success: bool
+    result: str = ""
+    # Only query_all_nodes() sets this.
+    group: int = 0
+
+    @property
+    def endpoint(self) -> str:
+        return f"{self.address} {self.port}"
+
+
+def read_citus_version(session: Session) -> str | None:
+    """Return the version of the citus extension, or None if the database lacks it."""
+    return session.fetch_optional(str, "SELECT extversion FROM pg_catalog.pg_extension WHERE extname = 'citus'")
+
+
+def query_all_nodes(session: Session, query: str) -> list[Reply]:
+    """Run a single-value query on every active primary."""
+    return session.fetch_rows(
+        Reply,
+        'SELECT nodename AS address, nodeport AS port, groupid AS "group", success, result'
+        " FROM pg_catalog.run_command_on_all_nodes(%s) JOIN pg_catalog.pg_dist_node USING (nodeid)",
+        [restrict_remote_query(query)],
+    )
+
+
 def _open_session(timeout: str = "", **parameters: Any) -> Session:
     """Open an autocommit session with these libpq parameters.
 
@@ -203,13 +246,23 @@ def acquire_advisory_lock(session: Session, seconds: float = 60) -> None:
         raise Busy(Finding("CITUS_RUN_IN_PROGRESS", problem))
 
 
+def has_finding(error: BaseException) -> bool:
+    return bool(error.args) and isinstance(error.args[0], Finding)
+
+
 def describe_error(error: BaseException) -> Finding:
     """Return the finding that an exception carries, or else its message on one line with a general code."""
-    if error.args and isinstance(error.args[0], Finding):
+    if has_finding(error):
         return Finding.from_error("CITUS_OPERATION_FAILED", error)
     if isinstance(error, Error):
         return Finding("CITUS_SQL_ERROR", format_error(error))
     return Finding("CITUS_OPERATION_FAILED", format_error(error))
+
+
+def describe_failed_step(description: str, error: BaseException, remedy: str = "") -> Finding:
+    """Return the error of the step with this description."""
+    cause = describe_error(error)
+    return Finding(cause.code, cause.text, remedy, subject=f"Failed to {description}")
 
 
 def describe_refusal(refusal: Refused) -> Finding:
@@ -222,7 +275,7 @@ def describe_refusal(refusal: Refused) -> Finding:
 
 def format_error(error: BaseException) -> str:
     """Return an error without a code. A database error's message, detail and hint are on one line."""
-    if error.args and isinstance(error.args[0], Finding):
+    if has_finding(error):
         return describe_error(error).text
     diagnostics = getattr(error, "diag", None)
     if diagnostics and diagnostics.message_primary:

@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterable
 
 from ..host import fs
-from ..host.contract import WantedFile
+from ..host.files import File
 
 UNIT_DIR = "/etc/systemd/system"
 # Settings for systemd.exec(5). Those that are missing would break something:
@@ -73,10 +73,10 @@ def format_drop_in_path(unit: str) -> str:
     return f"{UNIT_DIR}/{unit}.d/cistern-sandbox.conf"
 
 
-def describe_drop_in(unit: str, properties: Iterable[str]) -> WantedFile:
+def describe_drop_in(unit: str, properties: Iterable[str]) -> File:
     """Return the drop-in that gives a unit these properties."""
     content = HEADER + "".join(f"{line}\n" for line in properties).replace("%", "%%")
-    return {"path": format_drop_in_path(unit), "content": content, "owner": "root", "group": "root", "mode": "0644"}
+    return File(format_drop_in_path(unit), "root", "root", "0644", content)
 
 
 def uses_home(paths: Iterable[str]) -> bool:

@@ -3,134 +3,187 @@
 Moves run in background workers. They continue if a run is interrupted, and the next run resumes monitoring.
 """
 
+from __future__ import annotations
+
 import re
 import time
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
 
-from ..host.codes import strip_error_code
+from ..host import wait
 from ..host.errors import Failed
 from ..host.findings import Finding
 from ..host.formatting import format_pg_size
-from . import client, cluster
+from ..host.safety import HARMLESS, Step
+from . import cluster
+from .client import Session
+from .spec import MoveOptions, TransferMode, split_endpoint, strip_public_schema
+from .state import ClusterState, MoveProgress
 
 # Give up after this many failures. Citus itself retries after 5 s, 20 s and then every 60 s for half an hour.
 TRIES = 3
+# Shard sizes change during a rebalance, so another round of planning may be needed.
+ROUNDS = 4
 ENDED = ("finished", "cancelled", "failed")
 
 
-def start_rebalance(connection, mode, strategy=None, drain_only=False):
-    """Start a rebalance and return its job ID, or None if there is nothing to move."""
-    return client.fetch_value(
-        connection,
+class Coordinator:
+    """The target of the steps that change nodes or move shards. `hosts` is {endpoint: inventory name}."""
+
+    def __init__(self, session: Session, options: MoveOptions, hosts: Mapping[str, str]) -> None:
+        self.session, self.options, self.hosts = session, options, hosts
+        self.deadline = time.monotonic() + options.timeout
+        # Set if a wait has ended while shards are still moving.
+        self.progress: MoveProgress | None = None
+
+
+@dataclass(frozen=True)
+class WaitForMoves(Step[object, object, Coordinator]):
+    code, hazard = "CITUS_MOVE_WAIT", HARMLESS
+
+    def describe(self) -> str:
+        return "wait for the shard moves to finish"
+
+    def apply(self, target: Coordinator) -> None:
+        if job := cluster.find_rebalance_job(target.session):
+            target.progress = wait_for_rebalance(target, job.id)
+
+
+def find_blockers(state: ClusterState, mode: TransferMode, hosts: Mapping[str, str]) -> Iterator[Finding]:
+    """Yield the problems that would make every shard move fail. Citus would retry each move for half an hour."""
+    if not state.local_probe.reachable:
+        yield Finding(
+            "CITUS_LOCAL_HOSTNAME_UNREACHABLE",
+            f"shard moves require this server to reach itself at {state.local_hostname}, but the connection fails "
+            f"({state.local_probe.error}); set citus.local_hostname to this server's address",
+        )
+    if mode == "block_writes":
+        return
+    for endpoint, probe in state.probes.items():
+        if probe.reachable and probe.wal_level != "logical":
+            yield Finding(
+                "CITUS_WAL_LEVEL_NOT_LOGICAL",
+                f"{hosts.get(endpoint, endpoint)} has wal_level {probe.wal_level}; set it to logical and restart, or "
+                "set shard_transfer_mode to `block_writes`",
+            )
+    tables = state.tables_without_replica_identity
+    if tables and mode == "auto":
+        verb, each = ("have", "each table") if len(tables) > 1 else ("has", "the table")
+        yield Finding(
+            "CITUS_REPLICA_IDENTITY_MISSING",
+            f"{', '.join(tables)} {verb} no primary key or replica identity, which shard moves require; add one to "
+            f"{each} (ALTER TABLE {tables[0]} REPLICA IDENTITY FULL), or set shard_transfer_mode to `block_writes`",
+        )
+
+
+def start_rebalance(session: Session, mode: TransferMode, strategy: str = "", drain_only: bool = False) -> None:
+    """Start a rebalance job, unless there is nothing to move."""
+    session.execute(
         "SELECT pg_catalog.citus_rebalance_start(rebalance_strategy := %s, drain_only := %s,"
         " shard_transfer_mode := %s::citus.shard_transfer_mode)",
-        (strategy, drain_only, mode),
+        (strategy or None, drain_only, mode),
     )
 
 
-def read_rebalance_progress(connection, job, hosts):
-    """Return the progress of a Citus rebalance job, as {job, state, done, total, message, failed}."""
-    state = client.fetch_value(
-        connection, "SELECT state::text FROM pg_catalog.pg_dist_background_job WHERE job_id = %s", (job,)
+@dataclass(frozen=True)
+class _Task:
+    status: str
+    tries: int = 0
+    message: str = ""
+
+
+def read_rebalance_progress(session: Session, job: int, hosts: Mapping[str, str]) -> MoveProgress:
+    state = session.fetch_optional(
+        str, "SELECT state::text FROM pg_catalog.pg_dist_background_job WHERE job_id = %s", (job,)
     )
-    tasks = client.fetch_rows(
-        connection,
-        "SELECT status::text, coalesce(retry_count, 0) AS tries, message"
-        " FROM pg_catalog.pg_dist_background_task WHERE job_id = %s ORDER BY task_id",
+    tasks = session.fetch_rows(
+        _Task,
+        "SELECT status::text, retry_count AS tries, message FROM pg_catalog.pg_dist_background_task"
+        " WHERE job_id = %s ORDER BY task_id",
         (job,),
     )
-    done = sum(task["status"] == "done" for task in tasks)
-    failing = [task for task in tasks if task["message"] and task["status"] != "done" and task["tries"]]
-    failed = [task for task in failing if task["status"] == "error" or task["tries"] >= TRIES]
-    message = f"[CITUS_MOVE_PROGRESS] {done} of {len(tasks)} shard moves done"
+    done = sum(task.status == "done" for task in tasks)
+    failing = [task for task in tasks if task.message and task.status != "done" and task.tries]
+    failed = [task for task in failing if task.status == "error" or task.tries >= TRIES]
     if failing:
-        message += f"; failed {failing[0]['tries']} times: {format_task_error(failing[0]['message'])}"
+        details = [f"failed {failing[0].tries} times: {format_task_error(failing[0].message)}"]
     else:
-        message += "".join(f"; {text}" for text in _describe_running_moves(connection, hosts))
-    return {
-        "job": job,
-        "state": state,
-        "done": done,
-        "total": len(tasks),
-        "message": message,
-        "failed": format_task_error(failed[0]["message"]) if failed else "",
-    }
+        details = list(_describe_running_moves(session, hosts))
+    summary = "; ".join([f"{done} of {len(tasks)} shard moves done", *details])
+    error = format_task_error(failed[0].message) if failed else ""
+    return MoveProgress(job, state or "", done, len(tasks), f"[CITUS_MOVE_PROGRESS] {summary}", error)
 
 
-def _describe_running_moves(connection, hosts):
+@dataclass(frozen=True)
+class _RunningMove:
+    tables: list[str]
+    source: str
+    target: str
+    bytes: int = 0
+    copied: int = 0
+
+
+def _describe_running_moves(session: Session, hosts: Mapping[str, str]) -> Iterator[str]:
     """Yield a progress message for each running shard move. Colocated tables are listed together."""
-    for row in client.fetch_rows(
-        connection,
+    for move in session.fetch_rows(
+        _RunningMove,
         "SELECT array_agg(DISTINCT table_name::text) AS tables, sourcename || ' ' || sourceport AS source,"
         " targetname || ' ' || targetport AS target, sum(source_shard_size)::bigint AS bytes,"
         " least(sum(target_shard_size), sum(source_shard_size))::bigint AS copied"
         " FROM pg_catalog.get_rebalance_progress() WHERE progress = 1 GROUP BY 2, 3 ORDER BY 1",
     ):
-        source, target = (hosts.get(row[end], row[end]) for end in ("source", "target"))
-        copied = f"{format_pg_size(row['copied'] or 0)} of {format_pg_size(row['bytes'] or 0)}"
-        yield f"{', '.join(map(client.strip_public_schema, row['tables']))} from {source} to {target}, {copied}"
+        source, target = hosts.get(move.source, move.source), hosts.get(move.target, move.target)
+        copied = f"{format_pg_size(move.copied)} of {format_pg_size(move.bytes)}"
+        yield f"{', '.join(map(strip_public_schema, move.tables))} from {source} to {target}, {copied}"
 
 
-def format_task_error(message):
+def format_task_error(message: str) -> str:
     """Return a task's error message on one line, without CONTEXT and STATEMENT."""
     text = " ".join(re.split(r"\n?(?:CONTEXT|STATEMENT):", message)[0].split())
     return re.sub(r"^(?:(?:ERROR|FATAL): *)+", "", text).rstrip(".")
 
 
-def wait_for_rebalance(connection, job, until, pause, hosts):
-    """Wait for a Citus rebalance job. Return None once it has finished, or its progress if it is still running.
+def wait_for_rebalance(coordinator: Coordinator, job: int) -> MoveProgress | None:
+    """Wait for a rebalance job. Return None once it has finished, or its progress after the option `poll`.
 
-    The function takes two time.monotonic() values:
-
-    * pause: when to return the progress, so that the caller can report it and call again
-    * until: the timeout for the whole job
-
-    Raises Failed after the timeout, if the job is cancelled, or if a shard move fails repeatedly.
+    Raises Failed after the deadline for all moves, if the job is cancelled, or if a shard move fails repeatedly.
     """
-    while True:
-        now = read_rebalance_progress(connection, job, hosts)
-        if now["state"] == "finished":
-            return None
-        if now["failed"]:
-            raise Failed(Finding("CITUS_MOVE_FAILED", f"a shard move failed: {now['failed']}"))
-        if now["state"] in ENDED:
-            raise Failed(
-                Finding(
-                    "CITUS_MOVE_CANCELLED",
-                    "the shard moves were stopped by something other than this playbook run (Citus "
-                    f"background job {job} is {now['state']})",
-                )
+    progress = wait.until(
+        lambda: read_rebalance_progress(coordinator.session, job, coordinator.hosts),
+        min(coordinator.options.poll, coordinator.deadline - time.monotonic()),
+        1,
+        lambda found: found.state in ENDED or found.error,
+    )
+    if progress.state == "finished":
+        return None
+    if progress.error:
+        raise Failed(Finding("CITUS_MOVE_FAILED", f"a shard move failed: {progress.error}"))
+    if progress.state in ENDED:
+        raise Failed(
+            Finding(
+                "CITUS_MOVE_CANCELLED",
+                "the shard moves were stopped by something other than this playbook run (Citus background job "
+                f"{job} is {progress.state})",
             )
-        if time.monotonic() >= until:
-            raise Failed(
-                Finding("CITUS_MOVE_TIMEOUT", f"timed out waiting for shard moves: {strip_error_code(now['message'])}")
-            )
-        if time.monotonic() >= pause:
-            return now
-        time.sleep(min(1, max(0.05, min(until, pause) - time.monotonic())))
+        )
+    if time.monotonic() >= coordinator.deadline:
+        raise Failed(Finding("CITUS_MOVE_TIMEOUT", f"timed out waiting for shard moves: {progress.message}"))
+    return progress
 
 
-def cancel_rebalance(connection, seconds=60):
+def cancel_rebalance(session: Session, seconds: float = 60) -> None:
     """Cancel the running Citus rebalance job. Completed shard moves remain, and an unfinished move is rolled back."""
-    active_job = cluster.find_rebalance_job(connection)
-    if not active_job:
+    job = cluster.find_rebalance_job(session)
+    if not job:
         return
-    client.execute_statement(connection, "SELECT pg_catalog.citus_job_cancel(%s)", (active_job["id"],))
-    until = time.monotonic() + seconds
-    while read_rebalance_progress(connection, active_job["id"], {})["state"] not in ENDED:
-        if time.monotonic() > until:
-            raise Failed(
-                Finding(
-                    "CITUS_MOVE_CANCEL_TIMEOUT",
-                    f"the cancelled rebalance job {active_job['id']} did not stop within {seconds} s",
-                )
-            )
-        time.sleep(0.2)
+    session.execute("SELECT pg_catalog.citus_job_cancel(%s)", (job.id,))
+    if not wait.until(lambda: read_rebalance_progress(session, job.id, {}).state in ENDED, seconds, 0.2):
+        problem = f"the cancelled rebalance job {job.id} did not stop within {seconds} s"
+        raise Failed(Finding("CITUS_MOVE_CANCEL_TIMEOUT", problem))
 
 
-def set_should_have_shards(connection, endpoint, takes):
+def set_should_have_shards(session: Session, endpoint: str, value: bool) -> None:
     """Set a node's shouldhaveshards property. This does not move any shards."""
-    client.execute_statement(
-        connection,
-        "SELECT pg_catalog.citus_set_node_property(%s, %s, 'shouldhaveshards', %s)",
-        (*cluster.split_endpoint(endpoint), takes),
+    session.execute(
+        "SELECT pg_catalog.citus_set_node_property(%s, %s, 'shouldhaveshards', %s)", (*split_endpoint(endpoint), value)
     )

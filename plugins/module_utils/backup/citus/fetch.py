@@ -1,24 +1,26 @@
-"""The `fetch` operation: restore this node to a restore point in a separate directory, and verify the result.
+"""The `fetch` operation: restore this node to a restore point in a separate directory, and verify the result."""
 
-The request (see Job.request()) is {directory, tablespaces, point, timeline, label, stanza, group, addresses}, plus
-`source` for another cluster's repository.
-"""
+from __future__ import annotations
 
 import contextlib
 import os
+from collections.abc import Iterator
 
 from ...citus import client
+from ...citus.restore.points import FetchRequest, FetchResult
 from ...host import fs
-from ...host.findings import Finding
+from ...host.findings import Finding, Severity
 from ..errors import BackupFailed
+from ..pgbackrest import PgBackRest
+from .job import Job
 from .listing import open_repository
-from .temporary_postgres import TemporaryServer
+from .temporary_postgres import RestoredData, TemporaryServer
 
 
-def main(job):
+def main(job: Job) -> FetchResult:
     # A separate lock, so that a running backup does not delay a restore.
     with job.locked("restore.lock"):
-        request = job.request()
+        request = job.request(FetchRequest)
         if not request:
             raise BackupFailed(
                 Finding(
@@ -26,63 +28,52 @@ def main(job):
                     "the file with the restore request is missing because another job consumed it; rerun the restore",
                 )
             )
-        with open_repository(job, request) as pgbackrest:
-            found = restore_and_verify(job, pgbackrest, request)
-    rows = sum(found["tables"].values())
-    return {
-        "text": (
-            f"[RESTORE_FETCH] restored this node's data to restore point {request['point']}: {len(found['tables'])} "
-            f"tables, {rows} rows"
-        ),
-        **found,
-    }
+        tables = restore_and_verify(job, open_repository(job, request.source, request.stanza), request)
+    counts = f"{len(tables)} tables, {sum(tables.values())} rows"
+    text = f"restored this node's data to restore point {request.point}: {counts}"
+    return FetchResult(Finding("RESTORE_FETCH", text, severity=Severity.NOTE), tables)
 
 
-def restore_and_verify(job, pgbackrest, request):
-    """Restore a backup into the requested directory, recover it in a temporary server and return its row counts.
-
-    The directory is request["folder"]. See count_rows_and_find_missing_shards() for the result.
-    Without a restore point, recovery stops at the end of the backup.
-    """
-    directory, point = request["folder"], request["point"]
-    options = [f"--pg1-path={directory}", f"--set={request['label']}", f"--tablespace-map-all={request['tablespaces']}"]
+def restore_and_verify(job: Job, pgbackrest: PgBackRest, request: FetchRequest) -> dict[str, int]:
+    """Restore a backup into the requested directory, recover it in a temporary server and return {table: row count}."""
+    config, directory, point = job.config, request.directory, request.point
+    options = [f"--pg1-path={directory}", f"--set={request.label}", f"--tablespace-map-all={request.tablespaces}"]
     options += ["--target-action=promote"]
     options += [f"--type={'name' if point else 'immediate'}"]
-    options += [f"--target={point}", f"--target-timeline={request['timeline']}"] if point else []
+    options += [f"--target={point}", f"--target-timeline={request.timeline}"] if point else []
     options += ["--delta"] if _prepare_restore_directory(directory) else []
     pgbackrest.call("restore", *options)
-    joins_group = job.has_ha and "addresses" in request
+    joins_group = config.ha and bool(request.addresses)
     reserved = _reserve_archived_timelines(job, request) if joins_group else contextlib.nullcontext()
     try:
-        with reserved, TemporaryServer(directory, job.binaries, job.path("trial"), job.deployment) as trial:
-            found = trial.count_rows_and_find_missing_shards()
-            _check_restored_node(found, request.get("group"))
-            if "addresses" in request:
-                trial.reconfigure_restored_node(request["addresses"])
+        with reserved, TemporaryServer(directory, config.binaries, job.path("trial"), config.deployment) as trial:
+            restored = trial.inspect_data()
+            _check_restored_node(restored, request.group)
+            if request.addresses:
+                trial.reconfigure_restored_node(request.addresses)
             if joins_group:
                 # After a rollback, Patroni promotes the previous data to the same timeline number. The restored
                 # timeline must therefore stay out of the archive until Restore.finish() resets this setting.
-                with trial.database("postgres") as connection:
-                    client.execute_statement(connection, "ALTER SYSTEM SET archive_command = ''")
+                with trial.database("postgres") as session:
+                    session.execute("ALTER SYSTEM SET archive_command = ''")
     except (client.Error, client.Absent) as error:
         raise BackupFailed(
             Finding("RESTORE_QUERY_FAILED", f"cannot query the restored server: {client.format_error(error)}")
         ) from error
-    return found
+    return restored.tables
 
 
 @contextlib.contextmanager
-def _reserve_archived_timelines(job, request):
+def _reserve_archived_timelines(job: Job, request: FetchRequest) -> Iterator[None]:
     """Create empty timeline history files during recovery, so that PostgreSQL does not reuse an archived timeline ID.
 
     PostgreSQL takes the first ID that has no history file in pg_wal or in the pgBackRest stanza being restored
     (findNewestTimeLine). A backup from before high availability was enabled is in another stanza than the one that the
     node archives to now, so PostgreSQL would not see the IDs that are in use there.
     """
-    archives = job.pgbackrest.info().get(job.stanza, {}).get("archive", [])
-    newest = max((int(each["max"][:8], 16) for each in archives if each.get("max")), default=0)
-    names = (f"{timeline:08X}.history" for timeline in range(request["timeline"] + 1, newest + 1))
-    paths = [os.path.join(request["folder"], "pg_wal", name) for name in names]
+    newest = max((int(segment[:8], 16) for segment in job.read_stanza().newest_segments), default=0)
+    names = (f"{timeline:08X}.history" for timeline in range(request.timeline + 1, newest + 1))
+    paths = [os.path.join(request.directory, "pg_wal", name) for name in names]
     for path in paths:
         with fs.open(path, "w", encoding="utf-8"):
             pass
@@ -93,26 +84,26 @@ def _reserve_archived_timelines(job, request):
             fs.unlink(path)
 
 
-def _check_restored_node(found, group):
-    if group not in (None, found["group"]):
+def _check_restored_node(restored: RestoredData, group: int | None) -> None:
+    if group not in (None, restored.group):
         raise BackupFailed(
             Finding(
                 "RESTORE_WRONG_NODE_GROUP",
-                f"the restored data belongs to Citus node group {found['group']} (`groupid` in "
+                f"the restored data belongs to Citus node group {restored.group} (`groupid` in "
                 f"pg_dist_node), but this node needs the data of group {group}",
             )
         )
-    if found["missing"]:
-        examples = ", ".join(found["missing"][:5])
+    if restored.missing_shards:
+        examples = ", ".join(restored.missing_shards[:5])
         raise BackupFailed(
             Finding(
                 "BACKUP_SHARDS_MISSING",
-                f"the backup lacks {len(found['missing'])} shards of this node, including {examples}",
+                f"the backup lacks {len(restored.missing_shards)} shards of this node, including {examples}",
             )
         )
 
 
-def _prepare_restore_directory(directory):
+def _prepare_restore_directory(directory: str) -> bool:
     """Empty the restore directory, unless it holds an interrupted restore that `pgbackrest --delta` can resume.
 
     Return True if the restore can be resumed.

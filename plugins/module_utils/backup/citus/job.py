@@ -1,32 +1,73 @@
 """The backup job of a Citus node, which uses pgBackRest and connects over the Unix socket."""
 
+from __future__ import annotations
+
 import contextlib
+from collections.abc import Iterator
+from dataclasses import dataclass, field
 
 from ...citus import client
+from ...citus.restore.points import BaseBackup, RestorePoint
+from ...citus.spec import Connection
 from ...host.findings import Finding
 from .. import job
 from ..errors import BackupFailed
-from ..pgbackrest import PgBackRest
+from ..pgbackrest import PgBackRest, Stanza
+from ..shrink import SizeDrop
+from .spec import CitusJobConfig
 
-SOCKETS = "/var/run/postgresql"
-USER = "postgres"
+
+@dataclass(frozen=True)
+class Outcome:
+    """How the last run of an operation ended, and the Unix time of its start."""
+
+    ok: bool = True
+    at: float | None = None
 
 
-class Job(job.Job):
+@dataclass(frozen=True)
+class JobState:
+    """What the jobs of a node save between runs."""
+
+    backup: Outcome = Outcome()
+    check: Outcome = Outcome()
+    verify: Outcome = Outcome()
+    point: Outcome = Outcome()
+    # The duration of the last successful backup.
+    backup_seconds: float | None = None
+    # Unix times of the last successful test restore and of the newest restore point, or 0.
+    verified_at: float = 0
+    point_created_at: float = 0
+    # Set if the newest restore point is much smaller than an earlier one.
+    drop: SizeDrop | None = None
+    # Whether the last job reached the repository, and the backups that it found there, oldest first.
+    reachable: bool = True
+    backups: list[BaseBackup] = field(default_factory=list)
+    # The restore points that are not yet recorded in the repository.
+    unlisted_points: list[RestorePoint] = field(default_factory=list)
+    # The names that operators have requested for restore points, including failed ones.
+    reserved_names: list[str] = field(default_factory=list)
+
+
+class Job(job.Job[CitusJobConfig, JobState]):
     """The configuration, saved state and pgBackRest client of one Citus node's backup job."""
 
-    def __init__(self, declared, credentials, state):
-        super().__init__(declared, credentials, state)
-        self.pgbackrest = PgBackRest(self.config, self.stanza)
-        self.has_ha = declared.get("ha", False)
+    config_type, state_type = CitusJobConfig, JobState
+
+    def __init__(self, config: CitusJobConfig, credentials: str, state_dir: str) -> None:
+        super().__init__(config, credentials, state_dir)
+        self.pgbackrest = PgBackRest(config.config, config.stanza)
+
+    def read_stanza(self) -> Stanza:
+        """Return this node's part of the repository, which is empty if its stanza does not exist."""
+        return self.pgbackrest.info().get(self.config.stanza, Stanza())
 
     @contextlib.contextmanager
-    def database(self):
-        """Yield a connection to the application's database on this node. Database errors become BackupFailed."""
-        where = {"port": self.port, "socket_dir": SOCKETS, "user": USER, "database": self.deployment}
+    def database(self) -> Iterator[client.Session]:
+        """Yield a session in the application's database on this node. Database errors become BackupFailed."""
         try:
-            with contextlib.closing(client.connect_to_local_server(where)) as connection:
-                yield connection
+            with client.connect(Connection(self.config.deployment, self.config.port)) as session:
+                yield session
         except (client.Error, client.Absent) as error:
             raise BackupFailed(
                 Finding("BACKUP_QUERY_FAILED", f"cannot query the local node: {client.format_error(error)}")

@@ -1,11 +1,17 @@
 """The `list` operation: list the cluster's restore points and each node's backups."""
 
-import contextlib
+from __future__ import annotations
+
 import json
 import os
+from collections.abc import Mapping
+from dataclasses import astuple, dataclass, field
 
-from ...host import fs
-from ..pgbackrest import PgBackRest
+from ...citus.restore.points import Listing, ListRequest, NodeSize, RestorePoint, WalPosition
+from ...host import fs, records
+from ...host.findings import Finding, Severity
+from ..pgbackrest import PgBackRest, Stanza
+from .job import Job
 
 # Prefix of the pgBackRest annotations that record restore points.
 PREFIX = "point."
@@ -13,68 +19,63 @@ PREFIX = "point."
 SOURCE = "/tmp/source"
 
 
-def main(job):
-    with open_repository(job, job.request()) as pgbackrest:
-        found = pgbackrest.info()
-    return {
-        "text": f"[BACKUP_LIST] the backup repository contains {len(list_restore_points(found))} restore points",
-        "points": list_restore_points(found),
-        "backups": list_backups(found),
-    }
+@dataclass(frozen=True)
+class _Annotation:
+    """A restore point in the repository. It is compact, because every pgBackRest command reads all annotations."""
+
+    at: float
+    # The fields of WalPosition and of NodeSize.
+    nodes: dict[str, tuple[str, int, str, list[tuple[int, str]]]]
+    sizes: dict[str, tuple[int, int]] = field(default_factory=dict)
+    accepted: bool = False
 
 
-@contextlib.contextmanager
-def open_repository(job, request):
-    """Yield a pgBackRest client for the stanza in request["stanza"], by default this node's stanza.
+def main(job: Job) -> Listing:
+    stanzas = open_repository(job, (job.request(ListRequest) or ListRequest()).source).info()
+    points = list_restore_points(stanzas)
+    text = f"the backup repository contains {len(points)} restore points"
+    backups = {name: stanza.backups for name, stanza in stanzas.items()}
+    return Listing(Finding("BACKUP_LIST", text, severity=Severity.NOTE), points, backups)
 
-    To read another cluster's repository, pass its configuration files in request["source"], as {file name: content}.
-    They are written to the systemd unit's private /tmp, which is deleted when the unit stops.
+
+def open_repository(job: Job, source: Mapping[str, str], stanza: str = "") -> PgBackRest:
+    """Return a pgBackRest client for a stanza, by default this node's.
+
+    To read another cluster's repository, pass its configuration files in `source`, as {file name: content}. They are
+    written to the systemd unit's private /tmp, which is deleted when the unit stops.
     """
-    config, source = job.config, request.get("source") or {}
+    config = job.config.config
     if source:
         fs.makedirs(SOURCE, mode=0o700)
         for name, text in source.items():
             fs.write_text(os.path.join(SOURCE, name), text, 0o600)
         config = os.path.join(SOURCE, "conf")
-    yield PgBackRest(config, request.get("stanza") or job.stanza)
+    return PgBackRest(config, stanza or job.config.stanza)
 
 
-def list_restore_points(found):
-    """Return the restore points recorded in the output of `pgbackrest info`, newest first.
-
-    Each has its `name`, its creation time (`at`), the coordinator's stanza (`of`) and each node's WAL position
-    (`nodes`).
-    """
-    records = {
-        (stanza, name.removeprefix(PREFIX)): json.loads(value)
-        for stanza, each in found.items()
-        for backup in each["backup"]
-        for name, value in (backup.get("annotation") or {}).items()
-        if name.startswith(PREFIX)
+def list_restore_points(stanzas: Mapping[str, Stanza]) -> list[RestorePoint]:
+    """Return the restore points that are recorded in a repository, newest first."""
+    annotations = {
+        (cluster, key.removeprefix(PREFIX)): value
+        for cluster, stanza in stanzas.items()
+        for backup in stanza.backups
+        for key, value in backup.annotations.items()
+        if key.startswith(PREFIX)
     }
-    listed = [{"name": name, "of": stanza, **record} for (stanza, name), record in records.items()]
-    return sorted(listed, key=lambda each: each["at"], reverse=True)
+    points = [_parse_annotation(cluster, name, value) for (cluster, name), value in annotations.items()]
+    return sorted(points, key=lambda point: point.at, reverse=True)
 
 
-def list_backups(found):
-    """Return each stanza's backups from the output of `pgbackrest info`, oldest first.
+def _parse_annotation(cluster: str, name: str, value: str) -> RestorePoint:
+    found = records.load(_Annotation, json.loads(value), ignore_unknown=True)
+    nodes = {group: WalPosition(*position) for group, position in found.nodes.items()}
+    sizes = {stanza: NodeSize(*size) for stanza, size in found.sizes.items()}
+    return RestorePoint(name, found.at, cluster, nodes, sizes, found.accepted)
 
-    The result is {stanza: [{label, type, at, timeline, lsn, bytes, error}]}.
-    `lsn` is the WAL position at which the backup becomes consistent.
-    """
-    return {
-        stanza: [
-            {
-                "label": backup["label"],
-                "type": backup["type"],
-                "at": backup["timestamp"]["stop"],
-                "timeline": int(backup["archive"]["stop"][:8], 16),
-                "lsn": backup["lsn"]["stop"],
-                "bytes": backup["info"]["size"],
-                # Whether any page had an invalid checksum.
-                "error": bool(backup.get("error")),
-            }
-            for backup in each["backup"]
-        ]
-        for stanza, each in found.items()
-    }
+
+def format_annotation(point: RestorePoint) -> str:
+    """Return a restore point as key=value, for `pgbackrest annotate`."""
+    nodes = {group: astuple(position) for group, position in point.nodes.items()}
+    sizes = {stanza: astuple(size) for stanza, size in point.sizes.items()}
+    value = json.dumps(records.dump(_Annotation(point.at, nodes, sizes, point.accepted)), separators=(",", ":"))
+    return f"{PREFIX}{point.name}={value}"

@@ -1,10 +1,18 @@
 """Prometheus metrics of a Citus node's backups and of the results of its last jobs."""
 
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+
 from ...host import fs
 from .. import shrink
 from ..errors import BackupFailed
 from ..metrics import compute_longest_schedule_interval, format_prometheus_metrics, log_write_errors
+from ..pgbackrest import Stanza
+from .job import Job, JobState
 from .listing import list_restore_points
+from .spec import CitusJobConfig
 
 PREFIX = "cistern_citus_backup_"
 # The deployment label, which must match the label of the server metrics.
@@ -34,77 +42,65 @@ METRICS = {
 }
 
 
-def record_job_results(job, **runs):
-    """Save the results of backup jobs in the state file, and write the Prometheus metrics file.
-
-    The keyword arguments are the results of a backup (`run`), a repository check (`check`), a test restore (`verify`)
-    and a restore point (`point`). Return the newest backup, or None if there is none or the repository is unreachable.
-    """
-    known = job.load_state()
-    facts: dict = {name: {**known.get(name, {}), **each} for name, each in runs.items()}
-    facts["reachable"] = next(
-        (each["reachable"] for each in runs.values() if "reachable" in each), known.get("reachable", True)
-    )
-    if facts["reachable"]:
-        try:
-            stanzas = job.pgbackrest.info()
-            found = stanzas.get(job.stanza, {}).get("backup", [])
-            if job.has_ha and job.coordinates:
-                # Another member may have created the newest restore point.
-                point = facts.get("point", known.get("point", {}))
-                times = [each["at"] for each in list_restore_points(stanzas) if each["of"] == job.stanza]
-                facts["point"] = {**point, "made": max([point.get("made", 0), *times])}
-            # Old pgBackRest versions omit "error".
-            facts["backups"] = [
-                {key: each.get(key) for key in ("label", "type", "timestamp", "info", "error")} for each in found
-            ]
-        except BackupFailed:
-            facts["reachable"] = False
-    job.update_state(**facts)
-    facts = {**known, **facts}
-    if job.metrics:
-        periods = {
-            "period_seconds": min(
-                filter(
-                    None,
-                    (compute_longest_schedule_interval(job.full), compute_longest_schedule_interval(job.differential)),
-                ),
-                default=None,
-            ),
-            "verify_period_seconds": compute_longest_schedule_interval(job.verify) if job.verify else None,
-            "restore_point_period_seconds": compute_longest_schedule_interval(job.restore_point)
-            if job.coordinates
-            else None,
-        }
-        with log_write_errors(job.metrics):
-            text = format_prometheus_metrics(
-                PREFIX, METRICS, CLUSTER, compute_metric_values(facts, periods, job.coordinates)
-            )
-            fs.write_text(job.metrics, text, 0o644)
-    return (facts.get("backups") or [None])[-1] if facts["reachable"] else None
+def record_result(job: Job, change: Callable[[JobState], JobState]) -> JobState:
+    """Save a job's result and the repository's current backups, write the metrics file, and return the new state."""
+    state, config = job.update_state(change), job.config
+    if state.reachable:
+        state = job.update_state(_read_repository(job))
+    if config.metrics:
+        values = {**compute_metric_values(state, config.coordinates), **_compute_periods(config)}
+        with log_write_errors(config.metrics):
+            fs.write_text(config.metrics, format_prometheus_metrics(PREFIX, METRICS, CLUSTER, values), 0o644)
+    return state
 
 
-def compute_metric_values(facts, periods, coordinates):
-    """Compute each backup metric's value from the saved job results. Unknown values are None. Does no I/O."""
-    run, check, verify, point = (facts.get(name, {}) for name in ("run", "check", "verify", "point"))
-    previous, newest = [*[{}, {}], *facts.get("backups", [])][-2:]
+def _read_repository(job: Job) -> Callable[[JobState], JobState]:
+    """Query the repository, and return the function that adds the answer to the state."""
+    config = job.config
+    try:
+        stanzas = job.pgbackrest.info()
+    except BackupFailed:
+        return lambda state: replace(state, reachable=False)
+    backups = [replace(backup, annotations={}) for backup in stanzas.get(config.stanza, Stanza()).backups]
+    # Another member may have created the newest restore point.
+    points = list_restore_points(stanzas) if config.ha and config.coordinates else []
+    newest = max((point.at for point in points if point.cluster == config.stanza), default=0)
+    return lambda state: replace(state, backups=backups, point_created_at=max(state.point_created_at, newest))
+
+
+def _compute_periods(config: CitusJobConfig) -> dict[str, float | None]:
+    periods = map(compute_longest_schedule_interval, (config.full, config.differential))
     return {
-        "timestamp_seconds": newest.get("timestamp", {}).get("stop"),
-        "bytes": newest.get("info", {}).get("size"),
-        "previous_bytes": previous.get("info", {}).get("size"),
-        "backups": len(facts.get("backups", [])),
-        "run_timestamp_seconds": run.get("at"),
-        "run_success": int(run.get("ok", True)),
-        "duration_seconds": run.get("seconds"),
-        "check_timestamp_seconds": check.get("at"),
-        "check_success": int(check.get("ok", True)),
-        "repository_reachable": int(facts.get("reachable", True)),
-        "verify_run_timestamp_seconds": verify.get("at"),
-        "verify_success": int(verify.get("ok", True)),
-        "verified_timestamp_seconds": verify.get("verified", 0),
-        "restore_point_timestamp_seconds": point.get("made", 0) if coordinates else None,
-        "restore_point_run_timestamp_seconds": point.get("at") if coordinates else None,
-        "restore_point_success": int(point.get("ok", True)) if coordinates else None,
-        "restore_point_shrunk_ratio": shrink.compute_remaining_data_ratio(point.get("drop")) if coordinates else None,
-        **periods,
+        "period_seconds": min(filter(None, periods), default=None),
+        "verify_period_seconds": compute_longest_schedule_interval(config.verify) if config.verify else None,
+        "restore_point_period_seconds": (
+            compute_longest_schedule_interval(config.restore_point) if config.coordinates else None
+        ),
+    }
+
+
+def compute_metric_values(state: JobState, coordinates: bool) -> dict[str, float | None]:
+    """Compute the metrics that follow from the saved job results. Unknown values are None. Does no I/O."""
+    previous, newest = [None, None, *state.backups][-2:]
+    of_points: dict[str, float | None] = {
+        "restore_point_timestamp_seconds": state.point_created_at,
+        "restore_point_run_timestamp_seconds": state.point.at,
+        "restore_point_success": int(state.point.ok),
+        "restore_point_shrunk_ratio": shrink.compute_remaining_data_ratio(state.drop),
+    }
+    return {
+        "timestamp_seconds": newest.at if newest else None,
+        "bytes": newest.bytes if newest else None,
+        "previous_bytes": previous.bytes if previous else None,
+        "backups": len(state.backups),
+        "run_timestamp_seconds": state.backup.at,
+        "run_success": int(state.backup.ok),
+        "duration_seconds": state.backup_seconds,
+        "check_timestamp_seconds": state.check.at,
+        "check_success": int(state.check.ok),
+        "repository_reachable": int(state.reachable),
+        "verify_run_timestamp_seconds": state.verify.at,
+        "verify_success": int(state.verify.ok),
+        "verified_timestamp_seconds": state.verified_at,
+        **(of_points if coordinates else dict.fromkeys(of_points)),
     }

@@ -1,12 +1,22 @@
 """Run queries and take locks on the other Citus nodes, using the connection settings that Citus itself uses."""
 
+from __future__ import annotations
+
 import contextlib
 import json
-import time
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from typing import Generic, TypeVar
 
 from ...citus import client
-from ...host.findings import Finding
+from ...citus.client import Session
+from ...citus.spec import split_endpoint
+from ...host import records, versions, wait
+from ...host.findings import Finding, Severity
 from ..errors import BackupFailed
+from .job import Job
+
+T = TypeVar("T")
 
 # The advisory lock on the coordinator that allows one backup at a time.
 BACKUP_LOCK = "pg_catalog.hashtext('cistern backup')"
@@ -16,118 +26,92 @@ LOCKS_ALL_NODES_SINCE = 14
 LOCK_SECONDS = 300
 
 
-def connect_to_node(local, address, port, database, **options):
-    """Connect to another node with this node's certificate. `local` is a connection to this node."""
-    import psycopg2
-
-    settings = psycopg2.extensions.parse_dsn(
-        client.fetch_value(local, "SELECT pg_catalog.current_setting('citus.node_conninfo')")
-    )
-    return psycopg2.connect(
-        host=address,
-        port=port,
-        dbname=database,
-        user="postgres",
-        connect_timeout=10,
-        application_name="cistern",
-        options=client.build_session_options(),
-        cursor_factory=psycopg2.extras.RealDictCursor,
-        **{**settings, **options},
-    )
-
-
-def connect_to_coordinator(job, local):
-    """Return a connection to the Citus coordinator. If this node is the coordinator, reuse the connection `local`."""
-    if job.coordinates:
-        return local
-    # With high availability, the address and port are comma-separated lists, from which libpq selects the primary.
-    options = {"target_session_attrs": "primary"} if job.has_ha else {}
-    return connect_to_node(local, job.coordinator["address"], job.coordinator["port"], job.deployment, **options)
+@dataclass(frozen=True)
+class NodeValue(Generic[T]):
+    group: int
+    value: T
 
 
 @contextlib.contextmanager
-def hold_cluster_backup_lock(job):
+def connect_to_coordinator(job: Job, local: Session) -> Iterator[Session]:
+    """Yield a session on the Citus coordinator. If this node is the coordinator, that is the session `local`."""
+    config = job.config
+    if config.coordinates:
+        yield local
+        return
+    options = {"target_session_attrs": "primary"} if config.ha else {}
+    address, port = config.coordinator.address, config.coordinator.port
+    with client.connect_to_node(local, address, port, config.deployment, **options) as session:
+        yield session
+
+
+@contextlib.contextmanager
+def hold_cluster_backup_lock(job: Job) -> Iterator[Finding | None]:
     """Hold the advisory lock on the coordinator that lets only one node run a backup at a time.
 
-    Yield '' once the lock is held. If the coordinator is unreachable, continue without the lock and yield a warning.
+    Yield None once the lock is held. If the coordinator is unreachable, continue without the lock and yield a warning.
     """
     with contextlib.ExitStack() as stack:
-        local = stack.enter_context(job.database())
+        local, warning = stack.enter_context(job.database()), None
         try:
-            coordinator = connect_to_coordinator(job, local)
-            stack.callback(coordinator.close)
-            coordinator.autocommit = True
-            _acquire_backup_lock(coordinator)
+            _acquire_backup_lock(stack.enter_context(connect_to_coordinator(job, local)))
         except client.Error as error:
             # Back up the node even if the rest of the cluster is down.
-            yield f"[BACKUP_COORDINATOR_UNREACHABLE] cannot reach the coordinator: {client.format_error(error)}"
-            return
-        yield ""
+            problem = f"cannot reach the coordinator: {client.format_error(error)}"
+            warning = Finding("BACKUP_COORDINATOR_UNREACHABLE", problem, severity=Severity.WARNING)
+        yield warning
 
 
-def _acquire_backup_lock(coordinator):
-    until = time.monotonic() + BACKUP_LOCK_TIMEOUT_SECONDS
-    while not client.fetch_value(coordinator, f"SELECT pg_catalog.pg_try_advisory_lock({BACKUP_LOCK})"):
-        if time.monotonic() > until:
-            raise BackupFailed(
-                Finding("BACKUP_CLUSTER_LOCK_TIMEOUT", "timed out waiting for the backup of another node")
-            )
-        time.sleep(2)
+def _acquire_backup_lock(coordinator: Session) -> None:
+    query = f"SELECT pg_catalog.pg_try_advisory_lock({BACKUP_LOCK})"
+    if not wait.until(lambda: coordinator.fetch_value(bool, query), BACKUP_LOCK_TIMEOUT_SECONDS, 2):
+        raise BackupFailed(Finding("BACKUP_CLUSTER_LOCK_TIMEOUT", "timed out waiting for the backup of another node"))
 
 
-def query_all_nodes(connection, command):
-    """Run a query that returns one JSON value on every node. Return {(address, port): (group, value)}."""
-    rows = client.fetch_rows(
-        connection,
-        "SELECT nodename, nodeport, groupid, success, result FROM pg_catalog.run_command_on_all_nodes(%s)"
-        " JOIN pg_catalog.pg_dist_node USING (nodeid)",
-        [client.restrict_remote_query(command)],
-    )
-    for row in rows:
-        if not row["success"]:
-            raise BackupFailed(
-                Finding(
-                    "BACKUP_NODE_UNREACHABLE",
-                    f"cannot query the Citus node {row['nodename']} port {row['nodeport']}: "
-                    f"{' '.join(row['result'].split())}",
-                )
-            )
-    return {(row["nodename"], row["nodeport"]): (row["groupid"], json.loads(row["result"])) for row in rows}
+def query_all_nodes(session: Session, value_type: type[T], query: str) -> dict[str, NodeValue[T]]:
+    """Run a query that returns one JSON value on every node. Return the results by endpoint."""
+    replies = client.query_all_nodes(session, query)
+    for reply in replies:
+        if not reply.success:
+            problem = f"cannot query the Citus node {reply.address} port {reply.port}: {' '.join(reply.result.split())}"
+            raise BackupFailed(Finding("BACKUP_NODE_UNREACHABLE", problem))
+    return {
+        reply.endpoint: NodeValue(reply.group, records.load(value_type, json.loads(reply.result))) for reply in replies
+    }
 
 
 @contextlib.contextmanager
-def pause_worker_commits(connection, database):
+def pause_worker_commits(session: Session, database: str) -> Iterator[None]:
     """While a restore point is created, block the commit of distributed transactions that started on a worker.
 
     Before Citus 14.0, a restore point locks only the coordinator, so such a transaction could be committed before the
     point on one node and after it on another.
     """
-    version = client.fetch_value(connection, "SELECT extversion FROM pg_catalog.pg_extension WHERE extname = 'citus'")
-    workers = client.fetch_rows(
-        connection,
-        "SELECT nodename, nodeport FROM pg_catalog.pg_dist_node WHERE noderole = 'primary' AND groupid <> 0"
-        " ORDER BY 1, 2",
+    is_needed = versions.parse(client.read_citus_version(session) or "") < (LOCKS_ALL_NODES_SINCE,)
+    workers = session.fetch_column(
+        str,
+        "SELECT nodename || ' ' || nodeport FROM pg_catalog.pg_dist_node WHERE noderole = 'primary' AND groupid <> 0"
+        " ORDER BY nodename, nodeport",
     )
     with contextlib.ExitStack() as stack:
-        for worker in workers if int(version.split(".")[0]) < LOCKS_ALL_NODES_SINCE else ():
-            other = connect_to_node(connection, worker["nodename"], worker["nodeport"], database)
-            stack.callback(other.close)
-            client.execute_statement(other, "SET LOCAL lock_timeout = '2s'")
+        for address, port in map(split_endpoint, workers) if is_needed else ():
+            worker = stack.enter_context(client.connect_to_node(session, address, port, database))
+            worker.execute("BEGIN")
+            worker.execute("SET LOCAL lock_timeout = '2s'")
             # Each distributed transaction writes this table before it commits. Closing the connection unlocks it.
-            client.execute_statement(other, "LOCK TABLE pg_catalog.pg_dist_transaction IN EXCLUSIVE MODE")
+            worker.execute("LOCK TABLE pg_catalog.pg_dist_transaction IN EXCLUSIVE MODE")
         yield
 
 
-def retry_on_lock_timeout(acquire):
+def retry_on_lock_timeout(acquire: Callable[[], None]) -> None:
     """Retry the function `acquire` after each PostgreSQL lock timeout, for up to LOCK_SECONDS.
 
     One long wait would block all sessions queued behind it.
     """
-    until = time.monotonic() + LOCK_SECONDS
-    while True:
+    for elapsed in wait.poll(LOCK_SECONDS, 3):
         try:
             return acquire()
         except client.Error as error:
-            if getattr(error, "pgcode", "") != "55P03" or time.monotonic() > until:  # lock_not_available
+            if getattr(error, "pgcode", "") != "55P03" or elapsed >= LOCK_SECONDS:  # lock_not_available
                 raise
-        time.sleep(3)
+    return None

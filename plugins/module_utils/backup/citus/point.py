@@ -4,17 +4,26 @@ A point is valid once every node has archived its WAL up to it. Points are recor
 newest full backup, so the repository alone is enough to list them.
 """
 
+from __future__ import annotations
+
 import contextlib
-import json
 import re
 import time
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
 
-from ...citus import client
-from ...host.findings import Finding
+from ...citus.client import Session
+from ...citus.restore.points import NodeSize, RestorePoint, WalPosition
+from ...citus.spec import split_endpoint
+from ...host import wait
+from ...host.findings import Finding, Severity
 from ..errors import BackupFailed
 from ..pgbackrest import LOCKED, Failure
 from . import metrics, nodes, retention
-from .listing import PREFIX
+from .job import Job, Outcome
+from .listing import PREFIX, format_annotation
+from .nodes import NodeValue
+from .spec import CitusBackupResult, CitusJobConfig, PointRequest
 from .standby import skip_unless_primary
 
 # The name is an annotation key, so it cannot contain "=". PostgreSQL allows 63 characters.
@@ -26,12 +35,13 @@ POSITION_QUERY = """SELECT pg_catalog.json_build_object('timeline', timeline,
     'lsn', pg_catalog.pg_current_wal_insert_lsn(),
     'history', pg_catalog.pg_read_file('pg_wal/' || timeline || '.history', 0, 1000000, true)) FROM
     (SELECT pg_catalog.substr(pg_catalog.pg_walfile_name(pg_catalog.pg_current_wal_lsn()), 1, 8) AS timeline) AS now"""
-# [bytes in the node's tables, its shard count]. A table emptied by DELETE keeps its size until VACUUM, so skip it.
+# The fields of a NodeSize. A table emptied by DELETE keeps its size until VACUUM, so skip it.
 # pg_stat_file() takes no lock, unlike pg_relation_size(), but covers only the first segment of 1 GiB.
-SIZES_QUERY = """SELECT pg_catalog.json_build_array(
-    coalesce(pg_catalog.sum(CASE WHEN file.size < 1073741824 THEN file.size
+SIZES_QUERY = """SELECT pg_catalog.json_build_object(
+    'bytes', coalesce(pg_catalog.sum(CASE WHEN file.size < 1073741824 THEN file.size
         ELSE greatest(file.size, c.relpages * 8192::bigint) END), 0),
-    (SELECT pg_catalog.count(*) FROM pg_catalog.pg_dist_placement JOIN pg_catalog.pg_dist_local_group USING (groupid)))
+    'shards', (SELECT pg_catalog.count(*) FROM pg_catalog.pg_dist_placement
+        JOIN pg_catalog.pg_dist_local_group USING (groupid)))
     FROM pg_catalog.pg_stat_user_tables s JOIN pg_catalog.pg_class t ON t.oid = s.relid
     JOIN pg_catalog.pg_class c ON c.oid IN (t.oid, t.reltoastrelid),
     pg_catalog.pg_stat_file(pg_catalog.pg_relation_filepath(c.oid), true) AS file
@@ -42,44 +52,44 @@ UNARCHIVED_QUERY = """SELECT pg_catalog.to_json(coalesce(pg_catalog.min(pg_catal
     FROM pg_catalog.pg_ls_archive_statusdir() WHERE name ~ '^[0-9A-F]{24}[.]ready$'"""
 
 
+@dataclass(frozen=True)
+class _Position:
+    # Eight hexadecimal digits.
+    timeline: str
+    lsn: str
+    # The content of the timeline's history file.
+    history: str = ""
+
+
 @skip_unless_primary
-def main(job):
+def main(job: Job) -> CitusBackupResult:
     with job.locked("point.lock"):
-        at = time.time()
-        request = job.request()
-        requested_name = request.get("name")
-        name = requested_name or time.strftime("cistern-%Y%m%dT%H%M%SZ", time.gmtime(at))
+        at, request = time.time(), job.request(PointRequest) or PointRequest()
+        name = request.name or time.strftime("cistern-%Y%m%dT%H%M%SZ", time.gmtime(at))
         _validate_restore_point_name(job, name)
         try:
-            if requested_name:
+            if request.name:
                 # Reserve the name: even if this job fails, it may be in the WAL of some nodes.
-                job.update_state(names=[*job.load_state().get("names", []), name])
-            with job.database() as connection:
-                record = create_restore_point(job, connection, name, at)
-            if job.deployment in request.get("confirm", ()):
-                record["accepted"] = True
-            job.update_state(points={**job.load_state().get("points", {}), name: record})
+                job.update_state(lambda state: replace(state, reserved_names=[*state.reserved_names, name]))
+            with job.database() as session:
+                point = create_restore_point(job.config, session, name, at)
+            point = replace(point, accepted=job.config.deployment in request.confirm)
+            job.update_state(lambda state: replace(state, unlisted_points=[*state.unlisted_points, point]))
             is_listed = record_restore_points_in_repository(job)
             drop = retention.write_restore_points_to_keep(job)
         except (BackupFailed, OSError):
-            metrics.record_job_results(job, point={"ok": False, "at": at})
+            metrics.record_result(job, lambda state: replace(state, point=Outcome(False, at)))
             raise
-        metrics.record_job_results(job, point={"ok": True, "at": at, "made": at, "name": name, "drop": drop})
-    seconds = time.time() - at
-    deferral = (
-        "" if is_listed else "; [BACKUP_POINT_LISTING_DEFERRED] it will be listed after the running backup finishes"
-    )
-    return {
-        "text": (
-            f"[BACKUP_CREATE_RESTORE_POINT] created restore point {name} on {len(record['nodes'])} nodes in "
-            f"{seconds:.1f} s{deferral}"
-        ),
-        "name": name,
-        "warning": retention.format_size_drop_warning(job, name, drop) if drop else "",
-    }
+        metrics.record_result(job, lambda state: replace(state, point=Outcome(True, at), point_created_at=at, drop=drop))
+    text = f"created restore point {name} on {len(point.nodes)} nodes in {time.time() - at:.1f} s"
+    if not is_listed:
+        deferral = "it will be listed after the running backup finishes"
+        text += f"; {Finding('BACKUP_POINT_LISTING_DEFERRED', deferral, severity=Severity.NOTE)}"
+    warning = retention.describe_size_drop(job.config.deployment, name, drop) if drop else None
+    return CitusBackupResult(Finding("BACKUP_CREATE_RESTORE_POINT", text, severity=Severity.NOTE), warning, name)
 
 
-def _validate_restore_point_name(job, name):
+def _validate_restore_point_name(job: Job, name: str) -> None:
     """Raise BackupFailed if a restore point name is invalid or already in use.
 
     Names must be unique: recovery stops at the first restore point with the name, which could differ between nodes.
@@ -91,119 +101,101 @@ def _validate_restore_point_name(job, name):
                 f"{name!r} is not a valid restore point name; use up to 63 letters, digits, dots, - and _",
             )
         )
-    annotations = [each.get("annotation") or {} for each in job.pgbackrest.info().get(job.stanza, {}).get("backup", [])]
-    known = job.load_state()
-    if name in [*known.get("points", {}), *known.get("names", [])] or any(
-        f"{PREFIX}{name}" in each for each in annotations
-    ):
+    is_listed = any(f"{PREFIX}{name}" in backup.annotations for backup in job.read_stanza().backups)
+    state = job.load_state()
+    if is_listed or name in [*(point.name for point in state.unlisted_points), *state.reserved_names]:
         raise BackupFailed(Finding("BACKUP_POINT_EXISTS", f"restore point {name} already exists; choose another name"))
 
 
-def create_restore_point(job, connection, name, at):
-    """Create the restore point and wait until its WAL is archived.
-
-    Return {at, sizes: {stanza: [bytes, shards]}, nodes: {group: [stanza, timeline, LSN, timeline history]}}.
-    """
-    client.execute_statement(connection, "SET lock_timeout = '2s'")
-    before = nodes.query_all_nodes(connection, POSITION_QUERY)
-    stanzas = _map_endpoints_to_stanzas(job, before)
-    unknown = [" ".join(map(str, each)) for each in before if each not in stanzas]
-    if unknown:
+def create_restore_point(config: CitusJobConfig, session: Session, name: str, at: float) -> RestorePoint:
+    """Create the restore point and wait until its WAL is archived."""
+    session.execute("SET lock_timeout = '2s'")
+    before = nodes.query_all_nodes(session, _Position, POSITION_QUERY)
+    stanzas = _map_endpoints_to_stanzas(config, before)
+    if unknown := [endpoint for endpoint in before if endpoint not in stanzas]:
         raise BackupFailed(
             Finding(
                 "BACKUP_UNKNOWN_NODE",
                 f"cannot create a restore point: node {', '.join(unknown)} is not in the inventory and has no backup",
             )
         )
-    nodes.retry_on_lock_timeout(lambda: _execute_create_restore_point(job, connection, name))
+    nodes.retry_on_lock_timeout(lambda: _execute_create_restore_point(config, session, name))
     # Measure afterwards, so that a point that follows a deletion is never recorded with the old size.
-    sizes = nodes.query_all_nodes(connection, SIZES_QUERY)
-    _wait_until_wal_archived(connection, nodes.query_all_nodes(connection, SWITCH_WAL_QUERY))
-    if job.has_ha and _map_groups_to_timelines(
-        nodes.query_all_nodes(connection, POSITION_QUERY)
-    ) != _map_groups_to_timelines(before):
+    sizes = nodes.query_all_nodes(session, NodeSize, SIZES_QUERY)
+    _wait_until_wal_archived(session, nodes.query_all_nodes(session, str, SWITCH_WAL_QUERY))
+    after = nodes.query_all_nodes(session, _Position, POSITION_QUERY) if config.ha else before
+    if _map_groups_to_timelines(after) != _map_groups_to_timelines(before):
         raise BackupFailed(
             Finding(
                 "BACKUP_POINT_INTERRUPTED",
-                f"the primary of a Citus node group changed while restore point {name} was "
-                "being created; create another restore point with a new name",
+                f"the primary of a Citus node group changed while restore point {name} was being created; create "
+                "another restore point with a new name",
             )
         )
-    return {
-        "at": round(at),
-        "sizes": {stanzas[each]: size for each, (_group, size) in sizes.items() if each in before},
-        "nodes": {
-            str(group): [
-                stanzas[each],
-                int(found["timeline"], 16),
-                found["lsn"],
-                parse_timeline_history(found["history"] or ""),
-            ]
-            for each, (group, found) in before.items()
-        },
-    }
+    return RestorePoint(
+        name=name,
+        at=round(at),
+        cluster=config.stanza,
+        nodes={str(node.group): _parse_position(stanzas[endpoint], node.value) for endpoint, node in before.items()},
+        sizes={stanzas[endpoint]: node.value for endpoint, node in sizes.items() if endpoint in before},
+    )
 
 
-def _map_endpoints_to_stanzas(job, positions):
-    """Return each Citus node's pgBackRest stanza, as {(address, port): stanza}.
-
-    With high availability, the stanza is looked up by Citus node group, because a failover changes the address.
-    """
-    if not job.has_ha:
-        return {(node["address"], node["port"]): node["stanza"] for node in job.nodes}
-    by_group = {node["group"]: node["stanza"] for node in job.nodes}
-    return {each: by_group[group] for each, (group, _found) in positions.items() if group in by_group}
+def _map_endpoints_to_stanzas(config: CitusJobConfig, positions: Mapping[str, NodeValue[_Position]]) -> dict[str, str]:
+    """With high availability, the stanza is looked up by Citus node group, because a failover changes the address."""
+    if not config.ha:
+        return {node.endpoint: node.stanza for node in config.nodes}
+    by_group = {node.group: node.stanza for node in config.nodes}
+    return {endpoint: by_group[node.group] for endpoint, node in positions.items() if node.group in by_group}
 
 
-def _map_groups_to_timelines(positions):
-    return {group: found["timeline"] for group, found in positions.values()}
+def _map_groups_to_timelines(positions: Mapping[str, NodeValue[_Position]]) -> dict[int, str]:
+    return {node.group: node.value.timeline for node in positions.values()}
 
 
-def _execute_create_restore_point(job, connection, name):
-    with nodes.pause_worker_commits(connection, job.deployment) if job.pause_workers else contextlib.nullcontext():
-        client.execute_statement(connection, "SELECT pg_catalog.citus_create_restore_point(%s)", [name])
+def _execute_create_restore_point(config: CitusJobConfig, session: Session, name: str) -> None:
+    with nodes.pause_worker_commits(session, config.deployment) if config.pause_workers else contextlib.nullcontext():
+        session.execute("SELECT pg_catalog.citus_create_restore_point(%s)", [name])
 
 
-def parse_timeline_history(history):
-    """Parse a timeline history file into [[timeline, LSN of the switch to the next timeline], ...]."""
+def _parse_position(stanza: str, position: _Position) -> WalPosition:
+    return WalPosition(stanza, int(position.timeline, 16), position.lsn, parse_timeline_history(position.history))
+
+
+def parse_timeline_history(history: str) -> list[tuple[int, str]]:
+    """Parse a timeline history file into [(timeline, LSN of the switch to the next timeline), ...]."""
     lines = [line.split("\t") for line in history.splitlines() if line.strip() and not line.startswith("#")]
-    return [[int(timeline), lsn] for timeline, lsn, *_why in lines]
+    return [(int(timeline), lsn) for timeline, lsn, *_reason in lines]
 
 
-def _wait_until_wal_archived(connection, segments):
-    until = time.monotonic() + ARCHIVE_SECONDS
-    last = dict(segments.values())
-    while True:
-        waiting = nodes.query_all_nodes(connection, UNARCHIVED_QUERY)
-        late = [each for each, (group, oldest) in waiting.items() if oldest and oldest <= last[group]]
-        if not late:
-            return
-        if time.monotonic() > until:
-            names = " and ".join(address for address, _port in late)
-            raise BackupFailed(
-                Finding(
-                    "BACKUP_WAL_ARCHIVE_TIMEOUT",
-                    f"timed out waiting for WAL archiving on {names}; check the PostgreSQL log there",
-                )
-            )
-        time.sleep(0.5)
+def _wait_until_wal_archived(session: Session, segments: Mapping[str, NodeValue[str]]) -> None:
+    last = {node.group: node.value for node in segments.values()}
+
+    def list_late_nodes() -> list[str]:
+        oldest = nodes.query_all_nodes(session, str, UNARCHIVED_QUERY)
+        return [endpoint for endpoint, node in oldest.items() if node.value and node.value <= last[node.group]]
+
+    if late := wait.until_empty(list_late_nodes, ARCHIVE_SECONDS):
+        names = " and ".join(split_endpoint(endpoint)[0] for endpoint in late)
+        problem = f"timed out waiting for WAL archiving on {names}; check the PostgreSQL log there"
+        raise BackupFailed(Finding("BACKUP_WAL_ARCHIVE_TIMEOUT", problem))
 
 
-def record_restore_points_in_repository(job):
+def record_restore_points_in_repository(job: Job) -> bool:
     """Store new restore points in the repository, as pgBackRest annotations of the newest full backup.
 
     Return False if there is no full backup yet or the stanza is locked.
     """
-    points = job.load_state().get("points", {})
-    full = [each for each in job.pgbackrest.info().get(job.stanza, {}).get("backup", []) if each["type"] == "full"]
+    points = job.load_state().unlisted_points
+    full = [backup for backup in job.read_stanza().backups if backup.type == "full"]
     if not points or not full:
         return not points
-    notes = [f"--annotation={PREFIX}{name}={json.dumps(each, separators=(',', ':'))}" for name, each in points.items()]
+    options = [f"--annotation={format_annotation(point)}" for point in points]
     try:
-        job.pgbackrest.call("annotate", f"--set={full[-1]['label']}", *notes)
+        job.pgbackrest.call("annotate", f"--set={full[-1].label}", *options)
     except Failure as error:
         if error.code != LOCKED:
             raise
         return False
-    job.update_state(points={})
+    job.update_state(lambda state: replace(state, unlisted_points=[]))
     return True

@@ -5,87 +5,92 @@ pgBackRest counts each node's backups separately, but a restore needs all nodes.
 required restore points in its data directory. Workers read them over SQL, because they may not share its repository.
 """
 
-import contextlib
+from __future__ import annotations
+
 import json
 import os
+from collections.abc import Iterable
 
 from ...citus import client
-from ...host import fs
-from .. import shrink
+from ...citus.restore.points import BaseBackup, RestorePoint
+from ...host import fs, records
+from ...host.findings import Finding, Severity
+from ..shrink import SizeDrop
 from . import listing, nodes
 from .base_backup import find_base_backup, find_restore_points_after_size_drop
+from .job import Job
+from .spec import Retention
 
 REQUIRED_POINTS = "cistern_required_points.json"
 
 
-def write_restore_points_to_keep(job):
+def write_restore_points_to_keep(job: Job) -> SizeDrop | None:
     """Write the list of restore points that must stay restorable to a file in the coordinator's data directory.
 
-    Return None, unless the database was much smaller at the newest restore point than at an earlier one. In that case,
-    return both sizes as {measure, before, after, from}, where `from` names the earlier restore point.
+    Return None, unless the database was much smaller at the newest restore point than at an earlier one.
     """
-    listed = [each for each in listing.list_restore_points(job.pgbackrest.info()) if each["of"] == job.stanza]
-    unlisted = [{"name": name, **record} for name, record in job.load_state().get("points", {}).items()]
-    points = sorted([*listed, *unlisted], key=lambda each: each["at"], reverse=True)
+    listed = [each for each in listing.list_restore_points(job.pgbackrest.info()) if each.cluster == job.config.stanza]
+    points = sorted([*listed, *job.load_state().unlisted_points], key=lambda point: point.at, reverse=True)
     if not points:
         return None
     shrunk, protected = find_restore_points_after_size_drop(points)
-    required = [each for each in points if each["name"] in protected or each in (points[0], *listed[:1])]
-    fs.write_text(os.path.join(job.data_dir, REQUIRED_POINTS), json.dumps(required), 0o600, durable=True)
-    return shrunk.get(points[0]["name"])
+    required = [point for point in points if point.name in protected or point in (points[0], *listed[:1])]
+    path = os.path.join(job.config.data_dir, REQUIRED_POINTS)
+    fs.write_text(path, json.dumps(records.dump(required)), 0o600, durable=True)
+    return shrunk.get(points[0].name)
 
 
-def format_size_drop_warning(job, name, drop):
-    return (
-        f"[BACKUP_SHRUNK] Restore point {name} has {shrink.describe_size_drop(drop)}. Data may have been lost, so "
-        f"backups and WAL from restore point {drop['from']} onwards are kept beyond the retention period. If the data "
-        "was deleted on purpose, let these backups expire: run playbooks/citus_backup.yml "
-        f"-e cistern_target={job.deployment} -e cistern_confirm={job.deployment}"
+def describe_size_drop(database: str, point: str, drop: SizeDrop) -> Finding:
+    return Finding(
+        "BACKUP_SHRUNK",
+        f"Restore point {point} has {drop}. Data may have been lost, so backups and WAL from restore point "
+        f"{drop.earlier} onwards are kept beyond the retention period",
+        "If the data was deleted on purpose, let these backups expire: run playbooks/citus_backup.yml "
+        f"-e cistern_target={database} -e cistern_confirm={database}",
+        severity=Severity.WARNING,
     )
 
 
-def expire_old_backups(job):
-    """Delete this node's old backups with `pgbackrest expire`, and return ''.
+def expire_old_backups(job: Job) -> Finding | None:
+    """Delete this node's old backups with `pgbackrest expire`.
 
     If the coordinator has not yet listed the restore points to keep, delete nothing and return a warning.
     """
     required = _read_restore_points_to_keep(job)
     if not required:
-        return (
-            "[BACKUP_EXPIRY_DEFERRED] old backups are not deleted until the coordinator has published the list of "
-            "restore points to keep"
-        )
-    backups = listing.list_backups(job.pgbackrest.info()).get(job.stanza, [])
-    job.pgbackrest.call("expire", *build_retention_options(job.keep, backups, required, job.stanza))
-    return ""
+        problem = "old backups are not deleted until the coordinator has published the list of restore points to keep"
+        return Finding("BACKUP_EXPIRY_DEFERRED", problem, severity=Severity.WARNING)
+    options = build_retention_options(job.config.keep, job.read_stanza().backups, required, job.config.stanza)
+    job.pgbackrest.call("expire", *options)
+    return None
 
 
-def build_retention_options(keep, backups, required, stanza):
+def build_retention_options(
+    keep: Retention, backups: list[BaseBackup], required: Iterable[RestorePoint], stanza: str
+) -> list[str]:
     """Return pgBackRest retention options that keep enough backups to recover to each restore point in `required`.
 
-    `keep` is the configured minimum number of backups, as {full, differential}. `backups` lists the existing backups,
-    oldest first.
+    `backups` lists the stanza's existing backups, oldest first.
     """
-    full, differential = int(keep["full"]), int(keep.get("differential", 0))
+    full, differential = keep.full, keep.differential
     for point in required:
-        for node in point["nodes"].values():
+        for position in point.nodes.values():
             # A reinstalled node repeats timelines and LSNs, so prefer backups that clearly precede the point.
-            earlier = [each for each in backups if each["at"] <= point["at"]]
-            base = find_base_backup(node, earlier, point["at"]) or find_base_backup(node, backups, point["at"])
-            if base and node[0] == stanza:
+            earlier = [backup for backup in backups if backup.at <= point.at]
+            base = find_base_backup(position, earlier, point.at) or find_base_backup(position, backups, point.at)
+            if base and position.stanza == stanza:
                 later = backups[backups.index(base) + 1 :]
-                full = max(full, 1 + sum(each["type"] == "full" for each in later))
+                full = max(full, 1 + sum(backup.type == "full" for backup in later))
                 # pgBackRest counts full backups as differential ones too.
                 differential = differential and max(differential, 1 + len(later))
     return [f"--repo1-retention-full={full}", *([f"--repo1-retention-diff={differential}"] if differential else [])]
 
 
-def _read_restore_points_to_keep(job):
+def _read_restore_points_to_keep(job: Job) -> list[RestorePoint]:
     with job.database() as local:
         try:
-            with contextlib.closing(nodes.connect_to_coordinator(job, local)) as coordinator:
-                return json.loads(
-                    client.fetch_value(coordinator, "SELECT pg_catalog.pg_read_file(%s)", [REQUIRED_POINTS])
-                )
-        except client.Error:
+            with nodes.connect_to_coordinator(job, local) as coordinator:
+                text = coordinator.fetch_value(str, "SELECT pg_catalog.pg_read_file(%s)", [REQUIRED_POINTS])
+            return records.load(list[RestorePoint], json.loads(text))
+        except (client.Error, ValueError):
             return []

@@ -1,36 +1,44 @@
 """Skip backup jobs on standbys. With high availability, all members of a group have the timers and share one stanza."""
 
+from __future__ import annotations
+
 import functools
 import os
+from collections.abc import Callable
 
-from ...citus import client
 from ...host import fs
+from ...host.findings import Finding, Severity
 from ..errors import BackupFailed
+from .job import Job, JobState
 from .retention import REQUIRED_POINTS
+from .spec import CitusBackupResult
+
+Operation = Callable[[Job], CitusBackupResult]
 
 
-def skip_unless_primary(operation):
+def skip_unless_primary(operation: Operation) -> Operation:
     """Decorate a backup job's main() so that, with high availability, it runs only on a running primary.
 
     On any other server, the job does nothing and reports success with `is_skipped`.
     """
 
     @functools.wraps(operation)
-    def run(job):
-        reason = _explain_why_not_primary(job) if job.has_ha else ""
+    def run(job: Job) -> CitusBackupResult:
+        reason = _explain_why_not_primary(job) if job.config.ha else ""
         if not reason:
             return operation(job)
-        job.request()  # The result must contain the request's ID.
-        return {"text": f"[BACKUP_NOT_PRIMARY] skipped, because {reason}", "is_skipped": True}
+        job.consume_request()  # The result must contain the request's ID.
+        message = Finding("BACKUP_NOT_PRIMARY", f"skipped, because {reason}", severity=Severity.NOTE)
+        return CitusBackupResult(message, None, is_skipped=True)
 
     return run
 
 
-def _explain_why_not_primary(job):
-    if not fs.exists(os.path.join(job.data_dir, "standby.signal")):
+def _explain_why_not_primary(job: Job) -> str:
+    if not fs.exists(os.path.join(job.config.data_dir, "standby.signal")):
         try:
-            with job.database() as connection:
-                if not client.fetch_value(connection, "SELECT pg_catalog.pg_is_in_recovery()"):
+            with job.database() as session:
+                if not session.is_in_recovery():
                     return ""
         except BackupFailed as error:
             # The metrics remain, so that a primary that cannot be queried raises alerts about overdue backups.
@@ -39,8 +47,8 @@ def _explain_why_not_primary(job):
     return "this node is a standby"
 
 
-def _delete_results_of_former_primary(job):
+def _delete_results_of_former_primary(job: Job) -> None:
     """Delete the backup metrics and job results that this standby recorded while it was the primary."""
-    for path in filter(fs.exists, (job.metrics, os.path.join(job.data_dir, REQUIRED_POINTS))):
+    for path in filter(fs.exists, (job.config.metrics, os.path.join(job.config.data_dir, REQUIRED_POINTS))):
         fs.unlink(path)
-    job.update_state(run={}, check={}, verify={}, point={}, backups=[], reachable=True)
+    job.update_state(lambda state: JobState(unlisted_points=state.unlisted_points, reserved_names=state.reserved_names))

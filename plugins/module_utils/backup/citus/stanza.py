@@ -1,11 +1,17 @@
 """The `stanza` operation: create this node's pgBackRest stanza and test WAL archiving."""
 
-import time
+from __future__ import annotations
 
-from ...host.findings import Finding
+import time
+from dataclasses import replace
+
+from ...citus.restore.points import StanzaRequest
+from ...host.findings import Finding, Severity
 from ..errors import BackupFailed, NotReachable, OtherCluster
 from ..pgbackrest import LOCKED, Failure
 from . import metrics
+from .job import Job, Outcome
+from .spec import CitusBackupResult
 from .standby import skip_unless_primary
 
 # pgBackRest's exit code while archive_mode is off, pending a restart (its error.yaml).
@@ -13,22 +19,27 @@ NO_ARCHIVE = 87
 
 
 @skip_unless_primary
-def main(job):
-    at, request = time.time(), job.request()
+def main(job: Job) -> CitusBackupResult:
+    at, request = time.time(), job.request(StanzaRequest) or StanzaRequest()
     try:
-        text = _ensure_stanza(job, request.get("upgrade"))
+        _ensure_stanza(job, request.upgrade)
+        return CitusBackupResult(_check_archiving(job), None)
     except (BackupFailed, OSError) as error:
-        metrics.record_job_results(job, check={"ok": False, "at": at, "reachable": not isinstance(error, NotReachable)})
+        record_failed_check(job, at, error)
         raise
-    return {"text": text}
 
 
-def _ensure_stanza(job, upgrade):
+def record_failed_check(job: Job, at: float, error: Exception) -> None:
+    reachable = not isinstance(error, NotReachable)
+    metrics.record_result(job, lambda state: replace(state, check=Outcome(False, at), reachable=reachable))
+
+
+def _ensure_stanza(job: Job, upgrade: bool) -> None:
     try:
         job.pgbackrest.call("stanza-create")
     except OtherCluster as error:
         if not upgrade:
-            config, stanza = job.config, job.stanza
+            config, stanza = job.config.config, job.config.stanza
             raise BackupFailed(
                 Finding(
                     "BACKUP_STANZA_MISMATCH",
@@ -41,13 +52,19 @@ def _ensure_stanza(job, upgrade):
     except Failure as error:
         if error.code != LOCKED:  # A running backup holds the lock, so the stanza exists.
             raise
+
+
+def _check_archiving(job: Job) -> Finding:
     try:
         job.pgbackrest.call("check")
     except Failure as error:
         if error.code != NO_ARCHIVE:
             raise
-        return (
-            f"[BACKUP_ARCHIVING_NEEDS_RESTART] WAL archiving of {job.stanza} to {job.shown} starts after the server "
-            "restarts"
-        )
-    return f"[BACKUP_WAL_ARCHIVING_OK] WAL archiving of {job.stanza} to {job.shown} works"
+        text = f"WAL archiving of {job.config.stanza} to {job.config.shown} starts after the server restarts"
+        return Finding("BACKUP_ARCHIVING_NEEDS_RESTART", text, severity=Severity.NOTE)
+    return describe_working_archive(job)
+
+
+def describe_working_archive(job: Job) -> Finding:
+    text = f"WAL archiving of {job.config.stanza} to {job.config.shown} works"
+    return Finding("BACKUP_WAL_ARCHIVING_OK", text, severity=Severity.NOTE)

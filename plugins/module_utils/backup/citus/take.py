@@ -1,49 +1,57 @@
 """The `full` and `differential` backup operations of a Citus node. Only one node is backed up at a time."""
 
-import time
+from __future__ import annotations
 
-from ...host.findings import Finding
+import time
+from dataclasses import replace
+
+from ...host.findings import Finding, Severity
 from ..errors import BackupFailed, Damaged, NotReachable
 from . import metrics, nodes, point, retention
+from .job import Job, Outcome
+from .spec import CitusBackupResult
 from .standby import skip_unless_primary
 
-KINDS = {"full": "full", "differential": "diff", "check": "full"}
+# {operation: pgBackRest's backup type}
+TYPES = {"full": "full", "differential": "diff"}
 
 
 @skip_unless_primary
-def main(job):
+def main(job: Job) -> CitusBackupResult:
     with job.locked(seconds=nodes.BACKUP_LOCK_TIMEOUT_SECONDS):
-        return take_backup(job)
+        return take_backup(job, TYPES[job.operation])
 
 
-def take_backup(job, kind=""):
+def take_backup(job: Job, backup_type: str) -> CitusBackupResult:
     """Take a backup, apply retention and update the metrics. The caller holds the node's lock."""
     job_start = time.time()
     try:
-        with nodes.hold_cluster_backup_lock(job) as note:
+        with nodes.hold_cluster_backup_lock(job) as unlocked:
             backup_start = time.time()
             # pgBackRest turns a differential backup into a full one if there is no full backup yet.
-            job.pgbackrest.call("backup", f"--type={kind or KINDS[job.operation]}", "--no-expire-auto")
-        if job.coordinates:
+            job.pgbackrest.call("backup", f"--type={backup_type}", "--no-expire-auto")
+        if job.config.coordinates:
             with job.locked("point.lock"):
                 point.record_restore_points_in_repository(job)
         deferred = retention.expire_old_backups(job)
     except (BackupFailed, OSError) as error:
-        metrics.record_job_results(
-            job, run={"ok": False, "at": job_start, "reachable": not isinstance(error, NotReachable)}
-        )
+        reachable = not isinstance(error, NotReachable)
+        metrics.record_result(job, lambda state: replace(state, backup=Outcome(False, job_start), reachable=reachable))
         raise
-    newest = metrics.record_job_results(
-        job, run={"ok": True, "at": job_start, "seconds": time.time() - backup_start, "reachable": True}
+    seconds = time.time() - backup_start
+    saved = metrics.record_result(
+        job, lambda state: replace(state, backup=Outcome(True, job_start), backup_seconds=seconds, reachable=True)
     )
-    size = f"{newest['info']['size'] / (1 << 20):.0f} MiB as {newest['label']}" if newest else "unknown"
-    if newest and newest.get("error"):
-        metrics.record_job_results(job, run={"ok": False, "at": job_start})
+    newest = saved.backups[-1] if saved.reachable and saved.backups else None
+    if newest and newest.error:
+        metrics.record_result(job, lambda state: replace(state, backup=Outcome(False, job_start)))
         raise Damaged(
             Finding(
                 "BACKUP_PAGE_CHECKSUM_ERRORS",
-                f"backup {newest['label']} completed, but has pages with invalid checksums; check this node's disk",
+                f"backup {newest.label} completed, but has pages with invalid checksums; check this node's disk",
             )
         )
-    text = f"[BACKUP_CREATE] backed up {job.stanza}, {size}, in {time.time() - backup_start:.1f} s"
-    return {"text": "; ".join(filter(None, (text, note, deferred))), "label": newest["label"] if newest else ""}
+    size = f"{newest.bytes / (1 << 20):.0f} MiB as {newest.label}" if newest else "unknown"
+    parts = [f"backed up {job.config.stanza}, {size}, in {seconds:.1f} s", unlocked, deferred]
+    message = Finding("BACKUP_CREATE", "; ".join(str(part) for part in parts if part), severity=Severity.NOTE)
+    return CitusBackupResult(message, None, newest.label if newest else "")

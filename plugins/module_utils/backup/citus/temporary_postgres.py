@@ -4,17 +4,22 @@ Citus metadata contains the addresses of the other nodes. With Citus loaded, the
 resolve their prepared transactions. It therefore runs without Citus, TCP or subscriptions.
 """
 
+from __future__ import annotations
+
 import contextlib
+import math
 import os
 import re
 import signal
 import subprocess
-import time
+from collections.abc import Mapping
+from dataclasses import dataclass
 
 from ...citus import client
-from ...host import fs
+from ...citus.spec import SUPERUSER, Connection, strip_public_schema
+from ...host import fs, wait
+from ...host.findings import Finding
 from ..errors import BackupFailed
-from .job import USER
 
 # Settings that pgBackRest writes to postgresql.auto.conf for recovery only.
 RECOVERY_SETTINGS = (
@@ -28,16 +33,46 @@ CODE_SETTINGS = (
 )
 PORT = 5432
 # The application's tables, including shards. Only heap tables are counted, because others may need an extension.
-TABLES = """SELECT c.oid::regclass::text AS name, c.relname AS table, c.relkind = 'r' AND a.amname = 'heap' AS counts
+TABLES = """SELECT c.oid::regclass::text AS name, c.relname, c.relkind = 'r' AND a.amname = 'heap' AS is_countable
     FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace
     LEFT JOIN pg_catalog.pg_am a ON a.oid = c.relam
     WHERE c.relkind IN ('r', 'p', 'f') AND n.nspname NOT LIKE 'pg\\_%' AND n.nspname <> 'information_schema'
     AND NOT EXISTS (SELECT FROM pg_catalog.pg_depend d WHERE d.classid = 'pg_class'::regclass AND d.objid = c.oid
         AND d.deptype = 'e')"""
-SHARDS = """SELECT s.shardid AS id, s.logicalrelid::regclass::text AS of,
+SHARDS = """SELECT s.shardid AS id, s.logicalrelid::regclass::text AS table,
     EXISTS (SELECT FROM pg_catalog.pg_dist_placement p, pg_catalog.pg_dist_local_group g
-        WHERE p.shardid = s.shardid AND p.groupid = g.groupid AND p.shardstate = 1) AS here
+        WHERE p.shardid = s.shardid AND p.groupid = g.groupid AND p.shardstate = 1) AS is_local
     FROM pg_catalog.pg_dist_shard s"""
+
+
+@dataclass(frozen=True)
+class _TableRow:
+    # Quoted, and with its schema.
+    name: str
+    relname: str
+    is_countable: bool = False
+
+
+@dataclass(frozen=True)
+class _ShardRow:
+    id: int
+    table: str
+    is_local: bool
+
+
+@dataclass(frozen=True)
+class _NodeRow:
+    groupid: int
+    nodename: str
+    nodeport: int
+
+
+@dataclass(frozen=True)
+class RestoredData:
+    group: int
+    # {table: row count}
+    tables: dict[str, int]
+    missing_shards: list[str]
 
 
 class TemporaryServer:
@@ -46,13 +81,13 @@ class TemporaryServer:
     `binaries` is PostgreSQL's bin directory; `work` holds the socket and configuration.
     """
 
-    def __init__(self, directory, binaries, work, database):
+    def __init__(self, directory: str, binaries: str, work: str, database: str) -> None:
         self.directory, self._binaries, self._work, self._database = directory, binaries, work, database
 
-    def __enter__(self):
+    def __enter__(self) -> TemporaryServer:
         fs.rmtree(self._work, ignore_errors=True)
         fs.makedirs(self._work, 0o700)
-        for name, text in (("hba.conf", f"local all {USER} peer\n"), ("ident.conf", ""), ("postgresql.conf", "")):
+        for name, text in (("hba.conf", f"local all {SUPERUSER} peer\n"), ("ident.conf", ""), ("postgresql.conf", "")):
             fs.write_text(os.path.join(self._work, name), text)
         self._log = os.path.join(self._work, "log")
         with fs.open(self._log, "w", encoding="utf-8") as log:
@@ -65,14 +100,14 @@ class TemporaryServer:
             raise
         return self
 
-    def __exit__(self, *_):
+    def __exit__(self, *_error: object) -> None:
         if self._server.poll() is None:
             # Fast shutdown, which ends with a checkpoint.
             self._server.send_signal(signal.SIGINT)
         self._server.wait()
         fs.rmtree(self._work, ignore_errors=True)
 
-    def _list_options(self):
+    def _list_options(self) -> list[str]:
         """Return the settings as command-line options, which override the backup's postgresql.auto.conf."""
         settings = {
             "config_file": os.path.join(self._work, "postgresql.conf"),
@@ -98,100 +133,82 @@ class TemporaryServer:
         }
         return [f"--{name}={value}" for name, value in settings.items()]
 
-    def _wait_until_promoted(self):
-        while True:
+    def _wait_until_promoted(self) -> None:
+        for _ in wait.poll(math.inf, 0.3):
             if self._server.poll() is not None:
-                raise BackupFailed(_format_server_exit_error(self._log))
-            with contextlib.suppress(client.Error, client.Absent), self.database("postgres") as connection:
-                if not client.fetch_value(connection, "SELECT pg_catalog.pg_is_in_recovery()"):
+                raise BackupFailed(_describe_server_exit(self._log))
+            with contextlib.suppress(client.Error, client.Absent), self.database("postgres") as session:
+                if not session.is_in_recovery():
                     return
-            time.sleep(0.3)
 
-    def database(self, name=None):
-        """Return a context manager that connects to a database of the temporary server and closes the connection."""
-        where = {"port": PORT, "socket_dir": self._work, "user": USER, "database": name or self._database}
-        return contextlib.closing(client.connect_to_local_server(where))
+    def database(self, name: str = "") -> client.Session:
+        """Connect to a database of the temporary server, by default the application's."""
+        return client.connect(Connection(name or self._database, PORT, self._work))
 
-    def reconfigure_restored_node(self, addresses):
+    def reconfigure_restored_node(self, addresses: Mapping[str, tuple[str, int]]) -> None:
         """Prepare a restored node for use: reset recovery settings, disable subscriptions, update node addresses.
 
-        `addresses` is {group: [address, port]}. The Citus catalogs are updated directly, because the Citus functions
+        `addresses` is {group: (address, port)}. The Citus catalogs are updated directly, because the Citus functions
         would connect to the other nodes.
         """
-        with self.database("postgres") as connection:
+        with self.database("postgres") as session:
             for name in RECOVERY_SETTINGS:
-                client.execute_statement(connection, f"ALTER SYSTEM RESET {name}")
-            databases = client.fetch_rows(
-                connection, "SELECT datname AS name FROM pg_catalog.pg_database WHERE datallowconn"
-            )
-        for row in databases:
-            with self.database(row["name"]) as connection:
-                _disable_subscriptions(connection)
-        with self.database() as connection:
-            client.execute_statement(connection, "SET session_replication_role = replica")
-            known = client.fetch_rows(
-                connection, "SELECT nodeid, groupid, nodename, nodeport FROM pg_catalog.pg_dist_node"
-            )
-            wanted = {int(group): tuple(each) for group, each in addresses.items()}
-            if all(wanted.get(row["groupid"]) == (row["nodename"], row["nodeport"]) for row in known):
+                session.execute(f"ALTER SYSTEM RESET {name}")
+            databases = session.fetch_column(str, "SELECT datname FROM pg_catalog.pg_database WHERE datallowconn")
+        for database in databases:
+            with self.database(database) as session:
+                _disable_subscriptions(session)
+        with self.database() as session:
+            session.execute("SET session_replication_role = replica")
+            known = session.fetch_rows(_NodeRow, "SELECT groupid, nodename, nodeport FROM pg_catalog.pg_dist_node")
+            if all(addresses.get(str(row.groupid)) == (row.nodename, row.nodeport) for row in known):
                 return
-            client.execute_statement(connection, "DELETE FROM pg_catalog.pg_dist_poolinfo")
+            session.execute("DELETE FROM pg_catalog.pg_dist_poolinfo")
             # Use temporary names first, because two nodes may have swapped addresses.
-            client.execute_statement(connection, "UPDATE pg_catalog.pg_dist_node SET nodename = 'restored-' || nodeid")
-            for group, (address, port) in wanted.items():
-                client.execute_statement(
-                    connection,
+            session.execute("UPDATE pg_catalog.pg_dist_node SET nodename = 'restored-' || nodeid")
+            for group, (address, port) in addresses.items():
+                session.execute(
                     "UPDATE pg_catalog.pg_dist_node SET nodename = %s, nodeport = %s WHERE groupid = %s"
                     " AND noderole = 'primary'",
-                    [address, port, group],
+                    [address, port, int(group)],
                 )
 
-    def count_rows_and_find_missing_shards(self):
-        """Count the rows of each restored table, and list the shards that are missing from this node.
-
-        Return {group, tables: {name: rows}, missing: [shard name, ...]}.
-        """
-        with self.database() as connection:
-            shards = {str(row["id"]): row for row in client.fetch_rows(connection, SHARDS)}
-            tables: dict = {}
-            found = set()
-            for row in client.fetch_rows(connection, TABLES):
-                number = row["table"].rpartition("_")[2]
-                name = client.strip_public_schema(shards[number]["of"] if number in shards else row["name"])
+    def inspect_data(self) -> RestoredData:
+        """Count the rows of each restored table, and list the shards that are missing from this node."""
+        with self.database() as session:
+            shards = {str(shard.id): shard for shard in session.fetch_rows(_ShardRow, SHARDS)}
+            tables: dict[str, int] = {}
+            found: set[str] = set()
+            for table in session.fetch_rows(_TableRow, TABLES):
+                number = table.relname.rpartition("_")[2]
+                name = strip_public_schema(shards[number].table if number in shards else table.name)
                 found |= {number} & shards.keys()
-                if row["counts"]:
-                    tables[name] = tables.get(name, 0) + _count_rows(connection, row["name"])
-            group = client.fetch_value(connection, "SELECT groupid FROM pg_catalog.pg_dist_local_group")
+                if table.is_countable:
+                    # COPY bypasses the planner. Planning a query would run the functions in index expressions.
+                    tables[name] = tables.get(name, 0) + session.execute(f"COPY {table.name} TO '/dev/null'")
+            group = session.fetch_value(int, "SELECT groupid FROM pg_catalog.pg_dist_local_group")
         missing = [
-            f"{client.strip_public_schema(each['of'])}_{number}"
-            for number, each in shards.items()
-            if each["here"] and number not in found
+            f"{strip_public_schema(shard.table)}_{number}"
+            for number, shard in shards.items()
+            if shard.is_local and number not in found
         ]
-        return {"group": group, "tables": tables, "missing": missing if found else []}
+        return RestoredData(group, tables, missing if found else [])
 
 
-def _count_rows(connection, table: str) -> int:
-    """Count with COPY, which bypasses the planner. Planning a query would run the functions in index expressions."""
-    with connection.cursor() as cursor:
-        cursor.execute(f"COPY {table} TO '/dev/null'")
-        return cursor.rowcount
-
-
-def _disable_subscriptions(connection):
+def _disable_subscriptions(session: client.Session) -> None:
     """Disable all logical replication subscriptions in the restored database.
 
     Otherwise, the restored copy would read from replication slots that belong to the original database or no longer
     exist.
     """
     in_db = "subdbid = (SELECT oid FROM pg_catalog.pg_database WHERE datname = pg_catalog.current_database())"
-    query = f"SELECT subname, pg_catalog.quote_ident(subname) AS name FROM pg_catalog.pg_subscription WHERE {in_db}"
-    for row in client.fetch_rows(connection, query):
-        client.execute_statement(connection, f"ALTER SUBSCRIPTION {row['name']} DISABLE")
-        if row["subname"].startswith("citus_"):
-            client.execute_statement(connection, f"ALTER SUBSCRIPTION {row['name']} SET (slot_name = NONE)")
+    for name in session.fetch_column(str, f"SELECT subname FROM pg_catalog.pg_subscription WHERE {in_db}"):
+        session.execute(f"ALTER SUBSCRIPTION {session.quote_identifier(name)} DISABLE")
+        if name.startswith("citus_"):
+            session.execute(f"ALTER SUBSCRIPTION {session.quote_identifier(name)} SET (slot_name = NONE)")
 
 
-def _read_max_settings_from_controldata(binaries, directory):
+def _read_max_settings_from_controldata(binaries: str, directory: str) -> dict[str, str]:
     """Return the max_* settings from pg_controldata. PostgreSQL refuses to run recovery with lower values."""
     names = {
         "max_connections": "max_connections",
@@ -209,11 +226,12 @@ def _read_max_settings_from_controldata(binaries, directory):
     }
 
 
-def _format_server_exit_error(log):
+def _describe_server_exit(log: str) -> Finding:
     with fs.open(log, encoding="utf-8", errors="replace") as file:
         lines = re.findall(r"(?:FATAL|PANIC|ERROR):  (.*)", file.read())
     lines = [line for line in lines if "the database system is" not in line]
     text = (lines or ["no error was logged"])[-1]
     if "recovery ended before configured recovery target" in text:
-        return "[RESTORE_WAL_INCOMPLETE] the archived WAL ends before the restore point"
-    return f"[RESTORE_TEMPORARY_SERVER_FAILED] the temporary PostgreSQL server that recovers the backup exited: {text}"
+        return Finding("RESTORE_WAL_INCOMPLETE", "the archived WAL ends before the restore point")
+    problem = f"the temporary PostgreSQL server that recovers the backup exited: {text}"
+    return Finding("RESTORE_TEMPORARY_SERVER_FAILED", problem)

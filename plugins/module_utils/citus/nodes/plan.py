@@ -1,320 +1,247 @@
 """Plan the steps that make a cluster's nodes match the inventory. Does no I/O."""
 
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+
 from ...host.errors import Refused
-from ...host.findings import Finding
+from ...host.findings import Finding, Severity
 from ...host.formatting import format_pg_size
-from ..cluster import COORDINATOR, find_shard_move_blockers, format_endpoint
-from ..contract import NodeState
-from ..membership import count_shards_only_on_group, has_never_joined_cluster
-from .contract import Have, Step, Want, Worker
+from ..shard_moves import WaitForMoves, find_blockers
+from ..state import COORDINATOR, ClusterState, LocalNode, NodeState, Probe
+from .spec import NodesSpec
+from .steps import (
+    ActivateNode, AddNode, AllowShards, DisallowShards, Drain, DrainAndRebalance, NodesStep, Rebalance, RemoveNode,
+    RemoveUnreachableNode, SetCoordinatorAddress, WaitForMetadata,
+)
 
 # Allow for indexes, and for a shard being copied before the original is deleted.
 MARGIN = 1.2
-FREE = "citus_node_free_bytes"
 
 
-def plan_node_changes(want: Want, have: Have) -> list[Step]:
+def plan_node_changes(spec: NodesSpec, state: ClusterState, check_mode: bool = False) -> list[NodesStep]:
     """Return the ordered steps that add, drain and remove nodes to match the inventory. Raises Refused."""
-    _validate_requested_nodes(want, have)
-    coordinator = format_endpoint(want["coordinator"])
-    known = {endpoint: node for endpoint, node in have["nodes"].items() if node["group"] != 0}
-    drained = [
-        format_endpoint(node)
-        for node in _list_nodes_to_drain(want, have)
-        if have["shards"][format_endpoint(node)]["count"]
-    ]
-    absent = [format_endpoint(node) for node in _list_workers_to_remove(want)]
-    dead = [endpoint for endpoint in absent if endpoint in known and _is_empty_and_unreachable(endpoint, have)]
-    replaced = [endpoint for endpoint in known if _can_rejoin_as_new_worker(endpoint, have)]
+    _validate_requested_nodes(spec, state)
+    hosts, coordinator = spec.hosts, spec.coordinator.endpoint
+    known = {endpoint: node for endpoint, node in state.nodes.items() if node.group != 0}
+    leaving = [node.endpoint for node in spec.nodes if node.state == "absent" or not node.shards]
+    drained = [endpoint for endpoint in leaving if endpoint in state.nodes and state.shards[endpoint].count]
+    absent = [node.endpoint for node in spec.absent]
+    dead = [endpoint for endpoint in absent if endpoint in known and _is_empty_and_unreachable(endpoint, state)]
+    replaced = [endpoint for endpoint in known if _can_rejoin_as_new_worker(endpoint, state)]
     known = {endpoint: node for endpoint, node in known.items() if endpoint not in replaced}
     # These come first, because Citus rejects other changes while a node is unreachable.
-    steps: list[Step] = [{"do": "forget", "endpoint": endpoint} for endpoint in dead + replaced]
-    registered = next((endpoint for endpoint, node in have["nodes"].items() if node["group"] == 0), None)
-    if any(node["active"] and not node["synced"] for node in known.values()):
-        steps.append({"do": "sync"})
+    steps: list[NodesStep] = [RemoveUnreachableNode(hosts.get(each, each), each) for each in dead + replaced]
+    registered = next((endpoint for endpoint, node in state.nodes.items() if node.group == 0), None)
+    if any(node.active and not node.synced for node in known.values()):
+        steps.append(WaitForMetadata())
     if registered != coordinator:
-        steps.append({"do": "coordinator", "endpoint": coordinator, "was": registered})
-    for node in _list_workers_to_keep(want):
-        endpoint = format_endpoint(node)
-        if endpoint not in known:
-            steps.append({"do": "add", "endpoint": endpoint})
-        elif not known[endpoint]["active"]:
-            steps.append({"do": "activate", "endpoint": endpoint})
-        allows_shards = known.get(endpoint, {"takes": True})["takes"]
-        if node["shards"] != allows_shards and endpoint not in drained:
-            steps.append({"do": "drain" if allows_shards else "take_shards", "endpoint": endpoint})
-    steps += [{"do": "drain", "endpoint": endpoint} for endpoint in drained if known[endpoint]["takes"]]
-    steps += _plan_shard_moves(want, have, steps, drained)
-    steps += [{"do": "remove", "endpoint": each} for each in absent if each in known and each not in dead]
-    if steps and have["job"] and steps[0]["do"] != "wait":
-        steps.insert(0, {"do": "wait"})
-    problems = _find_problems_blocking_plan(want, have, steps, drained)
-    if problems:
+        steps.append(SetCoordinatorAddress(coordinator, registered))
+    steps += _plan_present_workers(spec, known, drained)
+    steps += [DisallowShards(hosts[each], each) for each in drained if known[each].should_have_shards]
+    steps += _plan_shard_moves(spec, state, steps, drained)
+    steps += [RemoveNode(hosts[each], each) for each in absent if each in known and each not in dead]
+    if steps and state.job and not isinstance(steps[0], WaitForMoves):
+        steps.insert(0, WaitForMoves())
+    if steps and (problems := _find_problems_blocking_plan(spec, state, steps, drained, check_mode)):
         raise Refused(*problems)
     return steps
 
 
-def _list_workers_to_keep(want: Want) -> list[Worker]:
-    return [node for node in want["nodes"] if node["state"] == "present"]
+def _plan_present_workers(spec: NodesSpec, known: Mapping[str, NodeState], drained: list[str]) -> Iterator[NodesStep]:
+    for node in spec.present:
+        found = known.get(node.endpoint)
+        if not found:
+            yield AddNode(node.host, node.endpoint, node.group)
+        elif not found.active:
+            yield ActivateNode(node.host, node.endpoint)
+        allows_shards = not found or found.should_have_shards
+        if node.shards != allows_shards and node.endpoint not in drained:
+            yield (AllowShards if node.shards else DisallowShards)(node.host, node.endpoint)
 
 
-def _list_workers_to_remove(want: Want) -> list[Worker]:
-    return [node for node in want["nodes"] if node["state"] == "absent"]
+def _is_empty_and_unreachable(endpoint: str, state: ClusterState) -> bool:
+    return not state.probes[endpoint].reachable and not state.shards[endpoint].count
 
 
-def _list_nodes_to_drain(want: Want, have: Have) -> list[Worker]:
-    """Return the registered Citus nodes whose shards must all be moved to other nodes."""
-    nodes = [node for node in want["nodes"] if node["state"] == "absent" or not node["shards"]]
-    return [node for node in nodes if format_endpoint(node) in have["nodes"]]
-
-
-def _is_empty_and_unreachable(endpoint, have: Have):
-    return not have["answers"][endpoint]["ok"] and not have["shards"][endpoint]["count"]
-
-
-def _can_rejoin_as_new_worker(endpoint, have: Have):
+def _can_rejoin_as_new_worker(endpoint: str, state: ClusterState) -> bool:
     """Whether a wiped Citus worker can rejoin as a new node without data loss, because it had only reference tables."""
-    node, metadata = have["nodes"][endpoint], have["metadata"]
-    if not node["active"] or endpoint not in metadata or not has_never_joined_cluster(metadata[endpoint]):
+    node, metadata = state.nodes[endpoint], state.metadata
+    if not node.active or endpoint not in metadata or not metadata[endpoint].has_never_joined:
         return False
-    return not have["shards"][endpoint]["count"] and not count_shards_only_on_group(
-        metadata[COORDINATOR], node["group"]
-    )
+    return not state.shards[endpoint].count and not metadata[COORDINATOR].count_sole_copies(node.group)
 
 
-def _validate_requested_nodes(want: Want, have: Have):
-    if have["group"] != 0:
-        raise Refused(
-            Finding(
-                "CITUS_NOT_COORDINATOR",
-                f"this server is a worker (group {have['group']}); nodes must be managed on the coordinator",
-            )
-        )
-    if have["port"] != want["coordinator"]["port"]:
+def _validate_requested_nodes(spec: NodesSpec, state: ClusterState) -> None:
+    if state.local.group != 0:
+        problem = f"this server is a worker (group {state.local.group}); nodes must be managed on the coordinator"
+        raise Refused(Finding("CITUS_NOT_COORDINATOR", problem))
+    if state.local.port != spec.coordinator.port:
         raise Refused(
             Finding(
                 "CITUS_COORDINATOR_PORT_MISMATCH",
-                f"this server listens on port {have['port']}, but the coordinator is "
-                f"configured with port {want['coordinator']['port']}; correct one of them",
+                f"this server listens on port {state.local.port}, but the coordinator is configured with port "
+                f"{spec.coordinator.port}; correct one of them",
             )
         )
-    endpoints = [format_endpoint(want["coordinator"]), *[format_endpoint(node) for node in want["nodes"]]]
-    twice = sorted({endpoint for endpoint in endpoints if endpoints.count(endpoint) > 1})
-    if twice:
+    endpoints = [spec.coordinator.endpoint, *(node.endpoint for node in spec.nodes)]
+    if twice := sorted({endpoint for endpoint in endpoints if endpoints.count(endpoint) > 1}):
         raise Refused(
             Finding("CITUS_ENDPOINT_DUPLICATE", f"two nodes have the same address and port: {', '.join(twice)}")
         )
 
 
-def _plan_shard_moves(want: Want, have: Have, steps: list[Step], drained) -> list[Step]:
+def _plan_shard_moves(
+    spec: NodesSpec, state: ClusterState, steps: Sequence[NodesStep], drained: list[str]
+) -> list[NodesStep]:
     """Return the steps that move shards, or a wait step if a rebalance job is already running.
 
     After the wait, the module plans again.
     """
-    has_shards = any(answer["count"] for answer in have["shards"].values())
-    changes_membership = any(step["do"] in ("add", "take_shards", "drain") for step in steps)
-    rebalance = want["rebalance"] and has_shards and bool(changes_membership or have["uneven"] or have["job"])
-    if not drained and not rebalance:
+    has_shards = any(shards.count for shards in state.shards.values())
+    changes_membership = any(isinstance(step, (AddNode, AllowShards, DisallowShards)) for step in steps)
+    rebalances = spec.rebalance and has_shards and bool(changes_membership or state.moves or state.job)
+    if not drained and not rebalances:
         return []
-    if have["job"] and not changes_membership:
-        return [{"do": "wait"}]
-    move: Step = {
-        "do": "move",
-        "off": drained,
-        "bytes": sum(have["shards"][endpoint]["bytes"] or 0 for endpoint in drained),
-        "rebalance": want["rebalance"],
-    }
-    return [move, {"do": "wait"}]
+    if state.job and not changes_membership:
+        return [WaitForMoves()]
+    if not drained:
+        return [Rebalance(), WaitForMoves()]
+    size = sum(state.shards[endpoint].bytes or 0 for endpoint in drained)
+    drain = DrainAndRebalance if spec.rebalance else Drain
+    return [drain([spec.hosts[endpoint] for endpoint in drained], size), WaitForMoves()]
 
 
-def _find_problems_blocking_plan(want: Want, have: Have, steps: list[Step], drained) -> list[str]:
+def _find_problems_blocking_plan(
+    spec: NodesSpec, state: ClusterState, steps: Sequence[NodesStep], drained: list[str], check_mode: bool
+) -> list[Finding]:
     """Return the problems that prevent the planned Citus node changes from being applied."""
-    if not steps:
-        return []
-    forgotten = [step["endpoint"] for step in steps if step["do"] == "forget"]
-    problems = [
-        text for text, is_fatal in _check_node_reachability_and_version(want, have, drained, forgotten) if is_fatal
-    ]
-    if any(step["do"] == "move" for step in steps) and not problems:
-        problems += find_shard_move_blockers(have, want["shard_transfer_mode"], map_endpoints_to_hosts(want))
+    ignored = {step.endpoint for step in steps if isinstance(step, RemoveUnreachableNode)}
+    if check_mode:
+        # The playbook has not installed these new nodes yet.
+        ignored |= {each for each, probe in state.probes.items() if each not in state.nodes and not probe.extension}
+    unusable = _find_unusable_nodes(spec, state, drained)
+    problems = [problem for endpoint, problem in unusable.items() if endpoint not in ignored]
+    if any(isinstance(step, (Drain, Rebalance)) for step in steps) and not problems:
+        problems += find_blockers(state, spec.shard_transfer_mode, spec.hosts)
     if drained:
-        problems += _check_disk_space(want, have, drained) + _check_drain_onto_new_groups(want, steps, drained)
+        problems += [*_check_disk_space(spec, state, drained), *_check_drain_onto_new_groups(spec, steps, drained)]
     return problems
 
 
-def _check_drain_onto_new_groups(want: Want, steps: list[Step], drained) -> list[str]:
-    """Return a message for each new Patroni group that would receive shards. Its standbys start after the drain."""
-    added = [step["endpoint"] for step in steps if step["do"] == "add"]
-    leaving = ", ".join(map_endpoints_to_hosts(want)[endpoint] for endpoint in drained)
+def _check_drain_onto_new_groups(spec: NodesSpec, steps: Sequence[NodesStep], drained: list[str]) -> list[Finding]:
+    """Return an error for each new Patroni group that would receive shards. Its standbys start after the drain."""
+    added = [step.endpoint for step in steps if isinstance(step, AddNode)]
+    leaving = ", ".join(spec.hosts[endpoint] for endpoint in drained)
     return [
-        f"[CITUS_DRAIN_TARGET_HAS_NO_STANDBY] shards would move from {leaving} to {node['host']}, whose new group has "
-        "no standby yet; add the new group first, and drain in a separate run"
-        for node in want["nodes"]
-        if node["members"] and node["shards"] and format_endpoint(node) in added
-    ]
-
-
-def _check_node_reachability_and_version(want: Want, have: Have, drained, forgotten):
-    """Yield (message, is_fatal) for each node that is unreachable, lacks Citus or has another Citus version.
-
-    In check mode, the first two problems are not fatal for a new node, because the playbook has not installed it yet.
-    """
-    hosts = map_endpoints_to_hosts(want)
-    for endpoint, answer in have["answers"].items():
-        if endpoint in forgotten:
-            continue
-        new = endpoint not in have["nodes"]
-        host = hosts.get(endpoint, endpoint)
-        if not answer["ok"]:
-            lost = (
-                f", and it holds the only copy of {have['shards'][endpoint]['count']} shards"
-                if endpoint in drained
-                else ""
-            )
-            yield (
-                f"[CITUS_NODE_UNREACHABLE] {host} is unreachable ({answer['message']}){lost}",
-                not (new and want["check"]),
-            )
-        elif answer["extension"] is None:
-            yield (
-                f"[CITUS_EXTENSION_MISSING] {host} lacks the citus extension in this database; run CREATE EXTENSION "
-                "citus there",
-                not (new and want["check"]),
-            )
-        elif new and answer["extension"] != have["extension"]:
-            yield (
-                f"[CITUS_NODE_VERSION_MISMATCH] {host} has Citus {answer['extension']}, but the coordinator has "
-                f"{have['extension']}; install the same version on both",
-                True,
-            )
-
-
-def _check_disk_space(want: Want, have: Have, drained):
-    """Return a message for each node that lacks the disk space for its share of the drained shards."""
-    hosts, staying = (
-        map_endpoints_to_hosts(want),
-        {format_endpoint(node) for node in _list_workers_to_keep(want) if node["shards"]},
-    )
-    receivers = [
-        endpoint
-        for endpoint, node in have["nodes"].items()
-        if endpoint in staying or (node["group"] == 0 and node["takes"])
-    ]
-    receivers += [endpoint for endpoint in staying if endpoint not in have["nodes"]]
-    if not receivers:
-        leaving = ", ".join(hosts[endpoint] for endpoint in drained)
-        operation = "hold" if len(drained) > 1 else "holds"
-        return [
-            f"[CITUS_NO_DRAIN_TARGET] cannot drain a node: {leaving} {operation} shards, but no other node can receive "
-            "them; add a worker first"
-        ]
-    sizes = [have["shards"][each]["bytes"] if each in have["shards"] else 0 for each in [*receivers, *drained]]
-    total = [each for each in sizes if each is not None]
-    if len(total) < len(sizes):
-        return []
-    share, problems = sum(total) / len(receivers), []
-    for endpoint, used in zip(receivers, total):
-        needs, free = (share - used) * MARGIN, want["free_bytes"].get(endpoint)
-        if free is not None and needs > free:
-            problems.append(
-                f"[CITUS_DISK_SPACE_INSUFFICIENT] {hosts.get(endpoint, endpoint)} has {format_pg_size(free)} "
-                "free, but needs "
-                f"about {format_pg_size(needs)} for the shards of {', '.join(hosts[each] for each in drained)}"
-            )
-    return problems
-
-
-def map_endpoints_to_hosts(want: Want) -> dict[str, str]:
-    """Map each node's "address port" to its inventory host name."""
-    return {format_endpoint(node): node["host"] for node in [want["coordinator"], *want["nodes"]]}
-
-
-def collect_node_warnings(want: Want, have: Have) -> list[str]:
-    """Return warnings about nodes that are not in the inventory, are unusable or hold no shards yet."""
-    hosts, found = map_endpoints_to_hosts(want), []
-    unusable = list(_check_node_reachability_and_version(want, have, [], []))
-    for endpoint, node in have["nodes"].items():
-        if endpoint not in hosts and node["group"] != 0:
-            found.append(
-                f"[CITUS_NODE_NOT_IN_INVENTORY] node {endpoint}, with {have['shards'][endpoint]['count']} shards, is "
-                "not in the inventory; add its host to the inventory. To remove the node, also set "
-                "`citus_node_state: absent` for that host"
-            )
-    found += [text for text, _is_fatal in unusable]
-    idle = [
-        hosts[format_endpoint(node)]
-        for node in _list_workers_to_keep(want)
-        if node["shards"]
-        and format_endpoint(node) in have["nodes"]
-        and not have["shards"][format_endpoint(node)]["count"]
-    ]
-    if idle and any(answer["count"] for answer in have["shards"].values()) and not want["rebalance"]:
-        found.append(
-            f"[CITUS_NODE_HAS_NO_SHARDS] no shards are on {', '.join(idle)} yet; run playbooks/citus_rebalance.yml to "
-            "move existing shards there"
+        Finding(
+            "CITUS_DRAIN_TARGET_HAS_NO_STANDBY",
+            f"shards would move from {leaving} to {node.host}, whose new group has no standby yet; add the new group "
+            "first, and drain in a separate run",
         )
+        for node in spec.nodes
+        if node.members and node.shards and node.endpoint in added
+    ]
+
+
+def _find_unusable_nodes(spec: NodesSpec, state: ClusterState, drained: list[str]) -> dict[str, Finding]:
+    """Return {endpoint: problem} for the nodes that are unreachable, lack Citus or are new with another version."""
+    hosts, found = spec.hosts, {}
+    for endpoint, probe in state.probes.items():
+        host = hosts.get(endpoint, endpoint)
+        if not probe.reachable:
+            loss = f", and it holds the only copy of {state.shards[endpoint].count} shards" if endpoint in drained else ""
+            found[endpoint] = Finding("CITUS_NODE_UNREACHABLE", f"{host} is unreachable ({probe.error}){loss}")
+        elif probe.extension is None:
+            found[endpoint] = Finding(
+                "CITUS_EXTENSION_MISSING",
+                f"{host} lacks the citus extension in this database; run CREATE EXTENSION citus there",
+            )
+        elif endpoint not in state.nodes and probe.extension != state.local.extension:
+            found[endpoint] = Finding(
+                "CITUS_NODE_VERSION_MISMATCH",
+                f"{host} has Citus {probe.extension}, but the coordinator has {state.local.extension}; install the "
+                "same version on both",
+            )
     return found
 
 
-def describe_step(step: Step, hosts) -> str:
-    """Describe a planned node change for the operator. `hosts` is {endpoint: inventory name}."""
-    host = hosts.get(step.get("endpoint"), step.get("endpoint"))
-    if step["do"] == "coordinator":
-        return f"[CITUS_COORDINATOR_SET_ADDRESS] set the coordinator's address to {step['endpoint']}" + (
-            f" (was {step['was']})" if step["was"] else ""
+def _check_disk_space(spec: NodesSpec, state: ClusterState, drained: list[str]) -> Iterator[Finding]:
+    """Yield an error for each node that lacks the disk space for its share of the drained shards."""
+    hosts, staying = spec.hosts, [node.endpoint for node in spec.present if node.shards]
+    leaving = ", ".join(hosts[endpoint] for endpoint in drained)
+    receivers = [
+        endpoint
+        for endpoint, node in state.nodes.items()
+        if endpoint in staying or (node.group == 0 and node.should_have_shards)
+    ]
+    receivers += [endpoint for endpoint in staying if endpoint not in state.nodes]
+    if not receivers:
+        yield Finding(
+            "CITUS_NO_DRAIN_TARGET",
+            f"cannot drain a node: {leaving} {'hold' if len(drained) > 1 else 'holds'} shards, but no other node can "
+            "receive them; add a worker first",
         )
-    if step["do"] == "move":
-        off = f"move every shard off {', '.join(hosts[each] for each in step['off'])} ({format_pg_size(step['bytes'])})"
-        if not step["off"]:
-            return "[CITUS_REBALANCE_START] rebalance the shards"
-        if step["rebalance"]:
-            return f"[CITUS_NODE_DRAIN_AND_REBALANCE] {off} and rebalance the shards of the remaining nodes"
-        return f"[CITUS_NODE_DRAIN] {off}"
-    return {
-        "add": f"[CITUS_NODE_ADD] add {host} to the cluster",
-        "activate": f"[CITUS_NODE_ACTIVATE] activate {host}",
-        "sync": "[CITUS_METADATA_WAIT] wait for metadata to sync to all nodes",
-        "take_shards": f"[CITUS_NODE_ALLOW_SHARDS] allow shards on {host} again",
-        "drain": f"[CITUS_NODE_DISALLOW_SHARDS] stop placing new shards on {host}",
-        "wait": "[CITUS_MOVE_WAIT] wait for the shard moves to finish",
-        "remove": f"[CITUS_NODE_REMOVE] remove {host}",
-        "forget": f"[CITUS_NODE_REMOVE_UNREACHABLE] remove {host}, which holds no shards and is unreachable or empty",
-    }[step["do"]]
+        return
+    sizes = [state.shards[each].bytes if each in state.shards else 0 for each in [*receivers, *drained]]
+    known_sizes = [size for size in sizes if size is not None]
+    if len(known_sizes) < len(sizes):
+        return
+    share = sum(known_sizes) / len(receivers)
+    for endpoint, used in zip(receivers, known_sizes):
+        needs, free = (share - used) * MARGIN, spec.free_bytes.get(endpoint)
+        if free is not None and needs > free:
+            yield Finding(
+                "CITUS_DISK_SPACE_INSUFFICIENT",
+                f"{hosts.get(endpoint, endpoint)} has {format_pg_size(free)} free, but needs about "
+                f"{format_pg_size(needs)} for the shards of {leaving}",
+            )
 
 
-def predict_node_states_after_plan(want: Want, have: Have) -> dict[str, NodeState]:
+def collect_node_warnings(spec: NodesSpec, state: ClusterState) -> list[Finding]:
+    """Return warnings about nodes that are not in the inventory, are unusable or hold no shards yet."""
+    hosts = spec.hosts
+    found = [
+        Finding(
+            "CITUS_NODE_NOT_IN_INVENTORY",
+            f"node {endpoint}, with {state.shards[endpoint].count} shards, is not in the inventory; add its host to "
+            "the inventory",
+            "To remove the node, also set `citus_node_state: absent` for that host",
+            severity=Severity.WARNING,
+        )
+        for endpoint, node in state.nodes.items()
+        if endpoint not in hosts and node.group != 0
+    ]
+    found += [problem.as_warning() for problem in _find_unusable_nodes(spec, state, []).values()]
+    registered = [node for node in spec.present if node.endpoint in state.nodes]
+    idle = [node.host for node in registered if node.shards and not state.shards[node.endpoint].count]
+    if idle and any(shards.count for shards in state.shards.values()) and not spec.rebalance:
+        problem = (
+            f"no shards are on {', '.join(idle)} yet; run playbooks/citus_rebalance.yml to move existing shards there"
+        )
+        found.append(Finding("CITUS_NODE_HAS_NO_SHARDS", problem, severity=Severity.WARNING))
+    return found
+
+
+def predict_nodes_after_plan(spec: NodesSpec, state: ClusterState) -> dict[str, NodeState]:
     """Return the expected node states after all steps have run."""
-    nodes = {endpoint: node for endpoint, node in have["nodes"].items() if node["group"] != 0}
-    for node in _list_workers_to_keep(want):
-        nodes[format_endpoint(node)] = {"group": None, "active": True, "synced": True, "takes": node["shards"]}
-    for node in _list_workers_to_remove(want):
-        nodes.pop(format_endpoint(node), None)
-    takes = next((node["takes"] for node in have["nodes"].values() if node["group"] == 0), False)
-    nodes[format_endpoint(want["coordinator"])] = {"group": 0, "active": True, "synced": True, "takes": takes}
-    return nodes
+    nodes = {endpoint: node for endpoint, node in state.nodes.items() if node.group != 0}
+    nodes |= {node.endpoint: NodeState(None, should_have_shards=node.shards) for node in spec.present}
+    for node in spec.absent:
+        nodes.pop(node.endpoint, None)
+    has_shards = any(node.should_have_shards for node in state.nodes.values() if node.group == 0)
+    return nodes | {spec.coordinator.endpoint: NodeState(0, should_have_shards=has_shards)}
 
 
-def format_nodes(nodes, hosts):
+def format_nodes(nodes: Mapping[str, NodeState], hosts: Mapping[str, str]) -> str:
     """Format node states for a diff, one node per line."""
     return "".join(
-        f"{hosts.get(endpoint, endpoint)} {endpoint}: {'coordinator' if node['group'] == 0 else 'worker'}"
-        f"{'' if node['active'] else ', inactive'}{', may hold shards' if node['takes'] else ''}\n"
+        f"{hosts.get(endpoint, endpoint)} {endpoint}: {'coordinator' if node.group == 0 else 'worker'}"
+        f"{'' if node.active else ', inactive'}{', may hold shards' if node.should_have_shards else ''}\n"
         for endpoint, node in sorted(nodes.items())
     )
 
 
-def make_empty_cluster_state(want: Want) -> Have:
+def make_empty_cluster_state(spec: NodesSpec) -> ClusterState:
     """Return a placeholder state with no nodes or shards, for planning a Citus cluster that does not exist yet."""
-    return {
-        "extension": "",
-        "group": 0,
-        "port": want["coordinator"]["port"],
-        "nodes": {},
-        "metadata": {},
-        "job": None,
-        "answers": {},
-        "shards": {},
-        "bare": [],
-        "local": {"name": "", "ok": True, "message": "", "extension": "", "wal_level": "logical"},
-        "uneven": 0,
-    }
+    return ClusterState(local=LocalNode("", 0, spec.coordinator.port))

@@ -48,9 +48,9 @@ def _plan_step(spec: RestoreSpec) -> RestoreStep:
 
 
 def describe_failure(error: Exception) -> Finding:
-    if isinstance(error, client.Error) and not isinstance(error, RuntimeError):
-        return Finding("RESTORE_FAILED", client.format_error(error))
-    return Finding.from_error("RESTORE_FAILED", error)
+    if client.has_finding(error):
+        return client.describe_error(error)
+    return Finding("RESTORE_FAILED", client.format_error(error))
 
 
 def observe_restore(spec: RestoreSpec, programs: BackupJobRunner) -> RestoreResult:

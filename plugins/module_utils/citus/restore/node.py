@@ -219,7 +219,7 @@ def find_restored_cluster_problems(session: client.Session) -> list[Finding]:
         return [Finding("RESTORE_NODES_DISCONNECTED", f"connections between nodes fail: {', '.join(failed)}")]
     # Resolve the transactions that were prepared at the restore point, using the coordinator's records.
     session.execute("SELECT pg_catalog.recover_prepared_transactions()")
-    replies = cluster.query_all_nodes(session, "SELECT count(*) FROM pg_prepared_xacts WHERE gid LIKE 'citus_%'")
+    replies = client.query_all_nodes(session, "SELECT count(*) FROM pg_prepared_xacts WHERE gid LIKE 'citus_%'")
     if unresolved := [reply for reply in replies if not reply.success or reply.result != "0"]:
         return [
             Finding(

@@ -1,258 +1,128 @@
-"""Run the steps that plan.py produces for a node's PostgreSQL server."""
+"""Run one phase of the changes to a node's PostgreSQL server."""
 
-import contextlib
-import os
-import signal
-import subprocess
-import time
+from __future__ import annotations
 
-from ...host import certificate, files, fs, systemd, systemd
-from ...host.codes import strip_error_code
-from ...host.errors import ConfigRejected
-from ...host.findings import Finding
-from .. import client, sandbox
-from ..patroni import apply as patroni
-from ..patroni.drift import is_cloned_by_patroni, is_managed
-from ..patroni.observe import read_postmaster_status
-from . import rollback, validate
-from .contract import Have, Step, Want
-from .observe import USER, connect_to_local_database, format_unit_name, get_config_dir
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+from subprocess import TimeoutExpired
 
-READY_SECONDS, CREATE_SECONDS = 60, 600
+from ...host import files
+from ...host.errors import ConfigRejected, Refused
+from ...host.findings import Finding, Severity, format_all
+from ...host.safety import refuse_unconfirmed_risks
+from ...host.steps import apply_steps, require_convergence
+from .. import client
+from . import control, plan, rollback
+from .observe import Server, inspect_server
+from .patroni import Patroni
+from .spec import ServerRequest, ServerResult, ServerSpec
+from .state import is_cloned_by_patroni, would_restart_lower_limits
+from .steps import PendingRestart, Reload, ServerStep, StartPatroni, StorePatroniSettings, WriteFile
 
-
-def apply_server_step(step: Step, want: Want, have: Have) -> None:
-    """Apply one planned change to a Citus node's PostgreSQL server, such as writing a file, a reload or a restart."""
-    do = step["do"]
-    if do == "create cluster":
-        _create_cluster(want, have)
-    elif do == "create configuration":
-        _create_standby_configuration(want)
-    elif do == "start patroni":
-        patroni.start_patroni(want)
-    elif do == "store settings" and want["patroni"]:
-        patroni.store_settings(want, want["patroni"]["settings"])
-    elif do in ("write", "remove"):
-        # PostgreSQL cannot validate settings without a data directory, which a new standby does not have yet.
-        if step["path"] == want["conf"]["path"] and (have["exists"] or not is_cloned_by_patroni(want, have)):
-            # Validate here too, because a new cluster did not exist at planning time.
-            validate.validate_settings(want, [])
-            rollback.back_up_settings(want, have)
-        files.write_managed_file(_find_file_for_step(step, want))
-        if step["path"].startswith(sandbox.UNIT_DIR):
-            systemd.run_systemctl("daemon-reload")
-    elif do == "certificate":
-        certificate.install_certificate_and_key(want["tls"], USER)
-    elif do == "start":
-        _start_or_roll_back("start", want, have)
-    elif do == "reload":
-        _reload_config_or_roll_back(want, have)
-    elif do == "restart":
-        # After an upgrade, the installed libraries differ from the loaded ones.
-        validate.validate_settings(want, [])
-        if want.get("writable_paths"):
-            # An interrupted run may have written a drop-in without this.
-            systemd.run_systemctl("daemon-reload")
-        if is_managed(have):
-            _restart_through_patroni_or_roll_back(want, have)
-            if _has_outdated_sandbox(want, have):
-                patroni.restart_service(want)
-        else:
-            _start_or_roll_back("restart", want, have)
+# Expected errors while inspecting or changing a node.
+FAILURES = (Refused, ConfigRejected, RuntimeError, OSError, client.Error, client.Absent, TimeoutExpired)
 
 
-def _has_outdated_sandbox(want: Want, have: Have) -> bool:
-    """Whether Patroni's sandbox, which PostgreSQL inherits, differs from the one that Patroni would get now."""
-    unit = want["patroni"]["unit"] if want["patroni"] else ""
-    started = systemd.read_unit_state(unit)["started"]
-    return bool(have["blocked_paths"]) or files.is_any_modified_after([sandbox.format_drop_in_path(unit)], started)
+def run_phase(request: ServerRequest, check_mode: bool, begin_changes: Callable[[], None]) -> ServerResult:
+    """Run the requested phase of the module citus_server. Raises one of FAILURES."""
+    server = inspect_server(request, may_rotate=request.phase == "change")
+    if request.phase == "trust":
+        return _update_trust_files(server, check_mode, begin_changes)
+    if request.phase == "revert":
+        return ServerResult() if check_mode else _revert_settings(server, begin_changes)
+    return _configure(request, server, check_mode, begin_changes)
 
 
-def _restart_through_patroni_or_roll_back(want: Want, have: Have):
-    try:
-        patroni.restart_member(want, have)
-    except RuntimeError as error:
-        if read_postmaster_status(want) or not revert_settings(want, have):
-            raise
-        # Patroni keeps trying to start the server.
-        patroni.wait_until_member_is_ready(want)
-        raise _make_rollback_error(error) from error
+def describe_failure(error: Exception, spec: ServerSpec) -> Finding:
+    """Return an error on a Citus node, with the node's PostgreSQL configuration directory."""
+    cause = client.describe_error(error)
+    problem = f"{cause.text[:1].upper()}{cause.text[1:]}"
+    return Finding(cause.code, problem, f"The configuration directory is {spec.config_dir}.")
 
 
-def revert_settings(want: Want, have: Have) -> bool:
-    """Roll back the PostgreSQL configuration files and, with Patroni, the settings in etcd.
-
-    Return whether any file was restored.
-    """
-    is_restored = rollback.restore_previous_settings(want, have)
-    if is_restored and is_managed(have):
-        patroni.restore_parameters(want)
-    return is_restored
+def _list_trust_files(server: Server) -> list[files.File]:
+    """Return the files that authenticate other nodes: the CA bundle and, once the cluster exists, pg_ident.conf."""
+    paths = [server.spec.tls.ca, *([f"{server.spec.config_dir}/pg_ident.conf"] if server.state.exists else [])]
+    return [file for file in server.spec.files if file.path in paths]
 
 
-def _start_and_wait_ready(action, want: Want, have: Have):
-    systemd.start_or_restart_unit(action, format_unit_name(want), _get_log_path(want))
-    _wait_until_accepting_connections(want, have)
+def _update_trust_files(server: Server, check_mode: bool, begin_changes: Callable[[], None]) -> ServerResult:
+    spec = replace(server.spec, files=_list_trust_files(server))
+    steps = plan.plan_file_changes(spec.files, server.state)
+    if steps and server.state.running:
+        steps.append(Reload(spec.name))
+    for step in [] if check_mode else steps:
+        begin_changes()
+        step.apply(Server(spec, server.state))
+    return ServerResult(bool(steps), [*map(str, steps)])
 
 
-def _start_or_roll_back(action, want: Want, have: Have):
-    try:
-        _start_and_wait_ready(action, want, have)
-    except RuntimeError as error:
-        if read_postmaster_status(want) in ("starting", "stopping") or not rollback.restore_previous_settings(
-            want, have
-        ):
-            raise
-        try:
-            _start_and_wait_ready("restart", want, have)
-        except RuntimeError as second_error:
-            raise RuntimeError(
-                Finding(
-                    "CITUS_ROLLBACK_FAILED",
-                    "The server starts with neither the new configuration "
-                    f"({strip_error_code(error)}) nor the previous one ({strip_error_code(second_error)})",
-                )
-            ) from error
-        raise _make_rollback_error(error) from error
+def _revert_settings(server: Server, begin_changes: Callable[[], None]) -> ServerResult:
+    """Roll back this node's PostgreSQL settings after another node failed to start with the new ones."""
+    if not (server.state.running and control.revert_settings(Server(replace(server.spec, files=[]), server.state))):
+        return ServerResult()
+    begin_changes()
+    Reload(server.spec.name).apply(server)
+    return ServerResult(True, ["[CITUS_CONFIG_REVERT] restore the previous settings"])
 
 
-def _make_rollback_error(error):
-    return RuntimeError(
-        "[CITUS_CONFIG_ROLLED_BACK] The new configuration failed; the server runs the previous one: "
-        f"{strip_error_code(error)}"
+def _configure(
+    request: ServerRequest, server: Server, check_mode: bool, begin_changes: Callable[[], None]
+) -> ServerResult:
+    spec, state = server.spec, server.state
+    if check_mode and spec.tls.authority and not state.tls.is_bundle_current:
+        # The trust phase has already reported these files.
+        spec = replace(spec, files=[file for file in spec.files if file not in _list_trust_files(server)])
+    steps = plan.plan_server_changes(spec, state)
+    if request.phase == "restart":
+        steps = plan.select_restart_steps(steps, check_mode, bool(spec.patroni))
+    risks = refuse_unconfirmed_risks(steps, spec, state, spec.confirm)
+    confirmed = [Finding(risk.code, risk.loss, severity=Severity.WARNING) for risk in risks]
+    notes = format_all([*confirmed, *_describe_kept_data(server), *plan.find_overridden_settings(spec, state)])
+    actions = _omit_pending_restart(steps)
+    written = [step.file for step in actions if isinstance(step, WriteFile) and step.file.secret_content is None]
+    if actions and not check_mode:
+        begin_changes()
+        apply_steps(actions, server, FAILURES)
+        request = replace(request, force=False)
+        if any(isinstance(step, StartPatroni) for step in actions):
+            _finish_patroni_start(request, server)
+        server = inspect_server(request, may_rotate=False)
+        steps = plan.plan_server_changes(server.spec, server.state)
+        require_convergence(_omit_pending_restart(steps))
+        if not steps:
+            rollback.discard_settings_backup(server.spec)
+    return ServerResult(
+        changed=bool(actions),
+        steps=[*map(str, actions)],
+        pending=[str(step) for step in steps if isinstance(step, PendingRestart)],
+        lowers_limits=would_restart_lower_limits(server.spec, server.state),
+        notes=notes,
+        diff=[files.build_file_diff(file, state.files.get(file.path)) for file in written],
     )
 
 
-def get_old_data_directory_prefix(have: Have) -> str:
-    """Return the path prefix for renaming a replaced data directory. The caller appends a timestamp."""
-    return f"{have['data']['path']}.replaced-"
+def _omit_pending_restart(steps: list[ServerStep]) -> list[ServerStep]:
+    return [step for step in steps if not isinstance(step, PendingRestart)]
 
 
-def _get_log_path(want: Want):
-    return f"/var/log/postgresql/postgresql-{want['version']}-{want['cluster']}.log"
-
-
-def _find_file_for_step(step: Step, want: Want):
-    return next(file for file in [want["conf"], *want["files"]] if file["path"] == step["path"])
-
-
-def _create_cluster(want: Want, have: Have):
-    """Run pg_createcluster. A leftover data directory is renamed first, so that its configuration is not read."""
-    if have["unit"]["active"] not in ("inactive", "failed"):
-        # A server that has lost its data directory cannot shut down cleanly.
-        if have["unit"]["pid"]:
-            with contextlib.suppress(ProcessLookupError):
-                os.kill(have["unit"]["pid"], signal.SIGQUIT)
-        systemd.run_systemctl("stop", format_unit_name(want))
-    if have["data"]["has_files"]:
-        fs.rename(have["data"]["path"], f"{get_old_data_directory_prefix(have)}{int(time.time())}")
-        fs.mkdir(have["data"]["path"], 0o700)  # citus_data_dir may be a symbolic link to it.
-    _run_pg_createcluster(want, want["data_dir"])
-
-
-def _create_standby_configuration(want: Want):
-    """Create a new standby's PostgreSQL configuration directory, and an empty data directory for Patroni to fill."""
-    systemd.run_systemctl("mask", format_unit_name(want))
-    with fs.temporary_directory("cistern-standby-") as work:
-        fs.set_attributes(work, mode=0o755)
-        _run_pg_createcluster(want, f"{work}/data")
-    setting = ["pg_conftool", want["version"], want["cluster"], "set", "data_directory", want["data_dir"]]
-    _run_as_postgres(setting)
-    _hand_over_directory(want["data_dir"], 0o700)
-
-
-def _hand_over_directory(path: str, mode: int) -> None:
-    fs.makedirs(path)
-    fs.set_attributes(path, fs.get_owner(USER), mode)
-
-
-def _run_as_postgres(command: list[str]) -> None:
-    """Run a program of postgresql-common. As root, it would follow the links that postgres has planted."""
-    done = subprocess.run(
-        ["runuser", "-u", USER, "--", *command], capture_output=True, text=True, cwd="/", timeout=CREATE_SECONDS
-    )
-    if done.returncode:
-        raise RuntimeError(
-            Finding("CITUS_CLUSTER_CREATE_FAILED", f"{command[0]} failed: {(done.stderr or done.stdout).strip()}")
+def _describe_kept_data(server: Server) -> Iterator[Finding]:
+    spec, state = server.spec, server.state
+    if not state.exists and state.data.has_files and not is_cloned_by_patroni(spec, state):
+        yield Finding(
+            "CITUS_DATA_DIR_KEPT",
+            f"The previous files are kept in {control.get_old_data_directory_prefix(state)}<time>",
+            f"To use them again, stop the server and move that directory back to {spec.data_dir}.",
+            severity=Severity.NOTE,
         )
 
 
-def _run_pg_createcluster(want: Want, data_dir):
-    path = get_config_dir(want)
-    if fs.isdir(path):
-        # postgresql-common would start any directory that contains a postgresql.conf as a cluster at boot.
-        with contextlib.suppress(FileNotFoundError):
-            fs.rename(f"{path}/postgresql.conf", f"{path}/postgresql.conf.replaced")
-        fs.rename(path, f"{path}.before-cistern-{int(time.time())}")
-    command = ["pg_createcluster", want["version"], want["cluster"], "--datadir", data_dir]
-    command += ["--port", str(want["port"]), "--locale", "C.UTF-8", "--encoding", "UTF8", "--start-conf", "auto"]
-    command += ["--", "--data-checksums", "--auth-local=peer", "--auth-host=scram-sha-256"]
-    _hand_over_directory(data_dir, 0o700)
-    _hand_over_directory(os.path.dirname(path), 0o755)
-    _run_as_postgres(command)
-    # pg_createcluster sets this group only if root runs it.
-    fs.set_attributes(_get_log_path(want), fs.get_owner(USER, "adm"))
-    # A systemd generator creates the cluster's unit.
-    systemd.run_systemctl("daemon-reload")
-
-
-def _reload_config_or_roll_back(want: Want, have: Have):
-    """Reload the configuration. Roll it back if pg_hba.conf is invalid or new sessions fail."""
-    with connect_to_local_database(want, have) as connection:
-        wrong = client.fetch_rows(
-            connection, "SELECT line_number AS line, error FROM pg_hba_file_rules WHERE error IS NOT NULL ORDER BY 1"
-        )
-        if wrong:
-            rollback.restore_previous_settings(want, have)
-            errors = "; ".join(f"line {each['line']}: {each['error']}" for each in wrong)
-            raise ConfigRejected(Finding("CITUS_HBA_REJECTED", f"PostgreSQL rejects the new pg_hba.conf: {errors}"))
-        _reload_config_and_wait(connection)
-        try:
-            with connect_to_local_database(want, have):
-                pass
-        except client.Error as error:
-            if not rollback.restore_previous_settings(want, have):
-                raise
-            _reload_config_and_wait(connection)
-            raise _make_rollback_error(error) from error
-        if want.get("patroni") and have["patroni"]["is_running"]:
-            # Patroni ignores a new certificate in a reload that finds its own file changed (Patroni.reload_config).
-            for _reload in range(2 if have["tls"]["why"] else 1):
-                _reload_config_and_wait(connection, want["patroni"])
-
-
-def _reload_config_and_wait(connection, service=None):
-    """Reload the PostgreSQL configuration and wait until the reload has happened.
-
-    If `service` is given, reload that Patroni service instead. Patroni then reloads PostgreSQL.
-    """
-    before = client.fetch_value(connection, "SELECT pg_conf_load_time()")
-    if service:
-        systemd.run_systemctl("daemon-reload")
-        systemd.run_systemctl("reload", service["unit"])
-    else:
-        client.execute_statement(connection, "SELECT pg_reload_conf()")
-    until = time.monotonic() + 10 + (service["settings"]["ttl"] if service else 0)
-    while client.fetch_value(connection, "SELECT pg_conf_load_time()") == before:
-        if time.monotonic() > until:
-            raise RuntimeError(
-                Finding("CITUS_RELOAD_TIMEOUT", "The server did not reload its configuration; check its log")
-            )
-        time.sleep(0.05)
-
-
-def _wait_until_accepting_connections(want: Want, have: Have):
-    until = time.monotonic() + READY_SECONDS
-    while True:
-        try:
-            with connect_to_local_database(want, have):
-                return
-        except (client.Error, client.Absent) as error:
-            if time.monotonic() > until:
-                raise RuntimeError(
-                    Finding(
-                        "CITUS_START_TIMEOUT",
-                        f"{want['cluster']} is not ready after {READY_SECONDS} s: {strip_error_code(error)}",
-                    )
-                ) from error
-            time.sleep(0.2)
+def _finish_patroni_start(request: ServerRequest, server: Server) -> None:
+    """Wait until a node is ready after Patroni has started on it, then apply the changes that need Patroni running."""
+    Patroni(server).wait_until_ready()
+    server = inspect_server(request, may_rotate=False)
+    planned = plan.plan_server_changes(server.spec, server.state)
+    steps = [step for step in planned if isinstance(step, (Reload, StorePatroniSettings))]
+    refuse_unconfirmed_risks(steps, server.spec, server.state, request.confirm)
+    for step in steps:
+        step.apply(server)

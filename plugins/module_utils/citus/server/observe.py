@@ -1,221 +1,289 @@
-"""Inspect a Citus node: packages, database cluster, files, certificate and running server. Read-only."""
+"""Inspect a Citus node: database cluster, files, certificate, Patroni and running server. Read-only."""
 
 from __future__ import annotations
 
-import contextlib
+import json
+import os
 import re
 import subprocess
+from dataclasses import dataclass, replace
 
-from ...host import certificate, files, files, fs, packages, systemd
-from ...host import facts as machine
-from ...host.claims import postgresql
-from .. import client, data_directory, membership, roles, sandbox
-from ..cluster import read_metadata
-from ..patroni import observe as patroni
-from ..patroni.drift import is_cloned_by_patroni
-from .contract import Database, FoundDatabase, Have, Request, Running
+from ...host import certificate, files, fs, packages, records, systemd, versions
+from ...host.claims.observe import list_postgres_clusters
+from ...host.facts import read_memory_mb
+from ...host.findings import Finding
+from ...host.sandbox import Process, copy_input, create_scratch_directory
+from .. import client, cluster, sandbox
+from ..data_directory import inspect_data_directory, read_postmaster_status
+from ..password.observe import read_roles
+from ..password.plan import determine_rotation
+from ..patroni.spec import format_unit_name
+from ..spec import SUPERUSER, Connection
+from . import settings, validate
+from .spec import DesiredServer, ServerRequest, ServerSpec
+from .state import (
+    STANDBY_LIMITS, ControlData, DatabaseState, ExtensionState, PatroniState, RunningServer, ServerState, Setting,
+    is_cloned_by_patroni,
+)
 
-ETC, SOCKETS, USER = "/etc/postgresql", "/var/run/postgresql", "postgres"
+# Patroni saves its dynamic configuration in the data directory after it has applied it.
+PATRONI_SETTINGS_FILE = "patroni.dynamic.json"
+# The source of a shard move or split has a replication slot, and the target has a subscription.
+_SHARD_MOVE_QUERY = """SELECT
+    EXISTS (SELECT FROM pg_catalog.pg_replication_slots WHERE active AND slot_name LIKE 'citus_shard_%')
+    OR EXISTS (SELECT FROM pg_catalog.pg_subscription WHERE subenabled AND subname LIKE 'citus_shard_%')"""
 
 
-def format_unit_name(want: Request) -> str:
-    return f"postgresql@{want['version']}-{want['cluster']}.service"
+@dataclass(frozen=True)
+class Server:
+    """A node's desired state, and its state before any change. This is the target of the steps."""
+
+    spec: DesiredServer
+    state: ServerState
+
+    def connect(self, database: str = "postgres") -> client.Session:
+        return client.connect(Connection(database, self._find_current_port()), client.OBSERVE_TIMEOUT)
+
+    def _find_current_port(self) -> int:
+        """Return the port that the server uses now. A new port in the inventory takes effect only after a restart."""
+        if lines := fs.read_text_or_empty(f"{self.spec.data_dir}/postmaster.pid").splitlines()[3:]:
+            return int(lines[0])
+        on_disk = self.state.files.get(self.spec.conf.path)
+        found = re.search(r"^port = (\d+)$", (on_disk and on_disk.text) or "", re.MULTILINE)
+        return int(found[1]) if found else self.spec.port
 
 
-def get_config_dir(want: Request) -> str:
-    """Return the cluster's configuration directory."""
-    return f"{ETC}/{want['version']}/{want['cluster']}"
+def inspect_server(request: ServerSpec, may_rotate: bool) -> Server:
+    """Compute a node's desired settings and read its state. Without `may_rotate`, `tls.rotate` is ignored."""
+    version = read_installed_version(request.version)
+    # Before the installation, assume the newest minor release.
+    machine = settings.Machine(read_memory_mb(), len(os.sched_getaffinity(0)), version or (int(request.version), 99))
+    spec = _add_sandbox(add_settings(request, machine))
+    spec = replace(spec, tls=replace(spec.tls, rotate=spec.tls.rotate and may_rotate))
+    state = _observe_server(spec, version)
+    on_disk = state.files[spec.conf.path]
+    if state.running and state.data.is_initialized and on_disk and on_disk.text != spec.conf.text:
+        names = _find_settings_needing_restart(spec, state.running, on_disk.text or "")
+        state = replace(state, new_values=validate.validate_settings(spec, names))
+    return Server(spec, state)
 
 
-def read_server_state(want: Request) -> Have:
-    """Return the node's observed state. `running` is None if the server is not running."""
-    facts = machine.gather_host_facts(want["packages"], want["other_files"], want.get("claims"))
-    paths = [want["conf"]["path"], *[file["path"] for file in want["files"]]]
-    data = data_directory.inspect_data_directory(want["data_dir"])
-    clusters = postgresql.list_postgres_clusters(f"{get_config_dir(want)}/postgresql.conf")
-    configured = (
-        data_directory.inspect_data_directory(clusters[0]["directory"] or want["data_dir"]) if clusters else None
+def add_settings(request: ServerSpec, machine: settings.Machine) -> DesiredServer:
+    """Return the request with the settings for this machine, which follow the header in `conf`."""
+    values = settings.compute_settings(request, machine)
+    conf = request.conf.with_text((request.conf.text or "") + settings.render_settings(values))
+    return replace(DesiredServer(**vars(request)), conf=conf, settings=values)
+
+
+def _add_sandbox(spec: DesiredServer) -> DesiredServer:
+    """Return `spec` with the sandbox's drop-ins, which depend on the host's symbolic links."""
+    if spec.writable_paths is None:
+        return spec
+    paths = sandbox.resolve_writable_paths(spec.data_dir, spec.writable_paths)
+    drop_ins = [sandbox.describe_drop_in(spec.unit, sandbox.list_properties(paths))]
+    if spec.patroni:
+        # Patroni writes postgresql.conf.
+        paths = sandbox.resolve_writable_paths(spec.data_dir, [*paths, spec.config_dir])
+        drop_ins.append(sandbox.describe_drop_in(spec.patroni.unit, sandbox.list_properties(paths, has_watchdog=True)))
+    # The backup services read the data directory.
+    for unit in ("@.service", "-stanza.service"):
+        drop_in = sandbox.describe_drop_in(f"cistern-citus-backup-{spec.cluster}{unit}", sandbox.VISIBLE_HOME)
+        drop_ins.append(replace(drop_in, absent=not (spec.archive_command and sandbox.uses_home(paths))))
+    return replace(spec, writable_paths=paths, files=[*spec.files, *drop_ins])
+
+
+def _find_settings_needing_restart(spec: ServerSpec, running: RunningServer, text: str) -> list[str]:
+    """Return the names of the settings that differ from the file's `text` and need a restart."""
+    lines = set((spec.conf.text or "").splitlines()) ^ set(text.splitlines())
+    names = {line.split(" = ")[0] for line in lines}
+    return sorted(name for name, each in running.settings.items() if each.context == "postmaster" and name in names)
+
+
+def _observe_server(spec: DesiredServer, version: tuple[int, int] | None) -> ServerState:
+    data = inspect_data_directory(spec.data_dir)
+    clusters = list_postgres_clusters(f"{spec.config_dir}/postgresql.conf")
+    configured = inspect_data_directory(clusters[0].directory or spec.data_dir) if clusters else None
+    unit, patroni_unit = systemd.read_unit_states([spec.unit, format_unit_name(spec.version, spec.cluster)]).values()
+    state = ServerState(
+        data=data,
+        configured_data=configured,
+        exists=bool(configured and (configured.is_initialized or data.is_initialized)),
+        files=files.read_file_states(file.path for file in (spec.conf, *spec.files)),
+        unit=unit,
+        tls=certificate.observe_certificate(spec.tls),
+        version=version,
+        patroni=_observe_patroni(spec, patroni_unit),
+        free_bytes=fs.read_free_bytes(spec.data_dir),
     )
-    units = systemd.read_unit_states(
-        [format_unit_name(want), patroni.format_unit_name(want["version"], want["cluster"])]
-    )
-    unit, patroni_unit = units.values()
-    have: Have = {
-        "facts": facts,
-        "version": read_installed_version(want["version"]),
-        "exists": bool(configured and (configured["is_initialized"] or data["is_initialized"])),
-        "data": data,
-        "configured_data": configured,
-        "metadata": membership.EMPTY,
-        "files": files.read_file_states(paths),
-        "unit": unit,
-        "patroni": patroni.read_patroni_state(want, patroni_unit),
-        "tls": certificate.check_certificate_and_ca_bundle(want["tls"]),
-        "free_bytes": fs.read_free_bytes(want["data_dir"]),
-        "running": None,
-        "unread": False,
-        "database": None,
-        "meant": {},
-        "versions": {},
-        "data_outside": [],
-        "blocked_paths": [],
-    }
-    # A directory's time changes with its content.
-    directories_wanted = [file["path"] for file in want["files"] if file["content"] is None]
-    if writable := want.get("writable_paths"):
-        have["data_outside"] = sandbox.find_data_outside(want["data_dir"], writable, USER)
+    if writable := spec.writable_paths:
+        directories = [file.path for file in spec.files if file.text is None]
         # A restart would not make a missing path writable.
-        present = [path for path in writable if fs.exists(path) or path in directories_wanted]
-        have["blocked_paths"] = sandbox.find_blocked_paths(patroni_unit["pid"] or unit["pid"], present)
-    if not have["exists"]:
-        if not (configured and is_cloned_by_patroni(want, have)):
-            # Leftover configuration files are moved away when the cluster is created.
-            have["files"].update({path: None for path in paths if path.startswith(f"{get_config_dir(want)}/")})
-    elif _accepts_connections(want, have):
-        with connect_to_local_database(want, have) as connection:
-            running = have["running"] = _inspect_running_server(connection)
-            database = have["database"] = _inspect_database(connection, want["database"])
-        if database["exists"]:
-            with connect_to_local_database(want, have, want["database"]["name"]) as connection:
-                database["extensions"], database["library"] = _inspect_extensions(connection)
-                have["metadata"] = read_metadata(connection)
-                if want["patroni"] and database["library"] and not running["standby"]:
-                    have["patroni"]["is_moving_shards"] = patroni.is_moving_shards(connection)
-        have["unread"] = files.is_any_modified_after(
-            {*paths} - {*directories_wanted}, running["loaded"]
-        ) or certificate.have_tls_files_changed_since(want["tls"], running["loaded"])
-        have["versions"] = _collect_versions(want, have, running, database)
-    elif configured != data or data["has_databases"]:
-        have["metadata"] = None
-    return have
+        present = [path for path in writable if fs.exists(path) or path in directories]
+        state = replace(
+            state,
+            data_outside=sandbox.find_data_outside(spec.data_dir, writable, SUPERUSER),
+            blocked_paths=sandbox.find_blocked_paths(patroni_unit.pid or unit.pid, present),
+        )
+    if not state.exists:
+        if configured and is_cloned_by_patroni(spec, state):
+            return state
+        # Leftover configuration files are moved away when the cluster is created.
+        leftovers = [path for path in state.files if path.startswith(f"{spec.config_dir}/")]
+        return replace(state, files={**state.files, **dict.fromkeys(leftovers)})
+    if _accepts_connections(spec, state):
+        return _add_running_server(spec, state)
+    return replace(state, metadata=None) if configured != data or data.has_databases else state
 
 
-def _accepts_connections(want: Request, have: Have) -> bool:
-    if have["patroni"]["is_managed"]:
-        return patroni.read_postmaster_status(want) == "ready"
-    return have["unit"]["active"] in ("active", "reloading")
+def _accepts_connections(spec: ServerSpec, state: ServerState) -> bool:
+    if state.patroni.is_managed:
+        return read_postmaster_status(spec.data_dir) == "ready"
+    return state.unit.active in ("active", "reloading")
 
 
-def find_host_problems(want: Request) -> list[str]:
-    """Check that the OS user postgres can reach the data directory and Python has its libraries. Return the errors."""
-    text = files.explain_inaccessible_parent(want["data_dir"], USER)
-    found = (
-        [f"[CITUS_DATA_DIR_INACCESSIBLE] citus_data_dir: {text}; grant access (chmod o+x), or set another path"]
-        if text
-        else []
+def _add_running_server(spec: DesiredServer, state: ServerState) -> ServerState:
+    server = Server(spec, state)
+    with server.connect() as session:
+        running, database = _inspect_running_server(session), _inspect_database(session, spec)
+    if database.exists:
+        with server.connect(spec.database.name) as session:
+            database = _add_extensions(session, database)
+            is_moving = bool(spec.patroni and database.library and not running.is_standby and is_moving_shards(session))
+            patroni = replace(state.patroni, is_moving_shards=is_moving)
+            state = replace(state, metadata=cluster.read_metadata(session), patroni=patroni)
+    # A directory's time changes with its content.
+    paths = [file.path for file in (spec.conf, *spec.files) if file.text is not None]
+    return replace(
+        state,
+        running=running,
+        database=database,
+        needs_reload=files.is_any_modified_after(paths, running.loaded)
+        or certificate.have_tls_files_changed_since(spec.tls, running.loaded),
+        versions=_collect_versions(spec, state.version, running, database),
     )
-    packages = ["python3-psycopg2", "python3-cryptography"]
-    return found + packages.check_python_libraries(["psycopg2", "cryptography"], packages)
 
 
-def connect_to_local_database(want: Request, have: Have, database="postgres"):
-    """Return a context manager that yields a connection to the local server and closes it."""
-    connection_args = {"port": find_current_port(want, have), "socket_dir": SOCKETS, "user": USER, "database": database}
-    return contextlib.closing(client.connect_to_local_server({**connection_args, **client.OBSERVE_TIMEOUT}))
+def find_host_problems(spec: ServerSpec) -> list[Finding]:
+    """Check that the OS user postgres can reach the data directory and Python has its libraries. Return the errors."""
+    found = packages.check_python_libraries(["psycopg2", "cryptography"], ["python3-psycopg2", "python3-cryptography"])
+    if reason := files.explain_inaccessible_parent(spec.data_dir, SUPERUSER):
+        problem = f"{reason}; grant access (chmod o+x), or set another path"
+        return [Finding("CITUS_DATA_DIR_INACCESSIBLE", problem, subject="citus_data_dir"), *found]
+    return found
 
 
-def read_installed_version(major) -> tuple[int, int] | None:
+def read_installed_version(major: str) -> tuple[int, int] | None:
     """Return the installed PostgreSQL version as (major, minor), or None if it is not installed."""
     program = f"/usr/lib/postgresql/{major}/bin/postgres"
     if not fs.exists(program):
         return None
     output = subprocess.run([program, "--version"], capture_output=True, text=True, check=True).stdout
-    found = re.search(r"(\d+)\.(\d+)", output)
-    return (int(found[1]), int(found[2])) if found else (int(major), 0)
+    found = versions.parse(output.partition("(PostgreSQL) ")[2])
+    return (found[0], found[1]) if len(found) > 1 else (int(major), 0)
 
 
-def find_current_port(want: Request, have: Have) -> int:
-    """Return the port that the server uses now. A new port in the inventory takes effect only after a restart."""
-    on_disk = have["files"].get(want["conf"]["path"])
-    text = (on_disk["text"] if on_disk else None) or ""
-    for line in _read_postmaster_port(want):
-        return int(line)
-    found = re.search(r"^port = (\d+)$", text, re.MULTILINE)
-    return int(found[1]) if found else want["port"]
-
-
-def _read_postmaster_port(want: Request):
-    """Yield the port from line 4 of postmaster.pid, if the file exists."""
-    try:
-        with fs.open(f"{want['data_dir']}/postmaster.pid", encoding="utf-8") as file:
-            yield file.read().splitlines()[3]
-    except (OSError, IndexError):
-        return
-
-
-def _inspect_running_server(connection) -> Running:
-    rows = client.fetch_rows(
-        connection,
-        "SELECT name, setting, unit, context, pending_restart, source, sourcefile, "
+def _inspect_running_server(session: client.Session) -> RunningServer:
+    rows = session.fetch_rows(
+        Setting,
+        "SELECT name, coalesce(setting, '') AS setting, context, pending_restart, source, sourcefile, "
         "current_setting(name, true) AS shown FROM pg_settings",
     )
-    [state] = client.fetch_rows(
-        connection, "SELECT pg_is_in_recovery() AS standby, extract(epoch FROM pg_conf_load_time())::float8 AS loaded"
+    by_name = {row.name: row for row in rows}
+    return RunningServer(
+        settings=by_name,
+        version=by_name["server_version"].setting.split()[0],
+        is_standby=session.is_in_recovery(),
+        loaded=read_load_time(session),
     )
-    return {
-        "settings": {row["name"]: row for row in rows},
-        "version": next(row["setting"] for row in rows if row["name"] == "server_version").split()[0],
-        "standby": state["standby"],
-        "loaded": state["loaded"],
-    }
 
 
-def _inspect_database(connection, want: Database) -> FoundDatabase:
-    """Return whether the application's database exists, its owner, and the state of its login roles.
+def read_load_time(session: client.Session) -> float:
+    """Return the Unix time at which the session last loaded the configuration."""
+    return session.fetch_value(float, "SELECT extract(epoch FROM pg_conf_load_time())::float8")
 
-    In the result, `role` has the password rotation state of the application's roles, and `observers` lists Cistern's
-    monitoring roles.
-    """
-    databases = client.fetch_rows(
-        connection, "SELECT pg_get_userbyid(datdba) AS owner FROM pg_database WHERE datname = %s", [want["name"]]
-    )
-    observers = client.fetch_rows(
-        connection,
-        "SELECT rolname AS name FROM pg_roles WHERE rolcanlogin AND rolname LIKE 'cistern-%' "
+
+def _inspect_database(session: client.Session, spec: ServerSpec) -> DatabaseState:
+    roles, query = spec.database.roles, "SELECT pg_get_userbyid(datdba) FROM pg_database WHERE datname = %s"
+    owner = session.fetch_optional(str, query, [spec.database.name])
+    observers = session.fetch_column(
+        str,
+        "SELECT rolname FROM pg_roles WHERE rolcanlogin AND rolname LIKE 'cistern-%' "
         "AND pg_has_role(oid, 'pg_monitor', 'MEMBER')",
     )
-    return {
-        "exists": bool(databases),
-        "owner": databases[0]["owner"] if databases else None,
-        "role": roles.determine_password_rotation_state(
-            want["roles"], roles.read_role_login_state(connection, want["roles"], want["password"])
-        ),
-        "observers": [row["name"] for row in observers],
-    }
+    rotation = determine_rotation(roles, read_roles(session, roles, spec.password))
+    return DatabaseState(exists=owner is not None, owner=owner, role=rotation, observers=observers)
 
 
-def _inspect_extensions(connection) -> tuple[dict, str]:
-    rows = client.fetch_rows(
-        connection,
-        "SELECT name, installed_version AS has, default_version AS offers FROM pg_available_extensions "
+def _add_extensions(session: client.Session, database: DatabaseState) -> DatabaseState:
+    rows = session.fetch_rows(
+        ExtensionState,
+        "SELECT name, installed_version, default_version FROM pg_available_extensions "
         "WHERE name IN ('citus', 'citus_columnar')",
     )
-    found = {row["name"]: {"has": row["has"], "offers": row["offers"]} for row in rows}
-    has_citus = found.get("citus", {}).get("has")
-    return found, client.fetch_value(connection, "SELECT citus_version()") if has_citus else ""
+    database = replace(database, extensions={row.name: row for row in rows})
+    return replace(database, library=session.fetch_value(str, "SELECT citus_version()") if database.has_citus else "")
 
 
 def _collect_versions(
-    want: Request, have: Have, running: Running, database: FoundDatabase
+    request: ServerRequest, installed: tuple[int, int] | None, running: RunningServer, database: DatabaseState
 ) -> dict[str, tuple[str, str]]:
     """Return {component: (running version, installed version)} for PostgreSQL and Citus.
 
     In check mode, a pending upgrade counts as installed.
     """
-    upgrades = {name: upgrade["gets"] for name, upgrade in want["upgrades"].items()}
-    server_version = parse_upstream_version(upgrades.get(f"postgresql-{want['version']}")) or ".".join(
-        map(str, have["version"] or ())
-    )
-    found = {"postgresql": (running["version"], server_version)}
-    library = parse_upstream_version((database.get("library") or "").removeprefix("Citus "))
-    for name, package in have["facts"]["packages"].items():
-        installed = parse_upstream_version(upgrades.get(name, package["version"]))
-        if library and installed and name.startswith(f"postgresql-{want['version']}-citus"):
-            found["citus"] = (library, installed)
+    upgrades = {name: upgrade.candidate for name, upgrade in request.upgrades.items()}
+    server = f"postgresql-{request.version}"
+    new_version = versions.extract_upstream(upgrades.get(server, "")) or versions.to_text(installed or ())
+    found = {"postgresql": (running.version, new_version)}
+    if library := versions.extract_upstream(database.library.removeprefix("Citus ")):
+        for name, package in packages.query_installed_packages([f"{server}-citus*"]).items():
+            if new_version := versions.extract_upstream(upgrades.get(name, package.version)):
+                found["citus"] = (library, new_version)
     return found
 
 
-def parse_upstream_version(version):
-    """Return the upstream part of a package version: 13.2.1 for 13.2.1.citus-1, and 15.20 for 15.20-0+deb12u1."""
-    found = re.match(r"(?:\d+:)?(\d+(?:\.\d+)*)", version or "")
-    return found[1] if found else ""
+# -- Patroni
+
+
+def _observe_patroni(spec: ServerSpec, unit: systemd.UnitState) -> PatroniState:
+    is_running = unit.active in ("active", "reloading")
+    return PatroniState(
+        is_managed=is_running or unit.enabled == "enabled",
+        is_running=is_running,
+        settings=read_patroni_settings(spec),
+        control=read_control_data(spec) if spec.patroni else None,
+        has_standby_signal=fs.exists(f"{spec.data_dir}/standby.signal"),
+        has_configuration=fs.exists(f"{spec.config_dir}/postgresql.base.conf"),
+    )
+
+
+def read_patroni_settings(spec: ServerSpec) -> dict[str, object]:
+    """Return the dynamic configuration that this node's Patroni has applied, or {}."""
+    try:
+        text = fs.read_text_or_empty(f"{spec.data_dir}/{PATRONI_SETTINGS_FILE}")
+        return records.load(dict[str, object], json.loads(text))
+    except ValueError:
+        return {}
+
+
+def read_control_data(spec: ServerSpec) -> ControlData | None:
+    program = f"/usr/lib/postgresql/{spec.version}/bin/pg_controldata"
+    if not (fs.exists(program) and fs.exists(f"{spec.data_dir}/global/pg_control")):
+        return None
+    with create_scratch_directory() as work:
+        try:
+            copy_input(f"{spec.data_dir}/global/pg_control", f"{work}/global/pg_control", SUPERUSER)
+        except (FileNotFoundError, PermissionError):
+            return None
+        with Process([program, "."], work, SUPERUSER) as process:
+            done = process.wait()
+    if done.returncode:
+        return None
+    values = dict(re.findall(r"^(.+?)(?: setting)?: +(\d+)$", done.stdout, re.MULTILINE))
+    limits = {name: int(values[key]) for name, key in STANDBY_LIMITS.items()}
+    return ControlData(values["Database system identifier"], limits)
+
+
+def is_moving_shards(session: client.Session) -> bool:
+    """Whether the connected primary runs a rebalance, or is the source or target of a shard move."""
+    return session.fetch_value(bool, _SHARD_MOVE_QUERY) or bool(cluster.find_rebalance_job(session))

@@ -10,6 +10,16 @@ from ...host.systemd import UnitState
 from ..data_directory import DataDirectory
 from ..password.spec import Rotation
 from ..state import Metadata
+from .spec import ServerSpec
+
+# {setting: its name in pg_controldata}. A standby does not start with lower values than its primary has.
+STANDBY_LIMITS = {
+    "max_connections": "max_connections",
+    "max_prepared_transactions": "max_prepared_xacts",
+    "max_locks_per_transaction": "max_locks_per_xact",
+    "max_worker_processes": "max_worker_processes",
+    "max_wal_senders": "max_wal_senders",
+}
 
 
 @dataclass(frozen=True)
@@ -117,3 +127,32 @@ class ServerState:
     data_outside: list[str] = field(default_factory=list)
     # The writable_paths that are read-only for the running service.
     blocked_paths: list[str] = field(default_factory=list)
+
+
+def is_cloned_by_patroni(spec: ServerSpec, state: ServerState) -> bool:
+    """Whether this node, if its data directory is empty, gets its data from the primary through Patroni."""
+    return spec.patroni is not None and (state.patroni.is_managed or not spec.patroni.is_primary)
+
+
+def predict_limits_after_restart(spec: ServerSpec, state: ServerState) -> dict[str, str]:
+    """Return the values that max_connections and similar limits would have after Patroni restarts the server.
+
+    Patroni starts a standby with at least the primary's values (ConfigHandler.effective_configuration), so
+    pg_settings.pending_restart does not show whether a restart would change them. Without Patroni, the result is {}.
+    """
+    if not (spec.patroni and state.patroni.is_managed and state.running):
+        return {}
+    parameters, control = spec.patroni.settings.postgresql.parameters, state.patroni.control
+    floors = control.limits if control and state.running.is_standby else {}
+    return {name: str(max(int(parameters[name]), floors.get(name, 0))) for name in STANDBY_LIMITS}
+
+
+def would_restart_lower_limits(spec: ServerSpec, state: ServerState) -> bool:
+    """Whether this node is a primary on which a restart would lower max_connections or a similar limit.
+
+    A standby cannot run with lower limits than its primary, so the primary must restart first, without a switchover.
+    """
+    if not state.running or state.running.is_standby:
+        return False
+    limits = predict_limits_after_restart(spec, state)
+    return any(int(value) < int(state.running.settings[name].setting) for name, value in limits.items())

@@ -1,14 +1,23 @@
 """Inspect a database's tables: columns, keys, foreign keys and distribution. Read-only."""
 
-from .. import client, cluster
-from .contract import Found, Have, Key, Unique
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import Literal
+
+from ...host.errors import Refused
+from ...host.findings import Finding
+from .. import cluster
+from ..client import Session
+
+Distribution = Literal["distributed", "reference", "local", "single-shard"]
 
 # Avoid the views citus_tables and citus_shards, which query every node and fail if one is down. `shards` is the
 # configured count; tenant isolation and shard splits increase the actual count.
 _TABLES = f"""
 SELECT n.nspname || '.' || c.relname AS name, c.oid::bigint, pg_catalog.format('%I.%I', n.nspname, c.relname) AS quoted,
     c.relkind::text, pg_catalog.pg_relation_size(c.oid) AS bytes,
-    (c.relkind = 'p' OR {cluster.HAS_REPLICA_IDENTITY}) AS identified,
+    (c.relkind = 'p' OR {cluster.HAS_REPLICA_IDENTITY}) AS has_replica_identity,
     (SELECT pn.nspname || '.' || pc.relname FROM pg_catalog.pg_inherits h JOIN pg_catalog.pg_class pc
         ON pc.oid = h.inhparent JOIN pg_catalog.pg_namespace pn ON pn.oid = pc.relnamespace
         WHERE h.inhrelid = c.oid AND c.relispartition) AS partition_of,
@@ -40,54 +49,124 @@ FROM pg_catalog.pg_constraint
 WHERE contype = 'f' AND conparentid = 0 AND conrelid = ANY (%s::oid[]) AND confrelid = ANY (%s::oid[]) ORDER BY 2, 1"""
 
 
-def read_tables_and_foreign_keys(connection) -> Have:
-    """Read the database's tables, their Citus distribution and their foreign keys, as {group, tables, keys}."""
-    have = cluster.read_citus_version_group_and_port(connection)
-    found = client.fetch_rows(connection, _TABLES)
-    tables = {row["name"]: _parse_table(row) for row in found}
-    names = {row["oid"]: row["name"] for row in found}
-    numbers = list(names)
-    for row in client.fetch_rows(connection, _COLUMNS, (numbers,)):
-        tables[names[row["oid"]]]["columns"][row["name"]] = row["type"]
-    for row in client.fetch_rows(connection, _UNIQUE, (numbers,)):
-        unique: Unique = {"name": row["name"], "primary": row["primary"], "columns": row["columns"]}
-        tables[names[row["oid"]]]["unique"].append(unique)
-    keys: list[Key] = [
-        {
-            "name": row["name"],
-            "table": names[row["oid"]],
-            "to": names[row["to_oid"]],
-            "columns": row["columns"],
-            "to_columns": row["to_columns"],
-        }
-        for row in client.fetch_rows(connection, _FOREIGN, (numbers, numbers))
+@dataclass(frozen=True)
+class UniqueIndex:
+    # The table's OID.
+    oid: int
+    name: str
+    primary: bool
+    columns: list[str]
+
+
+@dataclass(frozen=True)
+class TableState:
+    oid: int
+    quoted: str
+    type: Distribution
+    bytes: int = 0
+    has_replica_identity: bool = True
+    partition_of: str | None = None
+    colocation: int | None = None
+    column: str | None = None
+    shards: int | None = None
+    # False for views and foreign tables.
+    is_table: bool = True
+    # Whether it is a Citus-managed local table.
+    is_managed_local: bool = False
+    # {name: type}
+    columns: dict[str, str] = field(default_factory=dict)
+    unique: list[UniqueIndex] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class ForeignKey:
+    name: str
+    table: str
+    columns: list[str]
+    referenced_table: str
+    referenced_columns: list[str]
+
+
+@dataclass(frozen=True)
+class TablesState:
+    """Table names include the schema."""
+
+    tables: dict[str, TableState]
+    keys: list[ForeignKey]
+
+
+@dataclass(frozen=True)
+class TableRow:
+    name: str
+    oid: int
+    quoted: str
+    relkind: str
+    has_replica_identity: bool
+    bytes: int = 0
+    partition_of: str | None = None
+    partmethod: str | None = None
+    repmodel: str | None = None
+    colocation: int | None = None
+    column: str | None = None
+    shards: int | None = None
+
+
+@dataclass(frozen=True)
+class _ColumnRow:
+    oid: int
+    name: str
+    type: str
+
+
+@dataclass(frozen=True)
+class _KeyRow:
+    name: str
+    oid: int
+    to_oid: int
+    columns: list[str]
+    to_columns: list[str]
+
+
+def observe_tables(session: Session) -> TablesState:
+    """Read the database's tables, their Citus distribution and their foreign keys. Raises Refused on a worker."""
+    if group := cluster.read_local_node(session).group:
+        problem = f"this server is a worker (group {group}); tables must be distributed on the coordinator"
+        raise Refused(Finding("CITUS_NOT_COORDINATOR", problem))
+    rows = session.fetch_rows(TableRow, _TABLES)
+    tables, names = {row.name: parse_table(row) for row in rows}, {row.oid: row.name for row in rows}
+    oids = list(names)
+    for column in session.fetch_rows(_ColumnRow, _COLUMNS, (oids,)):
+        tables[names[column.oid]].columns[column.name] = column.type
+    for index in session.fetch_rows(UniqueIndex, _UNIQUE, (oids,)):
+        tables[names[index.oid]].unique.append(index)
+    keys = [
+        ForeignKey(key.name, names[key.oid], key.columns, names[key.to_oid], key.to_columns)
+        for key in session.fetch_rows(_KeyRow, _FOREIGN, (oids, oids))
     ]
-    return {**have, "tables": tables, "keys": keys}
+    return TablesState(tables, keys)
 
 
-def _parse_table(row) -> Found:
-    return {
-        "oid": row["oid"],
-        "quoted": row["quoted"],
-        "bytes": row["bytes"],
-        "identified": row["identified"],
-        "partition_of": row["partition_of"],
-        "colocation": row["colocation"],
-        "column": row["column"],
-        "shards": row["shards"],
-        "kind": "table" if row["relkind"] in ("r", "p") else "other",
-        "type": _classify_table(row),
-        "managed": row["partmethod"] == "n" and row["repmodel"] != "t" and row["colocation"] == 0,
-        "columns": {},
-        "unique": [],
-    }
+def parse_table(row: TableRow) -> TableState:
+    return TableState(
+        oid=row.oid,
+        quoted=row.quoted,
+        type=_classify_table(row),
+        bytes=row.bytes,
+        has_replica_identity=row.has_replica_identity,
+        partition_of=row.partition_of,
+        colocation=row.colocation,
+        column=row.column,
+        shards=row.shards,
+        is_table=row.relkind in ("r", "p"),
+        is_managed_local=row.partmethod == "n" and row.repmodel != "t" and row.colocation == 0,
+    )
 
 
-def _classify_table(row):
-    if row["partmethod"] is None:
+def _classify_table(row: TableRow) -> Distribution:
+    if row.partmethod is None:
         return "local"
-    if row["partmethod"] != "n":
+    if row.partmethod != "n":
         return "distributed"
-    if row["repmodel"] == "t":
+    if row.repmodel == "t":
         return "reference"
-    return "single-shard" if row["colocation"] else "local"
+    return "single-shard" if row.colocation else "local"

@@ -5,18 +5,18 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Literal
 
-from ..etcd.spec import EtcdSpec
-from ..etcd.state import Member
-from ..host.certificate import CertificateState
-from ..host.findings import Finding
-from ..units.drift import Drift, HostObservation, HostRequest
-from .catalog import CatalogChanges, CatalogSpec
-from .nodes.spec import NodesSpec
-from .server.spec import ServerSpec
-from .server.state import DatabaseState
-from .spec import Connection
-from .state import Metadata
-from .tables.spec import TablesSpec
+from ...etcd.spec import EtcdSpec
+from ...etcd.state import Member
+from ...host.certificate import CertificateState
+from ...host.findings import Finding
+from ...units.drift import Drift, HostObservation, HostRequest
+from ..catalog import CatalogChanges, CatalogSpec
+from ..nodes.spec import NodesSpec
+from ..server.spec import ServerSpec
+from ..server.state import DatabaseState
+from ..spec import Connection
+from ..state import Metadata
+from ..tables.spec import TablesSpec
 
 
 @dataclass(frozen=True)

@@ -1,0 +1,28 @@
+"""Read the state on which an operation on a node with high availability depends. Read-only."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from ...host import fs
+from ..patroni.health import Group
+from ..server.patroni import Patroni
+from ..server.state import PatroniState
+from .spec import OperationSpec
+
+
+@dataclass(frozen=True)
+class OperationState:
+    patroni: PatroniState
+    # Only for a switchover or a rebuild, and only while Patroni is running.
+    group: Group | None = None
+    # Whether the data directory has files, and whether it is a symbolic link.
+    has_files: bool = True
+    is_link: bool = False
+
+
+def observe_member(spec: OperationSpec, patroni: Patroni) -> OperationState:
+    state = patroni.server.state
+    needs_group = spec.operation in ("switchover", "rebuild") and state.patroni.is_running
+    group = patroni.read_group() if needs_group else None
+    return OperationState(state.patroni, group, state.data.has_files, fs.islink(spec.node.data_dir))

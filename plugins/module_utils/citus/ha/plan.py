@@ -1,0 +1,86 @@
+"""Plan an operation on a node with high availability. Does no I/O."""
+
+from __future__ import annotations
+
+from ...host.errors import Refused
+from ...host.findings import Finding
+from ..patroni.health import Group
+from ..patroni.spec import PatroniSpec
+from .observe import OperationState
+from .spec import OperationSpec
+from .steps import (
+    Detach, OperationStep, Pause, RebuildStandby, SetDataAside, StartStandby, Stop, SwitchOver, TakeOver,
+    WaitForCandidate, WaitForClone, WaitForExpiry,
+)
+
+
+def plan_operation(spec: OperationSpec, patroni: PatroniSpec, state: OperationState) -> list[OperationStep]:
+    """Return the steps of the requested operation, or [] if it has nothing to do. Raises Refused."""
+    if spec.operation == "switchover":
+        return _plan_switchover(spec, patroni, _require_unpaused_group(spec, patroni, state))
+    if spec.operation == "rebuild":
+        return _plan_rebuild(spec.node.host, _require_unpaused_group(spec, patroni, state).leader, state)
+    found = state.patroni
+    start: list[OperationStep] = (
+        [TakeOver()] if patroni.is_primary else [StartStandby(), WaitForClone(), WaitForCandidate()]
+    )
+    stop: list[OperationStep] = [Stop()] if found.is_managed or found.has_configuration else []
+    plans: dict[str, list[OperationStep]] = {
+        "start": [] if found.is_managed else start,
+        "pause": [Pause()] if found.is_running and not found.settings.get("pause") else [],
+        "detach": [Detach()] if found.is_managed else [],
+        "stop": stop,
+        "set_aside": [*stop, SetDataAside(spec.node.data_dir)] if state.has_files else stop,
+        "expire": [] if found.is_managed else [WaitForExpiry()],
+    }
+    return plans[spec.operation]
+
+
+def _require_unpaused_group(spec: OperationSpec, patroni: PatroniSpec, state: OperationState) -> Group:
+    if not state.group:
+        problem = f"Patroni is not running on {spec.node.host}"
+        raise Refused(Finding("CITUS_PATRONI_NOT_RUNNING", problem, "Run playbooks/citus.yml"))
+    if state.group.is_paused:
+        remedy = f"Run patronictl resume --group {patroni.group} first"
+        raise Refused(Finding("CITUS_PATRONI_PAUSED", "Patroni is paused for this node group", remedy))
+    return state.group
+
+
+def _plan_switchover(spec: OperationSpec, patroni: PatroniSpec, group: Group) -> list[OperationStep]:
+    host, candidate = spec.node.host, spec.candidate
+    if group.leader != host:
+        return []
+    if patroni.is_moving_shards:
+        raise Refused(
+            Finding(
+                "CITUS_SHARD_MOVE_RUNNING",
+                "A switchover would abort the running shard move",
+                "Wait for the move to finish, or cancel it with playbooks/citus_rebalance.yml -e "
+                "citus_rebalance_stop=true",
+            )
+        )
+    if not group.candidates or (candidate and candidate not in group.candidates):
+        raise Refused(
+            Finding(
+                "CITUS_SWITCHOVER_NO_CANDIDATE",
+                f"{host} has no up-to-date standby{f' named {candidate}' if candidate else ''}. Standbys that can be "
+                f"promoted now: {', '.join(group.candidates) or 'none'}",
+            )
+        )
+    return [SwitchOver(host, candidate, group.candidates)]
+
+
+def _plan_rebuild(host: str, leader: str, state: OperationState) -> list[OperationStep]:
+    if leader in ("", host):
+        problem = "is the primary" if leader else "may have the newest data, because its group has no primary"
+        remedy = "Only a standby can be rebuilt, and only while its group has a primary"
+        raise Refused(Finding("CITUS_REBUILD_UNSAFE", f"{host} {problem}", remedy))
+    if state.is_link:
+        raise Refused(
+            Finding(
+                "CITUS_REBUILD_UNSAFE",
+                f"citus_data_dir is a symbolic link on {host}, and Patroni would delete the link instead of the data",
+                "Set citus_data_dir to the link's target",
+            )
+        )
+    return [RebuildStandby(leader)]

@@ -1,0 +1,23 @@
+"""The operations on a node with high availability."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Literal
+
+from ..server.spec import ServerSpec
+
+
+@dataclass(frozen=True)
+class OperationSpec:
+    """The options of the module citus_patroni, which documents them."""
+
+    node: ServerSpec
+    operation: Literal["start", "switchover", "rebuild", "pause", "detach", "stop", "set_aside", "expire"]
+    candidate: str = ""
+
+
+@dataclass(frozen=True)
+class OperationResult:
+    changed: bool
+    steps: list[str]

@@ -1,0 +1,147 @@
+"""The steps that start and stop Patroni, and request a switchover or a new copy of a standby."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from ...host import fs, systemd
+from ...host.safety import HARMLESS, Effect, Hazard, Step
+from ..data_directory import format_timestamp_suffix
+from ..server.patroni import Patroni
+from ..spec import SUPERUSER
+
+OperationStep = Step[object, object, Patroni]
+
+
+@dataclass(frozen=True)
+class TakeOver(OperationStep):
+    code = "CITUS_PATRONI_TAKE_OVER"
+    hazard = Hazard(Effect.BLOCKS_WRITES, "If Patroni fails, the server is started without it again.")
+
+    def describe(self) -> str:
+        return "restart the primary under Patroni"
+
+    def apply(self, target: Patroni) -> None:
+        target.take_over()
+
+
+@dataclass(frozen=True)
+class StartStandby(OperationStep):
+    code = "UNIT_START"
+    hazard = Hazard(Effect.DESTROYS_DATA, "Patroni rewinds a former primary only after another member has replaced it.")
+
+    def describe(self) -> str:
+        return "start Patroni"
+
+    def apply(self, target: Patroni) -> None:
+        target.start()
+
+
+@dataclass(frozen=True)
+class WaitForClone(OperationStep):
+    code, hazard = "CITUS_STANDBY_CLONE", HARMLESS
+
+    def describe(self) -> str:
+        return "copy the data from the primary"
+
+    def apply(self, target: Patroni) -> None:
+        target.wait_until_ready()
+
+
+@dataclass(frozen=True)
+class WaitForCandidate(OperationStep):
+    code, hazard = "CITUS_STANDBY_WAIT", HARMLESS
+
+    def describe(self) -> str:
+        return "wait until the node group has a standby that can be promoted"
+
+    def apply(self, target: Patroni) -> None:
+        target.wait_until_failover_is_possible()
+
+
+@dataclass(frozen=True)
+class SwitchOver(OperationStep):
+    code = "CITUS_SWITCHOVER"
+    hazard = Hazard(Effect.BLOCKS_WRITES, "Patroni promotes only an up-to-date standby, after the primary has stopped.")
+    primary: str
+    # Empty if Patroni selects one of `candidates`.
+    requested: str
+    candidates: list[str]
+
+    def describe(self) -> str:
+        return f"promote {self.requested or ' or '.join(self.candidates)} in place of {self.primary}"
+
+    def apply(self, target: Patroni) -> None:
+        target.switch_over(self.requested)
+
+
+@dataclass(frozen=True)
+class RebuildStandby(OperationStep):
+    code = "CITUS_STANDBY_REBUILD"
+    hazard = Hazard(Effect.DESTROYS_DATA, "It is planned only while another member is the running primary.")
+    primary: str
+
+    def describe(self) -> str:
+        return f"delete the standby's data and take a new copy from {self.primary}"
+
+    def apply(self, target: Patroni) -> None:
+        target.rebuild_standby()
+
+
+@dataclass(frozen=True)
+class Pause(OperationStep):
+    code, hazard = "CITUS_PATRONI_PAUSE", HARMLESS
+
+    def describe(self) -> str:
+        return "disable automatic failover in the group"
+
+    def apply(self, target: Patroni) -> None:
+        target.pause()
+
+
+@dataclass(frozen=True)
+class Detach(OperationStep):
+    code, hazard = "CITUS_PATRONI_DETACH", HARMLESS
+
+    def describe(self) -> str:
+        return "stop Patroni and leave PostgreSQL running"
+
+    def apply(self, target: Patroni) -> None:
+        target.detach()
+
+
+class WaitForExpiry(Detach):
+    code = "CITUS_PATRONI_EXPIRE"
+
+    def describe(self) -> str:
+        return "wait until the stopped member has expired in etcd"
+
+
+@dataclass(frozen=True)
+class Stop(OperationStep):
+    code = "UNIT_STOP"
+    hazard = Hazard(Effect.BLOCKS_WRITES, "Only a removal or a restore requests it, and the data stays in place.")
+
+    def describe(self) -> str:
+        return "stop Patroni and PostgreSQL"
+
+    def apply(self, target: Patroni) -> None:
+        target.stop()
+
+
+@dataclass(frozen=True)
+class SetDataAside(OperationStep):
+    """Renames the data directory of a standby whose Patroni is stopped, and leaves an empty one for a new copy."""
+
+    code, hazard = "RESTORE_STANDBY_DATA_KEPT", Hazard(Effect.DESTROYS_DATA, "The data is kept under another name.")
+    data_dir: str
+
+    def describe(self) -> str:
+        return f"keep the standby's data: rename {self.data_dir} by appending .before-<time>"
+
+    def apply(self, target: Patroni) -> None:
+        data = self.data_dir.rstrip("/")
+        # The unit is running if the host has rebooted since Patroni was stopped.
+        systemd.run_systemctl("mask", "--now", target.node.unit)
+        fs.rename(data, f"{data}.before-{format_timestamp_suffix()}")
+        fs.mkdir(data, 0o700, fs.get_owner(SUPERUSER))

@@ -1,0 +1,160 @@
+"""Compare all Citus components of a host with the inventory, and check their health. Read-only."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ...etcd import observe as etcd
+from ...etcd import health as etcd_health
+from ...etcd.plan import plan_member_changes
+from ...etcd.spec import PACKAGE, EtcdSpec
+from ...host import packages
+from ...host.errors import LosesData, Refused
+from ...host.findings import format_all
+from ...host.safety import refuse_unconfirmed_risks
+from ...units.drift import Drift, observe_host
+from .. import catalog, client, cluster, health
+from ..nodes.apply import plan_safe_changes
+from ..nodes.observe import observe_nodes, use_current_primaries
+from ..nodes.plan import collect_node_warnings
+from ..nodes.spec import NodesSpec
+from .spec import CatalogDrift, CitusObservation, CitusRequest, ClusterDrift, EtcdDrift, GroupMember, NodeDrift
+from ..server.apply import FAILURES, describe_failure
+from ..server.observe import Server, find_host_problems, inspect_server
+from ..server.patroni import Patroni
+from ..server.plan import find_overridden_settings, plan_server_changes
+from ..server.spec import ServerSpec
+from ..server.state import ServerState
+from ..tables.observe import observe_tables
+from ..tables.plan import collect_table_warnings, plan_table_distribution
+from ..tables.spec import TablesSpec, parse_tables
+
+
+def observe_citus_host(request: CitusRequest) -> CitusObservation:
+    """Inspect the requested components. Raises RuntimeError if the node's server cannot be inspected."""
+    node = detect_node_drift(request.node) if request.node else None
+    is_standby = node and node.member and node.member.role == "standby"
+    nodes = detect_cluster_drift(request.cluster) if request.cluster and not is_standby else None
+    tables = detect_table_drift(request.tables) if request.tables and not is_standby else None
+    users = detect_catalog_drift(request.catalog) if request.catalog and not is_standby else None
+    problems = cluster.find_health_problems(request.citus_health, {}) if request.citus_health else None
+    member = detect_etcd_drift(request.etcd) if request.etcd else None
+    host = observe_host(request)
+    return replace(
+        CitusObservation(**vars(host)),
+        node=node,
+        cluster=nodes,
+        tables=tables,
+        catalog=users,
+        etcd=member,
+        citus_health=None if problems is None else Drift(differs=False, health=problems),
+        notes=[*host.notes, *(note for part in (node, nodes, tables, users) if part for note in part.notes)],
+    )
+
+
+def detect_node_drift(spec: ServerSpec) -> NodeDrift:
+    try:
+        return describe_node(inspect_server(spec, may_rotate=True))
+    except FAILURES as error:
+        raise RuntimeError(describe_failure(error, spec)) from error
+
+
+def describe_node(server: Server) -> NodeDrift:
+    spec, state = server.spec, server.state
+    member = _describe_group_member(state) if spec.patroni else None
+    report = NodeDrift(
+        differs=True,
+        errors=find_host_problems(spec),
+        member=member,
+        metadata=state.metadata,
+        replaces_data=not state.exists and bool(state.configured_data or state.data.has_databases),
+        version=state.version,
+        tls=state.tls,
+        database=state.database,
+        free_bytes=state.free_bytes,
+    )
+    if member:
+        is_leader = member.is_managed and member.role == "primary"
+        report = replace(report, health=Patroni(server).find_group_problems() if is_leader else [])
+    try:
+        steps = plan_server_changes(spec, state)
+        refuse_unconfirmed_risks(steps, spec, state, spec.confirm)
+    except Refused as refusal:
+        return replace(report, refused=list(refusal.args))
+    awaits_patroni = member is not None and not member.is_managed
+    notes = format_all(find_overridden_settings(spec, state))
+    return replace(report, differs=bool(steps) or awaits_patroni, notes=notes)
+
+
+def _describe_group_member(state: ServerState) -> GroupMember:
+    return GroupMember(
+        role=("standby" if state.running.is_standby else "primary") if state.running else None,
+        is_managed=state.patroni.is_managed,
+        has_standby_signal=state.patroni.has_standby_signal,
+        is_moving_shards=state.patroni.is_moving_shards,
+        system_id=state.patroni.control.system_id if state.patroni.control else None,
+        has_files=state.data.has_files,
+        has_databases=state.data.has_databases,
+    )
+
+
+def detect_cluster_drift(spec: NodesSpec) -> ClusterDrift:
+    """Compare the cluster's nodes with the inventory. Errors count as drift, so that citus_node reports them."""
+    try:
+        with client.connect(spec, client.OBSERVE_TIMEOUT) as session:
+            spec = use_current_primaries(session, spec)
+            state = observe_nodes(session, spec)
+        return ClusterDrift(
+            differs=bool(plan_safe_changes(spec, state, check_mode=True)),
+            notes=format_all(collect_node_warnings(spec, state)),
+            health=health.evaluate_health(state, spec.hosts),
+        )
+    except LosesData as refusal:
+        return ClusterDrift(differs=True, refused=list(refusal.args))
+    except client.FAILURES:
+        return ClusterDrift(differs=True)
+
+
+def detect_table_drift(spec: TablesSpec) -> Drift:
+    """Compare the tables' distribution with the inventory. Errors count as drift, so that citus_table reports them."""
+    try:
+        with client.connect(spec, client.OBSERVE_TIMEOUT) as session:
+            state = observe_tables(session)
+        tables = parse_tables(spec.tables)
+        return Drift(bool(plan_table_distribution(tables, state)), format_all(collect_table_warnings(tables, state)))
+    except client.FAILURES:
+        return Drift(differs=True)
+
+
+def detect_catalog_drift(spec: catalog.CatalogSpec) -> CatalogDrift:
+    """Compare the local node's database users, privileges and extensions with the inventory.
+
+    If the database cannot be read, everything counts as differing; the inspection of the server reports the reason.
+    """
+    try:
+        with client.connect(spec, client.OBSERVE_TIMEOUT) as session:
+            state = catalog.read_catalog(session, spec.owner)
+    except (client.Absent, client.Error):
+        return CatalogDrift(differs=True, changes=catalog.plan_catalog_changes(spec, None))
+    changes = catalog.plan_catalog_changes(spec, state)
+    return CatalogDrift(
+        differs=changes != catalog.CatalogChanges(),
+        notes=format_all(catalog.find_undeclared_users(spec, state)),
+        changes=changes,
+        errors=catalog.find_unavailable_extensions(spec, state),
+    )
+
+
+def detect_etcd_drift(spec: EtcdSpec) -> EtcdDrift:
+    state = etcd.observe_member(spec)
+    package = packages.query_installed_packages([PACKAGE]).get(PACKAGE)
+    return EtcdDrift(
+        differs=bool(plan_member_changes(spec, state)),
+        health=etcd_health.evaluate_health(spec.members, state.members) if state.has_data else None,
+        renewal=state.renewal,
+        has_data=state.has_data,
+        is_running=bool(state.unit.pid),
+        members=state.members,
+        version=package.version if package else "",
+        listen_errors=[] if state.unit.pid else etcd.find_listen_errors(spec.bind, spec.ports),
+    )

@@ -1,0 +1,49 @@
+"""Start, monitor or cancel a rebalance."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Callable
+
+from ...host.errors import Failed
+from ...host.findings import format_all
+from ...host.safety import refuse_unconfirmed_risks
+from .. import client, cluster, shard_moves
+from ..state import ClusterState
+from .plan import describe_shard_distribution, plan_shard_rebalance
+from .spec import RebalanceResult, RebalanceSpec
+
+
+def observe_shards(session: client.Session, spec: RebalanceSpec) -> ClusterState:
+    state = cluster.read_cluster_state(session)
+    return state if spec.stop else cluster.add_rebalance_plan(session, state, spec.strategy)
+
+
+def run_rebalance(
+    session: client.Session, spec: RebalanceSpec, check_mode: bool, begin_changes: Callable[[], None]
+) -> RebalanceResult:
+    """Move shards until they are balanced, or return `progress` while they move. Raises one of client.FAILURES."""
+    coordinator, result = shard_moves.Coordinator(session, spec, spec.hosts), RebalanceResult()
+    for _round in range(shard_moves.ROUNDS):
+        state = observe_shards(session, spec)
+        steps = plan_shard_rebalance(spec, state)
+        refuse_unconfirmed_risks(steps, spec, state)
+        result = RebalanceResult(
+            changed=result.changed or bool(steps),
+            steps=[*result.steps, *map(str, steps)],
+            notes=format_all(describe_shard_distribution(state, spec.hosts)),
+            moves=[*result.moves, *state.moves],
+        )
+        if not steps or check_mode:
+            break
+        begin_changes()
+        for step in steps:
+            try:
+                step.apply(coordinator)
+            except (client.Error, Failed) as error:
+                shard_moves.cancel_rebalance(session)
+                problem = client.describe_failed_step(step.describe(), error, "The moves were cancelled.")
+                raise client.Incomplete(problem, result) from error
+            if coordinator.progress:
+                return dataclasses.replace(result, progress=coordinator.progress)
+    return result

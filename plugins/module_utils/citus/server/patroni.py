@@ -1,0 +1,280 @@
+"""Start, reconfigure and stop a node's Patroni, and request restarts and switchovers from it.
+
+Patroni alone decides which member is the primary.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+from collections.abc import Callable
+
+from ...host import fs, records, sandbox, systemd, wait
+from ...host.errors import Refused
+from ...host.findings import Finding
+from ..data_directory import read_postmaster_status
+from ..patroni import api
+from ..patroni.health import Group, describe_unavailable_group, evaluate_group_health
+from ..patroni.spec import PatroniSettings
+from ..spec import SUPERUSER
+from .observe import PATRONI_SETTINGS_FILE, Server, read_patroni_settings
+from .settings import parse_settings
+from .state import would_restart_lower_limits
+
+# Timeouts for a change of state in Patroni, and for a restart, which includes a checkpoint.
+STATE_SECONDS, RESTART_SECONDS = 120, 3600
+
+
+class StateTimeout(RuntimeError):
+    """The group did not reach the expected state."""
+
+
+class Patroni:
+    """The Patroni service of a node with high availability."""
+
+    def __init__(self, server: Server) -> None:
+        node = server.spec
+        if node.patroni is None:
+            raise Refused(Finding("CITUS_HA_REQUIRED", f"citus_ha is false for {node.host}, so it has no Patroni"))
+        self.server, self.node, self.spec = server, node, node.patroni
+        self.api = api.Api(node.address, node.patroni.port, node.tls.ca, node.tls.certificate, node.tls.key)
+
+    def read_group(self) -> Group:
+        return self.api.read_group(self.spec.settings.synchronous_mode)
+
+    def find_group_problems(self) -> list[Finding]:
+        """Return health warnings for the group (primary and standbys) that this node belongs to."""
+        try:
+            return evaluate_group_health(self.read_group(), self.spec.group, self.spec.members)
+        except api.ApiError as error:
+            return [describe_unavailable_group(self.spec.group, error.finding.text)]
+
+    # -- Waiting
+
+    def wait_for(self, condition: Callable[[], object], description: str, seconds: float = STATE_SECONDS) -> None:
+        """Wait until `condition()` is true. Raises StateTimeout with the last lines of Patroni's log."""
+        problem = ""
+        for _ in wait.poll(seconds, 0.5):
+            try:
+                if condition():
+                    return
+            except api.ApiError as error:
+                problem = f" ({error.finding.text})"
+        raise StateTimeout(
+            Finding(
+                "CITUS_PATRONI_TIMEOUT",
+                f"Timed out after {seconds} s waiting until {description}{problem}. The log of {self.spec.unit} ends "
+                f"with:\n{systemd.read_journal_tail(self.spec.unit)}",
+            )
+        )
+
+    def wait_until_ready(self) -> None:
+        """Wait until this node is the running leader or a streaming standby.
+
+        There is no timeout while Patroni is copying the primary's data to this node.
+        """
+
+        def is_ready() -> bool:
+            group = self.read_group()
+            is_member = self.node.host in (group.leader, *group.streaming)
+            return is_member and read_postmaster_status(self.node.data_dir) == "ready"
+
+        while True:
+            try:
+                return self.wait_for(is_ready, f"{self.node.host} is the primary or a streaming standby")
+            except StateTimeout:
+                with contextlib.suppress(api.ApiError):
+                    if '"creating replica"' in self.api.send_request("GET", "/patroni"):
+                        continue
+                raise
+
+    def wait_until_failover_is_possible(self) -> None:
+        """Wait until the group has a leader and a standby that Patroni may promote."""
+
+        def has_leader_and_candidate() -> bool:
+            group = self.read_group()
+            return bool(group.leader and group.candidates)
+
+        self.wait_for(has_leader_and_candidate, f"group {self.spec.group} has an up-to-date standby")
+
+    # -- Starting and stopping
+
+    def start(self) -> None:
+        """Enable and start Patroni. The postgresql@ unit is masked, because it would start a second primary at boot."""
+        # Patroni is enabled first, so that the server starts at boot even if this module is killed.
+        systemd.run_systemctl("enable", self.spec.unit)
+        # A masked unit has no ExecStop, so it must stop first.
+        systemd.run_systemctl("stop", self.node.unit)
+        systemd.run_systemctl("mask", self.node.unit)
+        systemd.run_systemctl("start", self.spec.unit)
+
+    def take_over(self) -> None:
+        """Put a standalone PostgreSQL server under Patroni's control, which restarts the server.
+
+        If Patroni fails, start the server with its postgresql@ systemd unit again.
+        """
+        spec, node = self.spec, self.node
+        members = api.list_registered_members(spec.config)
+        if others := [each for each in members if each.member not in spec.hosts or each.group == spec.group]:
+            names = ", ".join(f"{each.member} ({each.host})" for each in others)
+            raise Refused(
+                Finding(
+                    "CITUS_PATRONI_SCOPE_IN_USE",
+                    f"etcd already has running Patroni members in the scope {spec.scope}: {names}",
+                    "If they belong to another cluster, set another citus_patroni_scope",
+                )
+            )
+        # State from an earlier cluster would make Patroni reject this data directory, or start paused.
+        answers = (spec.scope, "Yes I am aware")
+        api.run_patronictl(spec.config, "remove", spec.scope, "--group", str(spec.group), answers=answers)
+        with contextlib.suppress(FileNotFoundError):
+            fs.unlink(f"{node.data_dir}/{PATRONI_SETTINGS_FILE}")
+        try:
+            self.start()
+            self.wait_for(lambda: self.api.send_request("GET", "/primary"), f"{node.host} is the primary")
+        except RuntimeError as error:
+            self.stop()
+            with contextlib.suppress(FileNotFoundError):
+                fs.unlink(f"{node.data_dir}/standby.signal")
+            systemd.run_systemctl("start", node.unit)
+            raise RuntimeError(
+                Finding(
+                    "CITUS_HA_ROLLED_BACK",
+                    "Patroni failed to take over the server, so PostgreSQL was started without Patroni again: "
+                    f"{Finding.from_error('HOST_STEP_FAILED', error).text}",
+                )
+            ) from error
+        self.wait_until_ready()
+
+    def detach(self) -> None:
+        """Stop a paused Patroni and wait until its keys in etcd expire. PostgreSQL keeps running.
+
+        Otherwise the coordinator's Patroni would add a removed worker to pg_dist_node again.
+        """
+        systemd.run_systemctl("disable", "--now", self.spec.unit)
+        self.wait_for(
+            lambda: all(each.member != self.node.host for each in api.list_registered_members(self.spec.config)),
+            "the member has expired in etcd",
+            STATE_SECONDS + self.spec.settings.ttl,
+        )
+
+    def stop(self) -> None:
+        """Stop and disable Patroni, stop PostgreSQL, and make the postgresql@ unit usable again."""
+        node = self.node
+        systemd.run_systemctl("disable", "--now", self.spec.unit)
+        if read_postmaster_status(node.data_dir):
+            command = [f"/usr/lib/postgresql/{node.version}/bin/pg_ctl", "stop", "--mode=fast"]
+            command += [f"--timeout={RESTART_SECONDS}", "--pgdata", node.data_dir]
+            limits = sandbox.Limits(RESTART_SECONDS + 60, libraries=None, overrides=("ProtectHome=read-only",))
+            done = sandbox.run(command, SUPERUSER, limits=limits)
+            if done.returncode:
+                raise RuntimeError(Finding("CITUS_STOP_FAILED", f"pg_ctl stop failed: {done.stderr.strip()}"))
+        systemd.run_systemctl("unmask", node.unit)
+        if fs.exists(f"{node.config_dir}/postgresql.base.conf"):
+            fs.rename(f"{node.config_dir}/postgresql.base.conf", f"{node.config_dir}/postgresql.conf")
+
+    # -- The dynamic configuration
+
+    def store_settings(self, settings: PatroniSettings) -> None:
+        """Replace the group's dynamic configuration in etcd, and wait until this node has applied it."""
+        expected = records.dump(settings) | ({"pause": True} if self._is_paused() else {})
+        self.api.send_request("PUT", "/config", expected, STATE_SECONDS)
+        # Unlike PUT, PATCH makes Patroni read the configuration immediately.
+        with contextlib.suppress(api.ApiError):
+            self.api.send_request("PATCH", "/config", {"ttl": settings.ttl})
+        self.wait_for(lambda: read_patroni_settings(self.node) == expected, "Patroni has applied the settings")
+
+    def restore_parameters(self) -> None:
+        """After the PostgreSQL settings file was rolled back, copy its values to Patroni's configuration in etcd."""
+        settings, previous = self.spec.settings, parse_settings(fs.read_text_or_empty(self.node.conf.path))
+        parameters = {name: previous[name] for name in settings.postgresql.parameters if name in previous}
+        postgresql = dataclasses.replace(settings.postgresql, parameters=parameters)
+        self.store_settings(dataclasses.replace(settings, postgresql=postgresql))
+
+    def pause(self) -> None:
+        """Disable automatic failover in this node's group. A paused Patroni can stop without stopping PostgreSQL."""
+
+        def request_pause() -> bool:
+            self.api.send_request("PATCH", "/config", {"pause": True})
+            return self._is_paused()
+
+        self.wait_for(request_pause, "Patroni is paused")
+
+    def _is_paused(self) -> bool:
+        return bool(read_patroni_settings(self.node).get("pause"))
+
+    # -- Switchovers and restarts
+
+    def switch_over(self, candidate: str = "") -> None:
+        """Make a standby the primary in place of this node, and wait until this node is an up-to-date standby."""
+        host = self.node.host
+        request = {"leader": host, **({"candidate": candidate} if candidate else {})}
+        try:
+            self.api.send_request("POST", "/switchover", request, STATE_SECONDS)
+        except api.ApiError as error:
+            # Patroni reports this after 20 s, for example during a long checkpoint, and continues the switchover.
+            if "status unknown" not in error.response:
+                raise
+        self.wait_for(
+            lambda: self.read_group().leader not in ("", host), "a standby has become the primary", RESTART_SECONDS
+        )
+        self.wait_until_ready()
+        self.wait_until_failover_is_possible()
+
+    def restart_server(self) -> None:
+        """Restart this node's PostgreSQL server through Patroni. A primary is restarted by a switchover if possible.
+
+        If a standby was streaming before, wait until a failover is possible again.
+        """
+        group = self.read_group()
+        is_leader = group.leader == self.node.host
+        if is_leader and group.streaming:
+            self.wait_until_failover_is_possible()
+            # A standby that this run is about to remove must not become the primary.
+            has_successor = {*self.read_group().candidates} <= {*self.spec.members}
+            if has_successor and not would_restart_lower_limits(self.node, self.server.state):
+                self.switch_over()
+                return
+        self.api.send_request("POST", "/restart", {}, RESTART_SECONDS)
+        self.wait_until_ready()
+        if group.streaming:
+            if is_leader:
+                self._wait_until_standbys_have_replayed(group.streaming)
+            self.wait_until_failover_is_possible()
+
+    def restart_service(self) -> None:
+        """Restart Patroni itself, and with it PostgreSQL. A primary first hands over to a standby, if it has one."""
+        group = self.read_group()
+        if group.leader == self.node.host and group.streaming:
+            self.switch_over()
+        systemd.run_systemctl("restart", self.spec.unit)
+        self.wait_until_ready()
+        if group.streaming:
+            self.wait_until_failover_is_possible()
+
+    def _wait_until_standbys_have_replayed(self, standbys: list[str]) -> None:
+        """After this primary has restarted, wait until its standbys have replayed the WAL up to the current position.
+
+        That WAL carries the primary's new limits, such as max_connections. PostgreSQL is queried directly, because
+        Patroni may still report the standbys' state from before the restart.
+        """
+        query = "SELECT count(*) FROM pg_stat_replication WHERE application_name = ANY(%s) AND replay_lsn >= %s::pg_lsn"
+        with self.server.connect() as session:
+            position = session.fetch_value(str, "SELECT pg_current_wal_flush_lsn()::text")
+            self.wait_for(
+                lambda: session.fetch_value(int, query, [standbys, position]) >= len(standbys),
+                "the standbys have caught up",
+            )
+
+    def rebuild_standby(self) -> None:
+        """Delete this standby's data and copy it from the primary again."""
+        before = self._read_creation_time()
+        self.api.send_request("POST", "/reinitialize", {"force": True}, STATE_SECONDS)
+        self.wait_for(lambda: self._read_creation_time() != before, "Patroni has deleted the data", RESTART_SECONDS)
+        self.wait_until_ready()
+        self.wait_until_failover_is_possible()
+
+    def _read_creation_time(self) -> int | None:
+        with contextlib.suppress(FileNotFoundError):
+            return fs.stat(f"{self.node.data_dir}/PG_VERSION").st_ctime_ns
+        return None

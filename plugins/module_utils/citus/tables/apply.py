@@ -1,0 +1,47 @@
+"""Distribute the tables of a database as the inventory declares."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from ...host.errors import Refused
+from ...host.findings import Finding, Severity, format_all
+from ...host.safety import refuse_unconfirmed_risks
+from ...host.steps import require_convergence
+from .. import client
+from .observe import observe_tables
+from .plan import collect_table_warnings, plan_table_distribution
+from .spec import TablesResult, TablesSpec, parse_tables
+
+
+def converge(spec: TablesSpec, check_mode: bool, begin_changes: Callable[[], None]) -> TablesResult:
+    """Distribute the tables. Raises one of client.FAILURES."""
+    try:
+        with client.connect_with_advisory_lock(spec, check_mode) as session:
+            return _distribute_tables(session, spec, check_mode, begin_changes)
+    except client.Absent as error:
+        if not check_mode:
+            raise
+        problem = f"no tables exist yet: {client.format_error(error)}"
+        return TablesResult(notes=[str(Finding("CITUS_NOT_PROVISIONED", problem, severity=Severity.NOTE))])
+
+
+def _distribute_tables(
+    session: client.Session, spec: TablesSpec, check_mode: bool, begin_changes: Callable[[], None]
+) -> TablesResult:
+    state, tables = observe_tables(session), parse_tables(spec.tables)
+    steps = plan_table_distribution(tables, state)
+    refuse_unconfirmed_risks(steps, spec, state)
+    if steps and not check_mode:
+        begin_changes()
+        started = []
+        try:
+            for step in steps:
+                started.append(step)
+                step.apply(session)
+            state = observe_tables(session)
+            require_convergence(plan_table_distribution(tables, state))
+        except (client.Error, Refused, OSError, RuntimeError) as error:
+            problem = client.describe_failed_step(started[-1].describe(), error)
+            raise client.Incomplete(problem, TablesResult(steps=[*map(str, started)])) from error
+    return TablesResult(bool(steps), [*map(str, steps)], format_all(collect_table_warnings(tables, state)))

@@ -1,0 +1,63 @@
+#!/usr/bin/python
+"""Gather a host's facts and detect drift in its Citus node, etcd member and other components, in one module call."""
+
+from ..module_utils.citus.inspection.drift import observe_citus_host
+from ..module_utils.citus.inspection.spec import CitusRequest
+from ..module_utils.host.findings import Finding
+from ..module_utils.host.module import AnsibleModule, run_main
+
+DOCUMENTATION = r"""
+module: citus_observe
+short_description: Gather the facts of a Citus or etcd host and detect configuration drift
+description:
+  - Does the same as M(cistern.core.observe), and also inspects a Citus node and an etcd member. The action plugin of
+    that module renders the files and calls this one.
+  - The module is read-only. A standby skips O(cluster), O(tables) and O(catalog).
+author: Cistern (@cistern)
+version_added: 0.1.0
+extends_documentation_fragment: [cistern.core.observe]
+options:
+  node: {description: A Citus node. Takes the options of M(cistern.core.citus_server)., type: dict}
+  cluster: {description: The coordinator's node list. Takes the options of M(cistern.core.citus_node)., type: dict}
+  tables: {description: The coordinator's tables. Takes the options of M(cistern.core.citus_table)., type: dict}
+  catalog:
+    description: A Citus node's C(users) and C(extensions), the tables' C(owner), and the connection options of
+      M(cistern.core.citus_health).
+    type: dict
+  etcd: {description: An etcd member. Takes the option C(member) of M(cistern.core.etcd_member)., type: dict}
+  citus_health:
+    description: A health check of the cluster. Takes the connection options of M(cistern.core.citus_health).
+    type: dict
+"""
+EXAMPLES = r"""
+- name: Check the cluster through the local node
+  cistern.core.citus_observe:
+    citus_health: {database: chat, port: 5432}
+"""
+RETURN = r"""
+facts: {description: "The host's operating system, memory, packages and files.", type: dict, returned: success}
+node:
+  description: "C(differs), C(notes), C(health), C(refused), C(errors), C(tls), C(database), C(metadata), C(member)."
+  type: dict
+  returned: when requested
+cluster: {description: "C(differs), C(notes), C(health), C(refused).", type: dict, returned: when requested}
+tables: {description: "C(differs), C(notes).", type: dict, returned: when requested}
+catalog: {description: "C(differs), C(notes), C(changes), C(errors).", type: dict, returned: when requested}
+etcd: {description: "C(differs), C(health), C(has_data), C(members).", type: dict, returned: when requested}
+citus_health: {description: C(health)., type: dict, returned: when requested}
+notes: {description: Differences that Cistern reports but does not change., type: list, returned: success}
+"""
+
+OPTIONS = CitusRequest
+
+
+def main() -> None:
+    module = AnsibleModule(OPTIONS, supports_check_mode=True)
+    try:
+        module.exit_json(observe_citus_host(module.options), changed=False)
+    except RuntimeError as error:
+        module.fail_json(Finding.from_error("HOST_OBSERVATION_FAILED", error))
+
+
+if __name__ == "__main__":
+    run_main(main)
