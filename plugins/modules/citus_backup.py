@@ -4,8 +4,8 @@
 from ..module_utils.backup.citus.spec import BackupSpec, CitusBackupResult, PointRequest
 from ..module_utils.host.errors import Refused
 from ..module_utils.host.findings import Finding
-from ..module_utils.host.programs import BackupJobRunner
 from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.host.programs import BackupJobRunner
 
 DOCUMENTATION = r"""
 module: citus_backup
@@ -48,7 +48,9 @@ def main() -> None:
     if module.check_mode:
         module.exit_json(changed=True, steps=[CHECK_MODE_STEPS[spec.operation]])
     programs = BackupJobRunner(spec.unit, spec.state, "citus.yml")
-    request = PointRequest(spec.name, [target.strip() for target in spec.confirm]) if spec.name or spec.confirm else None
+    request = (
+        PointRequest(spec.name, [target.strip() for target in spec.confirm]) if spec.name or spec.confirm else None
+    )
     try:
         result = programs.run_backup_operation(spec.operation, CitusBackupResult, request)
     except Refused as error:

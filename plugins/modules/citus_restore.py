@@ -4,8 +4,8 @@
 from ..module_utils.citus.restore.apply import FAILURES, describe_failure, run_phase
 from ..module_utils.citus.restore.spec import RestoreSpec
 from ..module_utils.host.findings import Finding
-from ..module_utils.host.programs import BackupJobRunner
 from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.host.programs import BackupJobRunner
 
 DOCUMENTATION = r"""
 module: citus_restore

@@ -41,7 +41,7 @@ options:
           content: {description: Content of the file. An entry without content is a directory., type: str}
           secret_content: {description: Content that contains a secret. It is masked in all output., type: str}
           absent: {description: Whether to remove the file., type: bool, default: false}
-          needs_restart: {description: Whether a change requires a restart of the service., type: bool, default: false}
+          needs_restart: {description: Whether a change requires a restart., type: bool, default: false}
           needs_daemon_reload: {description: Whether a change requires only a daemon-reload., type: bool, default: false}
           unless_container: {description: Whether to omit the file in a container., type: bool, default: false}
       tls: {description: The paths and names of the certificate and the trusted CAs., type: dict, required: true}
@@ -82,7 +82,9 @@ OPTIONS = EtcdRequest
 def main() -> None:
     module = AnsibleModule(OPTIONS, supports_check_mode=True)
     try:
-        module.exit_json(run_phase(module.options.member, module.options.phase, module.check_mode, module.begin_changes))
+        module.exit_json(
+            run_phase(module.options.member, module.options.phase, module.check_mode, module.begin_changes)
+        )
     except (OSError, RuntimeError) as error:
         module.fail_json(Finding.from_error("HOST_STEP_FAILED", error))
 

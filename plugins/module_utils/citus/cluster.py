@@ -16,7 +16,16 @@ from .client import Reply, Session, read_citus_version
 from .health import evaluate_health
 from .spec import Connection, split_endpoint, strip_public_schema
 from .state import (
-    COORDINATOR, ClusterState, LocalNode, Metadata, Move, NodeState, Probe, RebalanceJob, Shards, Topology,
+    COORDINATOR,
+    ClusterState,
+    LocalNode,
+    Metadata,
+    Move,
+    NodeState,
+    Probe,
+    RebalanceJob,
+    Shards,
+    Topology,
 )
 
 # Returns the fields of a Probe.

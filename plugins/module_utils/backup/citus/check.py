@@ -5,7 +5,6 @@ from __future__ import annotations
 import time
 from dataclasses import replace
 
-from ...host.findings import Finding, Severity
 from ..errors import BackupFailed
 from . import metrics, nodes
 from .job import Job, Outcome

@@ -80,7 +80,9 @@ def main(job: Job) -> CitusBackupResult:
         except (BackupFailed, OSError):
             metrics.record_result(job, lambda state: replace(state, point=Outcome(False, at)))
             raise
-        metrics.record_result(job, lambda state: replace(state, point=Outcome(True, at), point_created_at=at, drop=drop))
+        metrics.record_result(
+            job, lambda state: replace(state, point=Outcome(True, at), point_created_at=at, drop=drop)
+        )
     text = f"created restore point {name} on {len(point.nodes)} nodes in {time.time() - at:.1f} s"
     if not is_listed:
         deferral = "it will be listed after the running backup finishes"

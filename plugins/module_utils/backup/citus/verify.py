@@ -33,7 +33,9 @@ def main(job: Job) -> CitusBackupResult:
                 summary = _verify_newest_restore_point(job, directory)
         except NotReachable:
             # This shows nothing about the backups.
-            metrics.record_result(job, lambda state: replace(state, verify=Outcome(state.verify.ok, at), reachable=False))
+            metrics.record_result(
+                job, lambda state: replace(state, verify=Outcome(state.verify.ok, at), reachable=False)
+            )
             raise
         except (BackupFailed, OSError):
             metrics.record_result(job, lambda state: replace(state, verify=Outcome(False, at), reachable=True))
@@ -41,7 +43,9 @@ def main(job: Job) -> CitusBackupResult:
         finally:
             for path in (directory, f"{directory}.tablespaces"):
                 fs.rmtree(path, ignore_errors=True)
-        metrics.record_result(job, lambda state: replace(state, verify=Outcome(True, at), verified_at=at, reachable=True))
+        metrics.record_result(
+            job, lambda state: replace(state, verify=Outcome(True, at), verified_at=at, reachable=True)
+        )
     message = Finding("BACKUP_VERIFY", f"{summary}, in {time.time() - at:.1f} s", severity=Severity.NOTE)
     return CitusBackupResult(message, None)
 

@@ -9,8 +9,18 @@ from ..patroni.spec import PatroniSpec
 from .observe import OperationState
 from .spec import OperationSpec
 from .steps import (
-    Detach, OperationStep, Pause, RebuildStandby, SetDataAside, StartStandby, Stop, SwitchOver, TakeOver,
-    WaitForCandidate, WaitForClone, WaitForExpiry,
+    Detach,
+    OperationStep,
+    Pause,
+    RebuildStandby,
+    SetDataAside,
+    StartStandby,
+    Stop,
+    SwitchOver,
+    TakeOver,
+    WaitForCandidate,
+    WaitForClone,
+    WaitForExpiry,
 )
 
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ...etcd import observe as etcd
 from ...etcd import health as etcd_health
+from ...etcd import observe as etcd
 from ...etcd.plan import plan_member_changes
 from ...etcd.spec import PACKAGE, EtcdSpec
 from ...host import packages
@@ -18,7 +18,6 @@ from ..nodes.apply import plan_safe_changes
 from ..nodes.observe import observe_nodes, use_current_primaries
 from ..nodes.plan import collect_node_warnings
 from ..nodes.spec import NodesSpec
-from .spec import CatalogDrift, CitusObservation, CitusRequest, ClusterDrift, EtcdDrift, GroupMember, NodeDrift
 from ..server.apply import FAILURES, describe_failure
 from ..server.observe import Server, find_host_problems, inspect_server
 from ..server.patroni import Patroni
@@ -28,6 +27,7 @@ from ..server.state import ServerState
 from ..tables.observe import observe_tables
 from ..tables.plan import collect_table_warnings, plan_table_distribution
 from ..tables.spec import TablesSpec, parse_tables
+from .spec import CatalogDrift, CitusObservation, CitusRequest, ClusterDrift, EtcdDrift, GroupMember, NodeDrift
 
 
 def observe_citus_host(request: CitusRequest) -> CitusObservation:

@@ -8,11 +8,21 @@ from ...host.errors import Refused
 from ...host.findings import Finding, Severity
 from ...host.formatting import format_pg_size
 from ..shard_moves import WaitForMoves, find_blockers
-from ..state import COORDINATOR, ClusterState, LocalNode, NodeState, Probe
+from ..state import COORDINATOR, ClusterState, LocalNode, NodeState
 from .spec import NodesSpec
 from .steps import (
-    ActivateNode, AddNode, AllowShards, DisallowShards, Drain, DrainAndRebalance, NodesStep, Rebalance, RemoveNode,
-    RemoveUnreachableNode, SetCoordinatorAddress, WaitForMetadata,
+    ActivateNode,
+    AddNode,
+    AllowShards,
+    DisallowShards,
+    Drain,
+    DrainAndRebalance,
+    NodesStep,
+    Rebalance,
+    RemoveNode,
+    RemoveUnreachableNode,
+    SetCoordinatorAddress,
+    WaitForMetadata,
 )
 
 # Allow for indexes, and for a shard being copied before the original is deleted.
@@ -150,7 +160,9 @@ def _find_unusable_nodes(spec: NodesSpec, state: ClusterState, drained: list[str
     for endpoint, probe in state.probes.items():
         host = hosts.get(endpoint, endpoint)
         if not probe.reachable:
-            loss = f", and it holds the only copy of {state.shards[endpoint].count} shards" if endpoint in drained else ""
+            loss = (
+                f", and it holds the only copy of {state.shards[endpoint].count} shards" if endpoint in drained else ""
+            )
             found[endpoint] = Finding("CITUS_NODE_UNREACHABLE", f"{host} is unreachable ({probe.error}){loss}")
         elif probe.extension is None:
             found[endpoint] = Finding(

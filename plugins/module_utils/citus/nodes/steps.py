@@ -45,7 +45,9 @@ class SetCoordinatorAddress(_MetadataChange):
     previous: str | None
 
     def describe(self) -> str:
-        return f"set the coordinator's address to {self.endpoint}" + (f" (was {self.previous})" if self.previous else "")
+        return f"set the coordinator's address to {self.endpoint}" + (
+            f" (was {self.previous})" if self.previous else ""
+        )
 
     def apply(self, target: Coordinator) -> None:
         target.session.execute("SELECT pg_catalog.citus_set_coordinator_host(%s, %s)", split_endpoint(self.endpoint))

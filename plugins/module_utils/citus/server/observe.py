@@ -22,7 +22,14 @@ from ..spec import SUPERUSER, Connection
 from . import settings, validate
 from .spec import DesiredServer, ServerRequest, ServerSpec
 from .state import (
-    STANDBY_LIMITS, ControlData, DatabaseState, ExtensionState, PatroniState, RunningServer, ServerState, Setting,
+    STANDBY_LIMITS,
+    ControlData,
+    DatabaseState,
+    ExtensionState,
+    PatroniState,
+    RunningServer,
+    ServerState,
+    Setting,
     is_cloned_by_patroni,
 )
 

@@ -13,8 +13,19 @@ from .settings import PATRONI_PARAMETERS, format_value
 from .spec import DesiredServer, ServerSpec
 from .state import PatroniState, ServerState, is_cloned_by_patroni, predict_limits_after_restart
 from .steps import (
-    CreateCluster, CreateStandby, InstallCertificate, PendingRestart, Reload, RemoveFile, Restart, ServerStep, Start,
-    StartPatroni, StorePatroniSettings, WriteFile, WriteSettings,
+    CreateCluster,
+    CreateStandby,
+    InstallCertificate,
+    PendingRestart,
+    Reload,
+    RemoveFile,
+    Restart,
+    ServerStep,
+    Start,
+    StartPatroni,
+    StorePatroniSettings,
+    WriteFile,
+    WriteSettings,
 )
 
 # {pg_settings.source: (origin, remedy)} for values that do not come from a configuration file.
@@ -98,7 +109,8 @@ def _find_unsupported_changes(spec: ServerSpec, state: ServerState) -> Iterator[
     if state.exists and configured and configured.path != state.data.path:
         yield Finding(
             "CITUS_DATA_DIR_CHANGED",
-            f"citus_data_dir is {spec.data_dir}, but {spec.host} uses {configured.path}, and Cistern does not move data",
+            f"citus_data_dir is {spec.data_dir}, but {spec.host} uses {configured.path}, and Cistern does not "
+            "move data",
             "Set citus_data_dir back to the previous value, or stop the server, move the directory and run: "
             f"pg_conftool {spec.version} {spec.cluster} set data_directory {spec.data_dir}",
         )

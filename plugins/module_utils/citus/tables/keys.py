@@ -187,9 +187,8 @@ def _foreign_key_joins_distribution_columns(key: ForeignKey, tables: Mapping[str
     def get_distribution_column(name: str) -> str | None:
         return tables[name].column if name in tables else state.tables[name].column
 
-    return (get_distribution_column(key.table), get_distribution_column(key.referenced_table)) in zip(
-        key.columns, key.referenced_columns
-    )
+    columns = get_distribution_column(key.table), get_distribution_column(key.referenced_table)
+    return any(pair == columns for pair in zip(key.columns, key.referenced_columns))
 
 
 def _check_citus_managed_local_table(name: str, state: TablesState) -> Iterator[Finding]:

@@ -11,7 +11,9 @@ from ..spec import strip_public_schema
 
 @dataclass(frozen=True)
 class TableStep(Step[object, object, Session]):
-    hazard = Hazard(Effect.BLOCKS_WRITES, "Writes to the table wait for one transaction, which keeps the original rows.")
+    hazard = Hazard(
+        Effect.BLOCKS_WRITES, "Writes to the table wait for one transaction, which keeps the original rows."
+    )
     table: str
     oid: int
     # The session settings that the table's foreign keys require.
