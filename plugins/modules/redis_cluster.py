@@ -31,7 +31,7 @@ extends_documentation_fragment:
   - cistern.core.confirm
 options:
   cluster:
-    description: The cluster as returned by the C(redis_check) action.
+    description: The desired state of the cluster.
     type: dict
     required: true
     suboptions:
@@ -63,13 +63,13 @@ options:
 EXAMPLES = r"""
 - name: Converge the cluster
   cistern.core.redis_cluster:
-    cluster: "{{ __redis_check.deployments.feed }}"
+    cluster: "{{ __redis_server.cluster }}"
     password: "{{ redis_password }}"
   run_once: true
 
 - name: Rebalance the primaries by memory usage
   cistern.core.redis_cluster:
-    cluster: "{{ __redis_check.deployments.feed }}"
+    cluster: "{{ __redis_server.cluster }}"
     password: "{{ redis_password }}"
     balance: memory
   run_once: true

@@ -38,7 +38,8 @@ def log_write_errors(path: str) -> Iterator[None]:
     try:
         yield
     except Exception as error:
-        print(Finding("BACKUP_METRICS_NOT_WRITTEN", f"Cannot update {path}: {error}"), file=sys.stderr)
+        finding = Finding("BACKUP_METRICS_NOT_WRITTEN", f"Cannot update {path}: {error}")
+        sys.stderr.write(f"{finding}\n")
 
 
 def compute_longest_schedule_interval(calendar: str) -> float | None:

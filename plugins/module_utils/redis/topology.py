@@ -26,6 +26,7 @@ TIMEOUT = 2
 DOWNLOAD_ADDRESS = "cistern-start-guard"
 
 
+@functools.cache
 def normalize_endpoint(address: str, port: int | str) -> str:
     """Return the normalized endpoint, "address port"."""
     return Endpoint(address, int(port)).format_for_comparison()
@@ -41,7 +42,7 @@ class Node:
     # Its second endpoint (plaintext or TLS), which other members may still use during a TLS migration.
     other: str | None = None
 
-    @functools.cached_property
+    @property
     def endpoint(self) -> str:
         return normalize_endpoint(self.address, self.port)
 

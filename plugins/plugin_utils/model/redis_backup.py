@@ -21,6 +21,7 @@ from ...module_utils.host.findings import Finding, format_all
 from ...module_utils.host.formatting import format_spelling_hint
 from ...module_utils.redis import backups
 from ...module_utils.redis.cluster import slots
+from ...module_utils.redis.inspection.spec import RedisObservation
 from ...module_utils.redis.modules import Modules
 from ...module_utils.redis.restore.spec import RestoreResult
 from ...module_utils.redis.topology import Deployment, Node
@@ -235,13 +236,12 @@ class Backup(RedisInstance):
         ]
 
     def build_backup_task_options(self) -> BackupTasks:
+        observed = self.results.get(Register.REDIS_OBSERVED, RedisObservation)
         # Without an observation, the module has to look for jobs of a previous configuration.
-        has_jobs = (
-            self.spec.backup is not None
-            or not self.observed
-            or any(f"{self.job_unit}@" in path for path in self.observed.facts.programs)
-        )
-        return BackupTasks(has_jobs and not (self.plan and self.is_halted), self.job_unit, self.state_directory)
+        may_have_jobs = observed is None or any(f"{self.job_unit}@" in path for path in observed.facts.programs)
+        # `plan` is `check` in a playbook that does not inspect the hosts.
+        is_halted = self.plan is not self.check and self.is_halted
+        return BackupTasks((self.is_backed_up or may_have_jobs) and not is_halted, self.job_unit, self.state_directory)
 
     # -- Requests
 

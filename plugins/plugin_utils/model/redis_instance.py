@@ -14,7 +14,7 @@ from ...module_utils.host.facts import Facts
 from ...module_utils.host.files import File
 from ...module_utils.host.repositories import Source
 from ...module_utils.redis import acl, flavors, modes, topology
-from ...module_utils.redis.cluster.spec import ClusterSpec, Member
+from ...module_utils.redis.cluster.spec import ClusterSpec
 from ...module_utils.redis.inspection.spec import RedisObservation
 from ...module_utils.redis.instance.results import ConfigResult, InstanceReport
 from ...module_utils.redis.modules import Modules
@@ -24,6 +24,7 @@ from ..common import repositories
 from ..common.rendering import FileTemplate
 from ..common.results import Register
 from ..redis import certificates, packages, settings, users
+from ..redis.clusters import build_cluster_spec
 from ..redis.conf_syntax import Directives
 from ..redis.deployments import Deployment, Deployments
 from ..redis.module_args import UnrenderedInstance
@@ -611,18 +612,13 @@ class RedisInstance(RedisHost):
             conf=self.conf_path,
             port=self.port,
             deployment=self.deployment.for_module() if self.mode.linked else None,
-            cluster=self._describe_cluster() if self.mode.has_slots else None,
+            cluster=build_cluster_spec(self.deployment) if self.mode.has_slots else None,
             is_linked=self.mode.linked,
             is_cluster=self.mode.has_slots,
             is_leader=self.is_leader,
             sentinel_passwords=self.sentinel_passwords,
             replication_password=self.replication_password,
         )
-
-    def _describe_cluster(self) -> ClusterSpec:
-        each = self.deployment
-        nodes, leaving = ([Member(**vars(node)) for node in group] for group in (each.cluster_nodes, each.leaving))
-        return ClusterSpec(each.name, nodes, each.replicas, each.rebalance, leaving)
 
     # Rollout
 
