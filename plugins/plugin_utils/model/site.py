@@ -1,13 +1,27 @@
 """The values that site.yml reads: what to inspect on each host, and which hosts each role must change."""
 
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+
 from ..common.affected_hosts import select_affected_hosts
+from ..common.hostvars import HostVariables
+from ..common.results import Register
+from ..redis.result import CheckResult
 from . import cache, citus, firewall, monitoring, redis
-from .base import Model
 
 MODELS = {"firewall": firewall, "redis": redis, "citus": citus, "cache": cache, "monitoring": monitoring}
 
 
-def list_hosts_by_role(groups):
+@dataclass(frozen=True)
+class _Verdict:
+    """The only part of a host's observation that site.yml needs."""
+
+    needs_changes: dict[str, bool]
+
+
+def list_hosts_by_role(groups: Mapping[str, list[str]]) -> dict[str, list[str]]:
     """Return {Ansible role: the hosts that the role manages}."""
     of_redis = [*groups["redis"], *groups["redis_sentinel"]]
     machines = [*of_redis, *groups["citus"], *groups["monitoring"]]
@@ -20,44 +34,35 @@ def list_hosts_by_role(groups):
     }
 
 
-def build_inspection_options_by_role(variables):
+def build_inspection_options_by_role(variables: HostVariables) -> list[object]:
     """Return each role's options for inspecting this host, as the `requests` option of the observe action."""
-    hosts = list_hosts_by_role(variables["groups"])
-    return [
-        model.SPECS["observation"](variables)
-        for role, model in MODELS.items()
-        if variables["inventory_hostname"] in hosts[role]
-    ]
+    hosts = list_hosts_by_role(variables.inventory.groups)
+    return [model.SPECS["observation"](variables) for role, model in MODELS.items() if variables.name in hosts[role]]
 
 
-def select_hosts_needing_changes(variables):
+def select_hosts_needing_changes(variables: HostVariables) -> dict[str, list[str]]:
     """Return {Ansible role: hosts} for the roles that may have changes to make.
 
     If a host needs changes, the other hosts of its machine, Redis deployment and Citus cluster are included. A host
     that could not be inspected is assumed to need changes.
     """
-    site, managed = Model(variables), list_hosts_by_role(variables["groups"])
-    observed, cluster = site.collect_registered_results("__observed"), managed["citus"]
-    shared = {host: {("machine", site.inventory.get_ssh_address_and_port(host))} for host in observed}
-    members = site.get_registered_result("__redis_check").get("members", {})
-    groups = {("redis", name): [*each["instances"], *each["sentinels"]] for name, each in members.items()}
-    for key, hosts in {**groups, ("citus", ""): cluster}.items():
+    inventory = variables.inventory
+    results, managed = inventory.results, list_hosts_by_role(inventory.groups)
+    tried = [host for host in variables["ansible_play_hosts_all"] if results.get_status(Register.OBSERVED, host)]
+    needs = {host: each.needs_changes for host, each in results.collect(Register.OBSERVED, _Verdict).items()}
+    shared: dict[str, set[object]] = {host: {inventory.get_ssh_address_and_port(host)} for host in tried}
+    members = (results.get(Register.REDIS_CHECK, CheckResult) or CheckResult()).members
+    groups = [[*each.instances, *each.sentinels] for each in members.values()] + [managed["citus"]]
+    for number, hosts in enumerate(groups):
         for host in shared.keys() & hosts:
-            shared[host].add(key)
-    changing = select_affected_hosts(
-        {
-            host: {
-                "needs_changes": any(result.get("needs_changes", {"unknown": True}).values()),
-                "shares": shared[host],
-            }
-            for host, result in observed.items()
-        }
-    )
+            shared[host].add(number)
+    changing = select_affected_hosts(shared, [host for host in tried if host not in needs or any(needs[host].values())])
     selected = {role: sorted({*changing} & {*hosts}) for role, hosts in managed.items()}
-    parts = {"firewall", "firewall_left"}
-    selected["firewall"] = [host for host in changing if any(map(observed[host].get("needs_changes", {}).get, parts))]
+    selected["firewall"] = [
+        host for host in changing if any(map(needs.get(host, {}).get, ("firewall", "firewall_left")))
+    ]
     # A Citus cluster changes as a whole or not at all.
-    if any("needs_changes" not in observed[host] for host in observed.keys() & cluster):
+    if (shared.keys() - needs.keys()) & {*managed["citus"]}:
         selected["citus"] = []
     return {role: hosts for role, hosts in selected.items() if hosts}
 
