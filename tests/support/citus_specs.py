@@ -1,7 +1,7 @@
 """Build the Citus Spec from plain variables, through the same code as a run."""
 
 import local_role
-from ansible_collections.cistern.core.plugins.module_utils.citus.observation import NodeDrift
+from ansible_collections.cistern.core.plugins.module_utils.citus.inspection.spec import NodeDrift
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.facts import Facts
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory, spec

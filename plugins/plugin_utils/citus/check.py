@@ -9,7 +9,7 @@ import uuid
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from ...module_utils.citus.observation import EtcdDrift, NodeDrift
+from ...module_utils.citus.inspection.spec import EtcdDrift, NodeDrift
 from ...module_utils.citus.restore import journal
 from ...module_utils.host.claims.spec import Claims
 from ...module_utils.host.findings import Finding, Severity

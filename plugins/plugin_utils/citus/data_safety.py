@@ -10,7 +10,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
 from ...module_utils.citus import membership
-from ...module_utils.citus.observation import CitusObservation
+from ...module_utils.citus.inspection.spec import CitusObservation
 from ...module_utils.host.errors import LosesData
 from ...module_utils.host.findings import Finding
 from ...module_utils.host.safety import Effect, Hazard, Risk, Step, refuse_unconfirmed_risks

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
-from ...module_utils.citus.observation import EtcdDrift
+from ...module_utils.citus.inspection.spec import EtcdDrift
 from ...module_utils.etcd.plan import select_members_to_remove
 from ...module_utils.etcd.spec import DATA_DIR, UNIT, Peer
 from ...module_utils.etcd.state import Member

@@ -9,7 +9,7 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-from ...module_utils.citus.observation import GroupMember, NodeDrift
+from ...module_utils.citus.inspection.spec import GroupMember, NodeDrift
 from ...module_utils.host.findings import Finding
 from .spec import Member
 

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from ansible.plugins.action import ActionBase
 
-from ...module_utils.citus.observation import CitusObservation, NodeDrift
+from ...module_utils.citus.inspection.spec import CitusObservation, NodeDrift
 from ...module_utils.citus.server.state import DatabaseState
 from ...module_utils.host import records
 from ...module_utils.host.facts import Facts

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from ...module_utils.citus import catalog
 from ...module_utils.citus.catalog import CatalogChanges, CatalogSpec
-from ...module_utils.citus.observation import CatalogDrift
+from ...module_utils.citus.inspection.spec import CatalogDrift
 from ...module_utils.citus.scram import compute_scram_hash
 from ..common.results import Register
 from .citus_cluster import ClusterModel

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from functools import cached_property
 
-from ...module_utils.citus.observation import EtcdDrift, NodeDrift
+from ...module_utils.citus.inspection.spec import EtcdDrift, NodeDrift
 from ...module_utils.etcd.spec import DATA_DIR, FIRST_START_FILE, UNIT_FILE, USER, EtcdSpec
 from ...module_utils.host.certificate import OTHER_CA, Certificate
 from ...module_utils.host.endpoint import normalize_ip

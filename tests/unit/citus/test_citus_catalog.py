@@ -5,7 +5,7 @@ import local_role
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus import catalog as host_catalog
 from ansible_collections.cistern.core.plugins.module_utils.citus import scram
-from ansible_collections.cistern.core.plugins.module_utils.citus.drift import detect_catalog_drift
+from ansible_collections.cistern.core.plugins.module_utils.citus.inspection.drift import detect_catalog_drift
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.facts import Facts
 from ansible_collections.cistern.core.plugins.module_utils.host.packages import Package

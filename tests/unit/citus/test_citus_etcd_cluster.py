@@ -2,7 +2,7 @@
 
 import citus_specs
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.citus.observation import EtcdDrift
+from ansible_collections.cistern.core.plugins.module_utils.citus.inspection.spec import EtcdDrift
 from ansible_collections.cistern.core.plugins.module_utils.etcd.state import Member
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import etcd, spec
 from ansible_collections.cistern.core.plugins.plugin_utils.citus.result import EtcdPlan

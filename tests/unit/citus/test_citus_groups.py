@@ -4,7 +4,7 @@ import dataclasses
 
 import citus_specs
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.citus.observation import GroupMember, NodeDrift
+from ansible_collections.cistern.core.plugins.module_utils.citus.inspection.spec import GroupMember, NodeDrift
 from ansible_collections.cistern.core.plugins.module_utils.citus.state import Metadata, RegisteredNode
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import groups, high_availability, targets
 from messages import extract_codes

@@ -3,7 +3,7 @@
 import citus_specs
 import local_role
 import yaml
-from ansible_collections.cistern.core.plugins.module_utils.citus.observation import GroupMember
+from ansible_collections.cistern.core.plugins.module_utils.citus.inspection.spec import GroupMember
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.observe import STANDBY_LIMITS
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import spec
 

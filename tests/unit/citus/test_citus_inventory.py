@@ -79,7 +79,7 @@ def test_citus_validation_does_not_crash_on_a_variable_of_any_type(variable, val
     kinds = {"str": str, "path": str, "dict": dict, "list": list, "bool": bool, "int": int}
     kind = kinds[spec.OPTIONS[variable]["type"]]
     if not isinstance(value, kind) or (kind is int and isinstance(value, bool)):
-        assert Message("VAR_WRONG_TYPE", variable) in errors
+        assert Message("VAR_YAML_KEY_NOT_STRING" if value == {1: 2} else "VAR_WRONG_TYPE", variable) in errors
 
 
 @pytest.mark.parametrize("value", [None, 5, True, "", [], [None], {}, {1: 2}], ids=repr)

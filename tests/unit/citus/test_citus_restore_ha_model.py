@@ -3,7 +3,7 @@
 import citus_specs
 import local_role
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.citus.observation import GroupMember
+from ansible_collections.cistern.core.plugins.module_utils.citus.inspection.spec import GroupMember
 from messages import extract_codes
 
 GROUPS = {"c1": 0, "c2": 0, "w1": 4, "w2": 4}
