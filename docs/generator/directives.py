@@ -112,7 +112,7 @@ def extract_types(text):
 def render_directives():
     schema = load_yaml(DATA)["__redis_directives"]
     baseline = load_yaml("roles/redis/vars/main/baseline.yml")["__redis_baseline"]
-    computed = read_constants("plugins/plugin_utils/redis/variables.py")["MANAGED_DIRECTIVES"]
+    computed = read_constants("plugins/plugin_utils/redis/schema.py")["MANAGED_DIRECTIVES"]
     return (
         HEADER.format(DATA)
         + DIRECTIVES

@@ -190,7 +190,7 @@ def plan_removal(variables: HostVariables) -> RemovalTasks:
 
 
 def _describe_instance_removal(model: RedisInstance) -> InstanceRemoval:
-    instance, node = spec.Instance(model.variables), model.check.leaving.instances[model.host]
+    instance, node = model.spec, model.check.leaving.instances[model.host]
     remaining = model.deployments.get(instance.deployment)
     return InstanceRemoval(
         unit=instance.unit,
@@ -206,7 +206,7 @@ def _describe_instance_removal(model: RedisInstance) -> InstanceRemoval:
 
 
 def _describe_sentinel_removal(model: Sentinel) -> SentinelRemoval:
-    sentinel, leaving = spec.Sentinel(model.variables), model.check.leaving
+    sentinel, leaving = model.spec, model.check.leaving
     monitors = [
         *(each.monitor for each in model.deployments.values()),
         *(each.monitor for each in leaving.instances.values()),
@@ -240,7 +240,7 @@ def describe_password_rotation_progress(variables: HostVariables) -> RotationPro
     return RotationProgress(
         has_changes=bool(users) or has_sentinels or has_admin or any(result.changed for result in instances),
         affects_clients=has_sentinels or any(not user.startswith(acl.PREFIX) for user in users),
-        grace_seconds=spec.Host(variables).rotate_grace_seconds,
+        grace_seconds=host.spec.rotate_grace_seconds,
         is_timed=is_timed,
         unreached_applications=applications.missing,
         has_restarted_applications=applications.restarted and not is_timed,

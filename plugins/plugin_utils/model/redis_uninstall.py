@@ -11,17 +11,17 @@ from dataclasses import dataclass
 from ...module_utils.redis import tls
 from ...module_utils.units.spec import UnitsSpec
 from ..common.results import Register
-from ..redis import spec
+from ..redis import settings, spec
 from . import cache, monitoring
 from .base import build_file_spec
-from .redis_instance import RedisHost, describe_local_service_acl_user
+from .redis_instance import RedisHost
 from .redis_sentinel import HOOKS
 
 # The files that the instances of a machine share.
 INSTANCE_FILES = (
     "/etc/sysctl.d/60-redis.conf",
     "/etc/tmpfiles.d/redis-hugepages.conf",
-    *(describe_local_service_acl_user(f"cistern-{name}", "").path for name in ("backup", "report", "warm")),
+    *(settings.describe_service_user(f"cistern-{name}", "").path for name in ("backup", "report", "warm")),
 )
 
 
@@ -90,11 +90,11 @@ class Uninstall(RedisHost):
         leaving = self.check.leaving
         paths = [] if self.select_hosts_on_machine(self.check.instances) else [*INSTANCE_FILES]
         if self.select_hosts_on_machine(leaving.sentinels):
-            paths += [path for _variable, path in HOOKS.values()]
+            paths += HOOKS.values()
         if not self.has_remaining_redis:
             paths += [file.path for file in self.upgrade_exclusion_files]
         patterns = [f"{tls.DIRECTORY}/{glob.escape(name)}/*" for name in leaving.deployments]
-        if spec.Host(self.variables).remove_data:
+        if self.spec.remove_data:
             # These files describe the data as the server left it.
             units = [spec.Instance(self.inventory[host]).unit for host in members if host in leaving.instances]
             patterns += [f"/var/lib/cistern-start-guard/{glob.escape(unit)}.*" for unit in units]
