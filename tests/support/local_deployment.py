@@ -7,7 +7,9 @@
     assert replica.configure(check=True)["changed"]
     primary.service.kill()
 
-Variables are not validated. System paths in them, such as /etc/redis/users.acl, refer to the host's root directory.
+System paths in the variables, such as /etc/redis/users.acl, refer to the host's root directory. validate() and
+converge() run the role's validation, but tolerate the errors that it finds without inspecting the hosts: loopback
+addresses and temporary directories are among them.
 """
 
 import functools
@@ -24,11 +26,15 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance.spec i
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.drift import detect_sentinel_drift
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.spec import SentinelSpec
 from ansible_collections.cistern.core.plugins.plugin_utils.model import redis_instance, redis_sentinel
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments, module_args, rollout, start_risks
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments, module_args
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.check import Check, Request
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.spec import Spec
 from local_host import ModuleFailed
 from local_redis import PASSWORD, PORT, SENTINEL_PORT, Sentinel, Server
 from local_start_guard import run_start_guard
+
+# The machine has room for any maxmemory.
+FACTS = Facts(memory_mb=1 << 30)
 
 
 class _Managed(Server):
@@ -165,7 +171,9 @@ class Deployment:
     def build_inventory(self, registers=None, **play):
         """Return the Inventory, with these registered results by host and these play variables."""
         hosts = self.hostvars
-        groups = {"redis": [instance.name for instance in self.instances], **self.variables.get("groups", {})}
+        servers = {"redis": self.instances, "redis_sentinel": self.sentinels}
+        groups = {name: [each.name for each in members] for name, members in servers.items()}
+        groups |= self.variables.get("groups", {})
         play["inventory_dir"] = str(self.network.directory)
         return local_role.resolve_host_variables("redis", next(iter(hosts)), hosts, groups, registers, **play).inventory
 
@@ -187,20 +195,25 @@ class Deployment:
         cluster = records.dump(redis_instance.RedisInstance(first.role_variables()).build_connection_args().cluster)
         return first.host.run("redis_cluster", {"cluster": cluster, "password": first.password, **options}, check)
 
-    def validate(self):
-        """Observe all servers and return the results by host, or raise ModuleFailed with all refusals in `errors`."""
+    def observe(self):
+        """Return {host: RedisObservation}."""
         reports = {name: {} for name in self.hostvars}
         for server in self.instances + self.sentinels:
             reports[server.name][server.kind] = server.observe()
-        observed = {name: RedisObservation(Facts(), **each) for name, each in reports.items()}
-        declared = {self.name: self.describe()}
-        errors = [error for instance in self.instances for error in observed[instance.name].instance.errors]
-        errors += rollout.find_unsafe_changes(Spec.read(self.build_inventory()), declared, observed)
-        errors += start_risks.find_data_loss_risks_on_start(declared, observed)
-        errors += start_risks.find_split_brain_errors(declared, observed)
-        if errors:
+        return {name: RedisObservation(FACTS, **each) for name, each in reports.items()}
+
+    def validate(self):
+        """Inspect all servers and run redis_check. Return its CheckResult, or raise ModuleFailed with its `errors`."""
+        first = Check(self.build_inventory(), Request())
+        tolerated, result = set(first.find_problems()), first.build_result()
+        registers = {
+            name: records.dump({"__redis_check": result, "__redis_observed": observed})
+            for name, observed in self.observe().items()
+        }
+        second = Check(self.build_inventory(registers), Request(machines=True))
+        if errors := [each for each in second.find_problems() if each.is_critical and each not in tolerated]:
             raise ModuleFailed({"msg": "\n".join(map(str, errors)), "errors": errors})
-        return observed
+        return second.build_result()
 
     def health(self, timeout=0):
         """Return the verdict of the run's final health check: {health: [message]}, with `failed` if it fails the run.
@@ -221,7 +234,7 @@ class Deployment:
 
         A refusal raises ModuleFailed before any server changes. Set `variables["cistern_confirm"]` to confirm a risk.
         """
-        moved = rollout.find_primaries_with_changed_endpoint({self.name: self.describe()}, self.validate())
+        moved = self.validate().selected.moved_primaries
         for instance in self.instances:
             if instance.name in moved.values():
                 instance.configure()

@@ -81,7 +81,7 @@ class LocalHost:
             "module_utils.redis.start_guard.state.DIRECTORY": f"{root}/var/lib/cistern-start-guard",
             "module_utils.redis.tls.DIRECTORY": f"{root}/etc/ssl/cistern-redis",
             "module_utils.redis.acl.FILE": File("", USER, GROUP, "0600"),
-            "modules.redis_cluster.MARKER_DIRECTORY": f"{root}/run/cistern",
+            "module_utils.redis.cluster.apply.MARKER_DIRECTORY": f"{root}/run/cistern",
         }
 
     def path(self, path):

@@ -131,8 +131,7 @@ def list_required_deployment_locks(variables: HostVariables) -> list[LockHost]:
     If __redis_lock_targets is set, it selects the deployments, by deployment name or by host name.
     """
     host = RedisHost(variables)
-    names = variables["__redis_lock_targets"] if "__redis_lock_targets" in variables else host.selected.active
-    targets = {*map(str, names)}
+    targets = {*map(str, variables.get("__redis_lock_targets", host.selected.active))}
     locked = {
         name: each.instances
         for name, each in host.check.members.items()

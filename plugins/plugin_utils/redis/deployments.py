@@ -156,7 +156,7 @@ def _describe_node(server: Instance | Sentinel, level: str) -> Node:
 
 def _describe_cluster_node(instance: Instance, node: Node) -> Member:
     return Member(
-        *dataclasses.astuple(node),
+        **vars(node),
         bus_port=instance.get_integer("cluster-announce-bus-port") or instance.bus_port,
         machine=" ".join(map(str, instance.machine)),
         zone=instance.zone,
@@ -216,7 +216,7 @@ def plan_removal(spec: Spec, names: Sequence[str], observed: Observed | None = N
     after = {name: _mark_gone(each, before[name], gone) for name, each in build_deployments(staying, observed).items()}
     needed = {each.machine for each in staying.sentinels.values()}
     instances = {
-        node.host: LeavingInstance(*dataclasses.astuple(node), deployment=each.name, monitor=each.monitor)
+        node.host: LeavingInstance(**vars(node), deployment=each.name, monitor=each.monitor)
         for each in before.values()
         for node in each.nodes
         if node.host in named
