@@ -12,7 +12,6 @@ FACTS = {
     "container": True,
     "offered": "",
     "programs": [],
-    "host": {},
     "packages": {"redis-server": {"version": "5:7.0.15-1", "hold": False}},
 }
 OBSERVED = {

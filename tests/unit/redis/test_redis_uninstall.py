@@ -3,10 +3,15 @@
 import fnmatch
 
 import pytest
+import redis_specs
+from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Policy
+from ansible_collections.cistern.core.plugins.plugin_utils.cache.policy import merge_key_families_with_defaults
+from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering import FileTemplate
 from ansible_collections.cistern.core.plugins.plugin_utils.model import cache, redis, redis_uninstall
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_backup import Backup
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_sentinel import Sentinel
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments, instance, inventory, schema
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments, target_checks
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.spec import Spec
 from local_role import resolve_host_variables
 from messages import Message
 
@@ -29,28 +34,17 @@ class Site:
         self.hosts = {name: each for members in groups.values() for name, each in members.items()}
         self.groups = {name: list(members) for name, members in groups.items()}
         known = resolve_host_variables("redis", next(iter(hosts)), self.hosts, self.groups).inventory
-        self.instances, self.sentinels = (
-            [instance.read_instance_from_inventory(known, name) for name in self.groups.get(group, [])]
-            for group in ("redis", "redis_sentinel")
-        )
+        self.spec = Spec.read(known)
 
     def split(self, *targets):
-        options = schema.load_role_argument_spec()
-        return deployments.split_remaining_and_removed_servers(self.instances, self.sentinels, targets, options)
+        return deployments.plan_removal(self.spec, targets)
 
     def validate(self, target, playing=None):
-        declared, uninstalled = self.split()[0]["deployments"], self.split(target)[1]["deployments"]
-        return list(deployments.validate_uninstall(declared, uninstalled, playing or self.hosts))
+        return list(target_checks.validate_uninstall(self.split(target), playing or self.hosts))
 
     def resolve(self, host, targets=("cache",), registers=None, **play):
-        staying, leaving = self.split(*targets)
-        check = {
-            "deployments": staying["deployments"],
-            "instances": [each.name for each in staying["instances"]],
-            "sentinels": deployments.list_sentinels(staying["deployments"]),
-            "machines": inventory.describe_machine_wide_settings(self.instances, self.hosts),
-            "leaving": leaving,
-        }
+        inventory = resolve_host_variables("redis", host, self.hosts, self.groups).inventory
+        check = redis_specs.check(inventory, operation="redis_remove", target=",".join(targets))
         common = {"__redis_check": check, "__firewall_check": {"machines": {}}}
         registers = {name: {**common, **(registers or {}).get(name, {})} for name in self.hosts}
         return resolve_host_variables("redis", host, self.hosts, self.groups, registers, **play)
@@ -61,27 +55,31 @@ class Site:
     def list_removed(self, host, **options):
         """Return the units, paths and path patterns that the whole playbook removes through one host."""
         removal = redis.SPECS["removal"](self.resolve(host, **options))
-        found = [path for part in (removal["instance"], removal["sentinel"]) for path in part.get("files", [])]
-        for service in [removal["backup"], *(each["service"] for each in self.plan(host, **options)["components"])]:
-            found += [file["path"] for file in service.get("files", []) if file["absent"]]
-            found += [unit["name"] for unit in service.get("units", []) if unit["absent"]]
-            found += service.get("remove_unlisted", [])
+        found = [path for part in (removal.instance, removal.sentinel) if part for path in part.files]
+        for service in filter(
+            None, [removal.backup, *(each.service for each in self.plan(host, **options).components)]
+        ):
+            found += [file.path for file in service.files if file.absent]
+            found += [unit.name for unit in service.units if unit.absent]
+            found += service.remove_unlisted
         return found
 
 
 def list_installed_files(site, host):
     variables = site.resolve(host, targets=())
     model, services = Backup(variables), cache.Services(variables)
-    services.instance = {"deployment": model.deployment_name, "name": model["redis_instance"]}
-    services.instance |= {"addresses": ["127.0.0.1"], "port": 6379}
-    services.check = {"instances": {}}
     warm = {"file": "/srv/users.jsonl", "every": "1h", "after": ["restart"]}
-    services.families = {"user": {"key": "user:<id>", "type": "hash", "ttl": 60, "warm": warm}}
-    files = [*model.files, *model.describe_systemd_units()["files"], *services.describe_systemd_units()["files"]]
+    families = {"user": {"key": "user:<id>", "type": "hash", "ttl": 60, "warm": warm}}
+    services.policy = Policy(model.deployment_name, merge_key_families_with_defaults(families))
+    files = [*model.files, *model.describe_systemd_units().files, *services.describe_systemd_units().files]
     files += Sentinel(variables).files if model.has_sentinel else []
-    paths = [file["path"] for file in files if not file.get("absent") and {"template", "source", "content"} & {*file}]
-    paths += [model.certificate["key"], f"{services.data_directory}/user.jsonl"]
-    return {*paths, *(user["path"] for user in model.users if "path" in user)}
+    paths = [file.path for file in files if not file.absent and has_content(file)]
+    paths += [model.certificate.key, f"{services.data_directory}/user.jsonl"]
+    return {*paths, *(user.path for user in model.users if user.path)}
+
+
+def has_content(file):
+    return file.text is not None or (isinstance(file, FileTemplate) and bool(file.template or file.source))
 
 
 def select_matching(paths, patterns):
@@ -114,7 +112,7 @@ def test_uninstall_removes_nothing_that_another_instance_on_the_machine_uses(sit
     needed = {*list_installed_files(site, neighbor), UPGRADE_FILE, guard_state, REDIS_EXPORTER, NODE_EXPORTER}
     assert select_matching(needed, removed) == set()
     plan = site.plan(neighbor, targets=[target])
-    assert plan["is_needed"] and plan["updates_firewall"] and plan["updates_monitoring"] and not plan["components"]
+    assert plan.is_needed and plan.updates_firewall and plan.updates_monitoring and not plan.components
 
 
 @pytest.mark.parametrize(("group", "has_node_exporter"), [("app", False), ("citus", True), ("monitoring", True)])
@@ -125,16 +123,16 @@ def test_node_exporter_is_kept_only_for_other_monitored_hosts_on_the_machine(gro
 
 def test_only_prometheus_takes_part_among_the_other_machines(site):
     plan = site.plan("watch9")
-    assert plan["is_needed"] and plan["updates_monitoring"] and not plan["updates_firewall"] and not plan["components"]
-    assert not site.plan("cache2", targets=["other"])["is_needed"]
+    assert plan.is_needed and plan.updates_monitoring and not plan.updates_firewall and not plan.components
+    assert not site.plan("cache2", targets=["other"]).is_needed
 
 
 def test_server_that_may_still_run_keeps_its_certificates_and_firewall_rules(site):
     registers = {"cache1": {"__redis_removed": {"unreachable": True}}}
     for host in ("cache1", "other1"):
         plan = site.plan(host, registers=registers)
-        assert not (plan["components"] or plan["updates_firewall"] or plan["updates_monitoring"])
-    assert site.plan("cache2", registers=registers)["components"]
+        assert not (plan.components or plan.updates_firewall or plan.updates_monitoring)
+    assert site.plan("cache2", registers=registers).components
     assert not site.plan("cache2", ansible_play_hosts=["cache2", "cache3", "other1", "watch9"])["is_needed"]
 
 
@@ -143,15 +141,15 @@ def test_server_that_may_still_run_keeps_its_certificates_and_firewall_rules(sit
 )
 def test_configuration_is_deleted_only_with_the_data_of_a_whole_deployment(site, target, purge, expected):
     removal = redis.SPECS["removal"](site.resolve("cache2", [target], redis_remove_data=purge))
-    assert removal["instance"]["delete_conf"] == removal["sentinel"]["delete_conf"] == expected
+    assert removal.instance.delete_conf == removal.sentinel.delete_conf == expected
 
 
 def test_sentinels_of_an_uninstalled_deployment_do_not_take_over_another():
     members = describe_hosts("cache", [1, 2, 3], **CACHE)
     others = describe_hosts("other", [4, 5, 6], **OTHER, redis_mode="sentinel")
-    staying, leaving = Site(members | others, redis_sentinel=members).split("cache")
-    assert leaving["sentinels"] == list(members)
-    assert list(deployments.list_sentinels(staying["deployments"])) == list(others)
+    removal = Site(members | others, redis_sentinel=members).split("cache")
+    assert removal.leaving.sentinels == list(members)
+    assert list(deployments.list_sentinels(removal.deployments)) == list(others)
 
 
 @pytest.mark.parametrize(("assigned", "stopped"), [(["cache"], True), (["cache", "other"], False)])
@@ -160,10 +158,9 @@ def test_inventory_stays_valid_if_sentinels_name_the_uninstalled_deployment(assi
     members = describe_hosts("cache", [1, 2, 3], **CACHE, **common)
     members |= describe_hosts("other", [1, 2, 3], **OTHER, **common, redis_mode="sentinel")
     sentinels = describe_hosts("sentinel", [4, 5, 6], **common, redis_sentinel_deployments=assigned)
-    staying, leaving = Site(members, redis_sentinel=sentinels).split("cache")
-    options, directives = schema.load_role_argument_spec(), schema.load_directives()
-    assert inventory.validate_inventory(schema=directives, options=options, **staying)[0] == []
-    assert leaving["sentinels"] == (list(sentinels) if stopped else [])
+    removal = Site(members, redis_sentinel=sentinels).split("cache")
+    assert redis_specs.validate(removal.spec)[0] == []
+    assert removal.leaving.sentinels == (list(sentinels) if stopped else [])
 
 
 def test_refuses_a_limit_that_excludes_a_member(site):

@@ -14,7 +14,7 @@ from ...host.records import FilePath, Secret
 from .. import acl, configuration, connection, flavors, modules, runtime, temporary_server, topology
 from ..cluster.nodes import parse_cluster_nodes
 from ..connection import Client, Link, WrongPassword, parse_pairs
-from ..instance import required_commands
+from ..instance.observe import fail_on_renamed_commands, find_renamed_commands
 from ..sentinel import conf
 from .state import (
     HostInspection,
@@ -68,10 +68,10 @@ def inspect_instance(unit: str, path: str, password: str) -> InspectedInstance |
         acl_file = configuration.get_directive_value(text, "aclfile")
         # The first run keeps the users in redis.conf and in the ACL file, but not those in included files.
         saved = acl.parse_users(_read_text(acl_file) if acl_file else main)
-        renamed = required_commands.find_renamed_commands(path, main)
+        renamed = find_renamed_commands(path, main)
     passwords = [password, *_list_plaintext_passwords(saved.get(acl.DEFAULT, []))]
     link = Link()
-    with required_commands.fail_on_renamed_commands(unit, renamed, link):
+    with fail_on_renamed_commands(unit, renamed, link):
         client, password = _connect(unit, pid, path, text, passwords, sentinel=False)
         link.client = client
         settings = runtime.read_running_settings(client, configuration.list_directive_names(text))

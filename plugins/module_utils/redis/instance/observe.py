@@ -48,7 +48,7 @@ def read_instance_state(spec: InstanceSpec, link: Link, seconds: float = FAILOVE
     renamed = find_renamed_commands(spec.conf.path, state.get_text(spec.conf.path))
     state = _add_acl_file(spec, _add_config_files(spec, state, has_renamed_commands=bool(renamed)))
     if state.unit.active in ("active", "reloading"):
-        with _fail_on_renamed_commands(spec.unit, renamed, link):
+        with fail_on_renamed_commands(spec.unit, renamed, link):
             state = _add_running_server(spec, state, link)
     state = _add_data_files(spec, _add_acl_users(spec, state, link.client))
     if not spec.deployment:
@@ -189,7 +189,7 @@ def find_renamed_commands(path: str, text: str) -> dict[str, str]:
 
 
 @contextlib.contextmanager
-def _fail_on_renamed_commands(unit: str, renamed: dict[str, str], link: Link) -> Iterator[None]:
+def fail_on_renamed_commands(unit: str, renamed: dict[str, str], link: Link) -> Iterator[None]:
     """Wrap code that connects to a server, and raise Unmanageable if rename-command has disabled a required command.
 
     The wrapped code must store its connection in `link`.
