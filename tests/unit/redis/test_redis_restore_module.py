@@ -289,7 +289,7 @@ def test_restore_source_repository_settings_include_password_and_ssh_key():
     assert records.dump(build_source(parse_backup(declared))) == {
         "repository": declared["repository"],
         "environment": {"A": "b"},
-        "known_hosts": declared.known_hosts,
+        "known_hosts": declared["known_hosts"],
         "password": "open-sesame-open\n",
         "ssh_key": "-----BEGIN-----\nx\n-----END-----\n",
     }
