@@ -1,7 +1,10 @@
 """A Redis Cluster on loopback, created and changed by the collection's modules."""
 
+import dataclasses
 from unittest import mock
 
+from ansible_collections.cistern.core.plugins.module_utils.host import records
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.clusters import build_cluster_spec
 from cluster_view import ClusterView
 from local_deployment import Deployment
 from local_redis import PASSWORD
@@ -29,10 +32,10 @@ class LocalCluster(ClusterView):
     def remove(self, nodes):
         """Move all slots off these nodes, stop them, and remove them from the cluster and the inventory."""
         names = {node.name for node in nodes}
-        leaving = [member for member in self.deployment.describe()["nodes"] if member["host"] in names]
+        leaving = [member for member in self.deployment.describe().cluster_nodes if member.host in names]
         for node in nodes:
             self.nodes.remove(node)
-        cluster = {"name": "feed", "nodes": self.deployment.describe()["nodes"], "leaving": leaving}
+        cluster = records.dump(dataclasses.replace(build_cluster_spec(self.deployment.describe()), leaving=leaving))
         self.configure(cluster=cluster)
         for node in nodes:
             node.service.stop()
@@ -40,7 +43,7 @@ class LocalCluster(ClusterView):
 
     def switch_over(self, replica, **options):
         """Run redis_failover."""
-        deployment = {key: self.deployment.describe()[key] for key in ("name", "mode", "nodes")}
+        deployment = records.dump(self.deployment.describe().for_module())
         arguments = {"deployment": deployment, "to": replica.name, "password": PASSWORD, **options}
         with mock.patch("signal.signal"):  # Keep pytest's signal handlers.
             return replica.host.run("redis_failover", arguments)

@@ -94,7 +94,7 @@ def test_cluster_nodes_must_restart_to_move_the_cluster_bus_to_a_new_ip_address(
     fill(nodes[0], 30)
     for node in nodes:
         node.address = network.add_host().address
-    assert Message("CLUSTER_BUS_NOT_LISTENING", nodes[0].address) in nodes[0].observe()["wrong"]
+    assert Message("CLUSTER_BUS_NOT_LISTENING", nodes[0].address) in nodes[0].observe().errors
     for node in nodes:
         node.service.stop()
     deployment.converge()
@@ -106,13 +106,13 @@ def test_cluster_nodes_must_restart_to_move_the_cluster_bus_to_a_new_ip_address(
 def test_refuses_to_change_the_cluster_config_file_of_an_existing_node(network):
     deployment = Deployment(network, 3, name="feed", redis_mode="cluster", redis_cluster_replicas=0).converge()
     node = deployment.instances[0]
-    assert node.observe()["wrong"] == []
+    assert node.observe().errors == []
     node.service.stop()
     (node.data_directory / "nodes.conf").rename(node.data_directory / "nodes-6379.conf")
     node.config_file.write_text(node.config_file.read_text() + "cluster-config-file nodes-6379.conf\n")
-    assert Message("CLUSTER_CONFIG_FILE_DIFFERS", "nodes-6379.conf") in node.observe()["wrong"]
+    assert Message("CLUSTER_CONFIG_FILE_DIFFERS", "nodes-6379.conf") in node.observe().errors
     node.service.start()
-    assert Message("CLUSTER_CONFIG_FILE_DIFFERS", "nodes-6379.conf") in node.observe()["wrong"]
+    assert Message("CLUSTER_CONFIG_FILE_DIFFERS", "nodes-6379.conf") in node.observe().errors
 
 
 def test_standalone_server_with_keys_needs_confirmation_to_join_a_cluster(network):
@@ -120,8 +120,8 @@ def test_standalone_server_with_keys_needs_confirmation_to_join_a_cluster(networ
     [server] = deployment.instances
     server.call("SET", "key", 1)
     deployment.variables["redis_mode"] = "cluster"
-    assert Message("CLUSTER_JOINING_NODE_HAS_KEYS", server.name, 1) in server.observe()["wrong"]
+    assert Message("CLUSTER_JOINING_NODE_HAS_KEYS", server.name, 1) in server.observe().errors
     server.service.stop()
-    assert server.observe()["wrong"] == [Message("REDIS_CLUSTER_MODE_CHANGED", server.name, 1)]
+    assert server.observe().errors == [Message("REDIS_CLUSTER_MODE_CHANGED", server.name, 1)]
     deployment.variables["cistern_confirm"] = deployment.name
-    assert server.observe()["node"]["keys"] == 1
+    assert server.observe().node.keys == 1
