@@ -149,26 +149,6 @@
   line: return False
   mutation: return None
   reason: Callers only test the result for truth.
-- file: plugins/plugin_utils/redis/deployment_checks.py
-  line: return False
-  mutation: return None
-  reason: Callers only test the result for truth.
-- file: plugins/plugin_utils/redis/deployments.py
-  line: 'address, ports = name_key(instance.address()), [integer(plain, 0), integer(with_tls, 0)]'
-  mutation: 0 -> 1
-  reason: Non-numeric ports are rejected before endpoints are computed.
-- file: plugins/plugin_utils/redis/machine_checks.py
-  line: return redis_directives.size_in_bytes(instance.directives().get("maxmemory") or 0) >> 20
-  mutation: 0 -> 1
-  reason: One byte rounds down to 0 MiB.
-- file: plugins/plugin_utils/redis/deployment_checks.py
-  line: if integer(_first(each.directives(), "replica-priority", "slave-priority"), 100) != 0
-  mutation: 100 -> 101
-  reason: The priority is only compared with 0.
-- file: plugins/plugin_utils/redis/deployment_checks.py
-  line: return ""
-  mutation: return None
-  reason: Callers only test the result for truth.
 - file: plugins/plugin_utils/redis/rules.py
   line: 'if series < (8, 0) or threads == 1 or 3 * threads <= clients + 64:'
   mutation: 1 -> 2
@@ -185,18 +165,6 @@
   line: threads, clients = _number(config, "io-threads", 1), _number(config, "maxclients", 10000)
   mutation: 10000 -> 10001
   reason: The maximum number of threads needs only 320 clients.
-- file: plugins/plugin_utils/redis/machine_checks.py
-  line: 'if own or type(one.value) is not type(other.value) or one.value != other.value:'
-  mutation: or -> and
-  reason: One variable of a host never reserves a resource twice, and a port never equals a path.
-- file: plugins/plugin_utils/redis/machine_checks.py
-  line: yield Claim(instance.name, where, written, integer(instance.get("redis_port", options), 0), addresses)
-  mutation: 0 -> 1
-  reason: Non-numeric ports are rejected, so the fallback does not matter.
-- file: plugins/plugin_utils/redis/machine_checks.py
-  line: yield Claim(instance.name, where, written, integer(instance.get("redis_sentinel_port", options), 0), addresses)
-  mutation: 0 -> 1
-  reason: Non-numeric ports are rejected, so the fallback does not matter.
 - file: plugins/plugin_utils/redis/values.py
   line: 'seconds, changes = (_number(one, {"type": "int", "min": low}) for one, low in zip(line, (1, 0), strict=True))'
   mutation: True -> False

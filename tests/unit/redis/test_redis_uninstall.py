@@ -6,6 +6,7 @@ import pytest
 import redis_specs
 from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Policy
 from ansible_collections.cistern.core.plugins.plugin_utils.cache.policy import merge_key_families_with_defaults
+from ansible_collections.cistern.core.plugins.plugin_utils.cache.spec import CacheCheck
 from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering import FileTemplate
 from ansible_collections.cistern.core.plugins.plugin_utils.model import cache, redis, redis_uninstall
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_backup import Backup
@@ -68,6 +69,7 @@ class Site:
 def list_installed_files(site, host):
     variables = site.resolve(host, targets=())
     model, services = Backup(variables), cache.Services(variables)
+    services.check = CacheCheck()
     warm = {"file": "/srv/users.jsonl", "every": "1h", "after": ["restart"]}
     families = {"user": {"key": "user:<id>", "type": "hash", "ttl": 60, "warm": warm}}
     services.policy = Policy(model.deployment_name, merge_key_families_with_defaults(families))
@@ -133,7 +135,7 @@ def test_server_that_may_still_run_keeps_its_certificates_and_firewall_rules(sit
         plan = site.plan(host, registers=registers)
         assert not (plan.components or plan.updates_firewall or plan.updates_monitoring)
     assert site.plan("cache2", registers=registers).components
-    assert not site.plan("cache2", ansible_play_hosts=["cache2", "cache3", "other1", "watch9"])["is_needed"]
+    assert not site.plan("cache2", ansible_play_hosts=["cache2", "cache3", "other1", "watch9"]).is_needed
 
 
 @pytest.mark.parametrize(
