@@ -69,7 +69,7 @@ class Site:
 def list_installed_files(site, host):
     variables = site.resolve(host, targets=())
     model, services = Backup(variables), cache.Services(variables)
-    services.check = CacheCheck()
+    services.check = CacheCheck(members={model.deployment_name: []})
     warm = {"file": "/srv/users.jsonl", "every": "1h", "after": ["restart"]}
     families = {"user": {"key": "user:<id>", "type": "hash", "ttl": 60, "warm": warm}}
     services.policy = Policy(model.deployment_name, merge_key_families_with_defaults(families))
