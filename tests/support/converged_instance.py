@@ -1,5 +1,9 @@
 """Planner input for a Redis instance that matches its inventory."""
 
+from ansible_collections.cistern.core.plugins.module_utils.host import records
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.spec import InstanceSpec
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.state import InstanceState
+
 SETTINGS = {
     "maxmemory": "268435456",
     "maxmemory-policy": "allkeys-lru",
@@ -23,98 +27,51 @@ SETTINGS = {
     "rename-command": "flushall get set",
     "loadmodule": "",
 }
-NO_DATA = {
-    "files": {},
-    "loads": "",
-    "bytes": 0,
-    "persistent": True,
-    "has_data": False,
-    "exact": True,
-    "keys": 0,
-    "databases": [],
-    "expired": 0,
-    "memory_bytes": 0,
-    "replication_id": None,
-    "offset": 0,
-    "age_seconds": 0,
-    "free_bytes": 1 << 40,
-}
+CONF = "/etc/redis/redis.conf"
+DROP_IN = "/etc/systemd/system/x.d/cistern.conf"
 
 
 def make_converged_instance():
-    conf = {"path": "/etc/redis/redis.conf", "content": "x", "owner": "redis", "group": "redis", "mode": "0640"}
-    unit = {
-        "path": "/etc/systemd/system/x.d/cistern.conf",
-        "content": "u",
-        "owner": "root",
-        "group": "root",
-        "mode": "0644",
-        "unit": True,
-    }
-    file_status = {"kind": "file", "mtime": 100}
-    want = {
+    """Return an InstanceSpec and an InstanceState as plain data, which a test can override before load_instance()."""
+    conf, drop_in = (
+        {"owner": "redis", "group": "redis", "mode": "0640"},
+        {"owner": "root", "group": "root", "mode": "0644"},
+    )
+    spec = {
         "host": "b",
         "deployment_name": "cache",
-        "confirm": [],
-        "conf": conf,
-        "files": [unit],
+        "conf": {"path": CONF, "secret_content": "x", **conf},
+        "files": [{"path": DROP_IN, "content": "u", "needs_restart": True, **drop_in}],
         "unit": "redis-server.service",
+        "addresses": ["10.0.0.2"],
+        "port": 6379,
+        "password": "secret",
         "kernel": {"vm.overcommit_memory": 1},
-        "restart": True,
-        "force_restart": False,
-        "deployment": {},
-        "certificate": None,
-        "default_user": True,
-        "default_returns": False,
-        "immutable": ["databases", "dir", "dbfilename", "appendfilename", "appenddirname"],
+        "phase": "restart",
+        "immutable": {"6.0": ["databases", "dir", "dbfilename", "appendfilename", "appenddirname"]},
         "aliases": {"slave-priority": "replica-priority"},
     }
-    have = {
-        "files": {file["path"]: {**file, **file_status, "text": file["content"]} for file in (conf, unit)},
-        "unit": {
-            "load": "loaded",
-            "active": "active",
-            "enabled": "enabled",
-            "reload": False,
-            "pid": 7,
-            "started": 200,
-            "replaced": "",
+    state = {
+        "files": {
+            CONF: {"kind": "file", "text": "x", "mtime": 100, **conf},
+            DROP_IN: {"kind": "file", "text": "u", "mtime": 100, **drop_in},
         },
+        "unit": {"load": "loaded", "active": "active", "enabled": "enabled", "pid": 7, "started": 200},
         "kernel": {"vm.overcommit_memory": "1"},
-        "container": False,
         "version": "7.0.15",
         "running_version": "7.0.15",
         "wanted": dict(SETTINGS),
         "on_disk": dict(SETTINGS),
-        "running": {k: v for k, v in SETTINGS.items() if isinstance(v, str)},
-        "keys": 0,
-        "databases": [],
-        "destination_has_data": False,
+        "running": dict(SETTINGS),
         "memory_bytes": 1 << 20,
         "clients": 1,
         "online_replicas": 0,
-        "unsaved": {},
-        "stored": False,
-        "data": dict(NO_DATA),
-        "data_origin": "unknown",
-        "descriptors": 65535,
+        "data": {"free_bytes": 1 << 40},
+        "open_files_limit": 65535,
         "replicaof": "",
-        "state": None,
-        "decision": None,
-        "node": None,
-        "no_password": [],
-        "acl_file": "",
-        "acl_default": None,
-        "acl_users": True,
-        "forgotten": False,
-        "former": False,
-        "certificate": "",
-        "client_certificate": "",
-        "unread": False,
-        "default_on": True,
-        "by_default": [],
-        "plain": [],
-        "wrong_default": False,
-        "open": [],
     }
-    return want, have
+    return spec, state
+
+
+def load_instance(spec, state):
+    return records.load(InstanceSpec, spec), records.load(InstanceState, state)

@@ -73,7 +73,7 @@ class Interrupted(BaseException):
 @pytest.mark.parametrize("completed_steps", [1, 2, 3, 4])
 def test_rerun_completes_a_config_change_interrupted_at_any_step(instance, reconfigure, monkeypatch, completed_steps):
     change = {"maxmemory": "80mb", "databases": 24, "appendonly": True, "maxclients": 900}
-    apply_step, counter = apply.apply_instance_step, itertools.count(1)
+    apply_step, counter = apply.apply_steps, itertools.count(1)
 
     def apply_and_interrupt(*arguments):
         apply_step(*arguments)
@@ -81,7 +81,7 @@ def test_rerun_completes_a_config_change_interrupted_at_any_step(instance, recon
             raise Interrupted
 
     write_keys(instance)
-    monkeypatch.setattr(apply, "apply_instance_step", apply_and_interrupt)
+    monkeypatch.setattr(apply, "apply_steps", apply_and_interrupt)
     with pytest.raises(Interrupted):
         reconfigure(change)
     reconfigure(change)

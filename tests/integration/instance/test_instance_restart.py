@@ -143,7 +143,7 @@ def test_reports_the_rename_command_line_that_disables_a_required_command(instan
     instance.service.restart()
     [error] = instance.observe().errors
     assert error == Message("REDIS_COMMAND_UNAVAILABLE", [instance.config_file, 2], rename.split()[0], instance.unit)
-    assert "hidden-name" not in error
+    assert "hidden-name" not in repr(error)
     instance.service.stop()
     instance.deployment.converge()
     assert instance.call("INFO") and instance.get_config("hz") and instance.call("BGSAVE")

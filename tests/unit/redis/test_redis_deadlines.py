@@ -6,7 +6,7 @@ from unittest import mock
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host import systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import apply, observe
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import apply, observe, steps
 from messages import raises
 
 UNIT, PID = "redis-server.service", 4321
@@ -25,8 +25,8 @@ def stuck_unit(tmp_path, monkeypatch):
 
 def test_restart_timeout_applies_only_to_the_shutdown_of_the_old_redis_process(stuck_unit):
     with raises(systemd.Timeout, "REDIS_SHUTDOWN_TIMEOUT", UNIT, PID):
-        apply._restart_unit(UNIT, PID, "", 0.1)
-    apply._restart_unit(UNIT, PID - 1, "", 0.1)
+        steps._restart_unit(UNIT, PID, "", 0.1)
+    steps._restart_unit(UNIT, PID - 1, "", 0.1)
 
 
 def test_unit_stuck_in_shutdown_times_out_instead_of_counting_as_stopped(stuck_unit, monkeypatch):
@@ -36,8 +36,8 @@ def test_unit_stuck_in_shutdown_times_out_instead_of_counting_as_stopped(stuck_u
 
 
 def test_replica_synchronization_that_never_finishes_times_out(monkeypatch):
-    state = {"role": "replica", "of": "10.0.0.1 6379", "link": False, "syncs": True}
-    monkeypatch.setattr(apply.redis_topology, "parse_node_state", lambda _info: state)
+    state = apply.topology.NodeState(role="replica", upstream="10.0.0.1 6379", is_syncing=True)
+    monkeypatch.setattr(apply.topology, "parse_node_state", lambda _info: state)
     monkeypatch.setattr(apply, "FULL_SYNC_TIMEOUT_SECONDS", 0)
-    with raises(TimeoutError, "REDIS_SYNC_TIMEOUT", state["of"]):
+    with raises(TimeoutError, "REDIS_SYNC_TIMEOUT", state.upstream):
         apply.wait_for_replica_link(mock.Mock())

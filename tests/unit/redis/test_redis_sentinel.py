@@ -1,30 +1,35 @@
 """Sentinel planning and sentinel.conf handling. Each file in cases/redis/sentinel is one planning case.
 
-`want` and `have` override usual(), a Sentinel without drift. `steps`, `notes` and `refused` contain the expected
+`spec` and `state` override usual(), a Sentinel without drift. `steps`, `notes` and `refused` contain the expected
 message codes and values, and `phases` the phases of the steps.
 """
 
 import copy
+from dataclasses import replace
 
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import apply, conf, logins
-from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.describe import (
-    build_diffs,
-    describe_pending_restart,
-    describe_step,
-    list_operator_warnings,
-)
+from ansible_collections.cistern.core.plugins.module_utils.redis.restarts import RestartReason
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import conf, logins, steps
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.apply import build_diffs
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.drift import list_operator_warnings
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.plan import (
-    PHASES,
     list_monitors_to_query,
     plan_sentinel_changes,
 )
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.spec import (
+    PHASES,
+    MonitoredDeployment,
+    SentinelSpec,
+)
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.state import LocalSentinelState
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Node
 from case_files import Cases
 from deep_merge import deep_merge
 from messages import Message, parse_expected_messages, raises
 
-CASES = Cases("redis/sentinel", "want", "have", "steps", "phases", "refused", "notes", "observed")
+CASES = Cases("redis/sentinel", "spec", "state", "steps", "phases", "refused", "notes", "observed")
 CONTENT = """# Written by Cistern
 bind 127.0.0.1 10.0.0.1
 port 26379
@@ -38,64 +43,58 @@ sentinel announce-hostnames no
 """
 OPTIONS = {"down-after-milliseconds": "5000", "failover-timeout": "60000", "parallel-syncs": "1"}
 HASH = conf.hash_password("sesame")
-CACHE = {"name": "cache", "nodes": [], "sentinels": [], "settings": {}}
+CACHE = MonitoredDeployment("cache", "cache", "sentinel", 2, "open", "open", "10.0.0.1 6379", [], [])
+CONF, DROP_IN, HOOK = "/etc/redis/sentinel.conf", "/etc/x.d/cistern.conf", "/usr/local/lib/cistern/hook"
+ROOT = {"owner": "root", "group": "root"}
 
 
 def usual():
-    file = {"path": "/etc/redis/sentinel.conf", "owner": "redis", "group": "redis", "mode": "0640", "content": CONTENT}
-    owner = {"owner": "root", "group": "root"}
-    drop_in = {"path": "/etc/x.d/cistern.conf", "content": "u", "mode": "0644", "unit": True, **owner}
-    hook = {"path": "/usr/local/lib/cistern/hook", "absent": True, "mode": "0755", **owner}
-    want = {
+    of_conf, of_drop_in = {"owner": "redis", "group": "redis", "mode": "0640"}, {**ROOT, "mode": "0644"}
+    spec = {
         "unit": "redis-sentinel.service",
-        "conf": file,
-        "files": [drop_in, hook],
+        "conf": {"path": CONF, "content": CONTENT, **of_conf},
+        "files": [
+            {"path": DROP_IN, "content": "u", "needs_restart": True, **of_drop_in},
+            {"path": HOOK, "absent": True, "mode": "0755", **ROOT},
+        ],
         "password": "sesame",
         "admin_password": "secret",
-        "forget": False,
-        "failed_hosts": [],
-        "retired": [],
-        "users": [],
-        "certificate": None,
         "hooks": {"notification-script": "", "client-reconfig-script": ""},
-        "deployments": [{**CACHE, "quorum": 2, "auth_pass": "open", "settings": OPTIONS}],
+        "deployments": [{"settings": OPTIONS}],
     }
-    parsed = conf.parse_config(CONTENT)
-    have = {
+    parsed, login = conf.parse_config(CONTENT), {"sentinel-user": "cistern-admin", "sentinel-pass": "secret"}
+    state = {
         "files": {
-            file["path"]: {**file, "kind": "file", "mtime": 300, "text": "x"},
-            drop_in["path"]: {**drop_in, "kind": "file", "mtime": 100, "text": "u"},
-            hook["path"]: None,
+            CONF: {"kind": "file", "mtime": 300, "text": "x", **of_conf},
+            DROP_IN: {"kind": "file", "mtime": 100, "text": "u", **of_drop_in},
+            HOOK: None,
         },
-        "unit": {"active": "active", "enabled": "enabled", "reload": False, "pid": 7, "started": 200, "replaced": ""},
+        "unit": {"active": "active", "enabled": "enabled", "pid": 7, "started": 200},
         "text": "x",
-        "ours": True,
-        "first": False,
+        "is_written_by_cistern": True,
         "version": "7.0.15",
         "running_version": "7.0.15",
-        "settings": parsed["settings"],
-        "own": {**conf.GLOBAL_DEFAULTS, **parsed["own"], "sentinel-user": "cistern-admin", "sentinel-pass": "secret"},
+        "settings": parsed.settings,
+        "options": {**conf.GLOBAL_DEFAULTS, **parsed.options, **login},
         "monitors": {"cache": {**conf.DEFAULTS, **OPTIONS, "quorum": "2", "auth-pass": "open", "flags": "master"}},
         "default": {"passwords": [HASH], "access": "discovery"},
         "admin": {"passwords": [conf.hash_password("secret")], "access": "full"},
-        "peers": [],
-        "knows": {"cache": {"replica": ["10.0.0.2 6379"], "sentinel": ["10.0.0.2 26379"]}},
-        "open": [],
-        "expected": {"cache": {"replica": ["10.0.0.1 6379", "10.0.0.2 6379"], "sentinel": ["10.0.0.2 26379"]}},
+        "known": {"cache": {"replicas": ["10.0.0.2 6379"], "sentinels": ["10.0.0.2 26379"]}},
+        "expected": {"cache": {"replicas": ["10.0.0.1 6379", "10.0.0.2 6379"], "sentinels": ["10.0.0.2 26379"]}},
         "primaries": {"cache": "10.0.0.2 6379"},
-        "blocked": {},
-        "unknown": {},
-        "stale": {},
-        "no_password": [],
-        "users": {},
-        "users_running": {},
-        "users_on_disk": True,
-        "unmanaged_users": [],
-        "certificate": "",
-        "client_certificate": "",
-        "unread": False,
     }
-    return want, have
+    return spec, state
+
+
+def load(spec=None, state=None):
+    """Return the records of usual() with these overrides. A case may omit the fields that do not matter to it."""
+    spec, state = map(deep_merge, usual(), (spec or {}, state or {}))
+    spec["deployments"] = [{**records.dump(CACHE), **each} for each in spec["deployments"]]
+    for each in spec["deployments"]:
+        for kind in ("nodes", "sentinels"):
+            each[kind] = [{"host": "a", "address": "10.0.0.1", "port": 6379, **node} for node in each[kind]]
+    state["settings"] = {name: words for name, words in state["settings"].items() if words is not None}
+    return records.load(SentinelSpec, spec), records.load(LocalSentinelState, state)
 
 
 def test_yaml_test_cases_for_sentinel_exist():
@@ -105,38 +104,37 @@ def test_yaml_test_cases_for_sentinel_exist():
 @CASES.each
 def test_sentinel_plan_has_the_expected_steps_or_refusals(path):
     case = CASES.read(path)
-    want, have = usual()
-    want, have = deep_merge(want, case.get("want", {})), deep_merge(have, case.get("have", {}))
-    untouched = copy.deepcopy((want, have))
+    spec, state = load(case.get("spec"), case.get("state"))
+    untouched = copy.deepcopy((spec, state))
     if "refused" in case:
         with raises(Refused, *case["refused"]):
-            plan_sentinel_changes(want, have)
+            plan_sentinel_changes(spec, state)
     else:
-        steps = plan_sentinel_changes(want, have)
-        assert [describe_step(step) for step in steps] == parse_expected_messages(case["steps"])
-        for step, message in zip(steps, parse_expected_messages(case["steps"]), strict=True):
+        planned = plan_sentinel_changes(spec, state)
+        assert planned == parse_expected_messages(case["steps"])
+        for step, message in zip(planned, parse_expected_messages(case["steps"]), strict=True):
             # Matching values does not rule out additional settings or restart reasons.
-            if "want" in step:
-                assert len(step["want"]) == len(message.values)
-            if step["do"] in ("restart", "edit"):
-                assert len(step["why"]) == len(message.values[1:])
-            if "monitors" in step:
-                assert bool(step["monitors"]) == (message.values != (step["path"],))
-        phases = [step["phase"] for step in steps]
+            if isinstance(step, (steps.SetMonitor, steps.SetOptions)):
+                assert len(step.after) == len(message.values)
+            if isinstance(step, (steps.Restart, steps.EditConfig)):
+                assert len(step.reasons) == len(message.values[1:])
+            if isinstance(step, steps.WriteConfig):
+                assert bool(step.monitors) == (message.values != (step.path,))
+        phases = [*map(steps.get_phase, planned)]
         assert phases == sorted(phases, key=PHASES.index)
-        assert list(dict.fromkeys(phases)) == case.get("phases", ["change"] if steps else [])
-    assert list_operator_warnings(want, have) == parse_expected_messages(case.get("notes"))
-    assert list_monitors_to_query(want, have) == case["observed"] if "observed" in case else True
-    assert (want, have) == untouched
+        assert list(dict.fromkeys(phases)) == case.get("phases", ["change"] if planned else [])
+    assert list_operator_warnings(spec, state) == parse_expected_messages(case.get("notes"))
+    assert list_monitors_to_query(spec, state) == case["observed"] if "observed" in case else True
+    assert (spec, state) == untouched
 
 
 def test_sentinel_announces_a_new_tls_port_only_after_sentinel_restarts():
-    want, have = usual()
     running = CONTENT.replace("\nport 26379", "\nport 0\ntls-port 26379")
-    have["settings"] = conf.parse_config(running)["settings"]
-    want["conf"]["content"] = running.replace("26379", "26380")
+    spec, state = load(
+        {"conf": {"content": running.replace("26379", "26380")}}, {"settings": conf.parse_config(running).settings}
+    )
     restart = Message("UNIT_RESTART", ["tls-port", 26379, 26380], ["announce-port", 26379, 26380])
-    assert [describe_step(step) for step in plan_sentinel_changes(want, have)] == [restart]
+    assert plan_sentinel_changes(spec, state) == [restart]
 
 
 # -- sentinel.conf
@@ -166,12 +164,10 @@ sentinel current-epoch 3
 
 def test_enabling_tls_changes_the_replica_and_sentinel_ports_in_sentinel_conf():
     """A replica that Sentinel already knows under its TLS port must not be listed twice."""
-    nodes = [{"address": f"10.0.0.{n}", "port": 7379, "other": f"10.0.0.{n} 6379"} for n in (1, 2)]
-    sentinels = [{"address": "10.0.0.3", "port": 27379, "other": "10.0.0.3 26379"}]
+    nodes = [Node(str(n), f"10.0.0.{n}", 7379, f"10.0.0.{n} 6379") for n in (1, 2)]
+    sentinels = [Node("3", "10.0.0.3", 27379, "10.0.0.3 26379")]
     twice = REWRITTEN + "sentinel known-replica cache 10.0.0.1 7379\nsentinel failover-timeout cache 86400000\n"
-    text = conf.update_config(
-        twice, CONTENT, [{**CACHE, "nodes": nodes, "sentinels": sentinels, "settings": OPTIONS}], {}
-    )
+    text = conf.update_config(twice, CONTENT, [replace(CACHE, nodes=nodes, sentinels=sentinels, settings=OPTIONS)], {})
     known = [
         line for line in text.splitlines() if any(word in line for word in (" monitor ", "known-", "epoch", "failover"))
     ]
@@ -187,13 +183,13 @@ def test_enabling_tls_changes_the_replica_and_sentinel_ports_in_sentinel_conf():
 
 def test_parses_sentinel_conf_after_config_rewrite():
     parsed = conf.parse_config(REWRITTEN)
-    assert parsed["own"]["sentinel-pass"] == "o\\ld" and parsed["own"]["announce-ip"] == "10.0.0.1"
-    assert parsed["passwords"] == [HASH, conf.hash_password("o\\ld")]
-    assert parsed["monitors"]["cache"]["auth-pass"] == "a\\b#c"
-    assert parsed["monitors"]["cache"]["parallel-syncs"] == "1" and parsed["monitors"]["cache"]["quorum"] == "2"
-    assert conf.parse_config("requirepass x\n")["passwords"] == [conf.hash_password("x")]
-    assert conf.parse_config("user default on >x\n")["passwords"] == [conf.hash_password("x")]
-    assert conf.parse_config("SENTINEL resolve-hostnames yes\n")["own"] == {"resolve-hostnames": "yes"}
+    assert parsed.options["sentinel-pass"] == "o\\ld" and parsed.options["announce-ip"] == "10.0.0.1"
+    assert parsed.passwords == [HASH, conf.hash_password("o\\ld")]
+    assert parsed.monitors["cache"]["auth-pass"] == "a\\b#c"
+    assert parsed.monitors["cache"]["parallel-syncs"] == "1" and parsed.monitors["cache"]["quorum"] == "2"
+    assert conf.parse_config("requirepass x\n").passwords == [conf.hash_password("x")]
+    assert conf.parse_config("user default on >x\n").passwords == [conf.hash_password("x")]
+    assert conf.parse_config("SENTINEL resolve-hostnames yes\n").options == {"resolve-hostnames": "yes"}
 
 
 def test_editing_sentinel_conf_keeps_the_state_that_sentinel_discovered():
@@ -210,15 +206,9 @@ def test_editing_sentinel_conf_keeps_the_state_that_sentinel_discovered():
 
 
 def test_initial_sentinel_conf_contains_its_monitors():
-    monitor = {
-        "name": "cache",
-        "address": "10.0.0.2",
-        "port": "6379",
-        "quorum": 2,
-        "set": {"auth-pass": "p", **OPTIONS},
-    }
+    monitor = conf.Monitor("cache", "10.0.0.2", "6379", 2, {"auth-pass": "p", **OPTIONS})
     text = conf.build_initial_config(CONTENT, [monitor], {"notification-script": "/n", "client-reconfig-script": ""})
-    assert conf.parse_config(text)["monitors"] == {
+    assert conf.parse_config(text).monitors == {
         "cache": {
             **conf.DEFAULTS,
             **OPTIONS,
@@ -237,7 +227,7 @@ def test_auth_pass_value_is_masked_in_the_sentinel_log_and_other_lines_are_uncha
     log.write_text(before, encoding="utf-8")
     with log.open("a", encoding="utf-8") as server:
         server.write("# +set master cache 10.0.0.1 6379 auth-pass n.w\n# +set master cache 10.0.0.1 6379 quorum n.w\n")
-    apply.mask_logged_password(str(log), len(before), "n.w")
+    steps.mask_logged_password(str(log), len(before), "n.w")
     logged = log.read_text(encoding="utf-8")[len(before) :]
     assert (
         logged == before.replace("n.w", "***").replace("* +", "# +") + "# +set master cache 10.0.0.1 6379 quorum n.w\n"
@@ -252,10 +242,10 @@ def test_omits_sentinel_directives_that_redis_6_0_does_not_support():
 
 @pytest.mark.parametrize("installed", ["6.0.16", "7.0.15"])
 def test_sentinel_6_0_restarts_with_one_login_for_clients_and_peers(installed):
-    want, have = usual()
-    have |= {"running_version": "6.0.16", "version": installed}
-    [line] = logins.format_config_lines({**want, "password": "a\\b"}, have)
-    assert conf.parse_config(line)["passwords"] == [conf.hash_password("a\\b")]
+    [line] = logins.format_config_lines(
+        *load({"password": "a\\b"}, {"running_version": "6.0.16", "version": installed})
+    )
+    assert conf.parse_config(line).passwords == [conf.hash_password("a\\b")]
 
 
 @pytest.mark.parametrize(
@@ -271,7 +261,7 @@ def test_sentinel_6_0_restarts_with_one_login_for_clients_and_peers(installed):
 )
 def test_announced_address_comes_first_in_the_sentinel_bind_list_on_redis_6(bind, version, written):
     text = conf.adapt_to_version(CONTENT.replace("127.0.0.1 10.0.0.1", bind), version)
-    assert conf.parse_config(text)["settings"]["bind"] == written.split()
+    assert conf.parse_config(text).settings["bind"] == written.split()
 
 
 def test_masks_secrets_in_sentinel_conf():
@@ -291,61 +281,51 @@ def test_accepts_passwords_that_need_no_quotes(password):
 
 
 def test_sentinel_setting_diff_shows_old_and_new_values_without_secrets():
-    want, have = usual()
-    step = {"do": "set", "name": "cache", "have": {"quorum": "1"}, "want": {"quorum": "2", "auth-pass": "sesame"}}
-    [found] = build_diffs([step, {"do": "forget"}], want, have)
-    assert (found["before_header"], found["before"]) == ("sentinel cache", "quorum 1\n")
-    assert found["after"].splitlines()[0] == "quorum 2" and "sesame" not in found["after"]
-    [found] = build_diffs([{**step, "do": "set own"}], want, have)
-    assert found["after_header"] == "sentinel"
+    spec, state = load()
+    values = {"quorum": "1"}, {"quorum": "2", "auth-pass": "sesame"}
+    [found] = build_diffs([steps.SetMonitor("cache", *values), steps.ForgetMembers("cache", [])], spec, state)
+    assert (found.before_header, found.before) == ("sentinel cache", "quorum 1\n")
+    assert found.after.splitlines()[0] == "quorum 2" and "sesame" not in found.after
+    [found] = build_diffs([steps.SetOptions(*values)], spec, state)
+    assert found.after_header == "sentinel"
 
 
 def test_sentinel_conf_diff_masks_passwords():
-    want, have = usual()
-    have["files"][want["conf"]["path"]]["text"] = have["text"] = REWRITTEN
-    for do in ("edit", "restart"):
-        [found] = build_diffs([{"do": do, "path": want["conf"]["path"]}], want, have)
-        assert (found["before_header"], found["before"]) == (want["conf"]["path"], conf.mask_secrets(REWRITTEN))
-        assert found["after"] == conf.mask_secrets(
-            conf.update_config(REWRITTEN, logins.build_config(want, have), want["deployments"], want["hooks"])
-        )
+    spec, state = load(state={"text": REWRITTEN, "files": {CONF: {"text": REWRITTEN}}})
+    updated = conf.update_config(REWRITTEN, logins.build_config(spec, state), spec.deployments, spec.hooks)
+    for step in (steps.EditConfig(CONF, []), steps.Restart(spec.unit, [])):
+        [found] = build_diffs([step], spec, state)
+        assert (found.before_header, found.before) == (CONF, conf.mask_secrets(REWRITTEN))
+        assert found.after == conf.mask_secrets(updated)
     # No diff once the file is up to date.
-    have["text"] = conf.update_config(REWRITTEN, logins.build_config(want, have), want["deployments"], want["hooks"])
-    assert build_diffs([{"do": "restart"}], want, have) == []
+    assert build_diffs([steps.Restart(spec.unit, [])], spec, replace(state, text=updated)) == []
 
 
 def test_initial_sentinel_conf_diff_includes_monitors():
-    want, have = usual()
-    have = {**have, "text": None, "files": {**have["files"], want["conf"]["path"]: None}}
-    [step] = [
-        step
-        for step in plan_sentinel_changes(want, {**have, "first": True, "running_version": None, "users_on_disk": True})
-        if "monitors" in step
-    ]
-    [found] = build_diffs([step], want, have)
-    assert found["before"] == "" and "sentinel monitor cache 10.0.0.2 6379 2\n" in found["after"]
-    assert "secret" not in found["after"] and "sentinel auth-pass cache (hidden)\n" in found["after"]
+    spec, state = load(state={"text": None, "files": {CONF: None}, "is_new": True, "running_version": None})
+    [step] = [step for step in plan_sentinel_changes(spec, state) if isinstance(step, steps.WriteConfig)]
+    [found] = build_diffs([step], spec, state)
+    assert found.before == "" and "sentinel monitor cache 10.0.0.2 6379 2\n" in found.after
+    assert "secret" not in found.after and "sentinel auth-pass cache (hidden)\n" in found.after
 
 
 def test_sentinel_diff_includes_auxiliary_files_that_are_written_or_removed():
-    want, have = usual()
-    path = "/etc/x.d/cistern.conf"
-    want["files"][0]["content"] = "new"
-    [found] = build_diffs([{"do": "write", "path": path}, {"do": "start", "unit": "x"}], want, have)
-    assert (found["before_header"], found["before"], found["after"]) == (path, "u", "new")
-    have["files"][want["files"][1]["path"]] = {**want["files"][1], "text": "gone"}
-    [found] = build_diffs([{"do": "remove", "path": want["files"][1]["path"]}], want, have)
-    assert (found["before"], found["after"]) == ("gone", "")
+    spec, state = load(state={"files": {HOOK: {"kind": "file", "text": "gone", "mode": "0755", **ROOT}}})
+    drop_in, hook = spec.files
+    [found] = build_diffs([steps.WriteFile(drop_in.with_text("new")), steps.Start("x")], spec, state)
+    assert (found.before_header, found.before, found.after) == (DROP_IN, "u", "new")
+    [found] = build_diffs([steps.RemoveFile(hook)], spec, state)
+    assert (found.before, found.after) == ("gone", "")
 
 
 def test_pending_sentinel_restart_lists_its_reasons():
-    why = [
-        {"name": "port", "have": "26380", "want": "26379"},
-        {"name": "sentinel-pass", "have": "old", "want": "new"},
-        {"name": "cache notification-script", "have": "", "want": "/n"},
-        {"name": "/etc/x.d/cistern.conf"},
+    reasons = [
+        RestartReason.for_setting("port", "26380", "26379"),
+        RestartReason.for_setting("sentinel-pass", "old", "new"),
+        RestartReason.for_setting("cache notification-script", "", "/n"),
+        RestartReason("/etc/x.d/cistern.conf"),
     ]
-    assert describe_pending_restart({"do": "restart", "unit": "redis-sentinel.service", "why": why}) == Message(
+    assert steps.Restart("redis-sentinel.service", reasons).describe_as_pending() == Message(
         "SENTINEL_RESTART_PENDING",
         "redis-sentinel.service",
         ["port", 26380, 26379],
@@ -396,14 +376,14 @@ def test_parses_truncated_or_malformed_sentinel_conf_lines():
         'requirepass a"b\nuser other on >x\nsentinel known-replica gone 10.0.0.9 6379\n'
     )
     # A line with an unclosed quote is split on whitespace. An incomplete monitor line yields no address or port.
-    assert parsed["settings"] == {"sentinel": [], "requirepass": ['a"b'], "user": ["other", "on", ">x"]}
-    assert parsed["passwords"] == [conf.hash_password('a"b')] and parsed["own"] == {}
-    assert parsed["monitors"] == {
+    assert parsed.settings == {"sentinel": [], "requirepass": ['a"b'], "user": ["other", "on", ">x"]}
+    assert parsed.passwords == [conf.hash_password('a"b')] and parsed.options == {}
+    assert parsed.monitors == {
         "cache": {**conf.DEFAULTS, "monitor": "10.0.0.2"},
         "other": {**conf.DEFAULTS, "quorum": "2"},
     }
-    assert conf.parse_config(None) == {"settings": {}, "own": {}, "monitors": {}, "passwords": []}
-    assert conf.parse_config("user default on nopass\nrequirepass x\n")["passwords"] == []
+    assert conf.parse_config(None) == conf.SentinelConfig()
+    assert conf.parse_config("user default on nopass\nrequirepass x\n").passwords == []
 
 
 def test_editing_sentinel_conf_keeps_the_scripts_of_masters_not_in_the_inventory():
@@ -412,14 +392,14 @@ def test_editing_sentinel_conf_keeps_the_scripts_of_masters_not_in_the_inventory
         "sentinel notification-script mine /mine\nsentinel client-reconfig-script cache /old\n"
         "requirepass x\nuser app on\nuser default on\n"
     )
-    assert conf.update_config(text, "port 1\n", [CACHE, {**CACHE, "name": "new"}], {"notification-script": "/n"}) == (
+    assert conf.update_config(text, "port 1\n", [CACHE, replace(CACHE, name="new")], {"notification-script": "/n"}) == (
         "port 1\nsentinel monitor cache 10.0.0.2 6379 2\nsentinel monitor mine 10.0.0.3 6379 2\n"
         "sentinel notification-script mine /mine\nuser app on\nsentinel notification-script cache /n\n"
     )
 
 
 def test_sentinel_conf_omits_empty_hook_script_settings():
-    monitor = {"name": "cache", "address": "10.0.0.2", "port": "6379", "quorum": 2, "set": {"auth-pass": "p"}}
+    monitor = conf.Monitor("cache", "10.0.0.2", "6379", 2, {"auth-pass": "p"})
     assert conf.format_monitor(monitor, {"notification-script": "", "client-reconfig-script": "/c"}) == [
         "sentinel monitor cache 10.0.0.2 6379 2",
         "sentinel auth-pass cache p",

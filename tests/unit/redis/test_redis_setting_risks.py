@@ -5,10 +5,9 @@ import re
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host import safety
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.hazards import STEP_HAZARDS
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.persistence import TEMPORARY_SAVE_POINT
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import plan_instance_changes
-from converged_instance import SETTINGS, make_converged_instance
+from converged_instance import SETTINGS, load_instance, make_converged_instance
 from deep_merge import deep_merge
 from messages import extract_codes
 
@@ -27,16 +26,16 @@ def find_refusals(*arguments, **options):
 
 
 def describe_refusals(old, change, running=True, keys=5, confirm=(), **observed):
-    want, have = make_converged_instance()
+    spec, state = make_converged_instance()
     old = SETTINGS | old
-    have |= {"current": old, "on_disk": old, "wanted": old | change, "running": None, "online_replicas": None}
+    state |= {"current": old, "on_disk": old, "wanted": old | change, "running": None, "online_replicas": None}
     if running:
-        have |= {"running": old, "keys": keys, "memory_bytes": USED_BYTES, "online_replicas": 0}
+        state |= {"running": old, "keys": keys, "memory_bytes": USED_BYTES, "online_replicas": 0}
     else:
-        have["data"] |= {"has_data": bool(keys), "keys": keys, "memory_bytes": USED_BYTES}
-    want, have = {**want, "confirm": confirm, "restart": False}, deep_merge(have, observed)
+        state["data"] |= {"has_data": bool(keys), "keys": keys, "memory_bytes": USED_BYTES}
+    spec, state = load_instance({**spec, "phase": "change"}, deep_merge(state, observed))
     try:
-        safety.refuse_unconfirmed_risks(plan_instance_changes(want, have), STEP_HAZARDS, want, have)
+        safety.refuse_unconfirmed_risks(plan_instance_changes(spec, state), spec, state, confirm)
     except LosesData as error:
         return str(error)
     return ""
@@ -84,7 +83,7 @@ def test_setting_change_that_endangers_keys_is_refused_unless_confirmed(old, cha
         ({}, {"min-replicas-to-write": "1"}, {"online_replicas": 1}, []),
         ({"min-replicas-to-write": "1"}, {"min-replicas-to-write": "0"}, {"online_replicas": 1}, WEAKENS),
         ({}, {"maxclients": "50"}, {"clients": 60}, BLOCKS),
-        ({"save": ""}, {"save": "900 1"}, {"unsaved": {"rdb_last_bgsave_status": "err"}}, BLOCKS),
+        ({"save": ""}, {"save": "900 1"}, {"persistence_errors": {"rdb_last_bgsave_status": "err"}}, BLOCKS),
         ({}, AOF | {"appenddirname": "other"}, {}, ["REDIS_DATA_PATH_CHANGED"]),
         ({}, AOF, {"data": {"free_bytes": 20 << 20}}, ["REDIS_DISK_SPACE_LOW"]),
         ({}, AOF, {"data": {"free_bytes": 20 << 20, "bytes": 10 << 20, "memory_bytes": USED_BYTES}}, []),

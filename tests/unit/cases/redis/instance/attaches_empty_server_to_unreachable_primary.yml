@@ -1,10 +1,10 @@
 deployment:
-  seen:
+  view:
     nodes:
-      10.0.0.1 6379: {answers: false, why: no route}
-      10.0.0.2 6379: {role: primary, of: null, link: false, history: [other, none], keys: 0}
-      10.0.0.3 6379: {link: false}
-have: {replicaof: ''}
+      10.0.0.1 6379: {is_reachable: false, error: no route}
+      10.0.0.2 6379: {role: primary, upstream: null, is_link_up: false, replication_id: other, previous_id: none, keys: 0}
+      10.0.0.3 6379: {is_link_up: false}
+state: {replicaof: ''}
 steps:
   - [REDIS_ATTACH_REPLICA, [10.0.0.1 6379, primary]]
   - [FILE_WRITE, /etc/redis/redis.conf, 10.0.0.1 6379]

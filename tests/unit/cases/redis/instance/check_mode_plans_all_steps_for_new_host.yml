@@ -1,5 +1,5 @@
 # Redis is not installed yet, so no temporary server can evaluate the file.
-have: {version: '', running: null, running_version: null, wanted: null, on_disk: null, kernel: {vm.overcommit_memory: '0'},
+state: {version: '', running: null, running_version: null, wanted: null, on_disk: null, kernel: {vm.overcommit_memory: '0'},
        files: {/etc/redis/redis.conf: null, /etc/systemd/system/x.d/cistern.conf: null}, unit: {load: not-found, active: inactive, enabled: ''}}
 steps:
   - [HOST_SET_KERNEL_PARAMETER, [vm.overcommit_memory, 0, 1]]

@@ -1,6 +1,6 @@
 # Peers cannot be queried from a host without Redis.
 deployment: {}
-have: {version: '', running: null, running_version: null, wanted: null, on_disk: null, replicaof: null, state: null, decision: null,
+state: {version: '', running: null, running_version: null, wanted: null, on_disk: null, replicaof: null, replication: null, decision: null,
        files: {/etc/redis/redis.conf: null}, unit: {load: not-found, active: inactive, enabled: ''}}
 steps:
   - [FILE_WRITE, /etc/redis/redis.conf]

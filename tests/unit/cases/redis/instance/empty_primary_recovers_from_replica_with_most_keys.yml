@@ -1,11 +1,11 @@
 deployment:
   is: {me: 10.0.0.1 6379}
-  seen:
+  view:
     nodes:
-      10.0.0.1 6379: {answers: false}
-      10.0.0.2 6379: {link: false, keys: 3}
-      10.0.0.3 6379: {link: false, keys: 9}
-have:
+      10.0.0.1 6379: {is_reachable: false}
+      10.0.0.2 6379: {is_link_up: false, keys: 3}
+      10.0.0.3 6379: {is_link_up: false, keys: 9}
+state:
   files: {/etc/redis/redis.conf: null}
   unit: {active: inactive, enabled: disabled, pid: 0, started: 0}
   on_disk: null

@@ -1,10 +1,10 @@
 # The primary's machine was rebuilt, and there are too few Sentinels for a failover.
 deployment:
   is: {mode: sentinel, me: 10.0.0.1 6379}
-  seen:
-    nodes: {10.0.0.1 6379: {answers: false, why: it does not run}}
-    sentinels: {10.0.0.1 26379: {answers: true, primary: 10.0.0.1 6379, replicas: [], flags: [master]}}
-have:
+  view:
+    nodes: {10.0.0.1 6379: {is_reachable: false, error: it does not run}}
+    sentinels: {10.0.0.1 26379: {is_reachable: true, primary: 10.0.0.1 6379, replicas: [], flags: [master]}}
+state:
   files: {/etc/redis/redis.conf: null}
   unit: {active: inactive, enabled: disabled, pid: 0, started: 0}
   on_disk: null

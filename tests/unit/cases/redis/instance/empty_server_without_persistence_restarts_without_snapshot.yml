@@ -1,4 +1,4 @@
-want: {force_restart: true}
-have: {wanted: {save: ''}, on_disk: {save: ''}, running: {save: ''}}
+spec: {force_restart: true}
+state: {wanted: {save: ''}, on_disk: {save: ''}, running: {save: ''}}
 steps:
   - [UNIT_RESTART, redis-server.service]

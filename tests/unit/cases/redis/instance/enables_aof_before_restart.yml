@@ -1,5 +1,5 @@
 # The AOF must be complete before the restart loads it.
-have: {wanted: {appendonly: 'yes', databases: '32'}, keys: 5, databases: [0]}
+state: {wanted: {appendonly: 'yes', databases: '32'}, keys: 5, databases: [0]}
 steps:
   - [REDIS_SWITCH_AOF, 'yes']
   - [FILE_WRITE, /etc/redis/redis.conf]

@@ -1,3 +1,3 @@
-have: {unit: {enabled: disabled}}
+state: {unit: {enabled: disabled}}
 steps:
   - [UNIT_ENABLE, redis-server.service]

@@ -1,7 +1,7 @@
 # Sentinels, replicas and Cistern are still logged in as their own users. The next run removes these.
-have:
-  default_on: false
-  wrong_default: true
+state:
+  is_default_user_enabled: false
+  has_conflicting_users: true
   wanted: {user cistern-admin: '', user cistern-sentinel: '', user cistern-warm: ''}
   running: {user cistern-admin: '#1 +@all ~* on', user cistern-sentinel: '#2 +ping on', user cistern-warm: '#3 on'}
   on_disk: {user cistern-admin: '#1 +@all ~* on', user cistern-sentinel: '#2 +ping on', user cistern-warm: '#3 on'}

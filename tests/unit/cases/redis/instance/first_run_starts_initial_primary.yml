@@ -1,7 +1,7 @@
 deployment:
   is: {initial: 10.0.0.2 6379}
-  seen: {nodes: {10.0.0.1 6379: {answers: false}, 10.0.0.2 6379: {answers: false}, 10.0.0.3 6379: {answers: false}}}
-have:
+  view: {nodes: {10.0.0.1 6379: {is_reachable: false}, 10.0.0.2 6379: {is_reachable: false}, 10.0.0.3 6379: {is_reachable: false}}}
+state:
   files: {/etc/redis/redis.conf: null}
   unit: {active: inactive, enabled: disabled, pid: 0, started: 0}
   on_disk: null

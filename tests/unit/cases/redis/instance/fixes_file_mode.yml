@@ -1,3 +1,3 @@
-have: {files: {/etc/redis/redis.conf: {mode: '0644'}}}
+state: {files: {/etc/redis/redis.conf: {mode: '0644'}}}
 steps:
   - [FILE_WRITE, /etc/redis/redis.conf]

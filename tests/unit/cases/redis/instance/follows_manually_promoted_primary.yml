@@ -1,10 +1,10 @@
 # a is down and c was promoted manually, so b follows c.
 deployment:
-  seen:
+  view:
     nodes:
-      10.0.0.1 6379: {answers: false}
-      10.0.0.2 6379: {link: false}
-      10.0.0.3 6379: {role: primary, of: null, history: [two, one], shared: 101, replicas: []}
+      10.0.0.1 6379: {is_reachable: false}
+      10.0.0.2 6379: {is_link_up: false}
+      10.0.0.3 6379: {role: primary, upstream: null, replication_id: two, previous_id: one, fork_offset: 101, replicas: []}
 steps:
   - [REDIS_ATTACH_REPLICA, [10.0.0.3 6379, 10.0.0.1 6379]]
   - [FILE_WRITE, /etc/redis/redis.conf, 10.0.0.3 6379]

@@ -1,5 +1,5 @@
-have:
-  no_password: [cistern-exporter]
+state:
+  users_without_password: [cistern-exporter]
   wanted: {user cistern-exporter: '+ping -@all on (without a password)'}
   on_disk: {user cistern-exporter: ''}
   running: {user cistern-exporter: ''}

@@ -1,4 +1,4 @@
-have: {wanted: {requirepass: new-secret}}
+state: {wanted: {requirepass: new-secret}}
 steps:
   - [REDIS_SET_CONFIG, [requirepass, (hidden), (hidden)]]
   - [FILE_WRITE, /etc/redis/redis.conf]

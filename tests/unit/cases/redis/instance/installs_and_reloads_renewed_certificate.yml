@@ -1,7 +1,7 @@
 # No other TLS setting changes.
-want: {certificate: {ca: /etc/ssl/cistern-redis/cache/ca.crt}}
-have:
-  certificate: its certificate ends within 30 days
+spec: {certificate: {ca: /etc/ssl/cistern-redis/cache/ca.crt}}
+state:
+  certificate_renewal: {code: TLS_CERT_EXPIRING, problem: the certificate expires within 30 days}
   running: {tls-port: '7379'}
   wanted: {tls-port: '7379'}
   on_disk: {tls-port: '7379'}

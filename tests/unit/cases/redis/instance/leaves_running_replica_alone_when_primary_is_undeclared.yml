@@ -1,5 +1,5 @@
 # The deployment check reports the undeclared primary.
 deployment:
   is: {mode: sentinel}
-  seen: {sentinels: {10.0.0.1 26379: {answers: true, primary: 10.0.0.9 6379, replicas: [], flags: [master]}}}
+  view: {sentinels: {10.0.0.1 26379: {is_reachable: true, primary: 10.0.0.9 6379, replicas: [], flags: [master]}}}
 steps: []

@@ -1,8 +1,8 @@
 # The initial primary is no longer the primary.
 deployment:
   is: {initial: 10.0.0.3 6379}
-  seen: {nodes: {10.0.0.2 6379: {answers: false}}}
-have:
+  view: {nodes: {10.0.0.2 6379: {is_reachable: false}}}
+state:
   files: {/etc/redis/redis.conf: null}
   unit: {active: inactive, enabled: disabled, pid: 0, started: 0}
   on_disk: null

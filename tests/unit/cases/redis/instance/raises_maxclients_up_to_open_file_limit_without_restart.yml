@@ -1,5 +1,5 @@
 # Redis reserves 32 of the 65535 file descriptors.
-have: {wanted: {maxclients: '65503'}}
+state: {wanted: {maxclients: '65503'}}
 steps:
   - [REDIS_SET_CONFIG, [maxclients, 10000, 65503]]
   - [FILE_WRITE, /etc/redis/redis.conf]

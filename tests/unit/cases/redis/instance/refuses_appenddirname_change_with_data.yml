@@ -1,4 +1,4 @@
-have:
+state:
   wanted: {appendonly: 'yes', appenddirname: other}
   on_disk: {appendonly: 'yes'}
   running: {appendonly: 'yes', appenddirname: appendonlydir}

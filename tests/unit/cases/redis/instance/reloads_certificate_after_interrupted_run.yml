@@ -1,7 +1,7 @@
 # The files are current, but the run was interrupted before the server reloaded them.
-want: {certificate: {ca: /etc/ssl/cistern-redis/cache/ca.crt}}
-have:
-  unread: true
+spec: {certificate: {ca: /etc/ssl/cistern-redis/cache/ca.crt}}
+state:
+  has_unloaded_certificates: true
   running: {tls-port: '7379'}
   wanted: {tls-port: '7379'}
   on_disk: {tls-port: '7379'}

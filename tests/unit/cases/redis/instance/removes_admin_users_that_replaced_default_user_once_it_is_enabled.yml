@@ -1,4 +1,4 @@
-have:
+state:
   wanted: {user cistern-admin: '', user cistern-sentinel: ''}
   running: {user cistern-admin: '#1 +@all ~* on', user cistern-sentinel: '#2 +ping on'}
   on_disk: {user cistern-admin: '', user cistern-sentinel: ''}

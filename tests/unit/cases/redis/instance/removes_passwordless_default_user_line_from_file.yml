@@ -1,4 +1,4 @@
 # CONFIG REWRITE wrote the line, which would override requirepass at the next start.
-have: {wrong_default: true}
+state: {has_conflicting_users: true}
 steps:
   - [FILE_WRITE, /etc/redis/redis.conf]

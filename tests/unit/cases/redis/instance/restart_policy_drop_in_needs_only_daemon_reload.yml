@@ -1,8 +1,8 @@
 # systemd applies the restart policy without a restart of the server.
-want:
+spec:
   files:
-    - {path: /etc/systemd/system/x.d/cistern-restart.conf, content: new, owner: root, group: root, mode: '0644', manager: true}
-have:
+    - {path: /etc/systemd/system/x.d/cistern-restart.conf, content: new, owner: root, group: root, mode: '0644', needs_daemon_reload: true}
+state:
   files:
     /etc/systemd/system/x.d/cistern-restart.conf: {kind: file, mtime: 300, text: old, owner: root, group: root, mode: '0644'}
 steps:

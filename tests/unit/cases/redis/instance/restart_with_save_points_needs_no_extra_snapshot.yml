@@ -1,4 +1,4 @@
-want: {force_restart: true}
-have: {keys: 5}
+spec: {force_restart: true}
+state: {keys: 5}
 steps:
   - [UNIT_RESTART, redis-server.service]

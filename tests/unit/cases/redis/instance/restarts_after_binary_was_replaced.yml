@@ -1,4 +1,4 @@
 # For example a patched package of the same Redis version.
-have: {unit: {replaced: its program}}
+state: {unit: {replaced: its program}}
 steps:
   - [UNIT_RESTART, redis-server.service, its program]

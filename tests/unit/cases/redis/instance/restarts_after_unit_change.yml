@@ -1,4 +1,4 @@
-have: {files: {/etc/systemd/system/x.d/cistern.conf: {text: other}}}
+state: {files: {/etc/systemd/system/x.d/cistern.conf: {text: other}}}
 steps:
   - [FILE_WRITE, /etc/systemd/system/x.d/cistern.conf]
   - [UNIT_DAEMON_RELOAD]

@@ -1,4 +1,4 @@
-have: {wanted: {databases: '32'}}
+state: {wanted: {databases: '32'}}
 steps:
   - [FILE_WRITE, /etc/redis/redis.conf]
   - [UNIT_RESTART, redis-server.service, [databases, 16, 32]]

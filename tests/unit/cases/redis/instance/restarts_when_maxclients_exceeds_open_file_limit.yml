@@ -1,5 +1,5 @@
 # LimitNOFILE grows with maxclients, but a running process keeps its limit.
-have: {wanted: {maxclients: '100000'}, files: {/etc/systemd/system/x.d/cistern.conf: {text: less}}}
+state: {wanted: {maxclients: '100000'}, files: {/etc/systemd/system/x.d/cistern.conf: {text: less}}}
 steps:
   - [FILE_WRITE, /etc/systemd/system/x.d/cistern.conf]
   - [UNIT_DAEMON_RELOAD]

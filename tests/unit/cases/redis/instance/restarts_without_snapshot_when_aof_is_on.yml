@@ -1,5 +1,5 @@
-want: {force_restart: true}
-have:
+spec: {force_restart: true}
+state:
   wanted: {save: '', appendonly: 'yes'}
   on_disk: {save: '', appendonly: 'yes'}
   running: {save: '', appendonly: 'yes'}

@@ -1,3 +1,3 @@
-have: {wanted: {appendonly: 'yes'}, running: {appendonly: 'yes'}}
+state: {wanted: {appendonly: 'yes'}, running: {appendonly: 'yes'}}
 steps:
   - [FILE_WRITE, /etc/redis/redis.conf]

@@ -1,3 +1,3 @@
-have: {on_disk: {maxmemory: '1'}}
+state: {on_disk: {maxmemory: '1'}}
 steps:
   - [FILE_WRITE, /etc/redis/redis.conf]

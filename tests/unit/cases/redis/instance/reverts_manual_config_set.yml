@@ -1,4 +1,4 @@
 # The file is correct, so only the running server changes.
-have: {running: {maxmemory: '1'}}
+state: {running: {maxmemory: '1'}}
 steps:
   - [REDIS_SET_CONFIG, [maxmemory, 1, 268435456]]

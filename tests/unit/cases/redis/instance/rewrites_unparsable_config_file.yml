@@ -1,3 +1,3 @@
-have: {on_disk: null}
+state: {on_disk: null}
 steps:
   - [FILE_WRITE, /etc/redis/redis.conf]

@@ -1,4 +1,4 @@
-have:
+state:
   acl_file: /etc/redis/users.acl
   wanted: {aclfile: /etc/redis/users.acl, user cistern-exporter: '#1 +ping on'}
   on_disk: {aclfile: /etc/redis/users.acl, user cistern-exporter: '#1 +ping on'}

@@ -1,3 +1,3 @@
-have: {open: [127.0.0.1]}
+state: {open_addresses: [127.0.0.1]}
 steps:
   - [ACL_SET_DEFAULT_PASSWORD]

@@ -1,4 +1,4 @@
 # Changing requirepass also sets the password of the default user.
-have: {open: [127.0.0.1], running: {requirepass: ''}}
+state: {open_addresses: [127.0.0.1], running: {requirepass: ''}}
 steps:
   - [REDIS_SET_CONFIG, [requirepass, (hidden), (hidden)]]

@@ -1,2 +1,2 @@
-have: {kernel: {vm.overcommit_memory: '0'}, container: true}
+state: {kernel: {vm.overcommit_memory: '0'}, is_container: true}
 steps: []

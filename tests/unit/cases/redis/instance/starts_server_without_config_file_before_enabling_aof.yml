@@ -1,5 +1,5 @@
 # The packaged defaults do not write an AOF.
-have: {wanted: {appendonly: 'yes'}, on_disk: null, running: null, running_version: null, stored: true}
+state: {wanted: {appendonly: 'yes'}, on_disk: null, running: null, running_version: null, has_data_files: true}
 steps:
   - [FILE_WRITE, /etc/redis/redis.conf, 'no']
   - [UNIT_START, redis-server.service]

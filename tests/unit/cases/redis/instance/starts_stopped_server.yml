@@ -1,3 +1,3 @@
-have: {running: null, running_version: null, unit: {active: failed}}
+state: {running: null, running_version: null, unit: {active: failed}}
 steps:
   - [UNIT_START, redis-server.service]

@@ -1,4 +1,4 @@
-have: {wanted: {appendonly: 'yes'}, running: null, running_version: null, stored: true}
+state: {wanted: {appendonly: 'yes'}, running: null, running_version: null, has_data_files: true}
 steps:
   - [FILE_WRITE, /etc/redis/redis.conf, 'no']
   - [UNIT_START, redis-server.service]

@@ -1,2 +1,2 @@
-have: {files: {/etc/systemd/system/x.d/cistern.conf: {mtime: 200}}}
+state: {files: {/etc/systemd/system/x.d/cistern.conf: {mtime: 200}}}
 steps: []

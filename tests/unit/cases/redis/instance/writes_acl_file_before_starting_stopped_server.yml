@@ -1,8 +1,8 @@
-want: {password: secret}
-have:
+spec: {password: secret}
+state:
   acl_file: /etc/redis/users.acl
-  acl_default: {'on': true, nopass: false, digests: [2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b], commands: true}
-  acl_users: false
+  acl_default: {is_enabled: true, nopass: false, digests: [2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b], has_all_commands: true}
+  is_acl_file_current: false
   running: null
   running_version: null
   unit: {enabled: disabled}

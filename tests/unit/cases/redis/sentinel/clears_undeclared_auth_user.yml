@@ -1,4 +1,4 @@
-have: {monitors: {cache: {auth-user: app}}}
+state: {monitors: {cache: {auth-user: app}}}
 steps:
   - [SENTINEL_SET_CONFIG, [cache, auth-user, app, '""']]
 observed: [cache]

@@ -1,4 +1,4 @@
-have: {version: 6.0.16, running_version: 6.0.16, own: {sentinel-pass: ''}, settings: {bind: [10.0.0.1, 127.0.0.1]}}
+state: {version: 6.0.16, running_version: 6.0.16, options: {sentinel-pass: ''}, settings: {bind: [10.0.0.1, 127.0.0.1]}}
 steps: []
 notes:
   - [SENTINEL_CLIENTS_UNRESTRICTED, redis_sentinel_password]

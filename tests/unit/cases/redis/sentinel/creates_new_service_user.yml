@@ -1,3 +1,3 @@
-have: {users: {user cistern-exporter: '#1 +ping on'}, users_on_disk: false}
+state: {wanted_users: {user cistern-exporter: '#1 +ping on'}, are_users_saved: false}
 steps:
   - [ACL_SET_USER, cistern-exporter]

@@ -1,4 +1,4 @@
-have:
+state:
   monitors: {cache: {notification-script: /usr/local/lib/cistern/hook}}
   files: {/usr/local/lib/cistern/hook: {kind: file, text: x, owner: root, group: root, mode: '0755', mtime: 1}}
 steps:

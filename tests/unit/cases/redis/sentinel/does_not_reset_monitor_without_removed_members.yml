@@ -1,2 +1,2 @@
-want: {forget: true}
+spec: {phase: forget}
 steps: []

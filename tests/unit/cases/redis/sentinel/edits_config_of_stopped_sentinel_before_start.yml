@@ -1,4 +1,4 @@
-have:
+state:
   unit: {active: inactive}
   running_version: null
   settings: {port: ['26380']}

@@ -1,13 +1,13 @@
-have:
+state:
   files: {/etc/redis/sentinel.conf: null, /etc/x.d/cistern.conf: null}
   unit: {active: inactive, enabled: disabled, pid: 0, started: 0}
   text: null
-  ours: false
-  first: true
+  is_written_by_cistern: false
+  is_new: true
   running_version: null
   settings: {}
   monitors: {}
-  knows: {}
+  known: {}
   default: {passwords: []}
 steps:
   - [FILE_WRITE, /etc/x.d/cistern.conf]

@@ -1,8 +1,8 @@
-have:
-  first: true
+state:
+  is_new: true
   running_version: null
-  no_password: [cistern-exporter]
-  users: {user cistern-exporter: '+ping on (without a password)'}
+  users_without_password: [cistern-exporter]
+  wanted_users: {user cistern-exporter: '+ping on (without a password)'}
 steps:
   - [ACL_GENERATE_PASSWORD, cistern-exporter]
   - [FILE_WRITE, [/etc/redis/sentinel.conf, cache, 10.0.0.2 6379, 2]]

@@ -1,15 +1,15 @@
-have:
+state:
   files: {/etc/redis/sentinel.conf: null}
   unit: {active: inactive, enabled: enabled, pid: 0, started: 0}
   text: null
-  ours: false
-  first: true
+  is_written_by_cistern: false
+  is_new: true
   running_version: null
   settings: {}
   monitors: {}
-  knows: {}
+  known: {}
   default: {passwords: []}
-  unknown: {cache: why}
+  unknown_primaries: {cache: {code: SOME_PROBLEM, problem: why}}
 steps:
   - [FILE_WRITE, /etc/redis/sentinel.conf]
   - [UNIT_START, redis-sentinel.service]

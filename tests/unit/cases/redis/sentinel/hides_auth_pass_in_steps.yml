@@ -1,3 +1,3 @@
-have: {monitors: {cache: {auth-pass: old}}}
+state: {monitors: {cache: {auth-pass: old}}}
 steps:
   - [SENTINEL_SET_CONFIG, [cache, auth-pass, (hidden), (hidden)]]

@@ -1,9 +1,9 @@
-have:
-  blocked: {cache: why, old: why}
+state:
+  blocked: {cache: {code: SOME_PROBLEM, problem: why}, old: {code: SOME_PROBLEM, problem: why}}
   monitors: {cache: {quorum: '1'}, old: {quorum: '2'}}
   # The restart for this change is deferred too.
   settings: {port: ['26380']}
-  own: {resolve-hostnames: 'yes'}
+  options: {resolve-hostnames: 'yes'}
 steps:
   - [SENTINEL_SET_CONFIG, [resolve-hostnames, 'yes', 'no']]
 notes:

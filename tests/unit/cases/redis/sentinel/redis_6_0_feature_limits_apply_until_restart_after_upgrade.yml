@@ -1,9 +1,9 @@
 # The running version counts, not the installed one.
-want: {users: [{name: cistern-exporter}]}
-have:
+spec: {users: [{name: cistern-exporter, rules: +ping}]}
+state:
   version: 7.0.15
   running_version: 6.0.16
-  own: {sentinel-pass: ''}
+  options: {sentinel-pass: ''}
   settings: {bind: [10.0.0.1, 127.0.0.1]}
 steps:
   - [UNIT_RESTART, redis-sentinel.service, [version, 6.0.16, 7.0.15]]

@@ -1,8 +1,8 @@
 # Sentinel 6.0 does not support the setting, and this deployment does not need it.
-have:
+state:
   version: 6.0.16
   running_version: 6.0.16
-  own: {sentinel-pass: '', announce-hostnames: 'yes'}
+  options: {sentinel-pass: '', announce-hostnames: 'yes'}
   settings: {bind: [10.0.0.1, 127.0.0.1]}
 steps: []
 notes:

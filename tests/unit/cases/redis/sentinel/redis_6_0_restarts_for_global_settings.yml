@@ -1,8 +1,8 @@
-have:
+state:
   version: 6.0.16
   running_version: 6.0.16
   default: {passwords: [0ld]}
-  own: {announce-ip: ''}
+  options: {announce-ip: ''}
   settings: {bind: [10.0.0.1, 127.0.0.1]}
   monitors: {cache: {quorum: '1'}}
 steps:

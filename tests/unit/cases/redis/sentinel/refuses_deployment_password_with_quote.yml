@@ -1,2 +1,2 @@
-want: {deployments: [{name: cache, quorum: 2, auth_pass: 'open"', settings: {}}]}
+spec: {deployments: [{name: cache, quorum: 2, auth_pass: 'open"', settings: {}}]}
 refused: [SENTINEL_PASSWORD_INVALID_CHARACTER, redis_password, cache]

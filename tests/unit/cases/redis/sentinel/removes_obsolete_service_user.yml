@@ -1,3 +1,3 @@
-have: {users: {user cistern-exporter: ''}, users_running: {user cistern-exporter: '#1 +ping on'}, users_on_disk: false}
+state: {wanted_users: {user cistern-exporter: ''}, running_users: {user cistern-exporter: '#1 +ping on'}, are_users_saved: false}
 steps:
   - [ACL_REMOVE_USER, cistern-exporter]

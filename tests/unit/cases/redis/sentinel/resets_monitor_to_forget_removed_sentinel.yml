@@ -1,5 +1,5 @@
-want: {forget: true}
-have: {knows: {cache: {replica: [10.0.0.2 6379], sentinel: [10.0.0.2 26379, 10.0.0.9 26379]}}}
+spec: {phase: forget}
+state: {known: {cache: {replicas: [10.0.0.2 6379], sentinels: [10.0.0.2 26379, 10.0.0.9 26379]}}}
 phases: [forget]
 steps:
   - [SENTINEL_RESET_MONITOR, 10.0.0.9 26379, cache]

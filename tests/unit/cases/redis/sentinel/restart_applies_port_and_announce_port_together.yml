@@ -1,4 +1,4 @@
-have: {settings: {port: ['26380']}, own: {announce-port: '26380'}}
+state: {settings: {port: ['26380']}, options: {announce-port: '26380'}}
 steps:
   - [UNIT_RESTART, redis-sentinel.service, [port, 26380, 26379], [announce-port, 26380, 26379]]
 phases: [restart]

@@ -1,4 +1,4 @@
-have: {unit: {replaced: /usr/bin/redis-sentinel}}
+state: {unit: {replaced: /usr/bin/redis-sentinel}}
 steps:
   - [UNIT_RESTART, redis-sentinel.service, /usr/bin/redis-sentinel]
 phases: [restart]

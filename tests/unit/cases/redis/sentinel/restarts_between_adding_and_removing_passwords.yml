@@ -1,4 +1,4 @@
-have:
+state:
   default: {passwords: [0ld]}
   settings: {logfile: [/var/log/old.log]}
 steps:

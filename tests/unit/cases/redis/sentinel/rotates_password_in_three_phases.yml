@@ -1,4 +1,4 @@
-have: {default: {passwords: [0ld]}, admin: {passwords: [0ld]}, own: {sentinel-pass: old}}
+state: {default: {passwords: [0ld]}, admin: {passwords: [0ld]}, options: {sentinel-pass: old}}
 steps:
   - SENTINEL_SET_ADMIN
   - SENTINEL_ADD_PASSWORD

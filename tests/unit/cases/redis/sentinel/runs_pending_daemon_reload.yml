@@ -1,3 +1,3 @@
-have: {unit: {reload: true}}
+state: {unit: {needs_daemon_reload: true}}
 steps:
   - UNIT_DAEMON_RELOAD

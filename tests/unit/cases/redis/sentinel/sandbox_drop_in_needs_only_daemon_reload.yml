@@ -1,8 +1,8 @@
 # The sandbox takes effect at the next start.
-want:
+spec:
   files:
-    - {path: /etc/x.d/cistern-sandbox.conf, content: new, owner: root, group: root, mode: '0644', manager: true}
-have:
+    - {path: /etc/x.d/cistern-sandbox.conf, content: new, owner: root, group: root, mode: '0644', needs_daemon_reload: true}
+state:
   files:
     /etc/x.d/cistern-sandbox.conf: {kind: file, mtime: 300, text: old, owner: root, group: root, mode: '0644'}
 steps:

@@ -1,7 +1,7 @@
-have:
+state:
   default: {access: full}
   admin: {passwords: [], access: other}
-  own: {sentinel-user: '', sentinel-pass: sesame}
+  options: {sentinel-user: '', sentinel-pass: sesame}
 steps:
   - SENTINEL_SET_ADMIN
   - [SENTINEL_SET_CONFIG, [sentinel-user, '""', cistern-admin], [sentinel-pass, (hidden), (hidden)]]

@@ -1,4 +1,4 @@
-have: {peers: [{name: old, has_acl: false, accepts: false, uses: false}]}
+state: {peers: [{name: old, has_acl: false, accepts: false, uses: false}]}
 steps:
   - SENTINEL_SHARE_LOGIN
   - [SENTINEL_SET_CONFIG, [sentinel-user, cistern-admin, '""'], [sentinel-pass, (hidden), (hidden)]]

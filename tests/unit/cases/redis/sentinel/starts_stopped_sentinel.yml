@@ -1,3 +1,3 @@
-have: {unit: {active: inactive}, running_version: null}
+state: {unit: {active: inactive}, running_version: null}
 steps:
   - [UNIT_START, redis-sentinel.service]

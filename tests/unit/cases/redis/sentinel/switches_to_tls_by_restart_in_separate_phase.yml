@@ -1,5 +1,5 @@
 # Nothing changes live: the restart writes the TLS ports of all known members to sentinel.conf.
-want:
+spec:
   conf:
     content: |
       bind 127.0.0.1 10.0.0.1
@@ -19,7 +19,7 @@ want:
       auth_pass: open
       settings: {down-after-milliseconds: "5000", failover-timeout: "60000", parallel-syncs: "1"}
       nodes: [{host: b, address: 10.0.0.2, port: 7379, other: 10.0.0.2 6379}]
-have:
+state:
   # Raised to one day, so that the Sentinel does not reconfigure replicas that already use TLS.
   monitors: {cache: {ip: 10.0.0.2, port: "6379", failover-timeout: "86400000"}}
 steps:

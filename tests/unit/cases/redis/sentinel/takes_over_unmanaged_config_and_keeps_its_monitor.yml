@@ -1,4 +1,4 @@
-have: {ours: false, monitors: {mymaster: {quorum: '2', flags: master}}}
+state: {is_written_by_cistern: false, monitors: {mymaster: {quorum: '2', flags: master}}}
 steps:
   - [UNIT_RESTART, redis-sentinel.service, /etc/redis/sentinel.conf]
 phases: [restart]

@@ -1,2 +1,2 @@
-have: {files: {/etc/x.d/cistern.conf: {mtime: 200}}}
+state: {files: {/etc/x.d/cistern.conf: {mtime: 200}}}
 steps: []
