@@ -37,7 +37,7 @@ PURE = [
     *(f"{HOST}/**/{name}.py" for name in ("plan", "describe", "replication")),
     "plugins/module_utils/host/claims/conflicts.py",
     "plugins/module_utils/host/claims/unit_conflicts.py",
-    *(f"{HOST}/redis/{name}.py" for name in ("conf", "topology", "sentinel/conf")),
+    *(f"{HOST}/redis/{name}.py" for name in ("configuration", "info", "topology", "sentinel/conf")),
     *(f"{HOST}/citus/{name}.py" for name in ("server/settings", "tables/keys")),
     *(f"{HOST}/cache/{name}.py" for name in ("key_patterns", "inspect/key_stats")),
     *(f"{HOST}/host/{name}.py" for name in ("endpoint", "secrets")),

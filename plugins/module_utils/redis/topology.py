@@ -118,11 +118,11 @@ class NodeState:
 
     @property
     def is_primary(self) -> bool:
-        return self.role == "primary"
+        return self.is_reachable and self.role == "primary"
 
     @property
     def is_replica(self) -> bool:
-        return self.role == "replica"
+        return self.is_reachable and self.role == "replica"
 
 
 @dataclass(frozen=True)
