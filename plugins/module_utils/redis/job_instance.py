@@ -12,7 +12,6 @@ from dataclasses import dataclass
 from typing import Literal
 
 from . import connection
-from .cluster.nodes import Shard, parse_own_shard
 from .info import Info
 from .topology import Node
 
@@ -27,18 +26,6 @@ class Selection:
     is_selected: bool
     role: Literal["primary", "replica"]
     reason: str
-
-
-def query_shard_members(client: connection.LibraryClient) -> Shard | None:
-    """Return the primary, members and slots of a server's cluster shard, or None outside a cluster."""
-    if not connection.query_info(client, "cluster").is_set("cluster_enabled"):
-        return None
-    return parse_own_shard(client.execute_command("CLUSTER", "NODES").decode())
-
-
-def select_shard_nodes(nodes: Iterable[Node], shard: Shard | None) -> list[Node]:
-    """Return the nodes that belong to a Redis Cluster shard, or all nodes if `shard` is None."""
-    return [node for node in nodes if not shard or node.endpoint in shard.members]
 
 
 def select_job_instance(

@@ -14,7 +14,6 @@ from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.key_sta
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.survey import InstanceResult, ShardSlots
 from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Family, Policy
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm.slots import Slots
-from ansible_collections.cistern.core.plugins.module_utils.redis import job_instance
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import nodes
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.info import Info
@@ -83,10 +82,11 @@ def test_parses_shard_members_and_slot_ownership():
 def test_cache_report_considers_only_members_of_the_same_shard_when_choosing_a_node_to_scan():
     where = [("a1", 1, 6379), ("a2", 2, 6379), ("b1", 2, 6380), ("b2", 3, 6380)]
     deployment = [Node(host, f"192.0.2.{n}", port) for host, n, port in where]
-    assert [
-        node.host for node in job_instance.select_shard_nodes(deployment, nodes.parse_own_shard(CLUSTER_NODES))
-    ] == ["a1", "b1"]
-    assert job_instance.select_shard_nodes(deployment, None) == deployment
+    assert [node.host for node in nodes.select_shard_nodes(deployment, nodes.parse_own_shard(CLUSTER_NODES))] == [
+        "a1",
+        "b1",
+    ]
+    assert nodes.select_shard_nodes(deployment, None) == deployment
 
 
 # -- Invalidation

@@ -46,10 +46,13 @@ def run_action(results, check=False, play_check=False):
     task.get_play.return_value.check_mode = play_check
     action = observe.ActionModule(task, *[mock.Mock()] * 4)
     variables = {"inventory_hostname": "cache1", "ansible_play_batch": ["cache1"], "ansible_check_mode": check}
-    with mock.patch.object(action, "_execute_module", side_effect=results) as execute:
+    with (
+        mock.patch.object(observe.redis, "build_options", return_value={"instance": {}}),
+        mock.patch.object(action, "_execute_module", side_effect=results) as execute,
+    ):
         result = action.execute({}, variables)
     assert execute.call_count == len(results)
-    return result, [call.args[1] for call in execute.call_args_list if call.args]
+    return result, [call.args[1] for call in execute.call_args_list if call.args[0] == "ansible.legacy.apt"]
 
 
 def test_host_inspection_installs_nothing_if_redis_py_is_present():

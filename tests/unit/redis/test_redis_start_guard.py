@@ -3,6 +3,7 @@
 from dataclasses import replace
 
 import pytest
+import redis_specs
 from ansible_collections.cistern.core.plugins.module_utils.redis.data_sets import DataSet
 from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard import state
 from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard.decision import (
@@ -11,7 +12,8 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard.dec
     decide_start_action,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard.peers import Peers
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.stopped_members import find_data_loss_risks_on_start
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import build_deployments
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.start_risks import find_data_loss_risks_on_start
 from messages import extract_codes
 
 EMPTY = DataSet(age=0)
@@ -88,13 +90,13 @@ def test_startup_check_decides_from_local_data_and_peer_state_whether_redis_may_
 )
 def test_refuses_to_start_stopped_instances_with_conflicting_data(first, second, primary_of_second, confirmed, codes):
     observed = {
-        host: {"instance": {"stopped": {"primary": name, "data": data._asdict(), "unit": "u", "confirmed": confirmed}}}
+        host: redis_specs.build_observation(
+            {"stopped": {"primary": name, "data": data, "unit": "u", "confirmed": confirmed}}
+        )
         for host, name, data in (("a", "a", first), ("b", primary_of_second, second))
     }
-    assert (
-        extract_codes(find_data_loss_risks_on_start({"cache": {"nodes": [{"host": host} for host in "abc"]}}, observed))
-        == codes
-    )
+    deployments = build_deployments(redis_specs.build_spec(dict.fromkeys("abc"), redis_mode="replication"))
+    assert extract_codes(list(find_data_loss_risks_on_start(deployments, observed))) == codes
 
 
 def test_override_file_for_the_redis_startup_check_works_only_once_and_expires(tmp_path, monkeypatch):

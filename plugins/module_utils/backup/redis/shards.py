@@ -13,14 +13,9 @@ from ...host import wait
 from ...host.findings import Finding
 from ...redis import connection
 from ...redis.cluster import nodes
+from ...redis.cluster.nodes import query_shard_members, select_shard_nodes
 from ...redis.connection import LibraryClient, query_info, redis
-from ...redis.job_instance import (
-    Selection,
-    make_replica_sync_check,
-    query_shard_members,
-    select_job_instance,
-    select_shard_nodes,
-)
+from ...redis.job_instance import Selection, make_replica_sync_check, select_job_instance
 from ...redis.topology import Node
 from ..errors import BackupFailed
 from .job import Job

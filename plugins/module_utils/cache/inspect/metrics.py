@@ -14,6 +14,7 @@ from ...host import fs, textfile
 from ...host.findings import Finding, Severity
 from ...host.textfile import Sample
 from ...redis import connection, job_instance
+from ...redis.cluster.nodes import query_shard_members, select_shard_nodes
 from ...redis.topology import Node
 from .. import credentials
 from ..policy import Policy
@@ -73,8 +74,8 @@ def scan_keys_and_write_metrics(job: MetricsJob, password: str) -> Finding:
         return connection.connect_to_first_address(job.addresses, job.port, password, job.user, number)
 
     client = connect_to_database(0)
-    shard = job_instance.query_shard_members(client)
-    nodes = job_instance.select_shard_nodes(job.nodes, shard)
+    shard = query_shard_members(client)
+    nodes = select_shard_nodes(job.nodes, shard)
     selection = job_instance.select_job_instance(connection.query_info(client, "replication"), job.host, nodes)
     if not selection.is_selected:
         fs.unlink(job.file, missing_ok=True)

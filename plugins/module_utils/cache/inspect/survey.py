@@ -10,6 +10,7 @@ from typing import Annotated, Literal
 from ...host.findings import Finding
 from ...host.records import OPAQUE, Secret
 from ...redis import connection, job_instance
+from ...redis.cluster.nodes import query_shard_members, select_shard_nodes
 from ...redis.topology import Node
 from ..policy import Policy
 from . import server_facts
@@ -69,8 +70,8 @@ def _query_instance(request: Request) -> InstanceResult:
     before = server_facts.take_sample(client)
     # Read it first, to exclude the scan's own commands.
     slow_log = server_facts.read_slow_log(client)
-    shard = job_instance.query_shard_members(client)
-    nodes = job_instance.select_shard_nodes(request.nodes, shard)
+    shard = query_shard_members(client)
+    nodes = select_shard_nodes(request.nodes, shard)
     in_sync = job_instance.make_replica_sync_check(request.password)
     selection, keyspace = job_instance.select_job_instance(before.info, request.host, nodes, in_sync), None
     if selection.is_selected:

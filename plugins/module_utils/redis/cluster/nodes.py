@@ -1,4 +1,4 @@
-"""Parse the output of CLUSTER NODES. Does no I/O.
+"""Parse the output of CLUSTER NODES, and find the shard of a node.
 
 This module is installed on hosts, so its imports are few and relative.
 """
@@ -11,6 +11,8 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 
 from ...host.endpoint import Endpoint
+from .. import connection
+from ..topology import Node
 from .slots import expand_ranges
 
 
@@ -95,6 +97,18 @@ def parse_own_shard(text: str) -> Shard:
     # A replica still refers to its primary after that node was forgotten.
     slots = entries[primary].slots if primary in entries else []
     return Shard(entries.get(primary, entries[own]).endpoint, sorted(members), slots)
+
+
+def query_shard_members(client: connection.LibraryClient) -> Shard | None:
+    """Return the primary, members and slots of a server's cluster shard, or None outside a cluster."""
+    if not connection.query_info(client, "cluster").is_set("cluster_enabled"):
+        return None
+    return parse_own_shard(client.execute_command("CLUSTER", "NODES").decode())
+
+
+def select_shard_nodes(nodes: Iterable[Node], shard: Shard | None) -> list[Node]:
+    """Return the nodes that belong to a Redis Cluster shard, or all nodes if `shard` is None."""
+    return [node for node in nodes if not shard or node.endpoint in shard.members]
 
 
 class SlotOwnership(typing.NamedTuple):
