@@ -26,6 +26,13 @@ UNITS = {
 }
 
 
+def decide_changes(result: Variables, due: Variables) -> dict[str, bool]:
+    """Return whether each component needs changes. `due` is {component: what the decision requires}."""
+    decided = redis.decide_changes(result, due) | citus.decide_changes(result, due)
+    observed = records.load(HostObservation, result, ignore_unknown=True)
+    return {name: decided[name] if name in decided else _needs_unit_changes(name, due[name], observed) for name in due}
+
+
 def _needs_unit_changes(name: str, requirements: Variables, observed: HostObservation) -> bool:
     if name == "backup_left":  # Backup jobs that are installed but no longer declared.
         return any(requirements["unit"] + "@" in path for path in observed.facts.programs)
@@ -65,13 +72,9 @@ class ActionModule(ReportingAction):
             }
         result = self._inspect(args, task_vars)
         if "facts" in result:
-            observed = records.load(HostObservation, result, ignore_unknown=True)
-            result["differing_files"] = self._find_differing_apt_files(files, observed.facts, task_vars)
-            decided = redis.decide_changes(result, due) | citus.decide_changes(result, due)
-            result["needs_changes"] = {
-                name: decided[name] if name in decided else _needs_unit_changes(name, requirements or {}, observed)
-                for name, requirements in due.items()
-            }
+            host_facts = records.load(facts.Facts, result["facts"])
+            result["differing_files"] = self._find_differing_apt_files(files, host_facts, task_vars)
+            result["needs_changes"] = decide_changes(result, due)
         return result
 
     def _inspect(self, args: TaskData, task_vars: Variables) -> TaskData:

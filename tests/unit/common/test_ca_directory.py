@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 
 import pytest
+import redis_specs
 from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.cistern.core.plugins.module_utils.host.certificate import (
     CA_MISSING,
@@ -15,7 +16,8 @@ from ansible_collections.cistern.core.plugins.module_utils.host.certificate impo
     UNTRUSTED,
 )
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, role_files
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates as redis_certificates
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import tls_checks
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import build_deployments
 from certificates import Authority
 from cryptography import x509
 from messages import Message
@@ -144,22 +146,29 @@ def test_creates_ca_only_if_no_host_has_a_certificate(tmp_path, has_ca, reports,
 @pytest.mark.parametrize(
     ("observed", "error"),
     [
-        ({"old1": {"instance": {"certificate": CA_MISSING}}, "watch1": {}}, Message("TLS_CA_LOST", "old1")),
-        ({"old1": {}, "watch1": {"sentinel": {"certificate": CA_MISSING}}}, Message("TLS_CA_LOST", "watch1")),
+        (
+            {"old1": {"instance": {"certificate": {"renewal": CA_MISSING}}}, "watch1": {}},
+            Message("TLS_CA_LOST", "old1"),
+        ),
+        (
+            {"old1": {}, "watch1": {"sentinel": {"certificate": {"renewal": CA_MISSING}}}},
+            Message("TLS_CA_LOST", "watch1"),
+        ),
         ({"watch1": {}}, Message("TLS_CA_HOSTS_UNCHECKED", "old1")),
     ],
 )
 def test_new_deployment_does_not_create_a_ca_if_another_deployment_used_the_same_ca_directory(
     tmp_path, observed, error
 ):
-    declared = {
-        "old": {"name": "old", "tls": "required", "nodes": [{"host": "old1"}], "sentinels": [{"host": "watch1"}]},
-        "new": {"name": "new", "tls": "required", "nodes": [{"host": "new1"}], "sentinels": []},
-        "plain": {"name": "plain", "tls": "off", "nodes": [{"host": "plain1"}], "sentinels": []},
+    hosts = {
+        "old1": {"redis_deployment": "old", "redis_mode": "sentinel", "redis_tls": "required"},
+        "new1": {"redis_deployment": "new", "redis_tls": "required"},
+        "plain1": {"redis_deployment": "plain"},
     }
-    directories = dict.fromkeys(["old1", "new1", "plain1"], (str(tmp_path), ""))
-    observed = {**observed, "new1": {"instance": {"certificate": CERTIFICATE_MISSING}}}
-    assert redis_certificates.check_controller_has_cas(declared, directories, observed) == ([error], [])
+    spec = redis_specs.build_spec(hosts, {"watch1": {}}, redis_ca_dir=str(tmp_path))
+    observed = {**observed, "new1": {"instance": {"certificate": {"renewal": CERTIFICATE_MISSING}}}}
+    reports = {host: redis_specs.build_observation(**parts) for host, parts in observed.items()}
+    assert [*tls_checks.check_controller_has_cas(spec, build_deployments(spec), reports)] == [error]
 
 
 @pytest.mark.parametrize(("role", "group", "host"), [("redis", "redis", "cache2"), ("citus", "citus_worker", "db3")])

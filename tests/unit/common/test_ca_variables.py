@@ -6,15 +6,15 @@ import os
 import sys
 import time
 
+import citus_specs
 import local_role
 import pytest
+import redis_specs
 from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.cistern.core.plugins.module_utils.host.certificate import CERTIFICATE_MISSING, UNTRUSTED
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory as citus_inventory
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import node, schema
+from ansible_collections.cistern.core.plugins.plugin_utils.citus.spec import read_cluster
 from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, role_files
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance, inventory
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.spec import Spec
 from cryptography import x509
 from issued_certificates import create_authority, issue_certificate, run_openssl
 from messages import Message, extract_codes
@@ -55,13 +55,8 @@ def validate(role, directory, **hosts):
         role, "a", variables, {role: [*hosts], "citus_coordinator": ["a"]}, **play
     ).inventory
     if role == "citus":
-        return citus_inventory.validate_inventory(
-            [node.read_node_from_inventory(known, name) for name in hosts], schema.load_role_argument_spec(), {}
-        )[0]
-    instances = [instance.read_instance_from_inventory(known, name) for name in hosts]
-    return inventory.validate_inventory(
-        instances, redis_schema.load_role_argument_spec(), redis_schema.load_directives()
-    )[0]
+        return citus_specs.list_errors(read_cluster(known))
+    return redis_specs.validate(Spec.read(known))[0]
 
 
 for_each_role = pytest.mark.parametrize("role", ["redis", "citus"])
@@ -141,10 +136,7 @@ def test_deployments_that_share_a_sentinel_need_the_same_ca_certificate(pem, tmp
     known = local_role.resolve_host_variables(
         "redis", "a", hosts, {"redis": ["a", "b"], "redis_sentinel": ["watch"]}, **play
     )
-    *servers, sentinel = (instance.read_instance_from_inventory(known.inventory, host) for host in hosts)
-    errors, _warnings = inventory.validate_inventory(
-        servers, redis_schema.load_role_argument_spec(), redis_schema.load_directives(), [sentinel]
-    )
+    errors, _warnings = redis_specs.validate(Spec.read(known.inventory))
     assert [code for code in extract_codes(errors) if "TLS" in code] == ["TLS_SENTINEL_CA_MISMATCH"] * is_rejected
 
 

@@ -3,51 +3,46 @@
 import copy
 
 import pytest
-from ansible_collections.cistern.core.plugins.action.observe import CHANGE_PREDICATES
+from ansible_collections.cistern.core.plugins.action.observe import decide_changes
 from deep_merge import deep_merge
 
 INSTALLED = {"version": "5:7.0.15-1", "hold": False}
+FINGERPRINT = {"owner": "root", "group": "root", "mode": "0644", "sha256": ""}
 OBSERVED = {
     "facts": {
         "programs": ["/etc/systemd/system/cistern-redis-backup-cache-2@take.timer"],
         "packages": dict.fromkeys(("redis-server", "redis-tools", "redis-sentinel"), INSTALLED),
-        "differing_files": [],
     },
-    "instance": {"differs": False},
-    "sentinel": {"differs": False},
-    "cache": {"differs": False},
-    "backup": {"differs": False},
-    "exporters": {"differs": False},
-    "firewall": {"differs": False},
+    "citus_facts": {
+        "packages": {"postgresql-15": INSTALLED, "citus": INSTALLED},
+        "files": {"/start.conf": FINGERPRINT},
+    },
     "node": {
         "differs": False,
-        "facts": {"packages": {"postgresql-15": INSTALLED, "citus": INSTALLED}, "files": ["/start.conf"]},
-        "tls": {"why": ""},
         "database": {
             "exists": True,
             "owner": "app",
-            "role": {"whole": True},
-            "extensions": {"citus": {"has": "13.0"}},
+            "role": {"active": "app", "next": "app_b", "is_converged": True},
+            "extensions": {"citus": {"installed_version": "13.0", "default_version": "13.0"}},
             "observers": ["exporter"],
         },
     },
-    "cluster": {"differs": False},
-    "tables": {"differs": False},
-    "etcd": {"differs": False},
+    **{
+        name: {"differs": False}
+        for name in ("instance", "sentinel", "cache", "backup", "exporters", "firewall", "cluster", "tables", "etcd")
+    },
 }
-APT = {"version": "", "hold": False}
-SERVER = {"packages": ["redis-server", "redis-tools"], "apt": APT}
+SERVER = {"packages": ["redis-server", "redis-tools"], "version": "", "hold": False}
 REQUIREMENTS = {
     "packages": SERVER,
     "instance": SERVER,
-    "sentinel": {"packages": ["redis-sentinel"], "apt": APT},
+    "sentinel": {**SERVER, "packages": ["redis-sentinel"]},
     "node": {
-        "state": "present",
+        "is_present": True,
         "start_file": "/start.conf",
-        "apt": {"packages": ["postgresql-15", "citus"], "held": ["citus"], "hold": False},
-        "role": "app",
+        "packages": {"required": ["postgresql-15", "citus"], "held": ["citus"], "hold": False},
+        "owner": "app",
         "observers": ["exporter"],
-        "backup": "",
     },
     "cache": {"has_files": False},
     "backup": {},
@@ -62,12 +57,12 @@ SERVER_MISSING, SERVER_HELD = {"redis-server": None}, {"redis-server": {"version
 
 def needs_changes(name, observed=None, requirements=None):
     found = deep_merge(copy.deepcopy(OBSERVED), observed or {})
-    found["facts"]["packages"] = {name: each for name, each in found["facts"]["packages"].items() if each}
-    found["node"]["facts"]["packages"] = {n: each for n, each in found["node"]["facts"]["packages"].items() if each}
-    return bool(CHANGE_PREDICATES[name](found, deep_merge(copy.deepcopy(REQUIREMENTS[name]), requirements or {})))
+    for facts in (found["facts"], found["citus_facts"]):
+        facts["packages"] = {name: each for name, each in facts["packages"].items() if each}
+    return decide_changes(found, {name: deep_merge(copy.deepcopy(REQUIREMENTS[name]), requirements or {})})[name]
 
 
-@pytest.mark.parametrize("name", CHANGE_PREDICATES)
+@pytest.mark.parametrize("name", REQUIREMENTS)
 def test_host_without_drift_needs_no_changes(name):
     assert needs_changes(name) is False
 
@@ -77,18 +72,18 @@ def test_host_without_drift_needs_no_changes(name):
     [
         ("packages", {"facts": {"packages": SERVER_MISSING}}, {}),
         ("packages", {"facts": {"packages": SERVER_HELD}}, {}),
-        ("packages", {"facts": {"differing_files": ["/etc/apt/x"]}}, {}),
-        ("packages", {}, {"apt": {"version": "7.2"}}),
-        ("packages", {}, {"apt": {"hold": True}}),
+        ("packages", {"differing_files": ["/etc/apt/x"]}, {}),
+        ("packages", {}, {"version": "7.2"}),
+        ("packages", {}, {"hold": True}),
         ("instance", {"instance": {"differs": True}}, {}),
         ("instance", {"facts": {"packages": SERVER_MISSING}}, {}),
         ("instance", {"facts": {"packages": SERVER_HELD}}, {}),
-        ("instance", {"facts": {"differing_files": ["/etc/apt/x"]}}, {}),
-        ("instance", {}, {"apt": {"version": "7.2"}}),
-        ("instance", {}, {"apt": {"hold": True}}),
+        ("instance", {"differing_files": ["/etc/apt/x"]}, {}),
+        ("instance", {}, {"version": "7.2"}),
+        ("instance", {}, {"hold": True}),
         ("sentinel", {"sentinel": {"differs": True}}, {}),
         ("sentinel", {"facts": {"packages": {"redis-sentinel": None}}}, {}),
-        ("sentinel", {}, {"apt": {"version": "7.2"}}),
+        ("sentinel", {}, {"version": "7.2"}),
         ("cache", {"cache": {"differs": True}}, {}),
         ("cache", {}, {"has_files": True}),
         ("backup", {"backup": {"differs": True}}, {}),
@@ -96,18 +91,18 @@ def test_host_without_drift_needs_no_changes(name):
         ("backup_left", {"facts": {"programs": ["/etc/systemd/system/cistern-redis-backup-cache@verify.timer"]}}, {}),
         ("exporters", {"exporters": {"differs": True}}, {}),
         ("node", {"node": {"differs": True}}, {}),
-        ("node", {"node": {"tls": {"why": "it has none"}}}, {}),
-        ("node", {"node": {"facts": {"packages": {"citus": None}}}}, {}),
-        ("node", {}, {"apt": {"hold": True}}),
+        ("node", {"node": {"tls": {"renewal": {"code": "TLS_CERT_MISSING", "problem": ""}}}}, {}),
+        ("node", {"citus_facts": {"packages": {"citus": None}}}, {}),
+        ("node", {}, {"packages": {"hold": True}}),
         ("node", {"node": {"database": {"exists": False, "owner": None, "role": None, "extensions": {}}}}, {}),
         ("node", {"node": {"database": {"owner": "other"}}}, {}),
-        ("node", {"node": {"database": {"role": {"whole": False}}}}, {}),
-        ("node", {"node": {"database": {"extensions": {"citus": {"has": None}}}}}, {}),
+        ("node", {"node": {"database": {"role": {"is_converged": False}}}}, {}),
+        ("node", {"node": {"database": {"extensions": {"citus": {"installed_version": None}}}}}, {}),
         ("node", {"node": {"database": {"observers": []}}}, {}),
         ("node", {"cluster": {"differs": True}}, {}),
         ("node", {"tables": {"differs": True}}, {}),
         # The server of an absent node is running, or would start at the next boot.
-        ("node", {}, {"state": "absent"}),
+        ("node", {}, {"is_present": False}),
     ],
 )
 def test_host_with_drift_needs_changes(name, observed, requirements):
@@ -115,8 +110,8 @@ def test_host_with_drift_needs_changes(name, observed, requirements):
 
 
 def test_removed_citus_node_needs_no_changes_despite_drift():
-    observed = {"node": {"differs": True, "facts": {"files": []}}}
-    assert needs_changes("node", observed, {"state": "absent"}) is False
+    observed = {"node": {"differs": True}, "citus_facts": {"files": None}}
+    assert needs_changes("node", observed, {"is_present": False}) is False
 
 
 def test_configuration_drift_does_not_trigger_package_tasks():

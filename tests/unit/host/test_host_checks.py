@@ -6,24 +6,24 @@ without `found` was not observed. `errors` and `warnings` are [CODE, value, ...]
 variables that are located at hosts.yml:1.
 """
 
-from ansible_collections.cistern.core.plugins.module_utils.host.claims import conflicts
+import os
+
+import citus_specs
+import redis_specs
+from ansible_collections.cistern.core.plugins.module_utils.host import records
+from ansible_collections.cistern.core.plugins.module_utils.host.claims.observe import Usage
 from ansible_collections.cistern.core.plugins.module_utils.host.network import TIMED_OUT
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
-from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
-from ansible_collections.cistern.core.plugins.plugin_utils.host import checks as host_checks
-from ansible_collections.cistern.core.plugins.plugin_utils.host import claims as host_claims
-from ansible_collections.cistern.core.plugins.plugin_utils.monitoring import host as monitoring_host
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments as redis_deployments
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance, schema
+from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import Origin
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import claims as citus_claims
+from ansible_collections.cistern.core.plugins.plugin_utils.host.claims import find_resource_problems
+from ansible_collections.cistern.core.plugins.plugin_utils.monitoring import services
+from ansible_collections.cistern.core.plugins.plugin_utils.monitoring import spec as monitoring_spec
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import claims as redis_claims
 from case_files import Cases
+from local_role import resolve_host_variables
 from messages import parse_expected_messages
 
 CASES = Cases("host/checks", "redis", "citus", "watched", "sentinels", "errors", "warnings")
-EMPTY_MACHINE = {
-    **dict.fromkeys(("listeners", "servers", "at_boot", "unusable", "own", "lacks", "clusters"), []),
-    **dict.fromkeys(("units", "overrides", "names"), {}),
-}
 ENTRY_DEFAULTS = {
     "listeners": {"port": 6379, "address": "0.0.0.0", "user": "redis", "suspects": [], "process": None},
     "servers": {
@@ -36,80 +36,59 @@ ENTRY_DEFAULTS = {
     },
     "clusters": {"name": "15/main", "port": 5432, "directory": "/var/lib/postgresql/15/main", "start": "auto"},
 }
-PASSWORD = "long enough for all"
 
 
-def found(reported):
-    reported = {**EMPTY_MACHINE, **reported}
+def load_usage(reported):
+    reported = dict(reported)
     for section, usual in ENTRY_DEFAULTS.items():
-        reported[section] = [{**usual, **each} for each in reported[section]]
+        reported[section] = [{**usual, **each} for each in reported.get(section, [])]
     for each in reported["listeners"]:
         each["process"] = each["process"] and {**ENTRY_DEFAULTS["servers"], **each["process"]}
-    usual = {"addresses": [], "why": "", "in_hosts": False}
-    reported["names"] = {name: {**usual, **answer} for name, answer in reported["names"].items()}
+    reported["names"] = {name: {"addresses": [], **answer} for name, answer in reported.get("names", {}).items()}
     for answer in reported["names"].values():
-        answer["why"] = TIMED_OUT if answer["why"] == "TIMEOUT" else answer["why"]
-    return reported
+        answer["error"] = TIMED_OUT if answer.get("error") == "TIMEOUT" else answer.get("error")
+    return records.load(Usage, reported)
 
 
-def make_host(kind, name, host, **more):
-    values = {"redis_deployment": "cache", "redis_password": PASSWORD, **(host.get("says") or {})}
-    return kind(
-        name=name,
-        machine=(host.get("machine", name), 22),
-        values=values,
-        origins=dict.fromkeys(host.get("origins", []), "hosts.yml:1"),
-        broken={},
-        **more,
-    )
+def list_variables(hosts):
+    origin, found = Origin(path=os.path.abspath("hosts.yml"), line_num=1), {}
+    for name, host in hosts.items():
+        own = {**({"ansible_host": host["machine"]} if "machine" in host else {}), **(host.get("says") or {})}
+        found[name] = {
+            key: origin.tag(value) if key in host.get("origins", []) else value for key, value in own.items()
+        }
+    return found
 
 
 def claims_of_redis(case):
-    """Return (required resources, instances, Sentinel hosts, deployments)."""
-    usual = {"baseline": {}, "mode_baseline": {}}
-    hosts_by_group = {
-        group: [make_host(instance.Instance, name, host, **usual) for name, host in case.get(group, {}).items()]
-        for group in ("redis", "sentinels")
-    }
-    instances, options = hosts_by_group["redis"], schema.load_role_argument_spec()
-    by_name = {each.name: each for each in instances}
-    sentinel_hosts = [by_name.get(each.name, each) for each in hosts_by_group["sentinels"]]
-    deployments = redis_deployments.select_replicated_deployments(
-        redis_deployments.build_deployments(instances, sentinel_hosts, options)
-    )
-    claims = host_claims.list_required_redis_resources(instances, sentinel_hosts, deployments, options)
-    return claims, instances, sentinel_hosts, deployments
-
-
-def check_redis(case, reported):
-    claims, *hosts = claims_of_redis(case)
-    return host_checks.check_redis_host_conflicts_and_dns(claims, reported, *hosts)
+    """Return (required resources, machines, servers with host names), as do the next two functions."""
+    spec = redis_specs.build_spec(list_variables(case["redis"]), list_variables(case.get("sentinels", {})))
+    machines = {name: host.machine for name, host in spec.hosts.items()}
+    return redis_claims.list_claims(spec), machines, redis_claims.list_named_servers(spec)
 
 
 def claims_of_citus(case):
-    nodes = [make_host(citus_node.Node, name, host, coordinates=False) for name, host in case["citus"].items()]
-    return host_claims.list_required_citus_resources(nodes, citus_schema.load_role_argument_spec()), nodes
-
-
-def check_citus(case, reported):
-    claims, nodes = claims_of_citus(case)
-    return host_checks.check_citus_host_conflicts_and_dns(claims, reported, nodes)
+    nodes = citus_specs.build_cluster(list_variables(case["citus"])).nodes
+    machines = {node.host: node.machine for node in nodes}
+    return citus_claims.build_claims(nodes), machines, citus_claims.list_named_servers(nodes)
 
 
 def claims_of_monitoring(case):
-    parts = ("watches", "instance", "sentinel", "node", "fallback")
-    hosts = [
-        make_host(monitoring_host.Host, name, host, **{part: host[part] for part in parts if part in host})
-        for name, host in case["watched"].items()
-    ]
-    return host_claims.list_required_monitoring_resources(hosts, role_files.load_role_argument_spec("monitoring"))
-
-
-def check_monitoring(case, reported):
-    claims = claims_of_monitoring(case)
-    return [
-        text for host in reported for text in conflicts.find_host_resource_conflicts(claims[host], reported[host])
-    ], []
+    hosts = []
+    for name, host in case["watched"].items():
+        variables = resolve_host_variables("monitoring", name, list_variables({name: host}))
+        settings = monitoring_spec.read_settings(variables)
+        hosts.append(
+            monitoring_spec.Host(
+                *(name, (host.get("machine", name), 22), settings.address or host["fallback"], settings),
+                variables.inventory.read(name, "monitoring", ("monitoring_",)),
+                runs_prometheus=host.get("watches", False),
+                instance=monitoring_spec.RedisTarget(name, "cache", "redis://a", 1, 1) if "instance" in host else None,
+                sentinel="redis://s" if "sentinel" in host else "",
+                node=monitoring_spec.PostgresqlTarget(5432, "chat") if "node" in host else None,
+            )
+        )
+    return services.list_claims(hosts), {host.name: host.machine for host in hosts}, []
 
 
 def test_at_least_25_yaml_test_cases_for_host_resource_conflicts_are_loaded():
@@ -119,45 +98,14 @@ def test_at_least_25_yaml_test_cases_for_host_resource_conflicts_are_loaded():
 @CASES.each
 def test_host_check_reports_the_expected_resource_conflicts(path):
     case = CASES.read(path)
-    groups = {"redis": check_redis, "citus": check_citus, "watched": check_monitoring}
-    check = next(each for group, each in groups.items() if group in case)
+    groups = {"redis": claims_of_redis, "citus": claims_of_citus, "watched": claims_of_monitoring}
+    claims, machines, servers = next(read(case) for group, read in groups.items() if group in case)
     hosts = {name: host for group in (*groups, "sentinels") for name, host in (case.get(group) or {}).items()}
-    reported = {name: found(host["found"]) for name, host in hosts.items() if "found" in host}
-    assert check(case, reported) == (
+    usage = {name: load_usage(host["found"]) for name, host in hosts.items() if "found" in host}
+    assert redis_specs.split_findings(find_resource_problems(claims, usage, machines, servers)) == (
         parse_expected_messages(case.get("errors")),
         parse_expected_messages(case.get("warnings")),
     )
-
-
-class HostVars(dict):
-    def get_registered_result(self, name, register):
-        return self[name].get(register, {})
-
-
-def test_host_facts_are_found_at_the_top_level_or_nested_in_a_registered_task_result():
-    hostvars = HostVars(a={"told": {"facts": {"of": "all"}, "redis": {"facts": {"of": "redis"}}}}, b={})
-    assert host_checks.get_facts(hostvars, "a", "told") == {"of": "all"}
-    assert host_checks.get_facts(hostvars, "a", "told", "redis") == {"of": "redis"}
-    assert host_checks.get_facts(hostvars, "a", "told", "citus") == {} == host_checks.get_facts(hostvars, "b", "told")
-
-
-def test_resource_usage_is_collected_only_from_requested_hosts_that_returned_facts():
-    hostvars = HostVars(
-        a={"told": {"facts": {"host": {"own": []}}}},
-        b={"told": {"facts": {}}},
-        c={"told": {"redis": {"facts": {"host": {"own": ["10.0.0.3"]}}}}},
-        d={"told": {"facts": {"host": {"own": []}}}},
-        e={},
-    )
-    required = dict.fromkeys("abce", {})
-    assert host_checks.collect_observed_resource_usage(required, hostvars, "told") == {"a": {"own": []}}
-    assert host_checks.collect_observed_resource_usage(required, hostvars, "told", "redis") == {
-        "c": {"own": ["10.0.0.3"]}
-    }
-
-
-def test_no_port_or_path_conflicts_are_reported_for_empty_input():
-    assert conflicts.find_host_resource_conflicts({}, {}) == []
 
 
 # -- Required resources
@@ -166,12 +114,12 @@ def test_no_port_or_path_conflicts_are_reported_for_empty_input():
 def summarize(claims):
     """Return a compact form of a host's required resources."""
     return {
-        "ours": claims["ours"],
-        "ports": {each["variable"]: (each["port"], each["addresses"]) for each in claims["ports"]},
-        "directories": [each["path"] for each in claims["directories"]],
-        "units": {each["unit"]: each.get("conf") for each in claims["units"]},
-        "binds": {each["variable"]: (each["addresses"], each["is_list"]) for each in claims["binds"]},
-        "names": claims["names"],
+        "ours": claims.managed_units,
+        "ports": {each.variable: (each.port, each.addresses) for each in claims.ports},
+        "directories": [each.path for each in claims.directories],
+        "units": {each.unit: each.conf or None for each in claims.units},
+        "binds": {each.variable: (each.addresses, each.is_list) for each in claims.binds},
+        "names": claims.names,
     }
 
 
@@ -250,7 +198,7 @@ def test_sentinel_host_that_monitors_nothing_needs_no_ports_or_paths():
 
 def test_lists_the_ports_paths_and_units_that_citus_nodes_need():
     variables = {"postgresql_version": "17", "citus_port": "5433"}
-    claims, _nodes = claims_of_citus(
+    claims, *_hosts = claims_of_citus(
         {
             "citus": {
                 "a": {
@@ -289,13 +237,13 @@ def test_lists_the_ports_paths_and_units_that_citus_nodes_need():
             "names": ["a.net"],
         },
     }
-    assert claims["a"]["clusters"] == claims["b"]["clusters"] == ["17/citus", "17/b"]
+    assert claims["a"].clusters == claims["b"].clusters == ["17/citus", "17/b"]
 
 
 def test_single_citus_node_requires_no_name_resolution():
     alone = {"citus_address": "a.net", "citus_bind": ["10.0.0.1"]}
-    claims, _nodes = claims_of_citus({"citus": {"a": {"says": alone}}})
-    assert claims["a"]["names"] == []
+    claims, *_hosts = claims_of_citus({"citus": {"a": {"says": alone}}})
+    assert claims["a"].names == []
 
 
 def test_lists_the_ports_and_units_that_monitoring_needs():
@@ -304,7 +252,7 @@ def test_lists_the_ports_and_units_that_monitoring_needs():
         "monitoring_node_exporter_port": (9100, ["10.0.0.1"]), "monitoring_redis_exporter_port": (9121, ["10.0.0.1"]),
         "monitoring_postgresql_exporter_port": (9187, ["10.0.0.1"]),
     }  # fmt: skip
-    claims = claims_of_monitoring(
+    claims, *_hosts = claims_of_monitoring(
         {
             "watched": {
                 "a": {"machine": "m", "fallback": "10.0.0.1", "sentinel": True},
@@ -329,7 +277,7 @@ def test_lists_the_ports_and_units_that_monitoring_needs():
         "monitoring_bind": (["10.0.0.5"], False),
     }
     assert found["d"]["ours"] == [node, "prometheus.service", "prometheus-alertmanager.service"]
-    required_files = {host: [each["path"] for each in claim["needs"]] for host, claim in claims.items()}
+    required_files = {host: [each.path for each in claim.prerequisites] for host, claim in claims.items()}
     assert required_files == {
         "a": ["/etc/cistern/cistern-exporter.password"],
         "b": required_files["a"],

@@ -2,4 +2,4 @@
 watched:
   a:
     fallback: 10.0.0.1
-    found: {overrides: {prometheus-node-exporter.service: {User: [{path: /etc/o.conf, value: bob}]}}}
+    found: {overrides: {prometheus-node-exporter.service: {user: [{path: /etc/o.conf, value: bob}]}}}

@@ -1,2 +1,2 @@
 redis:
-  a: {found: {own: [10.0.0.5]}}
+  a: {found: {local_addresses: [10.0.0.5]}}

@@ -4,8 +4,8 @@ sentinels:
   s:
     says: {redis_sentinel_bind: [203.0.113.7]}
     found:
-      unusable: [203.0.113.7]
-      own: [10.0.0.7]
+      unbindable_addresses: [203.0.113.7]
+      local_addresses: [10.0.0.7]
       listeners: [{port: 26379, address: 203.0.113.7, process: {unit: sentinel.service, program: /opt/redis-server}}]
 errors:
   - [HOST_PORT_IN_USE, redis_sentinel_port, 26379, sentinel.service, /opt/redis-server, systemctl disable --now sentinel.service]

@@ -1,2 +1,2 @@
 watched:
-  a: {fallback: 10.0.0.5, node: true, found: {lacks: [/etc/cistern/cistern-exporter.password]}}
+  a: {fallback: 10.0.0.5, node: true, found: {missing_prerequisites: [/etc/cistern/cistern-exporter.password]}}

@@ -1,8 +1,9 @@
 redis:
   a:
     origins: [redis_port]
+    says: {redis_port: "6379"}
     found:
-      at_boot:
+      enabled_servers:
         - {unit: redis.service, program: /usr/local/bin/redis-server, conf: /etc/redis/6379.conf, port: 6379, addresses: ['*'], directory: /srv/redis}
         - {unit: other.service, program: /usr/bin/redis-server, conf: /etc/other.conf, port: 6400, addresses: ['*'], directory: /var/lib/redis}
         - {unit: apart.service, program: /usr/bin/redis-server, conf: /etc/apart.conf, port: 6379, addresses: [127.0.0.9], directory: /srv/apart}

@@ -3,13 +3,13 @@ watched:
     fallback: 203.0.113.11
     watches: true
     found:
-      unusable: [203.0.113.11]
-      own: [10.0.0.5]
+      unbindable_addresses: [203.0.113.11]
+      local_addresses: [10.0.0.5]
       listeners:
         - {port: 9100, address: '::', process: {unit: node_exporter.service, program: /usr/local/bin/node_exporter}}
         - {port: 9121, process: {unit: unclaimed.service}}
         - {port: 9093, process: {unit: prometheus-alertmanager.service}}
-      units: {prometheus.service: {path: /etc/systemd/system/prometheus.service, program: /opt/prometheus}}
+      overrides: {prometheus.service: {unit_file: {path: /etc/systemd/system/prometheus.service, value: /opt/prometheus}}}
 errors:
   - [HOST_PORT_IN_USE, monitoring_node_exporter_port, 9100, a, node_exporter.service, /usr/local/bin/node_exporter,
      systemctl disable --now node_exporter.service]

@@ -6,7 +6,7 @@ redis:
     found:
       overrides:
         redis-server@x.service:
-          ExecStart:
+          exec_start:
             - path: /etc/o.conf
               value: /usr/bin/redis-server /etc/redis/redis-x.conf --hz 20
 sentinels:
@@ -17,7 +17,7 @@ sentinels:
     found:
       overrides:
         redis-sentinel.service:
-          ExecStart:
+          exec_start:
             - path: /etc/p.conf
               value: /usr/bin/redis-sentinel /etc/redis/sentinel.conf --port 5000
 errors:

@@ -4,6 +4,6 @@ watched:
     fallback: 10.0.0.1
     found:
       overrides:
-        prometheus-node-exporter.service: {ExecStart: [{path: /etc/o.conf, value: /usr/bin/x -redis.password geheim}]}
+        prometheus-node-exporter.service: {exec_start: [{path: /etc/o.conf, value: /usr/bin/x -redis.password geheim}]}
 errors:
   - [UNIT_EXECSTART_OVERRIDDEN, /etc/o.conf, a, ExecStart, prometheus-node-exporter.service]

@@ -4,30 +4,30 @@ redis:
     found:
       overrides:
         redis-server.service:
-          ExecStart:
+          exec_start:
             - path: /etc/systemd/system/redis-server.service.d/o.conf
               value: /usr/bin/redis-server /etc/redis/redis.conf --supervised systemd --daemonize no --maxclients
                 100 --port 7000 --requirepass "a b"
-          User: []
+          user: []
   b:
     found:
       overrides:
         redis-server.service:
-          ExecStart:
+          exec_start:
             - path: /etc/o.conf
               value: /opt/redis /etc/redis/redis.conf
   c:
     found:
       overrides:
         redis-server.service:
-          ExecStart:
+          exec_start:
             - path: /etc/o.conf
               value: -/usr/bin/redis-server /etc/own
   d:
     found:
       overrides:
         redis-server.service:
-          ExecStart:
+          exec_start:
             - path: ''
               value: ''
             - path: /etc/o.conf
@@ -36,39 +36,39 @@ redis:
     found:
       overrides:
         redis-server.service:
-          ExecStart: []
-          User:
+          exec_start: []
+          user:
             - path: /etc/o.conf
               value: bob
   f:
     found:
       overrides:
         redis-server.service:
-          User:
+          user:
             - path: /etc/o.conf
               value: redis
-          ExecStart:
+          exec_start:
             - path: /etc/o.conf
               value: /usr/bin/redis-server /etc/redis/redis.conf --supervised systemd --daemonize no
   g:
     found:
       overrides:
         redis-server.service:
-          ExecStart:
+          exec_start:
             - path: /etc/o.conf
               value: /usr/bin/redis-server /etc/redis/redis.conf --daemonize yes $MORE
   h:
     found:
       overrides:
         redis-server.service:
-          ExecStart:
+          exec_start:
             - path: /etc/o.conf
               value: /usr/bin/numactl --interleave=all /usr/bin/redis-server /etc/redis/redis.conf --supervised systemd
   i:
     found:
       overrides:
         redis-server.service:
-          ExecStart:
+          exec_start:
             - path: /etc/o.conf
               value: /usr/bin/redis-server /etc/redis/redis.conf --user x on >geheim --sentinel auth-pass y geheim
 errors:

@@ -1,26 +1,26 @@
 redis:
-  a: {found: {overrides: {redis-server.service: {ExecStart: [{path: /etc/o.conf, value: ''}]}}}}
-  b: {found: {overrides: {redis-server.service: {ExecStart: [{path: /etc/o.conf, value: /usr/bin/redis-server}]}}}}
-  c: {found: {overrides: {redis-server.service: {ExecStart: [{path: /etc/o.conf, value: /usr/bin/redis-server --port 1}]}}}}
+  a: {found: {overrides: {redis-server.service: {exec_start: [{path: /etc/o.conf, value: ''}]}}}}
+  b: {found: {overrides: {redis-server.service: {exec_start: [{path: /etc/o.conf, value: /usr/bin/redis-server}]}}}}
+  c: {found: {overrides: {redis-server.service: {exec_start: [{path: /etc/o.conf, value: /usr/bin/redis-server --port 1}]}}}}
   d:
     found:
-      overrides: {redis-server.service: {ExecStart: [{path: /etc/o.conf, value: '/usr/bin/redis-server /etc/redis/redis.conf --hz "2'}]}}
+      overrides: {redis-server.service: {exec_start: [{path: /etc/o.conf, value: '/usr/bin/redis-server /etc/redis/redis.conf --hz "2'}]}}
   e:
     found:
       overrides:
         redis-server.service:
-          ExecStart: [{path: /etc/o.conf, value: /usr/bin/redis-server /etc/redis/redis.conf daemonize yes --port 1 --port 2}]
+          exec_start: [{path: /etc/o.conf, value: /usr/bin/redis-server /etc/redis/redis.conf daemonize yes --port 1 --port 2}]
   f:
     found:
       overrides:
         redis-server.service:
-          ExecStart: [{path: /etc/o.conf, value: '!!/usr/bin/redis-server /etc/redis/redis.conf --include /etc/x --masterauth'}]
+          exec_start: [{path: /etc/o.conf, value: '!!/usr/bin/redis-server /etc/redis/redis.conf --include /etc/x --masterauth'}]
   g:
     found:
       overrides:
         redis-server.service:
-          ExecStart: [{path: /etc/o.conf, value: /usr/bin/redis-server /etc/redis/redis.conf}]
-          User: [{path: /etc/o.conf, value: redis}, {path: /etc/p.conf, value: root}]
+          exec_start: [{path: /etc/o.conf, value: /usr/bin/redis-server /etc/redis/redis.conf}]
+          user: [{path: /etc/o.conf, value: redis}, {path: /etc/p.conf, value: root}]
 errors:
   - [UNIT_PROGRAM_OVERRIDDEN, /etc/o.conf, redis-server.service, [a, /usr/bin/redis-server]]
   - [UNIT_CONFIG_FILE_OVERRIDDEN, /etc/o.conf, redis-server.service, [b, /etc/redis/redis.conf]]

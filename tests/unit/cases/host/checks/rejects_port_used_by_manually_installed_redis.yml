@@ -1,6 +1,7 @@
 redis:
   a:
     origins: [redis_port]
+    says: {redis_port: "6379"}
     found:
       listeners: [{process: {unit: redis.service, program: /usr/local/bin/redis-server, directory: /var/lib/redis}}]
       servers: [{unit: redis.service, program: /usr/local/bin/redis-server, directory: /var/lib/redis}]

@@ -2,6 +2,6 @@ watched:
   a:
     fallback: 10.0.0.5
     instance: true
-    found: {lacks: [/etc/cistern/cistern-exporter.password]}
+    found: {missing_prerequisites: [/etc/cistern/cistern-exporter.password]}
 errors:
   - [HOST_PREREQUISITE_MISSING, a, /etc/cistern/cistern-exporter.password, playbooks/redis.yml]
