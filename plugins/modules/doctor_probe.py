@@ -2,20 +2,19 @@
 """Collect the state of a host for the doctor, in one read-only module run."""
 
 import locale
-import os
-import time
-from concurrent.futures import ThreadPoolExecutor
 
-from ..module_utils.doctor import application, citus, machine, sentinel, service
-from ..module_utils.doctor import redis as doctor_redis
+from ..module_utils.doctor.observe import ProbeResult, observe_host
+from ..module_utils.doctor.spec import ProbeSpec
+from ..module_utils.host import fs
+from ..module_utils.host.findings import Finding
 from ..module_utils.host.module import AnsibleModule, run_main
-from ..module_utils.redis.connection import LibraryMissing
 
 DOCUMENTATION = r"""
 module: doctor_probe
 short_description: Collect the state of a host for the doctor
 description:
-  - Inspects the machine and, if present, its Redis instance, Sentinel, C(.env) file and Citus node.
+  - Inspects the machine and, if present, its Redis instance, Sentinel, C(.env) file, Citus node and etcd member.
+  - Makes the same checks of the whole deployment as M(cistern.core.redis_health) and M(cistern.core.citus_health).
   - Changes nothing and also runs in check mode. Each query times out after a few seconds, and the timeout is reported.
   - Returns no secrets. Passwords are compared with the expected values on the host.
   - The C(.env) checks need python-dotenv and psycopg2 on the host. A missing library is reported, not installed.
@@ -30,7 +29,14 @@ options:
     suboptions:
       unit: {description: The systemd unit., type: str, required: true}
       conf: {description: Path of redis.conf., type: path, required: true}
-      log: {description: Path of the log file., type: str, default: ''}
+      log: {description: Path of the log file. Empty for the journal., type: str, required: true}
+      host: {description: The inventory name., type: str, required: true}
+      deployment: {description: The members and mode of a deployment that is not standalone., type: dict}
+      sentinel_passwords:
+        description: Passwords to try on the Sentinels, first for C(cistern-admin) and then for C(default).
+        type: list
+        elements: str
+        default: []
       directory: {description: The data directory., type: path, required: true}
       certificates: {description: Paths of the TLS certificates., type: list, elements: path, default: []}
       module_lines: {description: The loadmodule lines from the inventory., type: str, default: ''}
@@ -43,7 +49,7 @@ options:
     suboptions:
       unit: {description: The systemd unit., type: str, required: true}
       conf: {description: Path of sentinel.conf., type: path, required: true}
-      log: {description: Path of the log file., type: str, default: ''}
+      log: {description: Path of the log file. Empty for the journal., type: str, required: true}
       addresses: {description: The addresses that clients connect to., type: list, elements: str, required: true}
       port: {description: The TCP port., type: int, required: true}
       password: {description: The password from the inventory., type: str, required: true}
@@ -59,22 +65,30 @@ options:
     type: dict
     suboptions:
       unit: {description: The systemd unit., type: str, required: true}
-      log: {description: Path of the log file., type: str, default: ''}
+      log: {description: Path of the log file. Empty for the journal., type: str, required: true}
       addresses: {description: The addresses that clients connect to., type: list, elements: str, required: true}
       port: {description: The TCP port., type: int, required: true}
       certificates: {description: Paths of the TLS certificates., type: list, elements: path, required: true}
       database: {description: The Citus database., type: str, required: true}
       data_dir: {description: The data directory., type: path, required: true}
       packages: {description: The PostgreSQL and Citus packages., type: list, elements: str, required: true}
+      nodes:
+        description: The C(host), C(address) and C(port) of each node, if this node checks the whole cluster.
+        type: list
+        elements: dict
+        default: []
       patroni:
         description: The node's Patroni service, with high availability.
         type: dict
         suboptions:
-          address: {description: Address of the REST API., type: str, required: true}
-          port: {description: Port of the REST API., type: int, required: true}
-          config: {description: Path of the configuration file., type: path, required: true}
+          api: {description: "The REST API's C(address), C(port) and TLS files.", type: dict, required: true}
           is_synchronous: {description: Whether replication is synchronous., type: bool, required: true}
-          tls: {description: "Paths of C(ca), C(certificate) and C(key).", type: dict, required: true}
+  etcd:
+    description: The host's etcd member.
+    type: dict
+    suboptions:
+      members: {description: The members in the inventory., type: list, elements: dict, required: true}
+      tls: {description: "Paths of C(ca), C(certificate) and C(key).", type: dict, required: true}
 """
 EXAMPLES = r"""
 - name: Inspect the host
@@ -83,93 +97,25 @@ EXAMPLES = r"""
 """
 RETURN = r"""
 evidence:
-  description: "The state of C(machine) and, if the host has them, of C(redis), C(sentinel), C(app) and C(citus)."
+  description: The state of the C(machine), and of its C(redis), C(sentinel), C(app), C(citus) and C(etcd) services.
   type: dict
-  returned: always
+  returned: unless the inspection was refused
+refusal: {description: The unsafe path that ended the inspection., type: dict, returned: if the inspection was refused}
+began: {description: The host's time before the inspection., type: float, returned: always}
+ended: {description: The host's time after the inspection., type: float, returned: always}
 """
 
-SERVER = {
-    "unit": {"type": "str", "required": True},
-    "conf": {"type": "path", "required": True},
-    "log": {"type": "str", "default": ""},
-    "addresses": {"type": "list", "elements": "str", "required": True},
-    "port": {"type": "int", "required": True},
-    "password": {"type": "str", "required": True, "no_log": True},
-}
-SPEC = {
-    "directories": {"type": "list", "elements": "path", "default": []},
-    "redis": {
-        "type": "dict",
-        "options": {
-            **SERVER,
-            "directory": {"type": "path", "required": True},
-            "module_lines": {"type": "str", "default": ""},
-            "certificates": {"type": "list", "elements": "path", "default": []},
-        },
-    },
-    "sentinel": {"type": "dict", "options": SERVER},
-    "app": {
-        "type": "dict",
-        "options": {
-            "path": {"type": "path", "required": True},
-            "values": {"type": "dict", "required": True},
-            "secrets": {"type": "dict", "required": True, "no_log": True},
-        },
-    },
-    "citus": {
-        "type": "dict",
-        "options": {
-            "unit": {"type": "str", "required": True},
-            "log": {"type": "str", "default": ""},
-            "addresses": {"type": "list", "elements": "str", "required": True},
-            "port": {"type": "int", "required": True},
-            "certificates": {"type": "list", "elements": "path", "required": True},
-            "database": {"type": "str", "required": True},
-            "data_dir": {"type": "path", "required": True},
-            "packages": {"type": "list", "elements": "str", "required": True},
-            "patroni": {
-                "type": "dict",
-                "options": {
-                    "address": {"type": "str", "required": True},
-                    "port": {"type": "int", "required": True},
-                    "config": {"type": "path", "required": True},
-                    "is_synchronous": {"type": "bool", "required": True},
-                    "tls": {"type": "dict", "required": True},
-                },
-            },
-        },
-    },
-}
+OPTIONS = ProbeSpec
 
 
-def collect_host_diagnostics(params):
-    """Collect diagnostics from the host's components concurrently, so that their timeouts do not add up."""
-    begun = time.time()
-    sockets = service.list_listening_sockets()
-    parts = {"machine": lambda: machine.collect_machine_state(params["directories"])}
-    if params["redis"]:
-        parts["redis"] = lambda: doctor_redis.collect_instance_state(params["redis"], sockets)
-    if params["sentinel"]:
-        parts["sentinel"] = lambda: sentinel.collect_sentinel_state(params["sentinel"], sockets)
-    if params["citus"]:
-        parts["citus"] = lambda: citus.collect_citus_node_state(params["citus"], sockets)
-    # This probe forks, which is unsafe while other threads run.
-    app = {"app": application.check_env_file_and_connections(params["app"])} if params["app"] else {}
-    with ThreadPoolExecutor(max_workers=len(parts)) as pool:
-        futures = {name: pool.submit(part) for name, part in parts.items()}
-        skipped = [name for name, future in futures.items() if isinstance(future.exception(), LibraryMissing)]
-        evidence = app | {name: future.result() for name, future in futures.items() if name not in skipped}
-    if skipped:
-        evidence["needs_redis_py"] = skipped
-    evidence["machine"]["clock"].update(begun=begun, ended=time.time())
-    return evidence
-
-
-def main():
-    os.umask(0o022)  # Do not depend on the session's umask.
-    module = AnsibleModule(argument_spec=SPEC, supports_check_mode=True)
+def main() -> None:
+    module = AnsibleModule(OPTIONS, supports_check_mode=True)
     locale.setlocale(locale.LC_MESSAGES, "C")  # libpq errors are classified by their English text.
-    module.exit_json(changed=False, evidence=collect_host_diagnostics(module.params))
+    try:
+        result = observe_host(module.options)
+    except fs.UnsafePath as error:
+        result = ProbeResult(refusal=Finding.from_error("HOST_PATHS_UNSAFE", error))
+    module.exit_json(result, changed=False)
 
 
 if __name__ == "__main__":

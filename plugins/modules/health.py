@@ -18,5 +18,5 @@ EXAMPLES = r"""
   run_once: true
 """
 RETURN = r"""
-health: {description: One message for each health problem., type: list, elements: str, returned: always}
+health: {description: The findings., type: list, elements: dict, returned: always}
 """

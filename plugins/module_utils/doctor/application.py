@@ -1,78 +1,134 @@
 """Inspect an application's .env file and test its connections from the application host. Read-only."""
 
+from __future__ import annotations
+
 import contextlib
+import dataclasses
+import io
 import os
 import re
+from collections.abc import Callable, Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass, field
+from typing import Literal
 from urllib.parse import unquote, urlsplit
 
-from ..citus import roles
+from ..citus.password.spec import derive_role_names
 from ..host import fs
 from ..host.claims import processes
-from ..redis.connection import LibraryMissing, import_redis
-from . import dotenv, postgres, redis_queries
+from ..redis.connection import ErrorReply, LibraryMissing, import_redis
+from ..redis.info import Info
+from . import postgres, redis_queries
+from .postgres import DatabaseAttempt
+from .service import Attempt
+from .spec import EnvFile
+
+try:
+    import dotenv
+except ImportError:
+    dotenv = None  # type: ignore[assignment]  # None marks the missing library
 
 # Only these values are reported. The others may be secret, so only a mismatch is reported.
 SHOWN = ("REDIS_SENTINELS", "REDIS_SENTINEL_MASTER", "REDIS_REPLICAS", "REDIS_CLUSTER_NODES")
 
 
-def check_env_file_and_connections(want):
-    """Check an application's .env file against the expected values in `want`, and test its connections.
+@dataclass(frozen=True)
+class ClientAttempt(Attempt):
+    """The result of connecting to Redis or Sentinel as the application does."""
 
-    The result has the file's state, the differences and the connection results, and no secrets.
+    ms: float = 0
+    # Of an instance: "master", "slave", or "" if it is unknown or irrelevant.
+    role: str = ""
+    # Of a Sentinel: the endpoint that it returns for REDIS_SENTINEL_MASTER, or "".
+    primary: str = ""
 
-    Without python-dotenv, the result is only {exists, mode, missing_package}.
-    """
+
+@dataclass(frozen=True)
+class AppState:
+    exists: bool
+    # The reason why the file cannot be read.
+    error: str = ""
+    mode: str = ""
+    # A package without which the remaining fields are unknown.
+    missing_package: str = ""
+    invalid_lines: list[int] = field(default_factory=list)
+    has_invalid_address: bool = False
+    # The names of variables.
+    missing: list[str] = field(default_factory=list)
+    differs: list[str] = field(default_factory=list)
+    # The variables in SHOWN, and REDIS_URL without credentials.
+    shown: dict[str, str] = field(default_factory=dict)
+    url: str = ""
+    needs_redis_py: bool = False
+    # How the application finds Redis: "" if it does not use it, and "none" if REDIS_URL has no host name.
+    kind: Literal["", "none", "server", "sentinel", "nodes"] = ""
+    # By endpoint.
+    sentinels: dict[str, ClientAttempt] = field(default_factory=dict)
+    redis: dict[str, ClientAttempt] = field(default_factory=dict)
+    replicas: dict[str, ClientAttempt] = field(default_factory=dict)
+    database: DatabaseAttempt | None = None
+
+
+def check_env_file_and_connections(env: EnvFile) -> AppState:
+    """Compare an application's .env file with its expected values, and test its connections."""
     try:
-        with fs.open(want["path"], encoding="utf-8") as file:
-            state, text = os.fstat(file.fileno()), file.read()
+        with fs.open(env.path, encoding="utf-8") as file:
+            stat, text = os.fstat(file.fileno()), file.read()
     except (OSError, UnicodeDecodeError) as error:
-        return {"exists": False, "why": getattr(error, "strerror", None) or "the file is not valid UTF-8"}
-    result = {"exists": True, "mode": f"{state.st_mode & 0o7777:04o}"}
-    if not dotenv.is_dotenv_installed():
-        return {**result, "missing_package": "python3-dotenv"}
-    values, invalid_lines = dotenv.parse_env_file(text)
-    expected = {**want["values"], **want["secrets"]}
-    result |= {
-        "wrong_lines": invalid_lines,
-        "missing": sorted(set(expected) - set(values)),
-        "differs": sorted(
-            name
-            for name in expected
-            if name in values and not _has_expected_env_value(name, values[name], expected[name])
+        return AppState(exists=False, error=getattr(error, "strerror", None) or "the file is not valid UTF-8")
+    mode = f"{stat.st_mode & 0o7777:04o}"
+    if dotenv is None:
+        return AppState(exists=True, mode=mode, missing_package="python3-dotenv")
+    values, invalid_lines = parse_env_file(text)
+    expected = {**env.values, **env.secrets}
+    state = AppState(
+        exists=True,
+        mode=mode,
+        invalid_lines=invalid_lines,
+        missing=sorted(expected.keys() - values.keys()),
+        differs=sorted(
+            name for name in expected.keys() & values.keys() if not _has_expected_value(name, values[name], expected[name])
         ),
-        "shown": {name: values[name] for name in SHOWN if name in values},
-        "url": _strip_credentials(values.get("REDIS_URL", "")),
-        "sentinels": {},
-        "redis": {},
-        "replicas": {},
-    }
-    if os.geteuid() != 0 or state.st_uid == 0:
-        return result | _probe_servers(values)
+        shown={name: values[name] for name in SHOWN if name in values},
+        url=_strip_credentials(values.get("REDIS_URL", "")),
+    )
+    if os.geteuid() != 0 or stat.st_uid == 0:
+        return _probe_servers(state, values)
     # The file's owner chooses the addresses, key files and libpq options, so connect with that user's permissions.
     with contextlib.suppress(LibraryMissing):
         import_redis()
-    probed = processes.run_as_user((state.st_uid, state.st_gid), lambda: [_probe_servers(values)])
-    return result | (probed[0] if probed else {"unreadable": True})
+    probed = processes.run_as_user((stat.st_uid, stat.st_gid), lambda: [_probe_servers(state, values)], AppState)
+    return probed[0] if probed else dataclasses.replace(state, has_invalid_address=True)
 
 
-def _probe_servers(values):
-    result: dict = {}
+def parse_env_file(text: str) -> tuple[dict[str, str], list[int]]:
+    """Return the variables of a .env file, and the numbers of the lines that are not assignments. Executes nothing."""
+    values = {key: value for key, value in dotenv.dotenv_values(stream=io.StringIO(text)).items() if value is not None}
+    if not hasattr(dotenv, "parser"):
+        # Version 0.9.1 (Debian 11) reports no errors and does not decode the two escapes that the app_env role writes.
+        invalid = [number for number, line in enumerate(text.split("\n"), 1) if re.fullmatch(r"\s*[^#=\s][^=]*", line)]
+        return {key: re.sub(r'\\(["\\])', r"\1", value) for key, value in values.items()}, invalid
+    bindings = dotenv.parser.parse_stream(io.StringIO(text))
+    statements = [each.original for each in bindings if each.error or (each.key and each.value is None)]
+    # A statement includes the blank lines before it.
+    return values, [line + source.removesuffix(source.lstrip()).count("\n") for source, line in statements]
+
+
+def _probe_servers(state: AppState, values: Mapping[str, str]) -> AppState:
     if "DATABASE_URL" in values:
-        result["database"] = _probe_database(values["DATABASE_URL"])
+        state = dataclasses.replace(state, database=_probe_database(values["DATABASE_URL"]))
     if not {"REDIS_URL", "REDIS_SENTINELS", "REDIS_CLUSTER_NODES"} & {*values}:
-        return result
+        return state
     try:
-        result.update(_probe_redis(values))
+        return _probe_redis(state, values)
     except LibraryMissing:
-        result["needs_redis_py"] = True
+        return dataclasses.replace(state, needs_redis_py=True)
     except ValueError:
         # A port is not a number, or an IPv6 address is malformed.
-        result["unreadable"] = True
-    return result
+        return dataclasses.replace(state, has_invalid_address=True)
 
 
-def _probe_database(url):
+def _probe_database(url: str) -> DatabaseAttempt:
     """Probe each host of a multi-host PostgreSQL URL, and return the result for the host that is likely the primary.
 
     A host that accepts the login is preferred, then one that refuses it, then an unreachable one. A standby is expected
@@ -82,113 +138,93 @@ def _probe_database(url):
     urls = [f"{parts[1]}{host}{parts[3]}" for host in parts[2].split(",")] if parts else [url]
     with ThreadPoolExecutor(max_workers=8) as pool:
         results = list(pool.map(postgres.probe_postgres_url, urls))
-    return max(
-        results,
-        key=lambda each: (each.get("login") == "accepted", "read-only" not in each.get("why", ""), each["connects"]),
-    )
+    return max(results, key=lambda each: (each.login == "accepted", not each.is_standby, each.connects))
 
 
-def _has_expected_env_value(name, value, expected):
-    """Whether a .env variable has its expected value.
-
-    DATABASE_URL may name either database role, because password rotation alternates between them.
-    """
+def _has_expected_value(name: str, value: str, expected: str) -> bool:
+    """DATABASE_URL may name either database role, because password rotation alternates between them."""
     if value == expected or name != "DATABASE_URL":
         return value == expected
-    first, second = roles.derive_role_names(expected.partition("//")[2].partition(":")[0])
+    first, second = derive_role_names(expected.partition("//")[2].partition(":")[0])
     return value == expected.replace(f"//{first}:", f"//{second}:", 1)
 
 
-def _strip_credentials(url):
+def _strip_credentials(url: str) -> str:
     # Remove up to the last @, because an unencoded password may contain @ or /.
     return re.sub(r"//.*@", "//", url, flags=re.DOTALL)
 
 
-def _probe_redis(values):
+def _probe_redis(state: AppState, values: Mapping[str, str]) -> AppState:
     """Connect as the application would: through Sentinel, to the cluster nodes, or to REDIS_URL and its replicas."""
-    url, password = values.get("REDIS_URL", ""), values.get("REDIS_PASSWORD", "")
-    user = values.get("REDIS_USERNAME", "")
-    client_certificate = tuple(values[name] for name in ("REDIS_TLS_CERT", "REDIS_TLS_KEY") if name in values)
-    parts = urlsplit(url if "sentinel" not in url.partition(":")[0] else "redis:///")
-    sentinels = [end for end in values.get("REDIS_SENTINELS", "").split(",") if end]
+    url, user, password = (values.get(f"REDIS_{name}", "") for name in ("URL", "USERNAME", "PASSWORD"))
+    certificate = tuple(values[name] for name in ("REDIS_TLS_CERT", "REDIS_TLS_KEY") if name in values)
+    sentinels, nodes, replicas = (
+        [each for each in values.get(f"REDIS_{name}", "").split(",") if each]
+        for name in ("SENTINELS", "CLUSTER_NODES", "REPLICAS")
+    )
+    has_sentinel_scheme = "sentinel" in url.partition(":")[0]
+    parts = urlsplit("redis:///" if has_sentinel_scheme else url)
+
+    def probe_instance(endpoint: str) -> ClientAttempt:
+        return _probe_server(endpoint, user, password, certificate, _add_role)
+
+    def add_primary(client: redis_queries.Connection, attempt: ClientAttempt) -> ClientAttempt:
+        answer = client.call_or_none("SENTINEL", "GET-MASTER-ADDR-BY-NAME", values.get("REDIS_SENTINEL_MASTER", ""))
+        return dataclasses.replace(attempt, primary=" ".join(answer or []))
+
     import_redis()  # An import in one thread would inflate the connection times that the others measure.
+    if sentinels or has_sentinel_scheme:
+        secret = values.get("REDIS_SENTINEL_PASSWORD", "")
+        found = _probe_all(sentinels, lambda endpoint: _probe_server(endpoint, "", secret, certificate, add_primary))
+        primaries = _probe_all((each.primary for each in found.values() if each.primary), probe_instance)
+        return dataclasses.replace(state, kind="sentinel", sentinels=found, redis=primaries)
+    if nodes:
+        found = _probe_all(("{} {}".format(*_parse_endpoint(each)) for each in nodes), probe_instance)
+        # A cluster client can start at any node, so a replica is not an error.
+        found = {endpoint: dataclasses.replace(each, role="") for endpoint, each in found.items()}
+        return dataclasses.replace(state, kind="nodes", redis=found)
+    if not parts.hostname:
+        return dataclasses.replace(state, kind="none")
+    if parts.password:
+        user, password = unquote(parts.username or ""), unquote(parts.password)
+    found = _probe_all([f"{parts.hostname} {parts.port or 6379}"], probe_instance)
+    return dataclasses.replace(state, kind="server", redis=found, replicas=_probe_all(replicas, probe_instance))
+
+
+def _probe_all(endpoints: Iterable[str], probe: Callable[[str], ClientAttempt]) -> dict[str, ClientAttempt]:
+    unique = list(dict.fromkeys(endpoints))
     with ThreadPoolExecutor(max_workers=8) as pool:
-        if sentinels or "sentinel" in url.partition(":")[0]:
-            name, secret = values.get("REDIS_SENTINEL_MASTER", ""), values.get("REDIS_SENTINEL_PASSWORD", "")
-            states = list(
-                pool.map(lambda end: _probe_sentinel(_parse_endpoint(end), secret, name, client_certificate), sentinels)
-            )
-            primary_names = dict.fromkeys(each["names"] for each in states if each.get("names"))
-            primaries = list(
-                pool.map(
-                    lambda end: _probe_redis_server(end.rsplit(" ", 1), password, user, client_certificate),
-                    primary_names,
-                )
-            )
-            return {
-                "kind": "sentinel",
-                "sentinels": dict(zip(sentinels, states)),
-                "redis": dict(zip(primary_names, primaries)),
-            }
-        nodes = [_parse_endpoint(end) for end in values.get("REDIS_CLUSTER_NODES", "").split(",") if end]
-        if nodes:
-            states = list(pool.map(lambda end: _probe_redis_server(end, password, user, client_certificate), nodes))
-            # A cluster client can start at any node, so a replica is not an error.
-            servers = {f"{end[0]} {end[1]}": {**state, "role": ""} for end, state in zip(nodes, states)}
-            return {"kind": "nodes", "redis": servers}
-        if not parts.hostname:
-            return {"kind": "none"}
-        secret, user = (unquote(parts.password), unquote(parts.username or "")) if parts.password else (password, user)
-        replica_endpoints = [end for end in values.get("REDIS_REPLICAS", "").split(",") if end]
-        replicas = list(
-            pool.map(
-                lambda end: _probe_redis_server(_parse_endpoint(end), secret, user, client_certificate),
-                replica_endpoints,
-            )
-        )
-        server_endpoint = f"{parts.hostname} {parts.port or 6379}"
-        server = _probe_redis_server((parts.hostname, parts.port or 6379), secret, user, client_certificate)
-        return {
-            "kind": "server",
-            "redis": {server_endpoint: server},
-            "replicas": dict(zip(replica_endpoints, replicas)),
-        }
+        return dict(zip(unique, pool.map(probe, unique)))
 
 
-def _parse_endpoint(end):
-    parts = urlsplit(f"//{end}")
+def _parse_endpoint(endpoint: str) -> tuple[str, int]:
+    """Split "address:port", as in the file, or "address port". Raises ValueError."""
+    address, _space, port = endpoint.rpartition(" ")
+    if address:
+        return address, int(port)
+    parts = urlsplit(f"//{endpoint}")
     return parts.hostname or "", parts.port or 6379
 
 
-def _probe_sentinel(end, password, name, shown):
+def _probe_server(
+    endpoint: str,
+    user: str,
+    password: str,
+    certificate: tuple[str, ...],
+    query: Callable[[redis_queries.Connection, ClientAttempt], ClientAttempt],
+) -> ClientAttempt:
+    address, port = _parse_endpoint(endpoint)
     try:
-        with redis_queries.Connection(end[0], end[1], shown=shown) as connection:
-            login, words = redis_queries.try_login(connection, password)
-            found = {"connects": True, "login": login, "words": words, "ms": round(connection.connect_ms, 2)}
-            if login in ("accepted", "not needed"):
-                answer = connection.call_or_none("SENTINEL", "GET-MASTER-ADDR-BY-NAME", name)
-                found["names"] = " ".join(answer) if answer else ""
-            return found
-    except (OSError, redis_queries.ErrorReply) as error:
-        return {"connects": False, "why": redis_queries.describe_error(error)}
+        with redis_queries.Connection(address, port, certificate) as client:
+            login = redis_queries.try_login(client, password, [user])
+            attempt = ClientAttempt(True, login.login, login.reply, ms=round(client.connect_ms, 2))
+            return query(client, attempt) if login.login in redis_queries.LOGGED_IN else attempt
+    except (OSError, ErrorReply) as error:
+        return ClientAttempt(False, error=redis_queries.describe_error(error))
 
 
-def _probe_redis_server(end, password, user, shown):
-    try:
-        with redis_queries.Connection(end[0], end[1], shown=shown) as connection:
-            login, words = redis_queries.try_login(connection, password, [user])
-            return {
-                "connects": True,
-                "login": login,
-                "words": words,
-                "ms": round(connection.connect_ms, 2),
-                "role": _query_role(connection) if login in ("accepted", "not needed") else "",
-            }
-    except (OSError, redis_queries.ErrorReply) as error:
-        return {"connects": False, "why": redis_queries.describe_error(error)}
-
-
-def _query_role(connection):
-    """Return "master" or "slave", or "" if the user may run neither ROLE nor INFO."""
-    role = connection.call_or_none("ROLE")
-    return role[0] if role else redis_queries.parse_info(connection.call_or_none("INFO", "replication")).get("role", "")
+def _add_role(client: redis_queries.Connection, attempt: ClientAttempt) -> ClientAttempt:
+    """The role stays unknown if the user may run neither ROLE nor INFO."""
+    reply = client.call_or_none("ROLE")
+    role = reply[0] if reply else Info.parse(client.call_or_none("INFO", "replication") or "").get_text("role", "")
+    return dataclasses.replace(attempt, role=role)

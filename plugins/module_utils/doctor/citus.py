@@ -1,103 +1,128 @@
-"""Inspect a Citus node: unit, sockets, metadata, packages and certificates. Read-only."""
+"""Inspect a Citus node and an etcd member: unit, sockets, metadata, packages, certificates and cluster. Read-only."""
 
+from __future__ import annotations
+
+import dataclasses
 import json
 import socket
+from dataclasses import dataclass
+from typing import Literal
 
 from ..citus import data_directory, membership
-from ..citus.patroni import api
-from ..host import facts, fs, logs, sandbox, systemd
-from ..host.codes import strip_error_code
+from ..citus.data_directory import DataDirectory
+from ..citus.patroni.api import ApiError
+from ..citus.patroni.health import Group
+from ..citus.state import Metadata
+from ..etcd import api, health, observe
+from ..etcd.spec import UNIT
+from ..host import fs, logs, packages, records, sandbox, systemd
+from ..host.findings import Finding
 from . import service
+from .spec import CitusServer, EtcdServer, Patroni
 
-CONNECT_TIMEOUT_MS = 2000
-# On the coordinator, returns each node's state, queried over Citus' own connections as in citus/cluster.py.
-NODES_QUERY = """SELECT json_object_agg(nodename || ' ' || nodeport, json_build_object(
-    'active', isactive, 'synced', metadatasynced OR groupid = 0, 'reachable', success, 'reply', result))
-FROM (SELECT array_agg(nodename) AS names, array_agg(nodeport) AS ports,
-        array_agg('SHOW transaction_read_only'::text) AS queries
-    FROM pg_dist_node WHERE noderole = 'primary') n,
-    master_run_on_worker(names, ports, queries, true), pg_dist_node
-WHERE nodename = node_name AND nodeport = node_port"""
+# A server or worker that hangs is reported, not waited for.
+TIMEOUTS = f"statement_timeout={logs.SECONDS}s -c citus.node_connection_timeout=2000"
 
 
-def collect_citus_node_state(want, sockets):
-    """Return the state of the local Citus node: data directory, metadata, unit, sockets, packages and certificates.
+@dataclass(frozen=True)
+class GroupMember:
+    """A node with high availability."""
 
-    Its TCP port is not probed, because the server would log that.
-    """
-    listeners = [each for each in sockets if each["port"] == want["port"]]
-    bound = {each["address"] for each in listeners}
-    data = data_directory.inspect_data_directory(want["data_dir"])
-    metadata = _read_metadata(want, data)
-    member = _read_member_state(want) if want.get("patroni") else None
-    is_primary = member is None or member["role"] == "primary"
-    is_coordinator = is_primary and metadata and metadata["group"] == 0 and metadata["nodes"]
-    unit = service.collect_unit_state_and_logs(want["unit"], want["log"])
+    # None if PostgreSQL cannot be queried.
+    role: Literal["primary", "standby"] | None = None
+    # None after either error.
+    group: Group | None = None
+    api_error: str = ""
+    etcd_error: str = ""
+
+
+@dataclass(frozen=True)
+class CitusState(service.ServiceState):
+    data: DataDirectory = DataDirectory("", False, False, False)
+    # None if the node has databases but the query fails.
+    metadata: Metadata | None = None
+    member: GroupMember | None = None
+    # The result of a run's health check, or None if it was not made from this node.
+    health: list[Finding] | None = None
+
+
+@dataclass(frozen=True)
+class EtcdState:
+    unit: service.Unit
+    # The result of a run's health check, or None if the member has not joined the cluster.
+    health: list[Finding] | None = None
+
+
+def check_cluster(server: CitusServer) -> list[Finding] | None:
+    """Make the same check as the module citus_health, with short timeouts. This switches the process's user."""
+    raise NotImplementedError
+
+
+def collect_node_state(server: CitusServer, sockets: list[service.Socket], problems: list[Finding] | None) -> CitusState:
+    """Return the state of the local node. Its TCP port is not probed, because the server would log that."""
+    listeners = [each for each in sockets if each.port == server.port]
+    bound = {each.address for each in listeners}
+    data = data_directory.inspect_data_directory(server.data_dir)
+    member = _read_member_state(server, server.patroni) if server.patroni else None
+    unit = service.collect_unit_state_and_logs(server.unit, server.log)
     if member:
         # The unit's main process is Patroni, not PostgreSQL.
-        pid = fs.read_text_or_empty(f"{want['data_dir']}/postmaster.pid").partition("\n")[0]
-        unit["replaced"] = systemd.find_binary_replaced_since_process_start(pid) if member["role"] else ""
-    return {
-        **({"member": member} if member else {}),
-        "data": data,
-        "metadata": metadata,
-        "nodes": run_json_query(want, NODES_QUERY) if is_coordinator else {},
-        "unit": unit,
-        "sockets": listeners,
-        "endpoints": {
-            f"{address} {want['port']}": {"connects": bool(bound & {"*", "0.0.0.0", "::", *_resolve_address(address)})}
-            for address in want["addresses"]
+        pid = fs.read_text_or_empty(f"{server.data_dir}/postmaster.pid").partition("\n")[0]
+        replaced = systemd.find_binary_replaced_since_process_start(int(pid)) if member.role and pid.isdecimal() else ""
+        unit = dataclasses.replace(unit, replaced=replaced)
+    return CitusState(
+        unit=unit,
+        sockets=listeners,
+        endpoints={
+            f"{address} {server.port}": service.Attempt(bool(bound & {"*", "0.0.0.0", "::", *_resolve(address)}))
+            for address in server.addresses
         },
-        "updates": facts.query_package_updates(want["packages"]),
-        "certificates": {path: service.read_certificate_expiry(path) for path in want["certificates"]},
-    }
+        updates=packages.query_package_updates(server.packages),
+        certificates={path: service.read_certificate_file(path) for path in server.certificates},
+        data=data,
+        metadata=_read_metadata(server, data),
+        member=member,
+        health=problems,
+    )
 
 
-def _read_member_state(want):
-    """Return {role, group, api_error, etcd_error} for a node with high availability.
+def collect_etcd_state(server: EtcdServer) -> EtcdState:
+    unit = service.collect_unit_state_and_logs(UNIT)
+    if not observe.has_data():
+        return EtcdState(unit)
+    return EtcdState(unit, health.evaluate_health(server.members, api.list_members(server.tls, server.members)))
 
-    `role` is "primary", "standby" or, if PostgreSQL cannot be queried, None. `group` has the fields of
-    patroni.contract.Group, and is None after either error.
-    """
-    role = run_json_query(want, "SELECT to_json(CASE WHEN pg_is_in_recovery() THEN 'standby' ELSE 'primary' END)")
-    state = {"role": role, "group": None, "api_error": "", "etcd_error": ""}
-    patroni = want["patroni"]
-    request = {
-        "address": patroni["address"],
-        "tls": patroni["tls"],
-        "patroni": {"port": patroni["port"], "settings": {"synchronous_mode": patroni["is_synchronous"]}},
-    }
+
+def _read_member_state(server: CitusServer, patroni: Patroni) -> GroupMember:
+    is_standby = run_json_query(server, "SELECT to_json(pg_is_in_recovery())")
+    member = GroupMember(None if is_standby is None else "standby" if is_standby else "primary")
     try:
         # Unlike /cluster, this endpoint does not query etcd.
-        api.send_request(request, "GET", "/patroni")
-    except api.ApiError as error:
-        return {**state, "api_error": strip_error_code(error)}
+        patroni.api.send_request("GET", "/patroni")
+    except ApiError as error:
+        return dataclasses.replace(member, api_error=error.finding.text)
     try:
-        return {**state, "group": api.read_group(request)._asdict()}
-    except api.ApiError as error:
-        return {**state, "etcd_error": strip_error_code(error)}
+        return dataclasses.replace(member, group=patroni.api.read_group(patroni.is_synchronous))
+    except ApiError as error:
+        return dataclasses.replace(member, etcd_error=error.finding.text)
 
 
-def _read_metadata(want, data):
-    """Return the node's Citus metadata, which is empty if the Citus extension is not installed.
-
-    Return None if the node has databases but the query fails.
-    """
-    has_citus = run_json_query(want, "SELECT to_json(EXISTS (SELECT FROM pg_extension WHERE extname = 'citus'))")
+def _read_metadata(server: CitusServer, data: DataDirectory) -> Metadata | None:
+    has_citus = run_json_query(server, "SELECT to_json(EXISTS (SELECT FROM pg_extension WHERE extname = 'citus'))")
     if has_citus:
-        return run_json_query(want, membership.METADATA_QUERY)
-    return None if has_citus is None and data["is_initialized"] and data["has_databases"] else membership.EMPTY
+        found = run_json_query(server, membership.METADATA_QUERY)
+        return None if found is None else records.load(Metadata, found, ignore_unknown=True)
+    return None if has_citus is None and data.is_initialized and data.has_databases else Metadata()
 
 
-def run_json_query(want, statement):
+def run_json_query(server: CitusServer, statement: str) -> object:
     """Run an SQL query with psql and return its JSON result, or None after an error or timeout.
 
     psql runs in its own process because peer authentication needs the OS user postgres, and switching this process's
     user would affect all its threads. The sandbox keeps the server from attaching to it.
     """
-    psql = ["psql", "-XAtqw", f"--port={want['port']}", f"--dbname={want['database']}", f"--command={statement}"]
-    options = f"PGOPTIONS=-c search_path=pg_catalog -c statement_timeout={logs.SECONDS}s"
-    options += f" -c citus.node_connection_timeout={CONNECT_TIMEOUT_MS}"
+    psql = ["psql", "-XAtqw", f"--port={server.port}", f"--dbname={server.database}", f"--command={statement}"]
+    options = f"PGOPTIONS=-c search_path=pg_catalog -c {TIMEOUTS}"
     try:
         output = sandbox.run(["env", options, *psql], "postgres", limits=sandbox.Limits(logs.SECONDS, libraries=None))
     except (OSError, KeyError, sandbox.Unavailable):
@@ -105,8 +130,8 @@ def run_json_query(want, statement):
     return json.loads(output.stdout.strip() or "null")
 
 
-def _resolve_address(address):
+def _resolve(address: str) -> set[str]:
     try:
-        return {entry[4][0] for entry in socket.getaddrinfo(address, None, proto=socket.IPPROTO_TCP)}
+        return {str(entry[4][0]) for entry in socket.getaddrinfo(address, None, proto=socket.IPPROTO_TCP)}
     except OSError:
         return {address}

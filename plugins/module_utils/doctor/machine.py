@@ -1,5 +1,9 @@
 """Inspect the machine: memory, disks, kernel settings, clock, OOM kills and firewall. Read-only."""
 
+from __future__ import annotations
+from dataclasses import dataclass, field
+from collections.abc import Iterable, Sequence
+
 import ctypes
 import os
 import pwd
@@ -12,40 +16,81 @@ from ..host.logs import read_command_output
 
 KERNEL_SETTINGS = ("vm.overcommit_memory", "transparent_hugepage", "net.core.somaxconn")
 NTP_SERVICES = ("chrony", "chronyd", "systemd-timesyncd", "ntpsec", "ntp")
+FIREWALLS = ("ufw", "firewalld", "nftables", "cistern-firewall")
 # From <sys/timex.h>: the clock is not synchronized.
 STA_UNSYNC = 0x40
 OOM_KILL_PATTERN = r"oom-kill|Out of memory: Killed|killed by the OOM killer"
 
 
-def collect_machine_state(directories):
-    """Return the machine's state, including the file system usage of each directory in `directories`."""
-    return {
-        "container": kernel.is_container(),
-        "cores": len(os.sched_getaffinity(0)),
-        "load": round(os.getloadavg()[0], 2),
-        "memory": read_memory_and_swap(),
-        "kernel": kernel.read_kernel_settings(KERNEL_SETTINGS),
-        "killed": list_oom_kills(),
-        "clock": read_clock_sync_status(),
-        "guarded": list_firewalled_ports(),
-        "unfiltered": {each.unit: each.port for each in exporters.find_unfiltered()},
-        "disks": {directory: read_disk_usage(directory) for directory in directories},
-    }
+@dataclass(frozen=True)
+class Memory:
+    """Sizes are in bytes."""
+
+    total: int
+    available: int
 
 
-def read_memory_and_swap():
-    """Return total and available memory, and swap, in bytes."""
-    with fs.open("/proc/meminfo", encoding="utf-8") as file:
-        meminfo = {name: int(size) * 1024 for name, size in re.findall(r"^(\w+):\s+(\d+)", file.read(), re.MULTILINE)}
-    return {
-        "total": facts.read_memory_mb() << 20,
-        "available": meminfo.get("MemAvailable", 0),
-        "swap_total": meminfo.get("SwapTotal", 0),
-        "swap_free": meminfo.get("SwapFree", 0),
-    }
+@dataclass(frozen=True)
+class Clock:
+    # None if unknown.
+    synchronized: bool | None
+    # The active NTP services.
+    service: str
+    now: float
 
 
-def list_oom_kills():
+@dataclass(frozen=True)
+class Disk:
+    """The file system of a directory, or of its nearest existing parent. Sizes are in bytes."""
+
+    exists: bool
+    total: int
+    free: int
+    # Inodes.
+    files: int
+    files_free: int
+    read_only: bool
+
+
+@dataclass(frozen=True)
+class MachineState:
+    container: bool
+    memory: Memory
+    clock: Clock
+    # The values of KERNEL_SETTINGS that the kernel has.
+    kernel: dict[str, str] = field(default_factory=dict)
+    oom_kills: list[str] = field(default_factory=list)
+    # By directory.
+    disks: dict[str, Disk] = field(default_factory=dict)
+    # Those of FIREWALLS that are active.
+    firewalls: list[str] = field(default_factory=list)
+    # The ports that Cistern's loaded nftables rules restrict to the allowed peers.
+    firewalled_ports: list[int] = field(default_factory=list)
+    # {unit: port} of the exporters that systemd's IP filter does not protect.
+    unfiltered: dict[str, int] = field(default_factory=dict)
+
+
+def collect_machine_state(directories: Iterable[str]) -> MachineState:
+    return MachineState(
+        container=kernel.is_container(),
+        memory=read_memory(),
+        # The kernel is queried directly, because timedatectl would start a service to do the same.
+        clock=Clock(_is_clock_synchronized(), ", ".join(_select_active_services(NTP_SERVICES)), time.time()),
+        kernel={name: text for name, text in kernel.read_kernel_settings(KERNEL_SETTINGS).items() if text is not None},
+        oom_kills=list_oom_kills(),
+        disks={directory: read_disk_usage(directory) for directory in directories},
+        firewalls=list_active_firewalls(),
+        firewalled_ports=list_firewalled_ports(),
+        unfiltered={each.unit: each.port for each in exporters.find_unfiltered()},
+    )
+
+
+def read_memory() -> Memory:
+    available = re.search(r"^MemAvailable:\s+(\d+)", fs.read_text_or_empty("/proc/meminfo"), re.MULTILINE)
+    return Memory(facts.read_memory_mb() << 20, int(available[1]) * 1024 if available else 0)
+
+
+def list_oom_kills() -> list[str]:
     """Return the last five journal entries about OOM kills in the past 24 hours."""
     output = read_command_output(
         "journalctl", "--no-pager", "--output=short-iso", "--since=-24h", "--lines=5", f"--grep={OOM_KILL_PATTERN}"
@@ -53,20 +98,18 @@ def list_oom_kills():
     return [line[:200] for line in output.splitlines() if not line.startswith("-- ")]
 
 
-def read_clock_sync_status():
-    """Return the system time, whether the clock is synchronized, and the active NTP services.
-
-    The result is {synchronized, service, now}. `synchronized` is None if unknown.
-
-    This queries the kernel directly, because timedatectl would start a service to do the same.
-    """
-    services = [
-        each for each in NTP_SERVICES if read_command_output("systemctl", "is-active", each).strip() == "active"
-    ]
-    return {"synchronized": _is_clock_synchronized(), "service": ", ".join(services), "now": time.time()}
+def _select_active_services(names: Sequence[str]) -> list[str]:
+    states = read_command_output("systemctl", "is-active", *names).split()
+    return [name for name, state in zip(names, states) if state == "active"]
 
 
-def _is_clock_synchronized():
+def list_active_firewalls() -> list[str]:
+    # ufw.service is active even while ufw is disabled.
+    has_ufw = re.search(r"^ENABLED=yes", fs.read_text_or_empty("/etc/ufw/ufw.conf"), re.MULTILINE)
+    return [name for name in _select_active_services(FIREWALLS) if name != "ufw" or has_ufw]
+
+
+def _is_clock_synchronized() -> bool | None:
     try:
         # struct timex starts with modes, offset, freq, maxerror, esterror, status. With modes = 0, the call only reads.
         timex = (ctypes.c_long * 64)()
@@ -77,27 +120,25 @@ def _is_clock_synchronized():
     return not ctypes.cast(timex, ctypes.POINTER(ctypes.c_int))[5 * ctypes.sizeof(ctypes.c_long) // 4] & STA_UNSYNC
 
 
-def list_firewalled_ports():
-    """Return the ports that Cistern's loaded nftables rules restrict to the allowed peers."""
+def list_firewalled_ports() -> list[int]:
     rules = read_command_output("nft", "--stateless", "list", "table", "inet", "cistern")
     return [int(port) for port in re.findall(r"tcp dport (\d+) counter reject", rules)]
 
 
-def read_disk_usage(directory):
-    """Return the byte and inode usage of the file system of a directory, or of its nearest existing parent."""
+def read_disk_usage(directory: str) -> Disk:
     state = fs.statvfs(directory)
-    return {
-        "exists": fs.exists(directory),
-        "total": state.f_blocks * state.f_frsize,
+    return Disk(
+        exists=fs.exists(directory),
+        total=state.f_blocks * state.f_frsize,
         # Blocks reserved for root are not available to the servers.
-        "free": state.f_bavail * state.f_frsize,
-        "files": state.f_files,
-        "files_free": state.f_favail,
-        "read_only": bool(state.f_flag & os.ST_RDONLY),
-    }
+        free=state.f_bavail * state.f_frsize,
+        files=state.f_files,
+        files_free=state.f_favail,
+        read_only=bool(state.f_flag & os.ST_RDONLY),
+    )
 
 
-def read_swap_usage(pid):
+def read_swap_usage(pid: int) -> int:
     """Return the swap usage of a process in bytes, or 0 if unknown."""
     try:
         with fs.open(f"/proc/{pid}/status", encoding="utf-8") as file:
@@ -107,7 +148,7 @@ def read_swap_usage(pid):
     return int(match.group(1)) * 1024 if match else 0
 
 
-def is_writable_by(directory, user):
+def is_writable_by(directory: str, user: str) -> bool | None:
     """Whether file permissions allow a user to create files in a directory; None if user or directory is missing."""
     try:
         state, account = fs.stat(directory), pwd.getpwnam(user)

@@ -1,5 +1,9 @@
 """Test an application's DATABASE_URL: TCP connection, server certificate and login."""
 
+from __future__ import annotations
+from dataclasses import dataclass, replace
+from typing import Literal
+
 import contextlib
 import re
 import shutil
@@ -18,44 +22,57 @@ except ImportError:
 
 # Connection errors have no SQLSTATE. These messages are from libpq's fe-secure-openssl.c and fe-secure-common.c.
 TLS_ERRORS = r"SSL error(?!: unexpected eof)|root certificate file|server certificate for|server's host name"
-INVALID_URL = "[DOCTOR_DATABASE_URL_INVALID] DATABASE_URL is not a valid PostgreSQL connection URI"
+INVALID_URL = "DATABASE_URL is not a valid PostgreSQL connection URI"
+NO_TLS = "the server does not support TLS"
 
 
-def probe_postgres_url(url):
-    """Test the TCP connection, TLS certificate and login of a PostgreSQL URL, and return the results.
+@dataclass(frozen=True)
+class DatabaseAttempt:
+    """The result of connecting to PostgreSQL as the application does. It contains no password."""
 
-    The result is {endpoint, connects, ms, tls, login, ends}, with `why` after a failure. No password is included.
+    endpoint: str
+    connects: bool = False
+    error: str = ""
+    # The TCP connection time.
+    ms: float = 0
+    # Each is "" if it was not tested.
+    tls: Literal["", "verified", "refused"] = ""
+    login: Literal["", "accepted", "refused"] = ""
+    # Whether target_session_attrs rejected the server.
+    is_standby: bool = False
+    # The expiry of a verified certificate, as Unix time.
+    expires: float | None = None
+    # A package without which the test is incomplete.
+    missing_package: str = ""
 
-    `ms` is the TCP connection time. `tls` is "verified" or "refused", `login` is "accepted" or "refused", and both are
-    empty if untested. `ends` is the expiry time of a verified certificate in seconds since the epoch, otherwise None.
-    `missing_package` names a package without which the test is incomplete.
-    """
+
+def probe_postgres_url(url: str) -> DatabaseAttempt:
+    """Test the TCP connection, TLS certificate and login of a PostgreSQL URL."""
     try:
         parts = urlsplit(url)
         host, port = parts.hostname or "", parts.port or 5432
     except ValueError:
-        return {"endpoint": "", "connects": False, "why": INVALID_URL}
-    result = {"endpoint": f"{host} {port}", "connects": False, "tls": "", "ends": None, "login": ""}
-    started = time.monotonic()
+        return DatabaseAttempt("", error=INVALID_URL)
+    endpoint, started = f"{host} {port}", time.monotonic()
     try:
         socket.create_connection((host, port), timeout=TIMEOUT_SECONDS).close()
     except (OSError, ValueError) as error:
-        return {**result, "why": describe_error(error)}
-    result.update(connects=True, ms=round((time.monotonic() - started) * 1000, 2))
+        return DatabaseAttempt(endpoint, error=describe_error(error))
+    attempt = DatabaseAttempt(endpoint, connects=True, ms=round((time.monotonic() - started) * 1000, 2))
     if psycopg2 is None:
-        return {**result, "missing_package": "python3-psycopg2"}
+        return replace(attempt, missing_package="python3-psycopg2")
     options = _parse_url(url, host)
     if not options:
-        return {**result, "login": "refused", "why": INVALID_URL}
-    result.update(_probe_login(options))
-    if result["tls"] == "verified" and options.get("sslmode", "").startswith("verify"):
-        if not shutil.which("openssl"):
-            return {**result, "missing_package": "openssl"}
-        result["ends"] = _fetch_certificate_expiry(host, port)
-    return result
+        return replace(attempt, login="refused", error=INVALID_URL)
+    attempt = _probe_login(attempt, options)
+    if attempt.tls != "verified" or not options.get("sslmode", "").startswith("verify"):
+        return attempt
+    if not shutil.which("openssl"):
+        return replace(attempt, missing_package="openssl")
+    return replace(attempt, expires=_fetch_certificate_expiry(host, port))
 
 
-def _parse_url(url, host):
+def _parse_url(url: str, host: str) -> dict[str, str] | None:
     """Parse a PostgreSQL URL into libpq connection options, or return None if it is invalid.
 
     libpq's error messages are discarded because they can quote passwords.
@@ -69,25 +86,25 @@ def _parse_url(url, host):
     return options if options.get("host", "").lower() == host else None
 
 
-def _probe_login(options):
+def _probe_login(attempt: DatabaseAttempt, options: dict[str, str]) -> DatabaseAttempt:
+    own = {"connect_timeout": str(TIMEOUT_SECONDS), "application_name": "cistern doctor"}
     try:
-        psycopg2.connect(
-            **{**options, "connect_timeout": TIMEOUT_SECONDS, "application_name": "cistern doctor"}
-        ).close()
+        psycopg2.connect(psycopg2.extensions.make_dsn(**options | own)).close()
     except psycopg2.Error as error:
         message = " ".join(str(error).split())
         if re.search(TLS_ERRORS, message):
-            return {"tls": "refused", "why": message}
+            return replace(attempt, tls="refused", error=message)
         if "does not support SSL" in message:
-            return {"login": "refused", "why": "[DOCTOR_DATABASE_NO_TLS] the server does not support TLS"}
-        return {"tls": "" if "timeout expired" in message else "verified", "login": "refused", "why": message}
-    return {"tls": "verified", "login": "accepted"}
+            return replace(attempt, login="refused", error=NO_TLS)
+        attempt = replace(attempt, login="refused", error=message, is_standby="read-only" in message)
+        return attempt if "timeout expired" in message else replace(attempt, tls="verified")
+    return replace(attempt, tls="verified", login="accepted")
 
 
-def _fetch_certificate_expiry(host, port):
+def _fetch_certificate_expiry(host: str, port: int) -> float | None:
     """Return the expiry time of the server's certificate, or None. psycopg2 does not expose the certificate."""
 
-    def run_openssl(*arguments, stdin=b""):
+    def run_openssl(*arguments: str, stdin: bytes = b"") -> bytes:
         command = ["openssl", *arguments]
         return subprocess.run(command, input=stdin, capture_output=True, timeout=TIMEOUT_SECONDS, check=False).stdout
 

@@ -1,178 +1,220 @@
-"""Inspect a Redis instance: its unit, its redis.conf and two samples of INFO. Read-only."""
+"""Inspect a Redis instance: its unit, its redis.conf, two samples of INFO, its users and its deployment. Read-only."""
 
+from __future__ import annotations
+
+import dataclasses
 import functools
 import re
 import time
+from collections.abc import Mapping
+from dataclasses import dataclass, field
 
 from ..host import logs, secrets
 from ..host.errors import ConfigRejected
-from ..redis import acl, configuration, flavors, temporary_server
+from ..host.findings import Finding
+from ..redis import acl, configuration, flavors, health, temporary_server
+from ..redis.availability import health as availability
+from ..redis.availability import observe
+from ..redis.connection import parse_pairs
+from ..redis.info import Info
+from ..redis.start_guard.state import BlockedStart, read_blocked_start
 from . import cluster, machine, redis_queries, service, startup
+from .redis_queries import Connection
+from .spec import RedisServer
 
 SAMPLE_SECONDS = 1
 HOUR = 3600
-# The INFO fields and the settings that the findings use.
-INFO = re.compile(
-    r"((redis|valkey)_version|process_id|uptime_in_seconds|used_cpu_(sys|user)|loading|role|used_memory(_rss)?"
-    r"|maxmemory|maxmemory_policy|mem_fragmentation_(ratio|bytes)|evicted_keys|expired_keys|keyspace_(hits|misses)"
-    r"|mem_not_counted_for_evict"
-    r"|connected_clients|blocked_clients|maxclients|rejected_connections|total_commands_processed"
-    r"|total_net_output_bytes|latest_fork_usec|rdb_(last_bgsave_status|changes_since_last_save|last_save_time)"
-    r"|aof_(enabled|last_write_status|last_bgrewrite_status)|master_(host|port|link_status|sync_in_progress"
-    r"|link_down_since_seconds|last_io_seconds_ago|repl_offset)|slave_repl_offset|connected_slaves"
-    r"|min_slaves_good_slaves|(slave|db)\d+|cmdstat_(del|unlink))"
-)
+# The settings that the findings use. Others may be secret.
 CONFIG = (
-    "bind",
-    "port",
-    "protected-mode",
-    "maxmemory",
-    "maxmemory-policy",
-    "maxclients",
-    "save",
-    "appendonly",
-    "dir",
-    "stop-writes-on-bgsave-error",
-    "min-replicas-to-write",
-    "min-replicas-max-lag",
-    "slowlog-log-slower-than",
-    "latency-monitor-threshold",
-    "tcp-backlog",
-    "cluster-node-timeout",
-    "cluster-require-full-coverage",
-    "tls-cluster",
+    *health.WRITE_SETTINGS,
+    *("bind", "port", "protected-mode", "maxmemory", "maxmemory-policy", "maxclients", "appendonly", "dir"),
+    *("min-replicas-max-lag", "slowlog-log-slower-than", "latency-monitor-threshold", "tcp-backlog"),
+    *("cluster-node-timeout", "cluster-require-full-coverage", "tls-cluster"),
 )
+# The INFO fields that are omitted because they are numerous.
+_UNUSED_INFO = re.compile(r"cmdstat_(?!del$|unlink$)|latency_percentiles_|errorstat_")
 # Excluded when the running configuration is compared with redis.conf. Topology and passwords have their own findings.
 _NOT_DRIFT = {
-    "replicaof",
-    "slaveof",
-    *secrets.REDIS,
-    "logfile",
-    "dir",
-    "loadmodule",
-    "daemonize",
-    "supervised",
-    "cluster-config-file",
-    "pidfile",
-    "maxclients",
+    *("replicaof", "slaveof", "logfile", "dir", "loadmodule", "daemonize", "supervised", "cluster-config-file"),
+    *("pidfile", "maxclients", *secrets.REDIS),
 }
 
 
-def collect_instance_state(want, sockets):
-    """Return the state of a local Redis instance, without secrets. `sockets` lists the listening TCP sockets."""
-    unit = service.collect_unit_state_and_logs(want["unit"], want["log"])
-    file = service.read_config_file(want["conf"])
-    text = file.pop("text")
-    meaning = _parse_config_with_temporary_server(text, file, want["module_lines"])
-    file["password"] = configuration.get_directive_value(text, "requirepass", "") == want["password"]
-    found = {
-        "unit": unit,
-        "file": file,
-        "sockets": [each for each in sockets if each["port"] == want["port"] or each["pid"] == unit["pid"] > 0],
-        "endpoints": {},
-        "installed": flavors.read_installed_version(),
-        "updates": service.query_redis_updates(),
-        "certificates": {path: service.read_certificate_expiry(path) for path in want["certificates"]},
-        "may_write": machine.is_writable_by(want["directory"], flavors.USER),
-        "swapped": machine.read_swap_usage(unit["pid"]),
-        "login": "",
-        "answers": False,
-        "why": "",
-    }
-    if unit["active"] != "active":
-        found["blocked"] = startup.find_why_start_was_blocked(want["unit"])
-        found["corruption"] = startup.find_corrupt_data_file_in_log(want, meaning, unit.get("journal", []))
-    passwords = list(dict.fromkeys([want["password"], configuration.get_directive_value(text, "requirepass", "")]))
-    read = functools.partial(_query_running_server_state, meaning=meaning)
-    for address in want["addresses"]:
-        endpoint = f"{address} {want['port']}"
-        found["endpoints"][endpoint] = redis_queries.probe_endpoint(found, address, want["port"], passwords, read)
-    configured_port = configuration.get_directive_value(text, "port", str(want["port"]))
-    if not found["answers"] and found["login"] != "refused" and unit["active"] == "active":
+@dataclass(frozen=True)
+class SlowCommand:
+    ms: float
+    seconds_ago: int
+    # Without its arguments.
+    command: str
+
+
+@dataclass(frozen=True)
+class LatencyEvent:
+    max_ms: int
+    seconds_ago: int
+
+
+@dataclass(frozen=True)
+class AclUser:
+    enabled: bool
+    nopass: bool
+    # Sorted, and without password hashes.
+    rules: list[str] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class Denial:
+    """An entry of ACL LOG."""
+
+    user: str
+    # auth, tls-cert, command, key or channel
+    reason: str
+    # The command, key or channel.
+    target: str
+    count: int
+    address: str = ""
+
+
+@dataclass(frozen=True)
+class DeploymentView:
+    """The result of a run's health check, made from this host."""
+
+    health: list[Finding] = field(default_factory=list)
+    # {endpoint: error} for the instances and Sentinels that did not respond.
+    unreachable: dict[str, str] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class RedisState(service.ServerState):
+    deployment: DeploymentView | None = None
+    # Whether the server's user may write to the data directory. None if either is missing.
+    may_write: bool | None = None
+    # Bytes.
+    swapped: int = 0
+    # Of a server that is not running.
+    blocked: BlockedStart | None = None
+    corruption: startup.Corruption | None = None
+    # The remaining fields require a login. `later` was read `seconds` after `info`.
+    info: Info = field(default_factory=Info)
+    later: Info = field(default_factory=Info)
+    seconds: float = 0
+    config: dict[str, str] = field(default_factory=dict)
+    # The directives whose values differ from redis.conf.
+    drift: list[str] = field(default_factory=list)
+    ping_ms: float = 0
+    node: cluster.ClusterView | None = None
+    # By name. Empty if the server does not list them.
+    users: dict[str, AclUser] = field(default_factory=dict)
+    # Of the last hour.
+    slow: list[SlowCommand] = field(default_factory=list)
+    latency: dict[str, LatencyEvent] = field(default_factory=dict)
+    denied: list[Denial] = field(default_factory=list)
+
+
+def collect_instance_state(server: RedisServer, sockets: list[service.Socket]) -> RedisState:
+    """Raises LibraryMissing if a server is running and redis-py is not installed."""
+    unit = service.collect_unit_state_and_logs(server.unit, server.log)
+    file, text = service.read_config_file(server.conf)
+    settings, problem = _parse_with_temporary_server(text, server.module_lines)
+    password = configuration.get_directive_value(text, "requirepass", "")
+    state = RedisState(
+        unit=unit,
+        file=dataclasses.replace(file, problem=problem, has_password=password == server.password),
+        sockets=service.select_sockets(sockets, server.port, unit),
+        installed=flavors.read_installed_version(),
+        updates=service.query_redis_updates(),
+        certificates={path: service.read_certificate_file(path) for path in server.certificates},
+        may_write=machine.is_writable_by(server.directory, flavors.USER),
+        swapped=machine.read_swap_usage(unit.pid),
+        blocked=None if unit.is_active else read_blocked_start(server.unit),
+        corruption=None if unit.is_active else startup.find_corrupt_data_file(server, settings, unit.journal),
+    )
+    passwords = list(dict.fromkeys([server.password, password]))
+    read = functools.partial(_query_server, declared=settings)
+    state = redis_queries.probe_addresses(state, server.addresses, server.port, passwords, read)
+    if not state.responds and state.login != "refused" and unit.is_active:
         # The server may be listening on a different address or port than the inventory declares.
-        for address, port in dict.fromkeys([("127.0.0.1", want["port"]), ("127.0.0.1", configured_port)]):
-            redis_queries.probe_endpoint(found, address, port, passwords, read)
-    return found
+        for port in dict.fromkeys([str(server.port), configuration.get_directive_value(text, "port", str(server.port))]):
+            state, _attempt = redis_queries.probe_endpoint(state, "127.0.0.1", port, passwords, read)
+    return dataclasses.replace(state, deployment=check_deployment(server))
 
 
-def _parse_config_with_temporary_server(text, file, module_lines):
-    """Parse the text of a redis.conf by starting a temporary Redis server with it, and return the settings.
+def check_deployment(server: RedisServer) -> DeploymentView:
+    """Make the same check as the module redis_health, without waiting for problems to clear."""
+    raise NotImplementedError
 
-    If parsing fails, return {} and store the error message in the argument `file`, under the key "problem".
-    """
-    file["problem"] = ""
+
+def _parse_with_temporary_server(text: str, module_lines: str) -> tuple[dict[str, str], Finding | None]:
+    """Return (the settings in the text of a redis.conf, None), or ({}, the error)."""
     if not text or not flavors.is_redis_installed():
-        return {}
+        return {}, None
     try:
-        return temporary_server.parse_settings(text, declared=module_lines)
-    except (ConfigRejected, configuration.IncludeUnreadable, acl.Unusable, OSError, RuntimeError) as error:
-        file["problem"] = " ".join(logs.extract_last_lines(str(error)))
-    return {}
+        return temporary_server.parse_settings(text, declared=module_lines), None
+    except (ConfigRejected, configuration.Unreadable, acl.Unusable, OSError, RuntimeError) as error:
+        cause = Finding.from_error("REDIS_CONFIG_REJECTED", error)
+        return {}, Finding(cause.code, " ".join(logs.extract_last_lines(cause.text)))
 
 
-def _query_running_server_state(connection: redis_queries.Connection, meaning):
-    """Return a running server's INFO, settings, latency, slow log, cluster state and differences from redis.conf.
-
-    INFO is read twice, about a second apart, and returned as `info` and `later`.
-    """
+def _query_server(client: Connection, state: RedisState, declared: Mapping[str, str]) -> RedisState:
     pings = []
     for _number in range(5):
         started = time.monotonic()
-        connection.call_or_none("PING")
+        client.call_or_none("PING")
         pings.append((time.monotonic() - started) * 1000)
-    first, started = _read_info(connection), time.monotonic()
-    settings = redis_queries.parse_pairs(connection.call_or_none("CONFIG", "GET", "*"))
-    state = {
-        "info": first,
-        "config": {name: settings[name] for name in CONFIG if name in settings},
-        "ping_ms": round(min(pings), 3),
-        "slow": _read_slowlog(connection),
-        "latency": _read_latency_events(connection),
-        "node": cluster.collect_cluster_node_state(connection),
-        "drift": sorted(
-            name
-            for name, value in meaning.items()
-            if name in settings and name not in _NOT_DRIFT and str(value) != settings[name]
-        ),
-    }
+    info, started = _read_info(client), time.monotonic()
+    settings: dict[str, str] = parse_pairs(client.call_or_none("CONFIG", "GET", "*") or [])
+    now = int((client.call_or_none("TIME") or [0])[0])
+    users = _read_users(client)
+    state = dataclasses.replace(
+        state,
+        version=info.version,
+        info=info,
+        config={name: settings[name] for name in CONFIG if name in settings},
+        drift=sorted(name for name in settings.keys() & declared.keys() - _NOT_DRIFT if declared[name] != settings[name]),
+        ping_ms=round(min(pings), 3),
+        node=cluster.collect_cluster_view(client),
+        users=users,
+        slow=_read_slowlog(client, now),
+        latency=_read_latency_events(client, now),
+        denied=_read_denials(client, users),
+    )
     time.sleep(max(0, SAMPLE_SECONDS - (time.monotonic() - started)))
-    connection.reset_deadline()
-    state.update(later=_read_info(connection), seconds=round(time.monotonic() - started, 2))
-    return state
+    client.reset_deadline()
+    return dataclasses.replace(state, later=_read_info(client), seconds=round(time.monotonic() - started, 2))
 
 
-def _read_info(connection: redis_queries.Connection):
-    read = redis_queries.parse_info(connection.call("INFO", "all"))
-    return {name: _parse_number(text) for name, text in read.items() if INFO.fullmatch(name)}
+def _read_info(client: Connection) -> Info:
+    return Info({name: text for name, text in client.info("all").fields.items() if not _UNUSED_INFO.match(name)})
 
 
-def _parse_number(text):
-    """Convert a numeric string to int or float. Return other strings unchanged."""
-    for kind in (int, float):
-        try:
-            return kind(text)
-        except ValueError:
-            pass
-    return text
+def _read_slowlog(client: Connection, now: int) -> list[SlowCommand]:
+    entries = client.call_or_none("SLOWLOG", "GET", "25") or []
+    found = [SlowCommand(entry[2] / 1000, now - entry[1], str(entry[3][0])[:40]) for entry in entries]
+    return [each for each in found if each.seconds_ago < HOUR]
 
 
-def _read_slowlog(connection: redis_queries.Connection):
-    """Return the slow commands of the last hour, without their arguments."""
-    [now, _micro] = connection.call_or_none("TIME") or [0, 0]
-    entries = connection.call_or_none("SLOWLOG", "GET", "25") or []
-    return [
-        {"ms": entry[2] / 1000, "seconds_ago": int(now) - entry[1], "command": str(entry[3][0])[:40]}
-        for entry in entries
-        if int(now) - entry[1] < HOUR
-    ]
+def _read_latency_events(client: Connection, now: int) -> dict[str, LatencyEvent]:
+    events = client.call_or_none("LATENCY", "LATEST") or []
+    return {event[0]: LatencyEvent(event[3], now - event[1]) for event in events if now - event[1] < HOUR}
 
 
-def _read_latency_events(connection: redis_queries.Connection):
-    """Return the events that the Redis latency monitor recorded in the last hour."""
-    [now, _micro] = connection.call_or_none("TIME") or [0, 0]
-    events = connection.call_or_none("LATENCY", "LATEST") or []
-    return {
-        event[0]: {"max_ms": event[3], "latest_ms": event[2], "seconds_ago": int(now) - event[1]}
-        for event in events
-        if int(now) - event[1] < HOUR
-    }
+def _read_users(client: Connection) -> dict[str, AclUser]:
+    users = {}
+    for entry in client.call_or_none("ACL", "LIST") or []:
+        _keyword, name, *words = entry.split()
+        rules = [word for word in words if word[:1] != "#" and word not in ("on", "off", "nopass", "sanitize-payload")]
+        users[name] = AclUser("on" in words, "nopass" in words, sorted(rules))
+    return users
+
+
+def _read_denials(client: Connection, users: Mapping[str, AclUser]) -> list[Denial]:
+    found = []
+    for reply in client.call_or_none("ACL", "LOG", "128") or []:
+        entry: dict[str, str] = parse_pairs(reply)
+        # The name in a failed login may be a password that was sent in its place.
+        is_named = entry["username"] in users or entry["reason"] == "tls-cert"
+        address = re.search(r"\baddr=(\S+):\d+", entry["client-info"])
+        if is_named and float(entry["age-seconds"]) < HOUR:
+            user, target = entry["username"], entry["object"][:100]
+            found.append(Denial(user, entry["reason"], target, int(entry["count"]), address[1] if address else ""))
+    return found

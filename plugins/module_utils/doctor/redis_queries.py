@@ -1,15 +1,24 @@
-"""Query Redis and Sentinel for the diagnostic playbook doctor.yml, with a time limit and decoded replies."""
+"""Query Redis and Sentinel for the doctor, with a time limit and decoded replies."""
 
+from __future__ import annotations
+
+import dataclasses
 import socket
 import time
+from collections.abc import Callable, Sequence
+from typing import TypeVar
 
 from ..redis import connection
-from ..redis.connection import ErrorReply, list_usernames_to_try
+from ..redis.connection import ErrorReply, Reply
+from ..redis.info import Info
+from .service import Attempt, Login, ServerState
+
+S = TypeVar("S", bound=ServerState)
 
 # A reply normally takes milliseconds. A server that hangs is reported, not waited for.
 TIMEOUT_SECONDS = 3
 # {error prefix: login result}. A server returns NOPERM, MASTERDOWN and MISCONF only after it has accepted the password.
-LOGIN_RESULTS = {
+LOGIN_RESULTS: dict[str, Login] = {
     "NOPERM": "accepted",
     "DENIED": "protected",
     "LOADING": "loading",
@@ -17,15 +26,16 @@ LOGIN_RESULTS = {
     "MISCONF": "accepted",
     "BUSY": "busy",
 }
+LOGGED_IN = ("accepted", "not needed")
 
 
 class _DeadlineSocket:
     """A socket proxy that limits each transfer to the time left until `deadline`, a time.monotonic() value."""
 
-    def __init__(self, sock):
+    def __init__(self, sock: socket.socket) -> None:
         self._socket, self.deadline = sock, 0.0
 
-    def __getattr__(self, name):
+    def __getattr__(self, name: str) -> object:
         if name in ("recv", "recv_into", "sendall"):
             if (remaining := self.deadline - time.monotonic()) <= 0:
                 raise socket.timeout("timed out")
@@ -34,97 +44,95 @@ class _DeadlineSocket:
 
 
 class Connection(connection.Connection):
-    """A Redis connection with one time limit for all its commands. `shown` is the mTLS client (certificate, key)."""
+    """A Redis connection with one time limit for all its commands. `certificate` is the mTLS (certificate, key)."""
 
-    def __init__(self, address, port, seconds=TIMEOUT_SECONDS, shown=()):
-        self.client_certificate = shown
-        super().__init__(address, port, seconds=seconds)
-        self.reset_deadline(seconds - self.connect_ms / 1000)
+    def __init__(self, address: str, port: int | str, certificate: tuple[str, ...] = ()) -> None:
+        self.client_certificate = certificate
+        super().__init__(address, port, seconds=TIMEOUT_SECONDS)
+        self.reset_deadline(TIMEOUT_SECONDS - self.connect_ms / 1000)
 
-    def _open_socket(self):
+    def _open_socket(self) -> socket.socket:
         started = time.monotonic()
-        sock = super()._open_socket()
+        self._timed_socket = _DeadlineSocket(super()._open_socket())
         self.connect_ms = (time.monotonic() - started) * 1000
-        return _DeadlineSocket(sock)
+        return self._timed_socket  # type: ignore[return-value]  # A proxy cannot inherit: TLS has its own socket class.
 
-    def reset_deadline(self, seconds=TIMEOUT_SECONDS):
+    def reset_deadline(self, seconds: float = TIMEOUT_SECONDS) -> None:
         """Set the deadline to `seconds` from now."""
-        self._socket.deadline = time.monotonic() + seconds
+        self._timed_socket.deadline = time.monotonic() + seconds
 
-    def call(self, *words):
+    def call(self, *words: object) -> Reply:
         """Run a command and return its reply: a string, an integer, a list or None. Raises ErrorReply or OSError."""
         return connection.decode_reply(super().call(*words))
 
-    def call_or_none(self, *words):
+    def call_or_none(self, *words: object) -> Reply:
         """Run a command and return its reply, or None for an error reply, as from a renamed or unknown command."""
         try:
             return self.call(*words)
         except ErrorReply:
             return None
 
-
-def parse_pairs(reply):
-    """Return a reply of alternating names and values as a dictionary, which is empty for None."""
-    return connection.parse_pairs(reply or [])
+    def info(self, section: str) -> Info:
+        return Info.parse(self.call("INFO", section))
 
 
-def parse_info(text):
-    """Return the output of INFO as {name: string}."""
-    lines = (line.partition(":") for line in (text or "").splitlines() if line and not line.startswith("#"))
-    return {name: value for name, _sep, value in lines}
-
-
-def try_login(connection: Connection, password, users=("",)):
-    """Try a password for each of `users` ("" is `default`), and return (result, the server's error message).
-
-    The result is accepted, refused, protected, loading, busy, or "not needed" if the server has no password.
-    """
+def try_login(client: Connection, password: str, users: Sequence[str] = ("",)) -> Attempt:
+    """Try a password for each of `users`, in which "" is `default`."""
     try:
         if password:
-            connection.log_in(password, users)
-        connection.call("PING")
-        return "accepted", ""
+            client.log_in(password, users)
+        client.call("PING")
+        return Attempt(True, "accepted")
     except ErrorReply as error:
-        return _classify_login_error(str(error)), str(error)
+        return Attempt(True, _classify_login_error(str(error)), str(error))
 
 
-def _classify_login_error(message):
+def _classify_login_error(message: str) -> Login:
     for prefix, result in LOGIN_RESULTS.items():
         if message.startswith(prefix):
             return result
     return "not needed" if "without any password" in message or "no password is set" in message else "refused"
 
 
-def describe_error(error):
+def describe_error(error: Exception) -> str:
     """Return a short description of a connection error."""
     if isinstance(error, socket.timeout):
         return "timed out"
     return getattr(error, "strerror", None) or str(error) or type(error).__name__
 
 
-def probe_endpoint(state, address, port, passwords, read):
-    """Test whether a Redis server or Sentinel accepts a connection and a login at one address and port.
+def probe_addresses(
+    state: S, addresses: Sequence[str], port: int, passwords: Sequence[str], read: Callable[[Connection, S], S]
+) -> S:
+    """Return `state` with the result of a connection and a login at each address of a Redis server or Sentinel.
 
-    Return {connects, login}, or {connects, why} after an error. `passwords` lists the inventory's password, optionally
-    followed by a fallback.
-
-    Pass the same dict as `state` for all addresses of one server. After the first successful login, `read(connection)`
-    queries the server, and its result is added to that dict.
+    `passwords` lists the inventory's password, optionally followed by a fallback. After the first successful login,
+    `read` queries the server and adds its replies to the state.
     """
-    connects, users = False, list_usernames_to_try(port)
+    endpoints = {}
+    for address in addresses:
+        state, endpoints[f"{address} {port}"] = probe_endpoint(state, address, port, passwords, read)
+    return dataclasses.replace(state, endpoints=endpoints)
+
+
+def probe_endpoint(
+    state: S, address: str, port: int | str, passwords: Sequence[str], read: Callable[[Connection, S], S]
+) -> tuple[S, Attempt]:
+    """Like probe_addresses(), for one address. The attempt is returned instead of added to `endpoints`."""
+    connects, users = False, connection.list_usernames_to_try(int(port))
     try:
-        with Connection(address, port) as connection:
-            connects = True
-            result, message = try_login(connection, passwords[0], users)
-            if not state["login"]:
-                state.update(login=result, words=message)
-            if result == "loading":
-                state.update(answers=True, info={"loading": 1})
-            if result == "refused" and passwords[1:] and try_login(connection, passwords[1], users)[0] == "accepted":
-                result = "accepted"
-            if result in ("accepted", "not needed") and not state["answers"]:
-                state.update(read(connection), answers=True)
-            return {"connects": True, "login": result}
+        with Connection(address, port) as client:
+            connects, attempt = True, try_login(client, passwords[0], users)
+            if not state.login:
+                state = dataclasses.replace(state, login=attempt.login, reply=attempt.reply)
+            if attempt.login == "loading":
+                state = dataclasses.replace(state, responds=True)
+            if attempt.login == "refused" and passwords[1:]:
+                fallback = try_login(client, passwords[1], users)
+                attempt = fallback if fallback.login == "accepted" else attempt
+            if attempt.login in LOGGED_IN and not state.responds:
+                state = dataclasses.replace(read(client, state), responds=True)
+            return state, attempt
     except (OSError, ErrorReply) as error:
-        state["why"] = state["why"] or describe_error(error)
-        return {"connects": connects, "why": describe_error(error)}
+        attempt = Attempt(connects, error=describe_error(error))
+        return dataclasses.replace(state, error=state.error or attempt.error), attempt

@@ -1,70 +1,92 @@
 """Inspect a Sentinel: its unit, its sentinel.conf and its view of each monitored primary. Read-only."""
 
-from ..redis import configuration, flavors
+from __future__ import annotations
+
+import dataclasses
+from dataclasses import dataclass, field
+
+from ..host.findings import Finding
+from ..redis import configuration
+from ..redis.connection import ErrorReply, parse_pairs
+from ..redis.info import Info
 from ..redis.sentinel import conf, observe
 from ..redis.topology import normalize_endpoint
 from . import redis_queries, service
+from .redis_queries import Connection
+from .spec import Server
 
 
-def collect_sentinel_state(want, sockets):
-    """Return the state of a Sentinel, without secrets. `sockets` lists the machine's listening TCP sockets."""
-    unit = service.collect_unit_state_and_logs(want["unit"], want["log"])
-    file = service.read_config_file(want["conf"])
-    text = file.pop("text")
-    file["problem"] = ""
+@dataclass(frozen=True)
+class Monitor:
+    """A deployment as one Sentinel sees it."""
+
+    # An endpoint.
+    primary: str = ""
+    flags: list[str] = field(default_factory=list)
+    quorum: int = 0
+    # The result of SENTINEL CKQUORUM.
+    has_quorum: bool = False
+    quorum_reply: str = ""
+    # {endpoint: flags}
+    replicas: dict[str, list[str]] = field(default_factory=dict)
+    sentinels: dict[str, list[str]] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class SentinelState(service.ServerState):
+    tilt: bool = False
+    # By monitor name.
+    monitors: dict[str, Monitor] = field(default_factory=dict)
+    # Whether the clients' login allows more than discovery.
+    unrestricted: bool = False
+
+
+def collect_sentinel_state(server: Server, sockets: list[service.Socket]) -> SentinelState:
+    unit = service.collect_unit_state_and_logs(server.unit, server.log)
+    file, text = service.read_config_file(server.conf)
     if any(args is None for _name, args, _line in configuration.parse_directives(text)):
-        file["problem"] = "unbalanced quotes"
-    found = {
-        "unit": unit,
-        "file": file,
-        "sockets": [each for each in sockets if each["port"] == want["port"] or each["pid"] == unit["pid"] > 0],
-        "endpoints": {},
-        "installed": observe.read_installed_version(),
-        "updates": service.query_redis_updates(),
-        "login": "",
-        "answers": False,
-        "why": "",
-        "monitors": {},
-    }
-    fallback = conf.parse_config(text)["own"].get("sentinel-pass")
-    passwords = [want["password"], fallback or configuration.get_directive_value(text, "requirepass", "")]
-    passwords = list(dict.fromkeys(passwords))
-    for address in want["addresses"]:
-        found["endpoints"][f"{address} {want['port']}"] = redis_queries.probe_endpoint(
-            found, address, want["port"], passwords, _query_running_sentinel_state
-        )
-    return found
+        file = dataclasses.replace(file, problem=Finding("SENTINEL_CONF_BROKEN", "unbalanced quotes"))
+    state = SentinelState(
+        unit=unit,
+        file=file,
+        sockets=service.select_sockets(sockets, server.port, unit),
+        installed=observe.read_installed_version(),
+        updates=service.query_redis_updates(),
+    )
+    fallback = conf.parse_config(text).options.get("sentinel-pass")
+    passwords = dict.fromkeys([server.password, fallback or configuration.get_directive_value(text, "requirepass", "")])
+    return redis_queries.probe_addresses(state, server.addresses, server.port, list(passwords), _query_sentinel)
 
 
-def _query_running_sentinel_state(connection: redis_queries.Connection):
-    read = redis_queries.parse_info(connection.call("INFO"))
-    monitors = {}
-    for entry in connection.call("SENTINEL", "MASTERS"):
-        master = redis_queries.parse_pairs(entry)
-        name = master["name"]
-        try:
-            quorum = [True, connection.call("SENTINEL", "CKQUORUM", name)]
-        except redis_queries.ErrorReply as error:
-            quorum = [False, str(error)]
-        monitors[name] = {
-            "primary": normalize_endpoint(master["ip"], master["port"]),
-            "flags": master["flags"].split(","),
-            "quorum": int(master["quorum"]),
-            "ckquorum": quorum[0],
-            "ckquorum_says": quorum[1],
-            "replicas": _parse_flags_by_endpoint(connection.call("SENTINEL", "REPLICAS", name)),
-            "sentinels": _parse_flags_by_endpoint(connection.call("SENTINEL", "SENTINELS", name)),
-        }
-    return {
-        "version": flavors.get_server_version(read),
-        "tilt": read.get("sentinel_tilt") == "1",
-        "monitors": monitors,
+def _query_sentinel(client: Connection, state: SentinelState) -> SentinelState:
+    info = Info.parse(client.call("INFO"))
+    entries: list[dict[str, str]] = [parse_pairs(entry) for entry in client.call("SENTINEL", "MASTERS")]
+    return dataclasses.replace(
+        state,
+        version=info.version,
+        tilt=info.is_set("sentinel_tilt"),
+        monitors={entry["name"]: _query_monitor(client, entry) for entry in entries},
         # The discovery login may not run this command, and Sentinel 6.0 lacks it.
-        "unrestricted": connection.call_or_none("ACL", "WHOAMI") == "default",
-    }
+        unrestricted=client.call_or_none("ACL", "WHOAMI") == "default",
+    )
 
 
-def _parse_flags_by_endpoint(entries):
-    """Return {endpoint: flags} for a reply to SENTINEL REPLICAS or SENTINEL SENTINELS."""
-    known = map(redis_queries.parse_pairs, entries)
+def _query_monitor(client: Connection, entry: dict[str, str]) -> Monitor:
+    try:
+        has_quorum, reply = True, client.call("SENTINEL", "CKQUORUM", entry["name"])
+    except ErrorReply as error:
+        has_quorum, reply = False, str(error)
+    return Monitor(
+        primary=normalize_endpoint(entry["ip"], entry["port"]),
+        flags=entry["flags"].split(","),
+        quorum=int(entry["quorum"]),
+        has_quorum=has_quorum,
+        quorum_reply=reply,
+        replicas=_query_flags(client, "REPLICAS", entry["name"]),
+        sentinels=_query_flags(client, "SENTINELS", entry["name"]),
+    )
+
+
+def _query_flags(client: Connection, kind: str, name: str) -> dict[str, list[str]]:
+    known: list[dict[str, str]] = [parse_pairs(entry) for entry in client.call("SENTINEL", kind, name)]
     return {normalize_endpoint(each["ip"], each["port"]): each["flags"].split(",") for each in known}

@@ -1,96 +1,164 @@
 """Inspect a service: systemd unit, logs, package, sockets, configuration file and certificates. Read-only."""
 
+from __future__ import annotations
+
 import calendar
 import re
 import time
+from dataclasses import dataclass, field
+from typing import Literal
 
-from ..host import facts, fs, logs, systemd
+from ..host import fs, logs, packages, systemd
+from ..host.findings import Finding
 from ..redis import flavors
 
-UNIT_PROPERTIES = ("SubState", "Result", "NRestarts", "ExecMainStatus")
+# "not needed" means that the server has no password, and "" that no login was attempted.
+Login = Literal["", "accepted", "refused", "not needed", "protected", "loading", "busy"]
 
 
-def collect_unit_state_and_logs(unit, log=""):
-    """Return a unit's state. If it is not active or was restarted, include the end of its journal and log file."""
+@dataclass(frozen=True)
+class Unit(systemd.UnitState):
+    # systemd's SubState and Result.
+    sub: str = ""
+    result: str = ""
+    # The last lines of each, if the unit is not active or was restarted.
+    journal: list[str] = field(default_factory=list)
+    log: list[str] = field(default_factory=list)
+
+    @property
+    def is_active(self) -> bool:
+        return self.active == "active"
+
+
+@dataclass(frozen=True)
+class Socket:
+    address: str
+    port: int
+    # 0 and "" if the process is unknown.
+    pid: int = 0
+    program: str = ""
+
+
+@dataclass(frozen=True)
+class ConfigFile:
+    exists: bool = False
+    mode: str = ""
+    # The reason why it cannot be read.
+    error: str = ""
+    # The reason why the server would reject it, or why it could not be checked.
+    problem: Finding | None = None
+    # Whether it contains the inventory's password. None if unknown.
+    has_password: bool | None = None
+
+
+@dataclass(frozen=True)
+class CertificateFile:
+    exists: bool = True
+    # Unix time. None if the file is not a certificate.
+    expires: float | None = None
+
+
+@dataclass(frozen=True)
+class Attempt:
+    """The result of connecting and logging in to one endpoint."""
+
+    connects: bool
+    login: Login = ""
+    # The server's error reply to the login, and the network error.
+    reply: str = ""
+    error: str = ""
+
+
+@dataclass(frozen=True)
+class ServiceState:
+    unit: Unit
+    sockets: list[Socket] = field(default_factory=list)
+    # By "address port", for the addresses in the inventory.
+    endpoints: dict[str, Attempt] = field(default_factory=dict)
+    updates: dict[str, packages.Update] = field(default_factory=dict)
+    # By path.
+    certificates: dict[str, CertificateFile] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class ServerState(ServiceState):
+    """The state that Redis and Sentinel have in common."""
+
+    file: ConfigFile = field(default_factory=ConfigFile)
+    # The versions of the program on disk and of the running server, or "".
+    installed: str = ""
+    version: str = ""
+    # The first result of any login with the inventory's password, and the first network error.
+    login: Login = ""
+    reply: str = ""
+    error: str = ""
+    responds: bool = False
+
+
+def collect_unit_state_and_logs(unit: str, log: str = "") -> Unit:
     try:
-        state: dict = {**systemd.read_unit_state(unit)}
-    except OSError:
-        return {"load": "unknown", "active": "unknown", "pid": 0, "replaced": "", "why": "systemd is not available"}
-    output = logs.read_command_output("systemctl", "show", unit, "--property", ",".join(UNIT_PROPERTIES))
+        state = systemd.read_unit_state(unit)
+    except OSError:  # systemd is not available.
+        return Unit(load="unknown", active="unknown")
+    output = logs.read_command_output("systemctl", "show", unit, "--property", "SubState,Result")
     properties = {key: text for key, _sep, text in (line.partition("=") for line in output.splitlines())}
-    state.update(
+    journal = tail = ""
+    if state.active != "active" or state.restarts:
+        journal = logs.read_command_output(
+            "journalctl", "--no-pager", "--output=cat", f"--lines={logs.LINES}", f"--unit={unit}"
+        )
+        tail = logs.read_file_tail(log)
+    return Unit(
+        **vars(state),
         sub=properties.get("SubState", ""),
         result=properties.get("Result", ""),
-        restarts=int(properties.get("NRestarts") or 0),
-        status=properties.get("ExecMainStatus", ""),
-        journal=[],
-        log=[],
+        journal=logs.extract_last_lines(journal),
+        log=logs.extract_last_lines(tail),
     )
-    if state["active"] != "active" or state["restarts"]:
-        state["journal"] = logs.extract_last_lines(
-            logs.read_command_output(
-                "journalctl", "--no-pager", "--output=cat", f"--lines={logs.LINES}", f"--unit={unit}"
-            )
-        )
-        state["log"] = logs.extract_last_lines(logs.read_file_tail(log))
-    return state
 
 
-def query_redis_updates() -> dict[str, dict]:
-    """Return the pending updates of this machine's Redis or Valkey packages, as facts.query_package_updates() does."""
+def query_redis_updates() -> dict[str, packages.Update]:
+    """Return the pending updates of this machine's Redis or Valkey packages."""
     flavor = flavors.LOCAL
-    return facts.query_package_updates([flavor.server, flavor.sentinel, f"{flavor.name}-tools"])
+    return packages.query_package_updates([flavor.server, flavor.sentinel, f"{flavor.name}-tools"])
 
 
-def list_listening_sockets():
-    """Return the machine's listening TCP sockets, each as {address, port, pid, program}."""
+def list_listening_sockets() -> list[Socket]:
+    output = logs.read_command_output("ss", "--no-header", "--listening", "--tcp", "--numeric", "--processes")
     sockets = []
-    for line in logs.read_command_output(
-        "ss", "--no-header", "--listening", "--tcp", "--numeric", "--processes"
-    ).splitlines():
+    for line in output.splitlines():
         columns = line.split()
         if len(columns) < 4:
             continue
         address, _sep, port = columns[3].rpartition(":")
         process = re.search(r'\("([^"]+)",pid=(\d+)', line)
+        pid, program = (int(process[2]), process[1]) if process else (0, "")
         if port.isdigit():
-            sockets.append(
-                {
-                    "address": address.strip("[]").partition("%")[0],
-                    "port": int(port),
-                    "pid": int(process.group(2)) if process else 0,
-                    "program": process.group(1) if process else "",
-                }
-            )
+            sockets.append(Socket(address.strip("[]").partition("%")[0], int(port), pid, program))
     return sockets
 
 
-def read_config_file(path):
-    """Read a configuration file, and return whether it exists, its mode and its text.
+def select_sockets(sockets: list[Socket], port: int, unit: Unit) -> list[Socket]:
+    """Return the sockets on a server's port, and those of its process on other ports."""
+    return [each for each in sockets if each.port == port or each.pid == unit.pid > 0]
 
-    The result is {exists, mode, text}, with `why` if the file is unreadable. `text` must not leave the host.
-    """
+
+def read_config_file(path: str) -> tuple[ConfigFile, str]:
+    """Return the state of a configuration file and its text, which must not leave the host."""
     try:
         state = fs.stat(path)
         with fs.open(path, encoding="utf-8", errors="surrogateescape") as file:
-            return {"exists": True, "mode": f"{state.st_mode & 0o7777:04o}", "text": file.read()}
+            return ConfigFile(exists=True, mode=f"{state.st_mode & 0o7777:04o}"), file.read()
     except OSError as error:
-        return {"exists": False, "mode": "", "text": "", "why": error.strerror}
+        return ConfigFile(error=error.strerror or ""), ""
 
 
-def read_certificate_expiry(path):
-    """Return whether a certificate file exists and when the certificate expires.
-
-    The result is {exists, ends}. `ends` is in seconds since the epoch, or None without a certificate.
-    """
+def read_certificate_file(path: str) -> CertificateFile:
     if not fs.exists(path):
-        return {"exists": False, "ends": None}
-    output = (
-        logs.read_command_output("openssl", "x509", "-noout", "-enddate", text=fs.read_text_or_empty(path))
-        .strip()
-        .partition("=")[2]
-    )
+        return CertificateFile(exists=False)
+    output = logs.read_command_output("openssl", "x509", "-noout", "-enddate", text=fs.read_text_or_empty(path))
     try:
-        return {"exists": True, "ends": calendar.timegm(time.strptime(output, "%b %d %H:%M:%S %Y GMT"))}
+        date = time.strptime(output.strip().partition("=")[2], "%b %d %H:%M:%S %Y GMT")
     except ValueError:
-        return {"exists": True, "ends": None}
+        return CertificateFile()
+    return CertificateFile(expires=calendar.timegm(date))

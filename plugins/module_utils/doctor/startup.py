@@ -1,4 +1,10 @@
-"""Diagnose why Redis does not start: the pre-start check found a risk of data loss, or a data file is corrupt."""
+"""Find the corrupt data file that keeps Redis from starting. Read-only."""
+
+from __future__ import annotations
+from dataclasses import dataclass
+from typing import Literal
+from collections.abc import Mapping
+from .spec import RedisServer
 
 import json
 import os
@@ -17,29 +23,23 @@ VALKEY_RDB = r"RDB produced by Valkey version (9|\d\d)\."
 STARTED = "eady to accept connections"
 
 
-def find_why_start_was_blocked(unit):
-    """Return why Cistern's pre-start check kept Redis from starting, or None if it did not.
+@dataclass(frozen=True)
+class Corruption:
+    # The line in the log.
+    error: str
+    format: Literal["aof", "rdb"]
+    # The path to pass to redis-check-aof or redis-check-rdb, and all RDB and AOF paths in the data directory.
+    file: str
+    entries: list[str]
+    # Whether the start guard checks the data files before the unit starts.
+    has_guard: bool = False
 
-    The check blocks a start that could overwrite newer data. The result has the check's `message` and the hosts that it
-    is waiting for (`waits_for`).
-    """
-    return json.loads(state.read_state_file(unit, "blocked") or "null")
 
-
-def find_corrupt_data_file_in_log(want, settings, journal):
-    """Find a corrupt RDB or AOF file that the Redis log reports since the last successful start.
-
-    Return None if there is none, otherwise a dict:
-
-    * error: the log line
-    * format: "aof" or "rdb"
-    * file: the path to pass to redis-check-aof or redis-check-rdb
-    * entries: all RDB and AOF paths in the data directory
-    * has_guard: whether Cistern checks the data files before this systemd unit starts
-    """
-    log = (logs.read_file_tail(want["log"], LOG_BYTES) or "\n".join(journal)).rpartition(STARTED)[2]
+def find_corrupt_data_file(server: RedisServer, settings: Mapping[str, str], journal: list[str]) -> Corruption | None:
+    """Find a corrupt RDB or AOF file that the Redis log reports since the last successful start."""
+    log = (logs.read_file_tail(server.log, LOG_BYTES) or "\n".join(journal)).rpartition(STARTED)[2]
     errors = [line for line in log.splitlines() if re.search(f"{AOF_ERRORS}|{RDB_ERRORS}", line)]
-    settings = {**settings, "dir": want["directory"]}
+    settings = {**settings, "dir": server.directory}
     rdb, aof = data_files.list_files(settings)
     loaded = sorted(aof if settings.get("appendonly") == "yes" else rdb)
     if not errors or not loaded:
@@ -48,11 +48,11 @@ def find_corrupt_data_file_in_log(want, settings, journal):
     marker = ".manifest" if is_aof else ".base."
     if is_aof and re.search(VALKEY_RDB, log):
         marker = next((name for name in map(os.path.basename, loaded) if name in errors[-1]), marker)
-    names = {os.path.relpath(path, want["directory"]).split(os.sep)[0] for path in (*rdb, *aof)}
-    return {
-        "error": logs.extract_last_lines(errors[-1])[0],
-        "format": "aof" if is_aof else "rdb",
-        "file": next((path for path in loaded if marker in os.path.basename(path)), loaded[0]),
-        "entries": [os.path.join(want["directory"], name) for name in sorted(names)],
-        "has_guard": state.read_state_file(want["unit"], "json") is not None,
-    }
+    names = {os.path.relpath(path, server.directory).split(os.sep)[0] for path in (*rdb, *aof)}
+    return Corruption(
+        error=logs.extract_last_lines(errors[-1])[0],
+        format="aof" if is_aof else "rdb",
+        file=next((path for path in loaded if marker in os.path.basename(path)), loaded[0]),
+        entries=[os.path.join(server.directory, name) for name in sorted(names)],
+        has_guard=state.read_state_file(server.unit, "json") is not None,
+    )

@@ -1,0 +1,78 @@
+"""Collect the evidence of one host for the doctor. Read-only."""
+
+from __future__ import annotations
+
+import time
+from concurrent.futures import Future, ThreadPoolExecutor
+from dataclasses import dataclass, field
+from typing import TypeVar
+
+from ..host.findings import Finding
+from ..redis.connection import LibraryMissing
+from . import application, citus, machine, redis, sentinel, service
+from .application import AppState
+from .citus import CitusState, EtcdState
+from .machine import MachineState
+from .redis import RedisState
+from .sentinel import SentinelState
+from .spec import ProbeSpec
+
+T = TypeVar("T")
+
+
+@dataclass(frozen=True)
+class Evidence:
+    """The state of a machine and its services. It contains no secrets. A service is None unless it was inspected."""
+
+    machine: MachineState | None = None
+    redis: RedisState | None = None
+    sentinel: SentinelState | None = None
+    app: AppState | None = None
+    citus: CitusState | None = None
+    etcd: EtcdState | None = None
+    # Which of "redis" and "sentinel" were not inspected because redis-py is missing.
+    needs_redis_py: list[str] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class ProbeResult:
+    """The result of the module doctor_probe, which documents it."""
+
+    evidence: Evidence | None = None
+    refusal: Finding | None = None
+    # The host's clock before and after the inspection.
+    began: float = 0
+    ended: float = 0
+    # The action adds the controller's clock before and after the module call.
+    sent: float = 0
+    received: float = 0
+
+
+def observe_host(spec: ProbeSpec) -> ProbeResult:
+    """Inspect the host's services concurrently, so that their timeouts do not add up. Raises fs.UnsafePath."""
+    began, sockets = time.time(), service.list_listening_sockets()
+    # One forks and the other switches the process's user. Both are unsafe while other threads run.
+    app = application.check_env_file_and_connections(spec.app) if spec.app else None
+    cluster_health = citus.check_cluster(spec.citus) if spec.citus else None
+    with ThreadPoolExecutor(max_workers=5) as pool:
+        of_machine = pool.submit(machine.collect_machine_state, spec.directories)
+        of_redis = pool.submit(redis.collect_instance_state, spec.redis, sockets) if spec.redis else None
+        of_sentinel = pool.submit(sentinel.collect_sentinel_state, spec.sentinel, sockets) if spec.sentinel else None
+        of_citus = pool.submit(citus.collect_node_state, spec.citus, sockets, cluster_health) if spec.citus else None
+        of_etcd = pool.submit(citus.collect_etcd_state, spec.etcd) if spec.etcd else None
+    instance, monitor = _get_result(of_redis), _get_result(of_sentinel)
+    skipped = {"redis": spec.redis and not instance, "sentinel": spec.sentinel and not monitor}
+    evidence = Evidence(
+        machine=of_machine.result(),
+        redis=instance,
+        sentinel=monitor,
+        app=app,
+        citus=_get_result(of_citus),
+        etcd=_get_result(of_etcd),
+        needs_redis_py=[name for name, is_skipped in skipped.items() if is_skipped],
+    )
+    return ProbeResult(evidence, began=began, ended=time.time())
+
+
+def _get_result(future: Future[T] | None) -> T | None:
+    return future.result() if future and not isinstance(future.exception(), LibraryMissing) else None

@@ -1,0 +1,81 @@
+"""The options of the module doctor_probe, which documents them: the services on a host, and how to reach them."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import Annotated
+
+from ..citus.patroni.api import Api
+from ..citus.spec import Node
+from ..etcd.spec import Peer
+from ..host.certificate import Certificate
+from ..host.records import NO_LOG, OPAQUE, FilePath, Secret
+from ..redis.topology import Deployment
+
+
+@dataclass(frozen=True)
+class Service:
+    unit: str
+    # "" if the service logs to the journal.
+    log: str
+    addresses: list[str]
+    port: int
+
+
+@dataclass(frozen=True)
+class Server(Service):
+    """A Sentinel, or the options that it shares with an instance."""
+
+    conf: FilePath
+    password: Secret
+
+
+@dataclass(frozen=True)
+class RedisServer(Server):
+    host: str
+    directory: FilePath
+    certificates: list[FilePath] = field(default_factory=list)
+    module_lines: str = ""
+    # None for a standalone instance.
+    deployment: Annotated[Deployment, OPAQUE] | None = None
+    sentinel_passwords: Annotated[list[str], NO_LOG] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class EnvFile:
+    path: FilePath
+    values: dict[str, str]
+    secrets: Annotated[dict[str, str], NO_LOG]
+
+
+@dataclass(frozen=True)
+class Patroni:
+    api: Annotated[Api, OPAQUE]
+    is_synchronous: bool
+
+
+@dataclass(frozen=True)
+class CitusServer(Service):
+    certificates: list[FilePath]
+    database: str
+    data_dir: FilePath
+    packages: list[str]
+    patroni: Patroni | None = None
+    # Empty unless this node checks the whole cluster.
+    nodes: list[Annotated[Node, OPAQUE]] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class EtcdServer:
+    members: list[Annotated[Peer, OPAQUE]]
+    tls: Annotated[Certificate, OPAQUE]
+
+
+@dataclass(frozen=True)
+class ProbeSpec:
+    directories: list[FilePath] = field(default_factory=list)
+    redis: RedisServer | None = None
+    sentinel: Server | None = None
+    app: EnvFile | None = None
+    citus: CitusServer | None = None
+    etcd: EtcdServer | None = None
