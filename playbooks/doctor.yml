@@ -1,5 +1,5 @@
 ---
-# Checks the health of the Redis, Sentinel, Citus and application hosts, and reports each problem with evidence and a remedy.
+# Checks the health of the Redis, Sentinel, Citus, etcd and application hosts, and reports each problem with evidence and a remedy.
 # Changes no host.
 #
 #   ansible-playbook -i inventories/<environment> playbooks/doctor.yml
@@ -14,7 +14,7 @@
   vars: {__cistern_groups: [redis, citus]}
 
 - name: Check the health of all hosts
-  hosts: ~^(redis|redis_sentinel|citus|app)$
+  hosts: ~^(redis|redis_sentinel|citus|citus_etcd|app)$
   become: true
   gather_facts: false
   tasks:

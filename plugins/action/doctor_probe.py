@@ -1,31 +1,29 @@
-"""Derive a host's expected services from the inventory, and probe them with the module of the same name."""
+"""Probe the services that the inventory assigns to a host, with the module of the same name."""
+
+from __future__ import annotations
 
 import time
 
 from ansible.errors import AnsibleError
 
+from ..module_utils.host import records
+from ..plugin_utils.ansible_compat import TaskData, Variables
 from ..plugin_utils.common import hostvars
 from ..plugin_utils.common.action import Action
-from ..plugin_utils.doctor import expected
 from ..plugin_utils.model.doctor import Doctor
 
 
 class ActionModule(Action):
-    """Runs the doctor_probe module against the services that the inventory assigns to the host.
+    """Takes no options. The results of redis_check and citus_check provide the topology."""
 
-    Takes no options. The registers __redis_check and __citus_check provide the topology.
-    """
-
-    def execute(self, args, task_vars):
+    def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
         doctor = Doctor(hostvars.resolve_host_variables(self._templar, task_vars, "doctor"))
-        host, topology = doctor.host, doctor.topology
         try:
-            want = expected.build_probe_options(doctor.variables, topology)
+            spec = doctor.describe_probe()
         except AnsibleError as error:
-            reason = str(error).splitlines()[0]
-            return {"failed": True, "msg": f"[VAR_TEMPLATE_ERROR] a variable of {host} cannot be evaluated: {reason}"}
+            return {"changed": False, "msg": str(hostvars.describe_template_error(error).about("a variable"))}
         sent = time.time()
-        result = self._execute_module(module_args=want, task_vars=task_vars)
+        result = self._execute_module(module_args=records.dump(spec), task_vars=task_vars)
         if result.get("failed"):
             # Report this as a finding, not as a failure. Ansible discards the reason if failed_when overrides a
             # failure.

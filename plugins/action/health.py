@@ -1,9 +1,15 @@
 """Report the health verdict and a summary of each deployment at the end of a run. Contacts no host."""
 
+from __future__ import annotations
+
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ..plugin_utils.common import health, hostvars
+from ..module_utils.host import records
+from ..module_utils.host.findings import format_all
+from ..plugin_utils.ansible_compat import TaskData, Variables
+from ..plugin_utils.common import hostvars
 from ..plugin_utils.common.action import ReportingAction
+from ..plugin_utils.doctor import verdict
 from ..plugin_utils.model import site, summary  # noqa: F401 - compiled once, before Ansible forks
 
 
@@ -12,17 +18,11 @@ class ActionModule(ReportingAction):
 
     _requires_connection = False
 
-    def execute(self, args, task_vars):
+    def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
         inventory = hostvars.resolve_host_variables(self._templar, task_vars).inventory
-        hosts = {
-            name: dict(inventory.source.get_registered_variables(name)) for name in task_vars["ansible_play_hosts_all"]
-        }
-        for deployment, members in task_vars.get("__redis_check", {}).get("members", {}).items():
-            for name in hosts.keys() & members["instances"]:
-                hosts[name]["redis_deployment"] = deployment
-        result = {"changed": False, **health.build_health_check_result(hosts, boolean(args.get("strict", False)))}
-        return (
-            result
-            if result.get("failed")
-            else {**result, "report": summary.format_run_summary(inventory, result["health"])}
-        )
+        hosts = verdict.read_host_health(inventory.results, task_vars["ansible_play_hosts_all"])
+        decided = verdict.decide(hosts, boolean(args.get("strict", False)))
+        result = {"changed": False, "health": records.dump(decided.findings), "warnings": format_all(decided.warnings)}
+        if decided.failures:
+            return {**result, "failed": True, "msg": decided.format_failure()}
+        return {**result, "report": summary.format_run_summary(inventory, decided.findings)}

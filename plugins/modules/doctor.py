@@ -11,7 +11,7 @@ description:
 author: Cistern (@cistern)
 version_added: 0.1.0
 options:
-  thresholds: {description: "The thresholds of the findings, by name.", type: dict, required: true}
+  thresholds: {description: "Overrides the default thresholds, by name.", type: dict, required: true}
   json:
     description: Path of a JSON file on the controller for the findings. If empty, no file is written.
     type: str
@@ -20,7 +20,7 @@ options:
 EXAMPLES = r"""
 - name: Report the findings
   cistern.core.doctor:
-    thresholds: "{{ __doctor_thresholds }}"
+    thresholds: "{{ doctor_thresholds }}"
     json: ''
   run_once: true
 """

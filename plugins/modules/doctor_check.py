@@ -9,13 +9,10 @@ description:
   - Runs on the controller and contacts no host.
 author: Cistern (@cistern)
 version_added: 0.1.0
-options:
-  thresholds: {description: The valid threshold names with their default values., type: dict, required: true}
 """
 EXAMPLES = r"""
 - name: Validate the variables of the doctor
   cistern.core.doctor_check:
-    thresholds: "{{ __doctor_thresholds }}"
   run_once: true
 """
 RETURN = r"""

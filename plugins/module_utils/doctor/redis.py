@@ -13,8 +13,8 @@ from ..host import logs, secrets
 from ..host.errors import ConfigRejected
 from ..host.findings import Finding
 from ..redis import acl, configuration, flavors, health, temporary_server
-from ..redis.availability import health as availability
-from ..redis.availability import observe
+from ..redis.availability.health import find_problems
+from ..redis.availability.observe import HealthSpec, query_state
 from ..redis.connection import parse_pairs
 from ..redis.info import Info
 from ..redis.start_guard.state import BlockedStart, read_blocked_start
@@ -141,7 +141,12 @@ def collect_instance_state(server: RedisServer, sockets: list[service.Socket]) -
 
 def check_deployment(server: RedisServer) -> DeploymentView:
     """Make the same check as the module redis_health, without waiting for problems to clear."""
-    raise NotImplementedError
+    login = server.password, server.sentinel_passwords
+    spec = HealthSpec(server.host, server.addresses, server.port, *login, server.deployment)
+    state = query_state(spec)
+    unreachable = {endpoint: each.error for endpoint, each in state.nodes.items() if not each.is_reachable}
+    unreachable |= {endpoint: each.error for endpoint, each in state.sentinels.items() if not each.is_reachable}
+    return DeploymentView(find_problems(spec.members, state), unreachable)
 
 
 def _parse_with_temporary_server(text: str, module_lines: str) -> tuple[dict[str, str], Finding | None]:

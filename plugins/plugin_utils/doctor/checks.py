@@ -1,6 +1,12 @@
-"""Run all of the doctor's checks and sort their findings. Pure."""
+"""Report the findings of a run's health rules with their causes, then add the doctor's own checks. Pure."""
 
-from .context import SEVERITIES, Diagnosis, load_finding_definitions
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ...module_utils.host.findings import Finding, Severity
+from ...module_utils.redis import health
+from .diagnosis import Cause, Diagnosis, DoctorFinding, Problem, load_definitions
 from .findings import (
     access,
     application,
@@ -9,6 +15,7 @@ from .findings import (
     hosts,
     members,
     memory,
+    network,
     performance,
     persistence,
     replication,
@@ -16,40 +23,85 @@ from .findings import (
     services,
     shards,
     updates,
+    users,
 )
+from .verdict import rank_view
 
 CHECKS = (
-    hosts,
-    services,
-    access,
-    updates,
-    replication,
-    sentinel,
-    members,
-    shards,
-    persistence,
-    memory,
-    performance,
-    application,
-    database,
-    citus_ha,
+    *(hosts, services, network, access, users, updates, replication, sentinel, members, shards, persistence),
+    *(memory, performance, application, database, citus_ha),
 )
+EXPLANATIONS = {
+    code: explain
+    for module in (replication, sentinel, shards, persistence, memory, database, citus_ha)
+    for code, explain in module.EXPLANATIONS.items()
+}
 
 
-def collect_findings(want, evidence):
-    """Run all diagnostic checks and return their findings, sorted by severity and then by host.
-
-    `want` is the state that the inventory specifies: {inventory, hosts, deployments, sentinels, cluster, limits}.
-    `evidence` is {host: result of the doctor_probe module}.
-    """
-    case, order = Diagnosis(want, evidence), list(evidence)
+def collect_findings(case: Diagnosis) -> list[DoctorFinding]:
+    """Return all findings, sorted by severity and then by host."""
+    shared = [_explain(case, problem) for problem in _list_problems(case)]
+    reported = {(each.code, each.subject) for each in shared}
     replicas, standbys = replication.find_replica_hosts(case), citus_ha.find_standby_hosts(case)
-    findings = [
-        each._replace(severity="warning")
-        if each.host in (standbys if each.id.startswith("citus-") else replicas)
-        and load_finding_definitions()[each.id].get("warning_on_replica")
-        else each
+    own = [
+        each.as_warning() if _is_redundant(each, standbys if each.code.startswith("CITUS_") else replicas) else each
         for module in CHECKS
         for each in module.collect_findings(case)
+        if (each.code, each.subject) not in reported
     ]
-    return sorted(findings, key=lambda each: (SEVERITIES.index(each.severity), order.index(each.host)))
+    severities, order = list(Severity), {host: index for index, host in enumerate(case.evidence)}
+    return sorted(shared + own, key=lambda each: (severities.index(each.severity), order[each.subject]))
+
+
+def _is_redundant(finding: Finding, replicas: set[str]) -> bool:
+    definition = load_definitions().get(finding.code)
+    return bool(definition and definition.warning_on_replica) and finding.subject in replicas
+
+
+def _list_problems(case: Diagnosis) -> list[Problem]:
+    """Return the problems that the hosts found with a run's health checks, and that their own state adds."""
+    found = [*_list_redis_problems(case), *_list_cluster_problems(case)]
+    known = {(each.finding.code, each.host) for each in found}
+    local = [*_list_write_problems(case), *replication.list_problems(case), *database.list_problems(case)]
+    return found + [each for each in [*local, *citus_ha.list_problems(case)] if (each.finding.code, each.host) not in known]
+
+
+def _list_redis_problems(case: Diagnosis) -> Iterator[Problem]:
+    for deployment in case.deployments.values():
+        states = {host: case.get_evidence(host).redis for host in deployment.instance_hosts}
+        views = {host: state.deployment.health for host, state in states.items() if state and state.deployment}
+        # Each standalone instance checks only itself.
+        selected = _select_best(views) if deployment.traits.linked else views
+        for host, view in selected.items():
+            yield from (Problem(each, case.select_affected_host(each, host), deployment) for each in view)
+
+
+def _list_cluster_problems(case: Diagnosis) -> Iterator[Problem]:
+    standbys = citus_ha.find_standby_hosts(case)
+    citus = {host: each.citus.health for host, each in case.evidence.items() if each.citus and host not in standbys}
+    etcd = {host: each.etcd.health for host, each in case.evidence.items() if each.etcd}
+    for views in (citus, etcd):
+        for host, view in _select_best({host: view for host, view in views.items() if view is not None}).items():
+            yield from (Problem(each, case.select_affected_host(each, host)) for each in view)
+
+
+def _select_best(views: dict[str, list[Finding]]) -> dict[str, list[Finding]]:
+    return dict(sorted(views.items(), key=lambda each: rank_view(each[1]))[:1])
+
+
+def _list_write_problems(case: Diagnosis) -> Iterator[Problem]:
+    """A run applies these rules only to a deployment's one primary. The doctor also covers the other instances."""
+    for host, instance, state in case.iter_instances():
+        for each in health.check_writes(host, state.later, state.config) if state.later else ():
+            if state.later.is_primary:
+                yield Problem(each, host, case.find_deployment(instance))
+            elif each.code == "REDIS_OUT_OF_MEMORY":
+                yield Problem(each.as_warning(), host, case.find_deployment(instance))
+
+
+def _explain(case: Diagnosis, problem: Problem) -> DoctorFinding:
+    """An explanation can add to a finding, but can neither drop it nor change its severity."""
+    explain = EXPLANATIONS.get(problem.finding.code)
+    playbook = "redis" if problem.deployment else "citus"
+    cause = (explain and explain(case, problem)) or Cause({}, case.format_playbook_command(playbook, "--check"))
+    return case.adopt_finding(problem.finding, cause.host or problem.host, cause.evidence, cause.fix)

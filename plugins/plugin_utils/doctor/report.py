@@ -1,58 +1,91 @@
 """Format the doctor's findings as text and as JSON. Pure."""
 
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+
+from ...module_utils.host.findings import Severity
 from ...module_utils.host.formatting import format_count
-from .context import SEVERITIES
+from .diagnosis import Details, DoctorFinding, HostEvidence
 
 VERSION = 2
 
 
-def count_by_severity(findings):
-    return {severity: sum(each.severity == severity for each in findings) for severity in SEVERITIES}
+@dataclass(frozen=True)
+class JsonFinding:
+    id: str
+    severity: Severity
+    host: str
+    deployment: str
+    message: str
+    evidence: Details
+    fix: str
 
 
-def format_summary(findings, evidence):
+@dataclass(frozen=True)
+class JsonReport:
+    """The document that docs/doctor.md describes."""
+
+    version: int
+    time: str
+    hosts: dict[str, str]
+    counts: dict[str, int]
+    findings: list[JsonFinding]
+
+
+def count_by_severity(findings: Sequence[DoctorFinding]) -> dict[str, int]:
+    return {severity.value: sum(each.severity is severity for each in findings) for severity in Severity}
+
+
+def format_summary(findings: Sequence[DoctorFinding], evidence: Mapping[str, HostEvidence]) -> str:
     """Return one line with the numbers of hosts and findings."""
-    unresponsive = [host for host, state in evidence.items() if "state" in state]
-    hosts = f"{format_count(len(evidence), 'host')} checked"
+    states = [each.state for each in evidence.values()]
+    exceptions = {
+        "not responding": states.count("unreachable") + states.count("failed"),
+        "with an unsafe path": states.count("refused"),
+    }
+    hosts = [f"{format_count(len(states), 'host')} checked", *(f"{n} {text}" for text, n in exceptions.items() if n)]
     totals = count_by_severity(findings)
-    parts = [f"{totals['critical']} critical", *[format_count(totals[each], each) for each in SEVERITIES[1:]]]
-    total = ", ".join(parts) if findings else "no problems found"
-    return f"{hosts}{f', {len(unresponsive)} not responding' if unresponsive else ''}: {total}."
+    parts = [f"{totals['critical']} critical", *(format_count(totals[each], each) for each in ("warning", "note"))]
+    return f"{', '.join(hosts)}: {', '.join(parts) if findings else 'no problems found'}."
 
 
-def format_report(findings, evidence):
-    """Return the lines of the doctor playbook's text report, with the findings grouped by severity and host."""
+def format_report(findings: Sequence[DoctorFinding], evidence: Mapping[str, HostEvidence]) -> list[str]:
+    """Return the lines of the text report, with the findings grouped by severity and host."""
     output = [format_summary(findings, evidence)]
-    for severity in SEVERITIES:
-        severity_findings = [each for each in findings if each.severity == severity]
-        output += ["", severity.upper()] if severity_findings else []
-        for host in dict.fromkeys(each.host for each in severity_findings):
-            host_findings = [each for each in severity_findings if each.host == host]
-            deployment = next((each.deployment for each in host_findings if each.deployment), "")
+    for severity in Severity:
+        selected = [each for each in findings if each.severity is severity]
+        output += ["", severity.name] if selected else []
+        for host in dict.fromkeys(each.subject for each in selected):
+            of_host = [each for each in selected if each.subject == host]
+            deployment = next((each.deployment for each in of_host if each.deployment), "")
             output.append(f"  {host}{f' ({deployment})' if deployment else ''}")
-            for each in host_findings:
-                output += _format_finding(each)
+            output += [line for each in of_host for line in _format_finding(each)]
     return output
 
 
-def _format_finding(each):
-    yield f"    {each.id}: {each.message}"
-    for name, value in each.evidence.items():
+def _format_finding(finding: DoctorFinding) -> Iterator[str]:
+    yield f"    {finding.code}: {finding.problem}"
+    for label, value in finding.evidence.items():
         if isinstance(value, list):
-            yield f"      {name}:"
+            yield f"      {label}:"
             yield from (f"        {line}" for line in value)
         else:
-            yield f"      {name}: {value}"
-    if each.fix:
-        yield f"      fix: {each.fix}"
+            yield f"      {label}: {value}"
+    if finding.remedy:
+        yield f"      fix: {finding.remedy}"
 
 
-def build_json_report(findings, evidence, when):
-    """Return the doctor's findings as a dictionary for the JSON report. `when` is an ISO 8601 timestamp."""
-    return {
-        "version": VERSION,
-        "time": when,
-        "hosts": {host: state.get("state", "inspected") for host, state in evidence.items()},
-        "counts": count_by_severity(findings),
-        "findings": [each._asdict() for each in findings],
-    }
+def build_json_report(findings: Sequence[DoctorFinding], evidence: Mapping[str, HostEvidence], when: str) -> JsonReport:
+    """`when` is an ISO 8601 timestamp."""
+    return JsonReport(
+        version=VERSION,
+        time=when,
+        hosts={host: each.state for host, each in evidence.items()},
+        counts=count_by_severity(findings),
+        findings=[
+            JsonFinding(each.code, each.severity, each.subject, each.deployment, each.problem, each.evidence, each.remedy)
+            for each in findings
+        ],
+    )

@@ -1,47 +1,69 @@
-"""Validate the doctor_* variables."""
+"""Validate the doctor_* variables, and load the thresholds."""
+
+from __future__ import annotations
 
 import os
-import typing
+from collections.abc import Iterator
+from dataclasses import dataclass
 
-from ..common import validation
-from ..common.validation import format_variable_with_location, parse_integer_or_default
-
-
-class Host(typing.NamedTuple):
-    """The variables of one inventory host, from hostvars.Inventory.read()."""
-
-    name: str
-    values: dict
-    origins: dict
-    broken: dict
+from ...module_utils.host import records
+from ...module_utils.host.findings import Finding
+from ..ansible_compat import Variables
+from ..common import role_files, validation
 
 
-def validate_doctor_variables(hosts, options, thresholds):
-    """Validate the doctor_* variables of all hosts, and return the errors without duplicates."""
-    errors = [text for host in hosts for text in _validate_host(host, options, thresholds)]
-    return list(dict.fromkeys(errors))
+@dataclass(frozen=True)
+class Limits:
+    """The thresholds of the findings. The role's vars/main.yml has their defaults and meanings."""
+
+    memory_ratio: float
+    machine_memory_ratio: float
+    fragmentation_ratio: float
+    fragmentation_mb: float
+    disk_low_ratio: float
+    disk_full_ratio: float
+    hit_rate: float
+    hit_rate_lookups: float
+    keys_without_ttl_ratio: float
+    keys_without_ttl_keys: float
+    clients_ratio: float
+    slow_command_ms: float
+    latency_event_ms: float
+    ping_ms: float
+    connect_ms: float
+    cpu_ratio: float
+    reply_kb: float
+    fork_ms: float
+    replica_lag_mb: float
+    replica_last_contact_seconds: float
+    clock_skew_seconds: float
+    certificate_days: float
 
 
-def _validate_host(host, options, thresholds):
-    yield from validation.validate_variables(host, options, home="group_vars/all")
-    yield from validation.validate_thresholds(host, "doctor_thresholds", thresholds)
-    seconds = host.values.get("doctor_timeout", 1)
-    if parse_integer_or_default(seconds, 1) < 1:
-        yield (
-            f"[VAR_OUT_OF_RANGE] {format_variable_with_location(host, 'doctor_timeout')}: must be at least 1 second, "
-            f"not {seconds}"
-        )
-    path = host.values.get("doctor_json")
+def load_limits(overrides: Variables) -> Limits:
+    """Return the default thresholds, with the valid value of doctor_thresholds applied."""
+    return records.load(Limits, {**_read_default_limits(), **overrides})
+
+
+def _read_default_limits() -> Variables:
+    return role_files.load_vars("doctor")["__doctor_thresholds"]
+
+
+def validate(declared: validation.Declared) -> Iterator[Finding]:
+    """Yield the errors in one host's doctor_* variables."""
+    yield from validation.validate_variables(declared, role_files.load_role_argument_spec("doctor"), "group_vars/all")
+    yield from validation.validate_thresholds(declared, "doctor_thresholds", _read_default_limits())
+    seconds = declared.values.get("doctor_timeout", 1)
+    if validation.parse_integer_or_default(seconds, 1) < 1:
+        problem = f"must be at least 1 second, not {seconds}"
+        yield Finding("VAR_OUT_OF_RANGE", problem, subject=declared.locate("doctor_timeout"))
+    path, where = declared.values.get("doctor_json"), declared.locate("doctor_json")
     if not isinstance(path, str) or not path:
         return
-    label, directory = (
-        format_variable_with_location(host, "doctor_json"),
-        os.path.dirname(os.path.abspath(os.path.expanduser(path))),
-    )
+    directory = os.path.dirname(os.path.abspath(os.path.expanduser(path)))
     if not os.path.isdir(directory):
-        yield (
-            f"[DOCTOR_OUTPUT_DIR_MISSING] {label}: the directory {directory} does not exist on the controller; "
-            "create it or use another path"
-        )
+        problem = f"the directory {directory} does not exist on the controller"
+        yield Finding("DOCTOR_OUTPUT_DIR_MISSING", problem, "Create it or use another path", where)
     elif not os.access(directory, os.W_OK):
-        yield f"[DOCTOR_OUTPUT_DIR_NOT_WRITABLE] {label}: the directory {directory} is not writable; use another path"
+        problem = f"the directory {directory} is not writable"
+        yield Finding("DOCTOR_OUTPUT_DIR_NOT_WRITABLE", problem, "Use another path", where)

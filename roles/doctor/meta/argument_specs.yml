@@ -2,7 +2,7 @@
 # `make docs` generates docs/reference/doctor.md from this file.
 argument_specs:
   main:
-    short_description: Run health checks on Redis, Sentinel, Citus and application hosts
+    short_description: Run health checks on Redis, Sentinel, Citus, etcd and application hosts
     description:
       - Collects the state of each host with one module call, then evaluates all hosts together on the controller.
       - C(playbooks/doctor.yml) applies this role. It changes no host.

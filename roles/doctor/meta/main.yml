@@ -2,7 +2,7 @@
 galaxy_info:
   role_name: doctor
   author: Cistern
-  description: Run health checks on Redis, Sentinel, Citus and application hosts
+  description: Run health checks on Redis, Sentinel, Citus, etcd and application hosts
   license: Apache-2.0
   min_ansible_version: '2.19'
   platforms:

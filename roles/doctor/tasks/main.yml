@@ -3,7 +3,6 @@
 
 - name: Validate the doctor role's variables
   cistern.core.doctor_check:
-    thresholds: "{{ __doctor_thresholds }}"
   run_once: true
   check_mode: false
 
@@ -32,7 +31,7 @@
 
 - name: Report the findings
   cistern.core.doctor:
-    thresholds: "{{ __doctor_thresholds | combine(doctor_thresholds) }}"
+    thresholds: "{{ doctor_thresholds }}"
     json: "{{ doctor_json }}"
   register: __doctor_report
   run_once: true

@@ -35,7 +35,7 @@ def test_doctor_reports_denied_commands_and_latency_events(all_instances, playbo
     report = doctor_run.run_doctor(playbook, inventory, tmp_path / "doctor.json", LIMIT, doctor_thresholds={})
     found = {each["id"]: each for each in report.document["findings"] if each["host"] == instance.name}
     assert Message("ACL_REQUESTS_DENIED", "cart", "flushall") == f"[ACL_REQUESTS_DENIED] {found['ACL_REQUESTS_DENIED']}"
-    assert "REDIS_LATENCY_EVENTS" in found and "ACL_USER_INCONSISTENT" not in report.output
+    assert "LATENCY_EVENTS" in found and "ACL_USER_INCONSISTENT" not in report.output
 
 
 def test_wrong_masteruser_fails_the_playbook_and_later_runs_report_the_replica_link_as_down(all_instances, playbook):

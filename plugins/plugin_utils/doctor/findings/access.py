@@ -1,130 +1,102 @@
 """Check the authentication, responsiveness and versions of Redis and Sentinel. Pure."""
 
-from ....module_utils.redis import flavors, modes
-from ..context import format_redis_cli, join_names, quote_shell_argument
-from .services import NAMES
+from __future__ import annotations
 
-PASSWORD_VARIABLES = {"redis": "redis_password", "sentinel": "redis_sentinel_password"}
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
 
+from ....module_utils.doctor.application import AppState
+from ....module_utils.doctor.citus import CitusState, GroupMember
+from ....module_utils.doctor.cluster import ClusterView
+from ....module_utils.doctor.machine import Disk, MachineState
+from ....module_utils.doctor.postgres import DatabaseAttempt
+from ....module_utils.doctor.redis import Denial, RedisState
+from ....module_utils.doctor.sentinel import Monitor
+from ....module_utils.doctor.service import CertificateFile, ServerState, ServiceState
+from ....module_utils.host.findings import Finding, Severity
+from ....module_utils.host.formatting import format_count, format_redis_size, format_size
+from ....module_utils.redis.info import Info
+from ...redis.deployments import Deployment
+from ...redis.spec import Instance, Sentinel
+from ..diagnosis import Cause, Details, Diagnosis, DoctorFinding, Explanations, Part, Problem, format_duration, format_percent, format_port_test_command, get_part, join_names, list_connect_addresses, list_members, quote_shell_argument, split_endpoint
+from ....module_utils.host import versions
 
-def collect_findings(case):
-    for part in PASSWORD_VARIABLES:
-        for host, want, state in case.iter_hosts_with_component(part):
-            if state["unit"]["active"] == "active":
-                yield from _check_server_authentication(case, part, host, want, state)
-                yield from _check_pending_restart(case, part, host, want, state)
-    for host, want, state in case.iter_hosts_with_component("redis"):
-        if state.get("drift"):
-            yield case.make_finding(
-                "redis-drift",
-                host,
-                "The running configuration differs from redis.conf.",
-                {"directives": join_names(state["drift"])},
-                case.format_check_mode_command(host),
-            )
-        if state["answers"] and state.get("info", {}).get("loading"):
-            fix = format_redis_cli(want, "info persistence | grep ^loading")
-            yield case.make_finding(
-                "redis-loading", host, "The server rejects clients while it loads its data.", {}, fix
-            )
-    yield from _check_mixed_versions(case)
+PASSWORD_VARIABLES = {Part.REDIS: "redis_password", Part.SENTINEL: "redis_sentinel_password"}
 
 
-def _check_server_authentication(case, part, host, want, state):
-    name, variable = NAMES[part], PASSWORD_VARIABLES[part]
-    login, connects = state["login"], any(each["connects"] for each in state["endpoints"].values())
-    fix = case.format_reprovision_command(host)
-    if login == "refused":
-        is_password_in_file = state["file"].get("password")
-        evidence = {
-            "reply": state.get("words"),
-            want["conf"]: {True: "has the inventory's password", False: "has a different password"}.get(
-                is_password_in_file
-            ),
-        }
-        yield case.make_finding(
-            f"{part}-password-refused", host, f"{name} rejects the inventory's {variable}.", evidence, fix
-        )
-    elif login == "not needed":
-        yield case.make_finding(
-            f"{part}-open", host, f"{name} does not require a password.", {"reply": state.get("words")}, fix
-        )
-    elif login == "protected":
-        yield case.make_finding(
-            f"{part}-protected",
-            host,
-            f"{name} is in protected mode, and accepts only local clients.",
-            {"reply": state.get("words")},
-            fix,
-        )
-    elif login == "busy":
-        fix = format_redis_cli(want, "function kill" if "FUNCTION KILL" in state.get("words", "") else "script kill")
-        yield case.make_finding(
-            "redis-busy", host, "A script is blocking the server.", {"reply": state.get("words")}, fix
-        )
-    elif state.get("unrestricted"):
-        text = "The Sentinel's clients can reconfigure it and obtain its password for Redis."
-        yield case.make_finding("sentinel-unrestricted", host, text, {}, case.format_playbook_command("redis"))
-    elif connects and not state["answers"]:
-        yield case.make_finding(
-            f"{part}-hangs",
-            host,
-            f"{name} accepts connections but does not respond.",
-            {"error": state["why"]},
-            f"journalctl --unit {quote_shell_argument(want['unit'])} --lines 50",
-        )
-    elif not state["answers"] and state["unit"]["active"] == "active" and not state["endpoints"]:
+def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
+    for _part, server, state in case.iter_servers():
+        if state.unit.is_active:
+            yield from _check_login(case, server, state)
+            yield from _check_pending_restart(case, server, state)
+    for host, _instance, redis in case.iter_instances():
+        yield from _check_instance(case, host, redis)
+    for host, _sentinel, sentinel in case.iter_sentinels():
+        if sentinel.unrestricted and sentinel.login == "accepted":
+            text = "The Sentinel's clients can reconfigure it and obtain its password for Redis."
+            yield case.make_finding("SENTINEL_UNRESTRICTED", host, text, {}, case.format_playbook_command("redis"))
+    for deployment in case.deployments.values():
+        yield from _check_mixed_versions(case, deployment, Part.REDIS)
+        yield from _check_mixed_versions(case, deployment, Part.SENTINEL)
+
+
+def _check_login(case: Diagnosis, server: Instance | Sentinel, state: ServerState) -> Iterator[DoctorFinding]:
+    host, part, reply = server.name, get_part(server), {"reply": state.reply}
+    if state.login == "refused":
+        in_file = {True: "has the inventory's password", False: "has a different password", None: ""}
+        text = f"{part.value} rejects the inventory's {PASSWORD_VARIABLES[part]}."
+        evidence = {**reply, server.conf_path: in_file[state.file.has_password]}
+        yield case.make_finding(f"{part.name}_PASSWORD_REFUSED", host, text, evidence, case.format_reprovision_command(host))
+    elif state.login == "not needed":
+        text = f"{part.value} does not require a password."
+        yield case.make_finding(f"{part.name}_AUTH_DISABLED", host, text, reply, case.format_reprovision_command(host))
+    elif state.login == "protected":
+        text = f"{part.value} is in protected mode, and accepts only local clients."
+        yield case.make_finding(f"{part.name}_PROTECTED", host, text, reply, case.format_reprovision_command(host))
+    elif state.login == "busy":
+        fix = case.format_cli(host, "function kill" if "FUNCTION KILL" in state.reply else "script kill", part=part)
+        yield case.make_finding("REDIS_BUSY", host, "A script is blocking the server.", reply, fix)
+    elif not state.responds and any(each.connects for each in state.endpoints.values()):
+        text = f"{part.value} accepts connections but does not respond."
+        fix = f"journalctl --unit {quote_shell_argument(server.unit)} --lines 50"
+        yield case.make_finding(f"{part.name}_HANGS", host, text, {"error": state.error}, fix)
+
+
+def _check_instance(case: Diagnosis, host: str, state: RedisState) -> Iterator[DoctorFinding]:
+    if state.unit.is_active and (state.responds or state.endpoints) and state.config.get("protected-mode") == "no":
+        fix = case.format_cli(host, "config set protected-mode yes")
+        yield case.make_finding("REDIS_PROTECTED_OFF", host, "protected-mode is off.", {}, fix)
+    if state.drift:
+        text = "The running configuration differs from redis.conf."
+        fix = case.format_playbook_command("site", "--check --diff", limit=host)
+        yield case.make_finding("REDIS_DRIFT", host, text, {"directives": join_names(state.drift)}, fix)
+    if state.responds and (state.login == "loading" or state.info.is_loading):
+        fix = case.format_cli(host, "info persistence | grep ^loading")
+        yield case.make_finding("REDIS_LOADING", host, "The server rejects clients while it loads its data.", {}, fix)
+
+
+def _check_pending_restart(case: Diagnosis, server: Instance | Sentinel, state: ServerState) -> Iterator[DoctorFinding]:
+    if not state.unit.replaced and not (state.version and state.installed and state.version != state.installed):
         return
-    if part == "redis" and state.get("config", {}).get("protected-mode") == "no":
-        fix = format_redis_cli(want, "config set protected-mode yes")
-        yield case.make_finding("redis-protected-off", host, "protected-mode is off.", {}, fix)
+    # The playbooks save the data before they restart an instance.
+    if isinstance(server, Sentinel):
+        fix = f"systemctl restart {quote_shell_argument(server.unit)}"
+    elif server.mode.linked:
+        fix = case.format_playbook_command("redis_restart", f"-e cistern_target={quote_shell_argument(server.deployment)}")
+    else:
+        fix = case.format_reprovision_command(server.name, "-e redis_restart_policy=rolling")
+    part = get_part(server)
+    text = f"{part.value} needs a restart because an upgrade replaced {state.unit.replaced or 'its binary'}."
+    evidence = {"running": state.version, "installed": state.installed}
+    yield case.make_finding(f"{part.name}_RESTART_PENDING", server.name, text, evidence, fix)
 
 
-def _get_running_version(part, state):
-    return flavors.get_server_version(state.get("info", {})) if part == "redis" else str(state.get("version", ""))
-
-
-def _check_pending_restart(case, part, host, want, state):
-    running = _get_running_version(part, state)
-    if state["unit"]["replaced"] or (running and state["installed"] and running != state["installed"]):
-        # The playbooks save the data before they restart an instance.
-        if part != "redis":
-            fix = f"systemctl restart {quote_shell_argument(want['unit'])}"
-        elif modes.get_mode_by_name(want.get("mode")).linked:
-            fix = case.format_playbook_command(
-                "redis_restart", f"-e cistern_target={quote_shell_argument(want['deployment'])}"
-            )
-        else:
-            fix = case.format_reprovision_command(host, "-e redis_restart_policy=rolling")
-        yield case.make_finding(
-            f"{part}-restart-pending",
-            host,
-            f"{NAMES[part]} needs a restart because an upgrade replaced {state['unit']['replaced'] or 'its binary'}.",
-            {"running": running, "installed": state["installed"]},
-            fix,
-        )
-
-
-def _check_mixed_versions(case):
-    """Report deployments whose Redis instances, or whose Sentinels, do not all run the same version."""
-    for name, deployment in case.want["deployments"].items():
-        for part, servers in (("redis", deployment["nodes"]), ("sentinel", deployment["sentinels"])):
-            versions = {
-                each["host"]: _get_running_version(part, case.get_observed_state(each["host"], part) or {})
-                for each in servers
-            }
-            versions = {host: version for host, version in versions.items() if version}
-            if len(set(versions.values())) > 1:
-                newest = max(versions.values(), key=_parse_version)
-                outdated = [host for host, version in versions.items() if version != newest]
-                yield case.make_finding(
-                    f"{part}-versions-differ",
-                    outdated[0],
-                    f"{name} runs mixed {NAMES[part]} versions. Outdated hosts: {join_names(outdated)}.",
-                    dict(versions),
-                    case.format_playbook_command("redis"),
-                )
-
-
-def _parse_version(version):
-    return [int(part) for part in version.split(".") if part.isdigit()]
+def _check_mixed_versions(case: Diagnosis, deployment: Deployment, part: Part) -> Iterator[DoctorFinding]:
+    states = {node.host: case.get_server(node.host, part) for node in list_members(deployment, part)}
+    running = {host: state.version for host, state in states.items() if state and state.version}
+    if len(set(running.values())) > 1:
+        newest = max(running.values(), key=versions.parse)
+        outdated = [host for host, version in running.items() if version != newest]
+        text = f"{deployment.name} runs mixed {part.value} versions. Outdated hosts: {join_names(outdated)}."
+        fix = case.format_playbook_command("redis")
+        yield case.make_finding(f"{part.name}_VERSIONS_DIFFER", outdated[0], text, running, fix)

@@ -1,149 +1,141 @@
 """Check an application's .env file and its connections to Redis. Pure."""
 
-from ....module_utils.redis.topology import normalize_endpoint
-from ..context import format_port_test_command, join_names, quote_shell_argument, split_endpoint
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+
+from ....module_utils.doctor.application import AppState
+from ....module_utils.doctor.citus import CitusState, GroupMember
+from ....module_utils.doctor.cluster import ClusterView
+from ....module_utils.doctor.machine import Disk, MachineState
+from ....module_utils.doctor.postgres import DatabaseAttempt
+from ....module_utils.doctor.redis import Denial, RedisState
+from ....module_utils.doctor.sentinel import Monitor
+from ....module_utils.doctor.service import CertificateFile, ServerState, ServiceState
+from ....module_utils.host.findings import Finding, Severity
+from ....module_utils.host.formatting import format_count, format_redis_size, format_size
+from ....module_utils.redis.info import Info
+from ...redis.deployments import Deployment
+from ...redis.spec import Instance, Sentinel
+from ..diagnosis import Cause, Details, Diagnosis, DoctorFinding, Explanations, Part, Problem, format_duration, format_percent, format_port_test_command, get_part, join_names, list_connect_addresses, list_members, quote_shell_argument, split_endpoint
+from ....module_utils.host.endpoint import Endpoint
 from .replication import find_primaries
 
 
-def collect_findings(case):
-    for host, want, state in case.iter_hosts_with_component("app"):
-        yield from _check_env_file(case, host, want, state)
-        if package := state.get("missing_package"):
-            text = f"Without {package}, the doctor cannot check the contents of {want['path']} or its connections."
-            install = f"apt-get install {quote_shell_argument(package)}"
-            yield case.make_finding("env-not-inspected", host, text, {}, install)
-        elif state["exists"]:
+def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
+    for host, state in case.iter_applications():
+        yield from _check_env_file(case, host, state)
+        if package := state.missing_package:
+            text = f"Without {package}, the doctor cannot check the contents of {case.hosts[host].env_path} or its connections."
+            yield case.make_finding("ENV_NOT_INSPECTED", host, text, {}, f"apt-get install {quote_shell_argument(package)}")
+        if state.kind == "sentinel":
             yield from _check_sentinel_connections(case, host, state)
-            yield from _check_redis_connections(case, host, state)
-            yield from _check_connection_time(case, host, state)
+        yield from _check_redis_connections(case, host, state)
+        yield from _check_connection_time(case, host, state)
 
 
-def _check_env_file(case, host, want, state):
-    fix = case.format_playbook_command("app_env", limit=host)
-    if not state["exists"]:
-        yield case.make_finding(
-            "env-missing", host, f"{want['path']} cannot be read.", {"error": state.get("why")}, fix
-        )
+def _check_env_file(case: Diagnosis, host: str, state: AppState) -> Iterator[DoctorFinding]:
+    path, fix = case.hosts[host].env_path, case.format_playbook_command("app_env", limit=host)
+    if not state.exists:
+        yield case.make_finding("ENV_MISSING", host, f"{path} cannot be read.", {"error": state.error}, fix)
         return
-    if state.get("wrong_lines") or state.get("unreadable"):
-        lines = join_names(str(number) for number in state["wrong_lines"])
-        message = f"{want['path']} has invalid lines or addresses."
-        yield case.make_finding("env-unreadable", host, message, {"lines": lines}, fix)
-    if state.get("missing"):
-        yield case.make_finding(
-            "env-incomplete", host, f"{want['path']} lacks required keys.", {"keys": join_names(state["missing"])}, fix
-        )
-    if state.get("differs"):
-        evidence = {"keys": join_names(state["differs"]), **_select_differing_env_values(state)}
-        yield case.make_finding("env-differs", host, f"{want['path']} differs from the inventory.", evidence, fix)
-    if int(state["mode"], 8) & 0o007:
-        evidence = {"mode": state["mode"]}
-        text = f"{want['path']} contains passwords and is accessible to all users."
-        yield case.make_finding("env-open", host, text, evidence, fix)
+    if state.invalid_lines or state.has_invalid_address:
+        evidence = {"lines": join_names(map(str, state.invalid_lines))}
+        yield case.make_finding("ENV_UNREADABLE", host, f"{path} has invalid lines or addresses.", evidence, fix)
+    if state.missing:
+        evidence = {"keys": join_names(state.missing)}
+        yield case.make_finding("ENV_INCOMPLETE", host, f"{path} lacks required keys.", evidence, fix)
+    if state.differs:
+        values = {name: value for name, value in state.shown.items() if name in state.differs}
+        evidence = {"keys": join_names(state.differs), **values}
+        yield case.make_finding("ENV_DIFFERS", host, f"{path} differs from the inventory.", evidence, fix)
+    if int(state.mode, 8) & 0o007:
+        text = f"{path} contains passwords and is accessible to all users."
+        yield case.make_finding("ENV_OPEN", host, text, {"mode": state.mode}, fix)
 
 
-def _select_differing_env_values(state):
-    return {name: value for name, value in state["shown"].items() if name in state["differs"]}
-
-
-def _check_sentinel_connections(case, host, state):
-    """Report problems with the Sentinels in an application's .env file.
-
-    A Sentinel may be unreachable, reject the password, or not monitor the primary. The Sentinels may also disagree
-    about which server is the primary.
-    """
-    sentinels, fix = state["sentinels"], case.format_playbook_command("app_env", limit=host)
-    if state.get("kind") != "sentinel":
-        return
-    refused = [end for end, each in sentinels.items() if each.get("login") == "refused"]
-    unreachable = [end for end, each in sentinels.items() if not each["connects"]]
-    known_primaries = {end: each["names"] for end, each in sentinels.items() if each.get("names")}
+def _check_sentinel_connections(case: Diagnosis, host: str, state: AppState) -> Iterator[DoctorFinding]:
+    """Report Sentinels that are unreachable, reject the password, lack the monitor or disagree about the primary."""
+    sentinels, fix = state.sentinels, case.format_playbook_command("app_env", limit=host)
+    refused = [endpoint for endpoint, each in sentinels.items() if each.login == "refused"]
+    unreachable = [endpoint for endpoint, each in sentinels.items() if not each.connects]
+    primaries = {endpoint: each.primary for endpoint, each in sentinels.items() if each.primary}
     if refused:
-        evidence = {"refused by": join_names(refused), "reply": sentinels[refused[0]].get("words")}
+        evidence = {"refused by": join_names(refused), "reply": sentinels[refused[0]].reply}
         text = "Sentinel rejects the REDIS_SENTINEL_PASSWORD in the .env file."
-        yield case.make_finding("env-sentinel-password-refused", host, text, evidence, fix)
-    elif sentinels and not known_primaries and len(unreachable) < len(sentinels):
-        evidence = {"REDIS_SENTINEL_MASTER": state["shown"].get("REDIS_SENTINEL_MASTER", "")}
-        yield case.make_finding(
-            "env-sentinel-master",
-            host,
-            "No Sentinel monitors the REDIS_SENTINEL_MASTER in the .env file.",
-            evidence,
-            fix,
-        )
-    unexplained = [end for end in unreachable if _is_server_responding_on_own_host(case, end) is not False]
-    evidence = {end: sentinels[end].get("why") for end in unreachable}
+        yield case.make_finding("ENV_SENTINEL_PASSWORD_REFUSED", host, text, evidence, fix)
+    elif sentinels and not primaries and len(unreachable) < len(sentinels):
+        evidence = {"REDIS_SENTINEL_MASTER": state.shown.get("REDIS_SENTINEL_MASTER", "")}
+        text = "No Sentinel monitors the REDIS_SENTINEL_MASTER in the .env file."
+        yield case.make_finding("ENV_SENTINEL_MASTER", host, text, evidence, fix)
+    unexplained = [endpoint for endpoint in unreachable if not _is_known_to_be_down(case, endpoint, Part.SENTINEL)]
+    errors = {endpoint: sentinels[endpoint].error for endpoint in unreachable}
+    causes = {**errors, **(_blame_firewall(case, unexplained[0], Part.SENTINEL) if unexplained else {})}
     if unreachable and len(unreachable) == len(sentinels):
         text = "The application cannot reach any Sentinel, so it cannot find the primary."
-        yield case.make_finding("env-no-sentinel", host, text, evidence, format_port_test_command(unreachable[0]))
+        yield case.make_finding("ENV_NO_SENTINEL", host, text, causes, format_port_test_command(unreachable[0]))
     elif unexplained:
         text = f"The application cannot reach Sentinel at {join_names(unexplained)}."
-        fix = format_port_test_command(unexplained[0])
-        yield case.make_finding("env-sentinel-unreachable", host, text, evidence, fix)
-    if len(set(known_primaries.values())) > 1:
+        yield case.make_finding("ENV_SENTINEL_UNREACHABLE", host, text, causes, format_port_test_command(unexplained[0]))
+    if len(set(primaries.values())) > 1:
         text = "The Sentinels in the .env file report different primaries."
-        yield case.make_finding("env-sentinels-disagree", host, text, known_primaries, fix)
+        yield case.make_finding("ENV_SENTINELS_DISAGREE", host, text, primaries, fix)
 
 
-def _is_server_responding_on_own_host(case, address, part="sentinel"):
-    """Whether the server at an endpoint responded to a probe from the server's own host. None if unknown."""
-    endpoint = normalize_endpoint(*split_endpoint(address))
-    kind = "sentinels" if part == "sentinel" else "nodes"
-    for deployment in case.want["deployments"].values():
-        for each in deployment[kind]:
-            if each["endpoint"] == endpoint:
-                return case.is_server_responding(each["host"], part)
-    return None
+def _find_host(case: Diagnosis, endpoint: str, part: Part) -> str:
+    address, port = split_endpoint(endpoint)
+    return case.find_host(Endpoint(address, int(port)).format_for_comparison(), part) if port.isdecimal() else ""
 
 
-def _check_redis_connections(case, host, state):
+def _is_known_to_be_down(case: Diagnosis, endpoint: str, part: Part) -> bool:
+    """Whether the server at an endpoint does not respond on its own host either, which has its own finding."""
+    return case.is_server_responding(_find_host(case, endpoint, part), part) is False
+
+
+def _blame_firewall(case: Diagnosis, endpoint: str, part: Part) -> Details:
+    host = _find_host(case, endpoint, part)
+    return {} if case.has_login_or_bind_problem(host, part) else case.blame_firewall(host)
+
+
+def _check_redis_connections(case: Diagnosis, host: str, state: AppState) -> Iterator[DoctorFinding]:
     fix = case.format_playbook_command("app_env", limit=host)
-    if state.get("kind") == "none":
+    if state.kind == "none":
         text = "REDIS_URL in the .env file has no host name."
-        yield case.make_finding("env-no-server", host, text, {"REDIS_URL": state["url"]}, fix)
-    for endpoint, each in state["redis"].items():
-        if not each["connects"]:
-            if _is_server_responding_on_own_host(case, endpoint, "redis") is not False:
-                text = f"The application cannot reach Redis at {endpoint}."
-                yield case.make_finding(
-                    "env-redis-unreachable", host, text, {"error": each["why"]}, format_port_test_command(endpoint)
-                )
-        elif each["login"] == "refused":
+        yield case.make_finding("ENV_NO_SERVER", host, text, {"REDIS_URL": state.url}, fix)
+    for code, name, servers in (
+        ("ENV_REDIS_UNREACHABLE", "Redis", state.redis),
+        ("ENV_REPLICA_UNREACHABLE", "the replica", state.replicas),
+    ):
+        for endpoint, each in servers.items():
+            if not each.connects and not _is_known_to_be_down(case, endpoint, Part.REDIS):
+                text = f"The application cannot reach {name} at {endpoint}."
+                evidence = {"error": each.error, **_blame_firewall(case, endpoint, Part.REDIS)}
+                yield case.make_finding(code, host, text, evidence, format_port_test_command(endpoint))
+    for endpoint, each in state.redis.items():
+        if each.connects and each.login == "refused":
             text = f"Redis at {endpoint} rejects the REDIS_PASSWORD in the .env file."
-            yield case.make_finding("env-password-refused", host, text, {"reply": each["words"]}, fix)
-        elif each["login"] == "protected":
+            yield case.make_finding("ENV_PASSWORD_REFUSED", host, text, {"reply": each.reply}, fix)
+        elif each.connects and each.login == "protected":
             text = f"Redis at {endpoint} is in protected mode and rejects the application."
-            yield case.make_finding(
-                "env-redis-protected", host, text, {"reply": each["words"]}, case.format_playbook_command("redis")
-            )
-        elif each["role"] == "slave":
-            text = f"The .env file directs writes to {endpoint}, which is a replica."
-            primary = _find_primary_host_for_endpoint(case, endpoint)
-            fix = case.format_playbook_command(
-                "app_env", *([f"-e {quote_shell_argument(f'app_env_primary={primary}')}"] if primary else [])
-            )
-            yield case.make_finding("env-not-primary", host, text, {"role": "replica", "primary": primary}, fix)
-    for endpoint, each in state["replicas"].items():
-        if not each["connects"] and _is_server_responding_on_own_host(case, endpoint, "redis") is not False:
-            text = f"The application cannot reach the replica at {endpoint}."
-            fix = format_port_test_command(endpoint)
-            yield case.make_finding("env-replica-unreachable", host, text, {"error": each["why"]}, fix)
+            reprovision = case.format_playbook_command("redis")
+            yield case.make_finding("ENV_REDIS_PROTECTED", host, text, {"reply": each.reply}, reprovision)
+        elif each.connects and each.role == "slave":
+            yield _describe_writes_to_replica(case, host, endpoint)
 
 
-def _find_primary_host_for_endpoint(case, address):
-    """Return the current primary's host in the Redis deployment to which `address` belongs, or "" if unknown."""
-    for deployment in case.want["deployments"].values():
-        if address in [node["endpoint"] for node in deployment["nodes"]]:
-            return next(iter(find_primaries(case, deployment)), "")
-    return ""
+def _describe_writes_to_replica(case: Diagnosis, host: str, endpoint: str) -> DoctorFinding:
+    deployments = [each for each in case.deployments.values() if endpoint in each.hosts]
+    primary = next((name for each in deployments for name in find_primaries(case, each)), "")
+    fix = case.format_playbook_command("app_env", *([f"-e {quote_shell_argument(f'app_env_primary={primary}')}"] if primary else []))
+    text = f"The .env file directs writes to {endpoint}, which is a replica."
+    return case.make_finding("ENV_NOT_PRIMARY", host, text, {"role": "replica", "primary": primary}, fix)
 
 
-def _check_connection_time(case, host, state):
-    ends = {**state["sentinels"], **state["redis"], **state["replicas"]}
-    slow = {end: each["ms"] for end, each in ends.items() if each.get("ms", 0) >= case.limits["connect_ms"]}
-    if slow:
-        evidence = {end: f"{ms} ms" for end, ms in slow.items()}
-        fix = f"ping -c 5 {quote_shell_argument(split_endpoint(next(iter(slow)))[0])}"
-        yield case.make_finding(
-            "env-connect-slow", host, "Connecting to Redis from the application host is slow.", evidence, fix
-        )
+def _check_connection_time(case: Diagnosis, host: str, state: AppState) -> Iterator[DoctorFinding]:
+    attempts = {**state.sentinels, **state.redis, **state.replicas}
+    if slow := [endpoint for endpoint, each in attempts.items() if each.ms >= case.limits.connect_ms]:
+        evidence = {endpoint: f"{attempts[endpoint].ms} ms" for endpoint in slow}
+        fix = f"ping -c 5 {quote_shell_argument(split_endpoint(slow[0])[0])}"
+        text = "Connecting to Redis from the application host is slow."
+        yield case.make_finding("ENV_CONNECT_SLOW", host, text, evidence, fix)

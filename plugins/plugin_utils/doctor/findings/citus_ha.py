@@ -1,117 +1,173 @@
 """Check the groups of a Citus cluster with high availability: primaries, standbys, Patroni and etcd. Pure."""
 
-from ...citus.groups import split_into_groups
-from ..context import join_names, quote_shell_argument
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+
+from ....module_utils.doctor.application import AppState
+from ....module_utils.doctor.citus import CitusState, GroupMember
+from ....module_utils.doctor.cluster import ClusterView
+from ....module_utils.doctor.machine import Disk, MachineState
+from ....module_utils.doctor.postgres import DatabaseAttempt
+from ....module_utils.doctor.redis import Denial, RedisState
+from ....module_utils.doctor.sentinel import Monitor
+from ....module_utils.doctor.service import CertificateFile, ServerState, ServiceState
+from ....module_utils.host.findings import Finding, Severity
+from ....module_utils.host.formatting import format_count, format_redis_size, format_size
+from ....module_utils.redis.info import Info
+from ...redis.deployments import Deployment
+from ...redis.spec import Instance, Sentinel
+from ..diagnosis import Cause, Details, Diagnosis, DoctorFinding, Explanations, Part, Problem, format_duration, format_percent, format_port_test_command, get_part, join_names, list_connect_addresses, list_members, quote_shell_argument, split_endpoint
+from ....module_utils.citus.patroni.health import Group, evaluate_group_health
+from ....module_utils.etcd.spec import UNIT
+
+ETCD_LOG = f"journalctl --unit {UNIT} --lines 30"
 
 
-def collect_findings(case):
+def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
+    for host, _node, state in case.iter_citus_nodes():
+        if state.member:
+            yield from _check_patroni(case, host, state, state.member)
     for number, hosts in _list_groups(case).items():
-        inspected = [host for host in hosts if _get_patroni_member_state(case, host)]
-        for host in inspected:
-            yield from _check_patroni(case, host)
-        if inspected:
-            yield from _check_primary_and_standbys_of_group(case, number, hosts, inspected)
+        if host := _select_reporting_host(case, hosts):
+            yield from _check_primary(case, number, hosts, host)
 
 
-def find_standby_hosts(case):
+def list_problems(case: Diagnosis) -> Iterator[Problem]:
+    """Apply the run's rules for standbys and failover to each group that has one primary."""
+    for number, hosts in _list_groups(case).items():
+        view, primaries = _get_patroni_view(case, hosts), _find_primaries(case, hosts)
+        if view and (len(primaries) == 1 or view.is_paused):
+            standbys = [host for host in hosts if host not in primaries] if len(primaries) == 1 else []
+            reporter = _select_reporting_host(case, hosts)
+            for each in evaluate_group_health(view, number, standbys):
+                host = case.select_affected_host(each, reporter)
+                yield Problem(each, host if _get_member(case, host) else reporter)
+
+
+def find_standby_hosts(case: Diagnosis) -> set[str]:
     """Return the Citus hosts that run as standbys, or that should do so because another host is their primary."""
     found = set()
     for hosts in _list_groups(case).values():
         primaries = _find_primaries(case, hosts)
-        found |= {host for host in hosts if primaries and host not in primaries}
-        found |= {host for host in hosts if _get_patroni_member_state(case, host).get("role") == "standby"}
+        found |= {host for host in hosts if (primaries and host not in primaries) or _get_role(case, host) == "standby"}
     return found
 
 
-def find_hosts_without_single_primary(case):
+def find_hosts_without_single_primary(case: Diagnosis) -> set[str]:
     """Return the hosts of each Citus group (a primary and its standbys) that has no known primary or has several."""
     return {host for hosts in _list_groups(case).values() if len(_find_primaries(case, hosts)) != 1 for host in hosts}
 
 
-def find_coordinator_host(case):
-    """Return the coordinator's inventory name.
-
-    With high availability, return the current primary of the coordinator group, or None if that group has none.
-    """
-    if not case.want["cluster"].get("ha"):
-        return (case.want["cluster"].get("coordinator") or {}).get("host")
-    return next(iter(_find_primaries(case, _list_groups(case).get(0, []))), None)
+def find_coordinator_host(case: Diagnosis) -> str:
+    """Return the coordinator's inventory name, or "". With high availability, it is the primary of group 0."""
+    if case.cluster and not case.cluster.ha:
+        return case.cluster.coordinator.host
+    return next(iter(_find_primaries(case, _list_groups(case).get(0, []))), "")
 
 
-def format_log_command(want):
+def format_log_command(case: Diagnosis, host: str) -> str:
     """Return a command that prints the end of a Citus node's log."""
-    if want.get("patroni"):
-        return f"journalctl --unit {quote_shell_argument(want['unit'])} --lines 30"
-    return f"tail --lines 30 {quote_shell_argument(want['log'])}"
+    node = case.hosts[host].citus
+    if node and node.log_file:
+        return f"tail --lines 30 {quote_shell_argument(node.log_file)}"
+    return f"journalctl{f' --unit {quote_shell_argument(node.unit)}' if node else ''} --lines 30"
 
 
-def _list_groups(case):
+def _list_groups(case: Diagnosis) -> dict[int, list[str]]:
     """Return {Citus group number: the hosts of its primary and standbys}, or {} without high availability."""
-    cluster = case.want["cluster"]
-    nodes = [node for node in cluster["nodes"] if node["state"] == "present"] if cluster.get("ha") else []
-    return {members[0]["group"]: [node["host"] for node in members] for members in split_into_groups(nodes)}
+    groups: dict[int, list[str]] = {}
+    for node in case.cluster.nodes if case.cluster else []:
+        if node.is_present and node.group is not None:
+            groups.setdefault(node.group, []).append(node.host)
+    return groups
 
 
-def _get_patroni_member_state(case, host):
-    return (case.get_observed_state(host, "citus") or {}).get("member", {})
+def _get_member(case: Diagnosis, host: str) -> GroupMember | None:
+    state = case.get_evidence(host).citus
+    return state.member if state else None
 
 
-def _get_patroni_view(case, hosts):
-    """Return Patroni's state of a Citus group, from the first of `hosts` that could read it from etcd, or None."""
-    return next(filter(None, (_get_patroni_member_state(case, host).get("group") for host in hosts)), None)
+def _get_role(case: Diagnosis, host: str) -> str | None:
+    return (_get_member(case, host) or GroupMember()).role
 
 
-def _find_primaries(case, hosts):
+def _get_patroni_view(case: Diagnosis, hosts: Iterable[str]) -> Group | None:
+    """Return Patroni's state of a Citus group, from the first of `hosts` that could read it from etcd."""
+    return next((member.group for host in hosts if (member := _get_member(case, host)) and member.group), None)
+
+
+def _find_primaries(case: Diagnosis, hosts: Sequence[str]) -> list[str]:
     """Return the `hosts` that run as PostgreSQL primaries.
 
     If there are none, return the leader that Patroni reports, provided that the doctor has not inspected that host.
     """
-    running = [host for host in hosts if _get_patroni_member_state(case, host).get("role") == "primary"]
-    leader = (_get_patroni_view(case, hosts) or {}).get("leader")
-    return running or [host for host in hosts if host == leader and not _get_patroni_member_state(case, host)]
+    running, view = [host for host in hosts if _get_role(case, host) == "primary"], _get_patroni_view(case, hosts)
+    return running or [host for host in hosts if view and host == view.leader and not _get_member(case, host)]
 
 
-def _format_patronictl(case, host, *words):
-    config = quote_shell_argument(case.want["hosts"][host]["citus"]["patroni"]["config"])
-    return " ".join(["runuser --pty -u postgres -- patronictl -c", config, *words])
+def _select_reporting_host(case: Diagnosis, hosts: Sequence[str]) -> str:
+    """Return the inspected host to which the findings about a group belong, preferably its primary, or ""."""
+    return next((host for host in [*_find_primaries(case, hosts), *hosts] if _get_member(case, host)), "")
 
 
-def _check_patroni(case, host):
-    member, log = _get_patroni_member_state(case, host), format_log_command(case.want["hosts"][host]["citus"])
+def _format_patronictl(case: Diagnosis, host: str, words: str) -> str:
+    node = case.hosts[host].citus
+    return f"runuser --pty -u postgres -- patronictl -c {quote_shell_argument(node.patroni_config_file if node else '')} {words}"
+
+
+def _check_patroni(case: Diagnosis, host: str, state: CitusState, member: GroupMember) -> Iterator[DoctorFinding]:
+    log = format_log_command(case, host)
     # A stopped unit has a finding of its own.
-    if member["api_error"] and case.get_observed_state(host, "citus")["unit"]["active"] == "active":
+    if member.api_error and state.unit.is_active:
         text = f"Patroni on {host} does not respond."
-        yield case.make_finding("citus-patroni-unavailable", host, text, {"error": member["api_error"]}, log)
-    if member["etcd_error"]:
+        yield case.make_finding("CITUS_PATRONI_UNAVAILABLE", host, text, {"error": member.api_error}, log)
+    if member.etcd_error:
         text = f"Patroni on {host} cannot read from etcd, so it cannot take part in a failover."
-        yield case.make_finding("citus-etcd-unavailable", host, text, {"error": member["etcd_error"]}, log)
+        yield case.make_finding("CITUS_ETCD_UNAVAILABLE", host, text, {"error": member.etcd_error}, log)
 
 
-def _check_primary_and_standbys_of_group(case, number, hosts, inspected):
-    primaries, view = _find_primaries(case, hosts), _get_patroni_view(case, hosts)
-    # Findings must belong to a host of the play.
-    host = next((each for each in primaries if each in inspected), inspected[0])
-    show = _format_patronictl(case, host, "list")
+def _check_primary(case: Diagnosis, number: int, hosts: Sequence[str], host: str) -> Iterator[DoctorFinding]:
+    primaries, show = _find_primaries(case, hosts), _format_patronictl(case, host, "list")
     if len(primaries) > 1:
         text = f"Group {number} has several primaries: {join_names(primaries)}."
-        yield case.make_finding("citus-multiple-primaries", host, text, {}, show)
+        yield case.make_finding("CITUS_MULTIPLE_PRIMARIES", host, text, {}, show)
     # With --limit and without Patroni's view, an excluded member may be the primary.
-    elif not primaries and (view or all(each in case.evidence for each in hosts)):
+    elif not primaries and (_get_patroni_view(case, hosts) or all(each in case.evidence for each in hosts)):
         text = f"Group {number} has no primary, so queries that need it fail."
-        yield case.make_finding("citus-no-primary", host, text, {"members": join_names(hosts)}, show)
-    if view and view["is_paused"]:
-        text = f"Group {number} cannot fail over, because Patroni is paused."
-        resume = _format_patronictl(case, host, f"resume --group {number}")
-        yield case.make_finding("citus-patroni-paused", host, text, {}, resume)
-    if not view or len(primaries) != 1:
-        return
-    for name in hosts:
-        if name not in (*primaries, *view["streaming"]):
-            text = f"{name} does not replicate from the primary of group {number}."
-            fix = format_log_command(case.want["hosts"][name]["citus"]) if name in inspected else show
-            yield case.make_finding("citus-standby-not-streaming", name if name in inspected else host, text, {}, fix)
-    if not view["candidates"]:
-        is_synchronous = case.want["hosts"][host]["citus"]["patroni"]["is_synchronous"]
-        kind = "synchronous" if is_synchronous else "streaming"
-        text = f"Group {number} cannot fail over, because it has no {kind} standby."
-        yield case.make_finding("citus-no-failover-candidate", host, text, {}, show)
+        yield case.make_finding("CITUS_NO_PRIMARY", host, text, {"members": join_names(hosts)}, show)
+
+
+def _explain_standby(case: Diagnosis, problem: Problem) -> Cause:
+    if problem.finding.values.get("host") == problem.host:
+        return Cause({}, format_log_command(case, problem.host))
+    return Cause({}, _format_patronictl(case, problem.host, "list"))
+
+
+def _explain_no_failover(case: Diagnosis, problem: Problem) -> Cause:
+    values = problem.finding.values
+    words = f"resume --group {quote_shell_argument(values.get('group'))}" if values.get("cause") == "paused" else "list"
+    return Cause({}, _format_patronictl(case, problem.host, words))
+
+
+def _explain_etcd_problem(case: Diagnosis, _problem: Problem) -> Cause:
+    units = {host: each.etcd.unit for host, each in case.evidence.items() if each.etcd}
+    return Cause({"members": [f"{host}: {unit.active} ({unit.sub})" for host, unit in units.items()]}, ETCD_LOG)
+
+
+def _explain_etcd_member(case: Diagnosis, problem: Problem) -> Cause:
+    state = case.get_evidence(problem.host).etcd
+    if not state or problem.finding.values.get("host") != problem.host or state.health is None:
+        return Cause({}, case.format_playbook_command("citus"))
+    if state.unit.is_active:
+        return Cause(case.blame_firewall(problem.host), ETCD_LOG)
+    return Cause({"state": f"{state.unit.active} ({state.unit.sub})", "log": state.unit.journal}, f"systemctl start {UNIT}")
+
+
+EXPLANATIONS: Explanations = {
+    "CITUS_STANDBY_NOT_STREAMING": _explain_standby,
+    "CITUS_FAILOVER_UNAVAILABLE": _explain_no_failover,
+    "ETCD_MEMBER_DOWN": _explain_etcd_member,
+    **dict.fromkeys(("ETCD_NO_QUORUM", "ETCD_NO_SPACE", "ETCD_ALARM"), _explain_etcd_problem),
+}

@@ -1,167 +1,167 @@
 """Check the Citus nodes, the application's database connection and certificate expiry. Pure."""
 
-from ....module_utils.citus import membership
-from ....module_utils.host.codes import extract_error_code, strip_error_code
-from ..context import format_duration, format_port_test_command, quote_shell_argument
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+
+from ....module_utils.doctor.application import AppState
+from ....module_utils.doctor.citus import CitusState, GroupMember
+from ....module_utils.doctor.cluster import ClusterView
+from ....module_utils.doctor.machine import Disk, MachineState
+from ....module_utils.doctor.postgres import DatabaseAttempt
+from ....module_utils.doctor.redis import Denial, RedisState
+from ....module_utils.doctor.sentinel import Monitor
+from ....module_utils.doctor.service import CertificateFile, ServerState, ServiceState
+from ....module_utils.host.findings import Finding, Severity
+from ....module_utils.host.formatting import format_count, format_redis_size, format_size
+from ....module_utils.redis.info import Info
+from ...redis.deployments import Deployment
+from ...redis.spec import Instance, Sentinel
+from ..diagnosis import Cause, Details, Diagnosis, DoctorFinding, Explanations, Part, Problem, format_duration, format_percent, format_port_test_command, get_part, join_names, list_connect_addresses, list_members, quote_shell_argument, split_endpoint
+from ....module_utils.citus import health, membership
+from ....module_utils.citus.state import COORDINATOR, Topology
+from ...citus.spec import Node
 from . import citus_ha
 
 DAY = 86400
 
 
-def collect_findings(case):
-    for host, _want, state in case.iter_hosts_with_component("app"):
-        if state.get("database"):
-            yield from _check_application_database_connection(case, host, state["database"])
-    for host, want, state in case.iter_hosts_with_component("citus"):
-        yield from _check_pending_restart(case, host, want, state)
-    yield from _check_citus_data_loss(case)
-    yield from _check_citus_node_health(case)
-    for part in ("citus", "redis"):
-        # This renews server certificates only. A CA certificate comes from the operator or is valid for ten years.
-        fix = case.format_playbook_command(part, f"--tags {part}_configure")
-        for host, _want, state in case.iter_hosts_with_component(part):
-            now = case.get_observed_state(host, "machine")["clock"]["now"]
-            for path, certificate in state.get("certificates", {}).items():
-                yield from _check_certificate_expiry(case, host, path, certificate, now, fix)
+def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
+    for host, app in case.iter_applications():
+        if app.database:
+            yield from _check_application_connection(case, host, app.database)
+    standbys, damaged = citus_ha.find_standby_hosts(case), {each.host for each in list_problems(case)}
+    for host, node, state in case.iter_citus_nodes():
+        yield from _check_pending_restart(case, node, state)
+        if node.is_present:
+            # A standby that has lost its data can be copied again.
+            yield from _check_local_node(case, host, state, needs_data=host not in standbys | damaged)
+        yield from _check_certificates(case, host, "citus", state)
+    for host, _instance, redis in case.iter_instances():
+        yield from _check_certificates(case, host, "redis", redis)
 
 
-def _check_citus_data_loss(case):
-    """Report Citus nodes that have lost data or whose metadata does not match the cluster.
+def list_problems(case: Diagnosis) -> Iterator[Problem]:
+    """Apply the run's rules for lost and foreign data to the metadata that each node has reported about itself.
 
-    The suggested commands never accept the loss or start a restore: the operator must decide that.
+    Unlike the run's check, this works if the coordinator is empty or cannot connect to the workers.
     """
-    nodes = [node for node in case.want["cluster"].get("nodes", []) if node["state"] == "present"]
+    # Only primaries are in pg_dist_node.
     standbys, unclear = citus_ha.find_standby_hosts(case), citus_ha.find_hosts_without_single_primary(case)
-    # Only primaries are in pg_dist_node, and a standby that has lost its data can be copied again.
-    nodes = [node for node in nodes if node["host"] not in standbys]
-    states = {node["host"]: case.get_observed_state(node["host"], "citus") or {} for node in nodes}
-    members = [
-        membership.Member(node["host"], f"{node['address']} {node['port']}", states[node["host"]]["metadata"])
-        for node in nodes
-        if states[node["host"]].get("metadata") and node["host"] not in unclear
-    ]
-    has_coordinator = members and members[0].host == nodes[0]["host"] and not nodes[0].get("group")
-    damage = membership.find_nodes_with_lost_or_foreign_data(members[0], members[1:]) if has_coordinator else {}
-    preview = case.format_playbook_command("citus", "--check")
-    for host, state in states.items():
-        if risk := damage.get(host):
-            is_lost = risk.target or extract_error_code(risk.loss) == "CITUS_SHARDS_MISSING"
-            name = "citus-shards-missing" if is_lost else "citus-node-mismatch"
-            list_points = case.format_playbook_command(
-                "citus_restore", f"-e cistern_target={quote_shell_argument(case.want['cluster']['database'])}"
-            )
-            fix = list_points if is_lost and state["data"]["is_initialized"] else preview
-            yield case.make_finding(name, host, strip_error_code(risk.loss), {"recovery": risk.alternative}, fix)
-        elif state.get("data") and not state["data"]["is_initialized"] and state["unit"]["load"] != "not-found":
-            text = f"The data directory {state['data']['path']} is missing, empty or incomplete."
-            yield case.make_finding("citus-data-missing", host, text, {"recovery": membership.REBUILD}, preview)
+    nodes = [node for node in (case.cluster.nodes if case.cluster else []) if node.is_present and node.host not in standbys]
+    if not nodes or nodes[0].group:
+        return
+    hosts = {f"{node.address} {node.port}": node.host for node in nodes}
+    metadata = {
+        COORDINATOR if host == nodes[0].host else endpoint: state.metadata
+        for endpoint, host in hosts.items()
+        if (state := case.get_evidence(host).citus) and state.metadata and host not in unclear
+    }
+    for each in health.evaluate_health(Topology(metadata=metadata), hosts):
+        yield Problem(each, case.select_affected_host(each, nodes[0].host))
 
 
-def _check_citus_node_health(case):
-    """Report Citus nodes that are unreachable, inactive, read-only or have outdated metadata.
-
-    The state of each node comes from the coordinator.
-    """
-    coordinator, standbys = citus_ha.find_coordinator_host(case), citus_ha.find_standby_hosts(case)
-    view = (case.get_observed_state(coordinator, "citus") or {}).get("nodes", {})
-    nodes = [node for node in case.want["cluster"].get("nodes", []) if node["state"] == "present"]
-    # These have findings of their own, and can make the coordinator's query time out.
-    down = [node for node in nodes if _is_citus_node_down(case, node["host"])]
-    may_time_out = any(node["host"] not in standbys for node in down)
-    for node in [each for each in nodes if each not in down]:
-        own, name = case.get_observed_state(node["host"], "citus"), node["host"]
-        # With --limit, the node may be known only through the coordinator.
-        host = name if own else coordinator
-        state, fix = (view or {}).get(f"{node['address']} {node['port']}"), case.format_playbook_command("citus")
-        if own and (own["metadata"] is None or (name == coordinator and view is None and not may_time_out)):
-            log = citus_ha.format_log_command(case.want["hosts"][host]["citus"])
-            yield case.make_finding("citus-node-unreachable", host, f"Queries on {name} fail or time out.", {}, log)
-        elif not state:
-            continue
-        elif not state["reachable"]:
-            text = f"The coordinator cannot query {name}."
-            # This is critical even if the registered node has become a standby.
-            host = coordinator if name in standbys else host
-            yield case.make_finding("citus-node-unreachable", host, text, {"error": state["reply"]}, fix)
-        elif not state["active"]:
-            text = f"{name} is inactive, so queries that need its shards fail."
-            yield case.make_finding("citus-node-inactive", host, text, {}, fix)
-        elif state["reply"] == "on":
-            text = f"{name} rejects writes: it is in recovery or has default_transaction_read_only enabled."
-            sql = "SELECT pg_is_in_recovery(), setting, source, sourcefile FROM pg_settings"
-            sql += " WHERE name = 'default_transaction_read_only'"
-            psql = (
-                f"runuser --pty -u postgres -- env PGOPTIONS=--search_path=pg_catalog psql -X -p {node['port']} "
-                f"{quote_shell_argument(case.want['cluster']['database'])}"
-            )
-            fix = f'{psql} -c "{sql}"' if host == name else case.format_playbook_command("doctor")
-            yield case.make_finding("citus-read-only", host, text, {}, fix)
-        elif not state["synced"]:
-            yield case.make_finding("citus-metadata-stale", host, f"The Citus metadata on {name} is outdated.", {}, fix)
+def _check_local_node(case: Diagnosis, host: str, state: CitusState, needs_data: bool) -> Iterator[DoctorFinding]:
+    if needs_data and not state.data.is_initialized and state.unit.load != "not-found":
+        text = f"The data directory {state.data.path} is missing, empty or incomplete."
+        fix = case.format_playbook_command("citus", "--check")
+        yield case.make_finding("CITUS_DATA_MISSING", host, text, {"recovery": membership.REBUILD}, fix)
+    if state.unit.is_active and state.metadata is None:
+        text = f"Queries on {host} fail or time out."
+        yield case.make_finding("CITUS_NODE_UNREACHABLE", host, text, {}, citus_ha.format_log_command(case, host))
 
 
-def _is_citus_node_down(case, host):
-    state = case.get_observed_state(host, "citus")
-    return host in case.evidence and (not state or state["unit"]["active"] != "active")
+def _explain_lost_data(case: Diagnosis, problem: Problem) -> Cause | None:
+    """The command lists the restore points. It neither accepts the loss nor starts a restore: the operator decides."""
+    state = case.get_evidence(problem.host).citus
+    if not case.cluster or not state or not state.data.is_initialized:
+        return None
+    return Cause({}, case.format_playbook_command("citus_restore", f"-e cistern_target={quote_shell_argument(case.cluster.database)}"))
 
 
-def _check_pending_restart(case, host, want, state):
-    if state["unit"]["active"] == "active" and state["unit"]["replaced"]:
-        message = f"PostgreSQL needs a restart because an upgrade replaced {state['unit']['replaced']}."
-        restart = f"systemctl restart {quote_shell_argument(want['unit'])}"
-        if want.get("patroni"):
-            target = quote_shell_argument(f"cistern_target={host}")
-            restart = case.format_playbook_command("citus_restart", f"-e {target}")
-        yield case.make_finding("citus-restart-pending", host, message, {}, restart)
+def _explain_unreachable_node(case: Diagnosis, problem: Problem) -> Cause:
+    host, state = problem.host, case.get_evidence(problem.host).citus
+    if state and state.unit.is_active and state.metadata is None:
+        return Cause({}, citus_ha.format_log_command(case, host))
+    is_serving = state and state.unit.is_active and all(each.connects for each in state.endpoints.values())
+    is_remote = problem.finding.values.get("host") == host and state and state.health is None
+    return Cause(case.blame_firewall(host) if is_serving and is_remote else {}, case.format_playbook_command("citus"))
 
 
-def _check_application_database_connection(case, host, database):
-    endpoint, evidence = database["endpoint"], {"error": database.get("why")}
-    fix, package = case.format_playbook_command("app_env", limit=host), database.get("missing_package")
-    if package:
-        subject = "certificate expiry" if database["login"] else "login and certificate"
+def _explain_read_only_node(case: Diagnosis, problem: Problem) -> Cause:
+    node = case.hosts[problem.host].citus
+    if not node or problem.finding.values.get("host") != problem.host:
+        return Cause({}, case.format_playbook_command("doctor"))
+    psql = f"runuser --pty -u postgres -- env PGOPTIONS=--search_path=pg_catalog psql -X -p {node.port}"
+    query = "SELECT pg_is_in_recovery(), setting, source, sourcefile FROM pg_settings WHERE name = "
+    return Cause({}, f"""{psql} {quote_shell_argument(node.database)} -c "{query}'default_transaction_read_only'\"""")
+
+
+def _suggest_playbook(case: Diagnosis, _problem: Problem) -> Cause:
+    return Cause({}, case.format_playbook_command("citus"))
+
+
+EXPLANATIONS: Explanations = {
+    **dict.fromkeys(("CITUS_SHARDS_MISSING", "CITUS_NODE_DATA_LOST", "CITUS_COORDINATOR_DATA_LOST"), _explain_lost_data),
+    **dict.fromkeys(("CITUS_NODE_INACTIVE", "CITUS_METADATA_NOT_SYNCED"), _suggest_playbook),
+    "CITUS_NODE_UNREACHABLE": _explain_unreachable_node,
+    "CITUS_NODE_READ_ONLY": _explain_read_only_node,
+}
+
+
+def _check_pending_restart(case: Diagnosis, node: Node, state: CitusState) -> Iterator[DoctorFinding]:
+    if state.unit.is_active and state.unit.replaced:
+        text = f"PostgreSQL needs a restart because an upgrade replaced {state.unit.replaced}."
+        fix = f"systemctl restart {quote_shell_argument(node.unit)}"
+        if node.has_ha:
+            fix = case.format_playbook_command("citus_restart", f"-e {quote_shell_argument(f'cistern_target={node.host}')}")
+        yield case.make_finding("CITUS_RESTART_PENDING", node.host, text, {}, fix)
+
+
+def _check_application_connection(case: Diagnosis, host: str, database: DatabaseAttempt) -> Iterator[DoctorFinding]:
+    endpoint, evidence = database.endpoint, {"error": database.error}
+    fix = case.format_playbook_command("app_env", limit=host)
+    if package := database.missing_package:
+        subject = "certificate expiry" if database.login else "login and certificate"
         text = f"Without {package}, the doctor cannot check the {subject} of the database at {endpoint}."
         install = f"apt-get install {quote_shell_argument(package)}"
-        yield case.make_finding("env-database-not-inspected", host, text, {}, install)
-    if not database["connects"]:
-        if not _is_coordinator_down(case):
+        yield case.make_finding("ENV_DATABASE_NOT_INSPECTED", host, text, {}, install)
+    if not database.connects:
+        # A stopped coordinator has its own finding.
+        coordinator = case.get_evidence(citus_ha.find_coordinator_host(case)).citus
+        if not coordinator or coordinator.unit.is_active:
             text = f"The application cannot reach the database at {endpoint}."
-            yield case.make_finding(
-                "env-database-unreachable", host, text, evidence, format_port_test_command(endpoint)
-            )
-    elif database["tls"] == "refused":
+            yield case.make_finding("ENV_DATABASE_UNREACHABLE", host, text, evidence, format_port_test_command(endpoint))
+    elif database.tls == "refused":
         text = f"The application cannot verify the certificate of the database at {endpoint}."
-        yield case.make_finding("env-database-certificate", host, text, evidence, fix)
-    elif database["login"] == "refused":
+        yield case.make_finding("ENV_DATABASE_CERTIFICATE", host, text, evidence, fix)
+    elif database.login == "refused":
         text = f"The application cannot log in to the database at {endpoint} with the DATABASE_URL in the .env file."
-        yield case.make_finding("env-database-refused", host, text, evidence, fix)
-    left = (database.get("ends") or 0) - case.get_observed_state(host, "machine")["clock"]["now"]
+        yield case.make_finding("ENV_DATABASE_REFUSED", host, text, evidence, fix)
+    left = (database.expires or 0) - _get_time(case, host)
     # An expired certificate fails verification, which is reported above.
-    if 0 < left < case.limits["certificate_days"] * DAY:
+    if 0 < left < case.limits.certificate_days * DAY:
         text = f"The certificate of the database at {endpoint} expires soon."
         fix = case.format_playbook_command("citus", "--tags citus_configure")
-        yield case.make_finding(
-            "env-database-certificate-expiring", host, text, {"expires": f"in {format_duration(left)}"}, fix
-        )
+        yield case.make_finding("ENV_DATABASE_CERTIFICATE_EXPIRING", host, text, {"expires": f"in {format_duration(left)}"}, fix)
 
 
-def _is_coordinator_down(case):
-    """Whether the Citus coordinator's service is known to be down. A separate doctor finding reports that outage."""
-    coordinator = citus_ha.find_coordinator_host(case)
-    return (case.get_observed_state(coordinator, "citus") or {"unit": {"active": "active"}})["unit"][
-        "active"
-    ] != "active"
+def _get_time(case: Diagnosis, host: str) -> float:
+    machine = case.evidence[host].machine
+    return machine.clock.now if machine else 0
 
 
-def _check_certificate_expiry(case, host, path, certificate, now, fix):
-    if certificate["ends"] is None:
-        problem = "is not a valid certificate" if certificate["exists"] else "does not exist"
-        yield case.make_finding("certificate-missing", host, f"{path} {problem}.", {"file": path}, fix)
-        return
-    seconds_left = certificate["ends"] - now
-    if seconds_left <= 0:
-        evidence = {"expired": f"{format_duration(-seconds_left)} ago"}
-        yield case.make_finding("certificate-expired", host, f"The certificate {path} has expired.", evidence, fix)
-    elif seconds_left < case.limits["certificate_days"] * DAY:
-        evidence = {"expires": f"in {format_duration(seconds_left)}"}
-        yield case.make_finding("certificate-expiring", host, f"The certificate {path} expires soon.", evidence, fix)
+def _check_certificates(case: Diagnosis, host: str, role: str, state: ServiceState) -> Iterator[DoctorFinding]:
+    # This renews server certificates only. A CA certificate comes from the operator or is valid for ten years.
+    fix = case.format_playbook_command(role, f"--tags {role}_configure")
+    for path, certificate in state.certificates.items():
+        if certificate.expires is None:
+            problem = "is not a valid certificate" if certificate.exists else "does not exist"
+            yield case.make_finding("CERTIFICATE_MISSING", host, f"{path} {problem}.", {"file": path}, fix)
+        elif (left := certificate.expires - _get_time(case, host)) <= 0:
+            evidence = {"expired": f"{format_duration(-left)} ago"}
+            yield case.make_finding("CERTIFICATE_EXPIRED", host, f"The certificate {path} has expired.", evidence, fix)
+        elif left < case.limits.certificate_days * DAY:
+            evidence = {"expires": f"in {format_duration(left)}"}
+            yield case.make_finding("CERTIFICATE_EXPIRING", host, f"The certificate {path} expires soon.", evidence, fix)

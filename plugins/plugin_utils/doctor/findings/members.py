@@ -1,265 +1,227 @@
 """Check the membership of a Redis Cluster and the connections between its nodes. Pure."""
 
-import collections
-import typing
+from __future__ import annotations
 
-from ....module_utils.host.endpoint import normalize_ip
-from ....module_utils.host.codes import strip_error_code
-from ....module_utils.host.endpoint import Endpoint
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+
+from ....module_utils.doctor.application import AppState
+from ....module_utils.doctor.citus import CitusState, GroupMember
+from ....module_utils.doctor.cluster import ClusterView
+from ....module_utils.doctor.machine import Disk, MachineState
+from ....module_utils.doctor.postgres import DatabaseAttempt
+from ....module_utils.doctor.redis import Denial, RedisState
+from ....module_utils.doctor.sentinel import Monitor
+from ....module_utils.doctor.service import CertificateFile, ServerState, ServiceState
+from ....module_utils.host.findings import Finding, Severity
+from ....module_utils.host.formatting import format_count, format_redis_size, format_size
+from ....module_utils.redis.info import Info
+from ...redis.deployments import Deployment
+from ...redis.spec import Instance, Sentinel
+from ..diagnosis import Cause, Details, Diagnosis, DoctorFinding, Explanations, Part, Problem, format_duration, format_percent, format_port_test_command, get_part, join_names, list_connect_addresses, list_members, quote_shell_argument, split_endpoint
+import collections
+
+from ....module_utils.host.endpoint import Endpoint, normalize_ip
 from ....module_utils.host.errors import Refused
-from ....module_utils.redis import modes
-from ....module_utils.redis.cluster import cluster_state, slots
-from ..context import format_port_test_command, format_redis_cli, get_flavor, join_names, quote_shell_argument
+from ....module_utils.redis.cluster import slots
+from ....module_utils.redis.cluster.members import find_cluster_members, merge_cluster_nodes_output
+from ....module_utils.redis.cluster.spec import ClusterSpec
+from ....module_utils.redis.cluster.state import ClusterState
+from ....module_utils.redis.cluster.topology import Topology, UnknownNode, build_topology, find_nodes_not_in_inventory
+from ...redis.clusters import describe_cluster
 
 FAILURE_FLAGS = {"fail", "fail?"}
 # A reply on the cluster bus normally takes milliseconds.
 BUS_TIMEOUT_SECONDS = 1
 
 
-class Cluster(typing.NamedTuple):
-    """A Redis Cluster according to the combined views of its nodes.
+@dataclass(frozen=True)
+class Cluster:
+    """A Redis Cluster according to the combined views of its nodes."""
 
-    `views` is {endpoint: NodeView} and `hosts` is {endpoint: inventory host}. `lost` has the IDs of the nodes that are
-    down. `foreign` is {host: error} for the hosts that cannot be members of this cluster.
-    """
+    spec: ClusterSpec
+    # By endpoint, for the nodes that respond and belong to the cluster. It is never empty.
+    views: dict[str, ClusterView]
+    topology: Topology
+    # The IDs of the nodes that are down.
+    lost: set[str]
+    # {host: the reason why it cannot be a member}
+    foreign: dict[str, Finding]
 
-    name: str
-    want: dict
-    views: dict
-    hosts: dict
-    now: cluster_state.Topology
-    lost: set
-    foreign: dict
+    @property
+    def hosts(self) -> dict[str, str]:
+        """{endpoint: inventory host}, without the leaving nodes."""
+        return {node.endpoint: node.host for node in self.spec.nodes}
 
-    def get_host_for_node_id(self, name):
-        """Return the inventory host for a node ID, or the node's endpoint if it is not in the inventory."""
-        endpoint = self.now.endpoints.get(name) or self.now.unknown_nodes.get(name, name)
-        return self.hosts.get(endpoint, endpoint)
+    @property
+    def responding_hosts(self) -> list[str]:
+        return [host for endpoint, host in self.hosts.items() if endpoint in self.views]
 
-    def find_uncovered_slots(self):
-        """Return the slots that no running node serves, as {ID of the failed owner, or None if unassigned: slots}."""
-        slots_by_owner = collections.defaultdict(list)
-        for slot, owner in enumerate(self.now.owner):
-            if owner is None or owner in self.lost:
-                slots_by_owner[owner].append(slot)
-        return slots_by_owner
+    def get_host(self, node_id: str) -> str:
+        """Return the inventory host of a node, or its endpoint if it is not in the inventory."""
+        return self.topology.refer_to(node_id).host or node_id
+
+    def has_uncovered_slots(self) -> bool:
+        return not {*self.topology.owner}.isdisjoint({None, *self.lost})
 
 
-def iter_redis_clusters(case):
+def iter_redis_clusters(case: Diagnosis) -> Iterator[Cluster]:
     """Yield a Cluster for each cluster deployment in which at least one node responded."""
-    for name, deployment in case.want["deployments"].items():
-        if not modes.get_deployment_mode(deployment).has_slots:
+    return filter(None, (merge_cluster_views(case, each) for each in case.deployments.values() if each.traits.has_slots))
+
+
+def merge_cluster_views(case: Diagnosis, deployment: Deployment) -> Cluster | None:
+    spec, hosts = describe_cluster(deployment), deployment.hosts
+    states = {endpoint: state for endpoint, host in hosts.items() if (state := case.get_evidence(host).redis)}
+    views, foreign = {endpoint: state.node for endpoint, state in states.items() if state.node}, {}
+    while views:
+        try:
+            topology = build_topology(spec, ClusterState({**views}))
+        except Refused as error:
+            # Exclude the offending host and evaluate the rest.
+            finding = Finding.from_error("CLUSTER_FOREIGN_NODE", error)
+            endpoint = next((each for each in views if hosts[each] == finding.values.get("host")), next(iter(views)))
+            foreign[hosts[endpoint]] = finding
+            del views[endpoint]
             continue
-        hosts = {node["endpoint"]: node["host"] for node in deployment["nodes"]}
-        views: dict[str, typing.Any] = {}
-        foreign = {}
-        for endpoint, host in hosts.items():
-            state = case.get_observed_state(host, "redis") or {}
-            views[endpoint] = {"answers": bool(state.get("node")), "why": state.get("why", ""), **state.get("node", {})}
-        while answering := cluster_state.select_reachable_nodes({"nodes": views}):
-            try:
-                now = cluster_state.build_topology(deployment, {"nodes": views})
-            except Refused as error:
-                # The error starts with the host's name. Exclude that host and evaluate the rest.
-                named = [each for each in answering if strip_error_code(error).startswith(f"{hosts[each]} ")]
-                endpoint = (named or [*answering])[0]
-                foreign[hosts[endpoint]] = str(error)
-                views[endpoint] = {"answers": False, "why": ""}
-                continue
-            # A node that could not be inspected may still be running.
-            lost = now.gone | {
-                now.ids.get(endpoint) for endpoint, host in hosts.items() if _is_redis_service_down(case, host)
-            }
-            yield Cluster(name, deployment, answering, hosts, now, lost, foreign)
-            break
+        known = merge_cluster_nodes_output(views[endpoint] for endpoint in find_cluster_members({**views}))
+        # A node that could not be inspected may still be running.
+        lost = {name for name, each in known.items() if each.lost} - {view.id for view in views.values()}
+        lost |= {topology.ids[each] for each, state in states.items() if each in topology.ids and not state.unit.is_active}
+        return Cluster(spec, views, topology, lost, foreign)
+    return None
 
 
-def _is_redis_service_down(case, host):
-    state = case.get_observed_state(host, "redis")
-    return bool(state) and state["unit"]["active"] != "active"
-
-
-def get_expected_redis_instance(case, host):
-    return case.want["hosts"][host]["redis"]
-
-
-def is_redis_setting_enabled(case, host, setting):
-    return (case.get_observed_state(host, "redis") or {}).get("config", {}).get(setting) == "yes"
-
-
-def has_unprotected_cluster_bus(case, node):
-    """Whether a running node's cluster bus port is unprotected: it has no firewall rule, and tls-cluster is off."""
-    host = node["host"]
-    firewalled_ports = (case.get_observed_state(host, "machine") or {}).get("guarded", [])
-    config = (case.get_observed_state(host, "redis") or {}).get("config")
-    return (
-        bool(config)
-        and node["bus_port"] not in firewalled_ports
-        and not is_redis_setting_enabled(case, host, "tls-cluster")
-    )
-
-
-def collect_findings(case):
+def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
     for cluster in iter_redis_clusters(case):
-        for host, why in cluster.foreign.items():
-            fix = format_redis_cli(get_expected_redis_instance(case, host), "cluster nodes")
-            yield case.make_finding("cluster-foreign", host, f"{why}.", {}, fix)
-        yield from _check_nodes_missing_from_inventory(case, cluster)
-        yield from _check_cluster_membership(case, cluster)
-        yield from _check_cluster_bus_reachability(case, cluster)
-        yield from _check_cluster_state(case, cluster)
+        for host, finding in cluster.foreign.items():
+            yield case.adopt_finding(finding, host, {}, case.format_cli(host, "cluster nodes"))
+        for each in find_nodes_not_in_inventory(cluster.spec, ClusterState({**cluster.views})):
+            if each.id not in cluster.topology.endpoints and not _may_be_unresponsive_inventory_node(cluster, each):
+                yield _describe_unknown_node(case, cluster, each)
+        for endpoint in cluster.topology.apart:
+            text = f"The node has not joined {cluster.spec.name}: it and the other nodes do not list each other."
+            fix = case.format_playbook_command("redis")
+            yield case.make_finding("CLUSTER_NOT_JOINED", cluster.hosts[endpoint], text, {}, fix)
+        yield from _check_bus_reachability(case, cluster)
         yield from _check_announced_addresses(case, cluster)
-        yield from _check_cluster_bus_protection(case, cluster)
+        yield from _check_bus_protection(case, cluster)
 
 
-def _check_nodes_missing_from_inventory(case, cluster):
-    """Report cluster nodes that are not in the inventory, including failed nodes that the cluster still lists."""
-    first, *_others = cluster.views
-    nodes = " ".join(quote_shell_argument(Endpoint(*endpoint.rsplit(" ", 1))) for endpoint in cluster.views)
-    for each in cluster_state.find_nodes_not_in_inventory(cluster.want, {"nodes": cluster.views}):
-        if each.id in cluster.now.endpoints or _may_be_unresponsive_inventory_node(cluster, each):
-            continue
-        follows = cluster.now.of.get(each.id)
-        evidence = {
-            "node": f"{each.id} at {each.endpoint}",
-            "replica of": cluster.get_host_for_node_id(follows) if follows else "",
-            "slots": slots.format_ranges(each.slots) if each.slots else "",
-        }
-        # All nodes must forget it within a minute, or gossip adds it again. `redis-cli --cluster` would send the
-        # password to the unknown node.
-        server = case.want["hosts"].get(cluster.hosts[first], {}).get("redis", {})
-        options = server.get("options", [])
-        command = " ".join(
-            [f"{get_flavor(server).name}-cli", *options, f"-u redis{'s' * ('--tls' in options)}://$node"]
+def _describe_unknown_node(case: Diagnosis, cluster: Cluster, node: UnknownNode) -> DoctorFinding:
+    """Report a node that is not in the inventory, which may be a failed node that the cluster still lists."""
+    host, primary = cluster.responding_hosts[0], cluster.topology.primary_of.get(node.id)
+    evidence = {
+        "node": f"{node.id} at {node.endpoint}",
+        "replica of": cluster.get_host(primary) if primary else "",
+        "slots": slots.format_ranges(node.slots) if node.slots else "",
+    }
+    fix = _format_forget_command(case, cluster, node.id)
+    if node.lost:
+        text = f"{cluster.spec.name} still lists a failed node that is not in the inventory."
+        return case.make_finding("CLUSTER_NODE_GONE", host, text, evidence, fix)
+    if node.slots:
+        evidence["recovery"] = (
+            "CLUSTER FORGET would make the keys in its slots unavailable. If the node is yours, add it to "
+            "the inventory. playbooks/redis_remove.yml can then move its slots and remove it."
         )
-        fix = f"for node in {nodes}; do {command} cluster forget {quote_shell_argument(each.id)}; done"
-        if each.lost:
-            message = f"{cluster.name} still lists a failed node that is not in the inventory."
-            yield case.make_finding("cluster-node-gone", cluster.hosts[first], message, evidence, fix)
-        else:
-            message = f"{cluster.name} has a node that is not in the inventory: {each.endpoint}."
-            if each.slots:
-                evidence["recovery"] = (
-                    "CLUSTER FORGET would make the keys in its slots unavailable. If the node is yours, add it to "
-                    "the inventory. playbooks/redis_remove.yml can then move its slots and remove it."
-                )
-                fix = format_redis_cli(get_expected_redis_instance(case, cluster.hosts[first]), "cluster nodes")
-            yield case.make_finding("cluster-unknown-node", cluster.hosts[first], message, evidence, fix)
+        fix = case.format_cli(host, "cluster nodes")
+    text = f"{cluster.spec.name} has a node that is not in the inventory: {node.endpoint}."
+    return case.make_finding("CLUSTER_UNKNOWN_NODE", host, text, evidence, fix)
 
 
-def _may_be_unresponsive_inventory_node(cluster, unknown):
+def _format_forget_command(case: Diagnosis, cluster: Cluster, node_id: str) -> str:
+    """All nodes must forget a node within a minute, or gossip adds it again.
+
+    `redis-cli --cluster` would send the password to the unknown node.
+    """
+    server = case.get_instance(cluster.responding_hosts[0])
+    options = case.list_cli_options(server)
+    nodes = [Endpoint(node.address, node.port) for node in cluster.spec.nodes if node.endpoint in cluster.views]
+    cli = " ".join([f"{server.flavor.name}-cli", *options, f"-u redis{'s' * ('--tls' in options)}://$node"])
+    return f"for node in {' '.join(map(quote_shell_argument, nodes))}; do {cli} cluster forget {quote_shell_argument(node_id)}; done"
+
+
+def _may_be_unresponsive_inventory_node(cluster: Cluster, unknown: UnknownNode) -> bool:
     """Whether an unrecognized Redis Cluster node could be an inventory node that did not respond.
 
     The cluster lists nodes by IP address. If an unresponsive node has a DNS name in the inventory, only its port can be
     compared.
     """
     return any(
-        endpoint not in cluster.now.ids and not normalize_ip(address) and unknown.endpoint.endswith(f" {port}")
-        for endpoint in cluster.hosts
-        for address, _sep, port in [endpoint.rpartition(" ")]
+        node.endpoint not in cluster.topology.ids
+        and not normalize_ip(node.address)
+        and unknown.endpoint.endswith(f" {node.port}")
+        for node in cluster.spec.nodes
     )
 
 
-def _check_cluster_membership(case, cluster):
-    for endpoint in cluster.now.apart:
-        message = f"The node has not joined {cluster.name}: it and the other nodes do not list each other."
-        yield case.make_finding(
-            "cluster-not-joined", cluster.hosts[endpoint], message, {}, case.format_playbook_command("redis")
-        )
-
-
-def _check_cluster_bus_reachability(case, cluster):
+def _check_bus_reachability(case: Diagnosis, cluster: Cluster) -> Iterator[DoctorFinding]:
     """Report running Redis Cluster nodes whose cluster bus port is unreachable.
 
     Peers may not flag such a node as failed, because its outgoing connections still work.
     """
-    ports = {node["endpoint"]: node["bus_port"] for node in cluster.want["nodes"]}
+    hosts = cluster.hosts
     # Prefer the views of healthy nodes, because an isolated node reports all others as unreachable.
-    views = {endpoint: view for endpoint, view in cluster.views.items() if view["ok"]} or cluster.views
-    for endpoint, host in cluster.hosts.items():
-        name = cluster.now.ids.get(endpoint)
+    views = {endpoint: view for endpoint, view in cluster.views.items() if view.ok} or cluster.views
+    for node in cluster.spec.nodes:
+        name, responds = cluster.topology.ids.get(node.endpoint, ""), case.is_server_responding(node.host, Part.REDIS)
         if (
-            case.is_server_responding(host, "redis") is False
-            or endpoint in cluster.now.apart
-            # The other nodes use a different address for it, which is reported as cluster-address.
-            or _find_wrong_announced_address(cluster, endpoint)
+            responds is False
+            or node.endpoint in cluster.topology.apart
+            # The other nodes use a different address for it, which is reported as CLUSTER_ADDRESS.
+            or _find_wrong_announced_address(cluster, node.endpoint)
         ):
             continue
-        flags_by_peer = {
-            cluster.hosts[each]: FAILURE_FLAGS & set(known["flags"])
-            for each, view in views.items()
-            if each != endpoint and (known := view["knows"].get(name)) and _is_cluster_bus_link_down(view, name, known)
-        }
-        if flags_by_peer:
-            [first, *_others], flags = flags_by_peer, sorted(set().union(*flags_by_peer.values()))
-            evidence = {"unreachable from": join_names(flags_by_peer), "flags": join_names(flags)}
-            message = f"{host} is running, but other nodes cannot reach its cluster bus on port {ports[endpoint]}."
-            fix = format_port_test_command(f"{endpoint.rsplit(' ', 1)[0]} {ports[endpoint]}")
-            yield case.make_finding("cluster-bus-blocked", first, message, evidence, fix)
+        peers = {hosts[each]: view for each, view in views.items() if each != node.endpoint and _is_link_down(view, name)}
+        if peers:
+            flags = sorted(FAILURE_FLAGS & {flag for view in peers.values() for flag in view.entries[name].flags})
+            evidence = {"unreachable from": join_names(peers), "flags": join_names(flags)}
+            text = f"{node.host} is running, but other nodes cannot reach its cluster bus on port {node.bus_port}."
+            causes = case.blame_firewall(node.host) if responds else {}
+            fix = format_port_test_command(f"{node.address} {node.bus_port}")
+            yield case.make_finding("CLUSTER_BUS_BLOCKED", [*peers][0], text, {**evidence, **causes}, fix)
 
 
-def _is_cluster_bus_link_down(view, name, known):
-    return (
-        not known["linked"]
-        or FAILURE_FLAGS & set(known["flags"])
-        or view["unanswered"].get(name, 0) > BUS_TIMEOUT_SECONDS
-    )
+def _is_link_down(view: ClusterView, node_id: str) -> bool:
+    known = view.entries.get(node_id)
+    is_overdue = view.unanswered.get(node_id, 0) > BUS_TIMEOUT_SECONDS
+    return bool(known and (not known.connected or FAILURE_FLAGS & set(known.flags) or is_overdue))
 
 
-def _check_cluster_state(case, cluster):
-    """Report nodes in the state CLUSTERDOWN, unless the cause is uncovered slots, which are reported separately."""
-    down = [
-        cluster.hosts[endpoint]
-        for endpoint, view in cluster.views.items()
-        if not view["ok"] and endpoint not in cluster.now.apart
-    ]
-    has_uncovered_slots = bool(cluster.find_uncovered_slots())
-    failed = [
-        host
-        for host in down
-        if not (has_uncovered_slots and is_redis_setting_enabled(case, host, "cluster-require-full-coverage"))
-    ]
-    if failed:
-        message = f"{join_names(failed)} of {cluster.name} reject{'s' * (len(failed) == 1)} all clients (CLUSTERDOWN)."
-        evidence = {
-            "still serving": join_names(each for each in map(cluster.hosts.get, cluster.views) if each not in down)
-        }
-        fix = format_redis_cli(get_expected_redis_instance(case, failed[0]), "cluster info")
-        yield case.make_finding("cluster-down", failed[0], message, evidence, fix)
-
-
-def _check_announced_addresses(case, cluster):
+def _check_announced_addresses(case: Diagnosis, cluster: Cluster) -> Iterator[DoctorFinding]:
     for endpoint in cluster.views:
-        announced = _find_wrong_announced_address(cluster, endpoint)
-        if announced:
-            message = "The node announces an address that differs from the inventory, and clients are redirected to it."
-            evidence = {"announced": announced, "inventory": endpoint}
-            yield case.make_finding(
-                "cluster-address", cluster.hosts[endpoint], message, evidence, case.format_playbook_command("redis")
-            )
+        if announced := _find_wrong_announced_address(cluster, endpoint):
+            text = "The node announces an address that differs from the inventory, and clients are redirected to it."
+            evidence, fix = {"announced": announced, "inventory": endpoint}, case.format_playbook_command("redis")
+            yield case.make_finding("CLUSTER_ADDRESS", cluster.hosts[endpoint], text, evidence, fix)
 
 
-def _find_wrong_announced_address(cluster, endpoint):
+def _find_wrong_announced_address(cluster: Cluster, endpoint: str) -> str:
     """Return the endpoint that most peers list for a cluster node, or "" if it matches the inventory's `endpoint`.
 
     The result is also "" if the inventory uses a DNS name for the node.
     """
-    name = cluster.now.ids.get(endpoint)
-    others = [view["knows"] for other, view in cluster.views.items() if other != endpoint]
-    known = collections.Counter(knows[name]["endpoint"] for knows in others if name in knows)
+    name = cluster.topology.ids.get(endpoint, "")
+    others = [view.entries for other, view in cluster.views.items() if other != endpoint]
+    known = collections.Counter(entries[name].endpoint for entries in others if name in entries)
     announced = known.most_common(1)[0][0] if known else endpoint
     return announced if announced != endpoint and normalize_ip(endpoint.rsplit(" ", 1)[0]) else ""
 
 
-def _check_cluster_bus_protection(case, cluster):
+def _check_bus_protection(case: Diagnosis, cluster: Cluster) -> Iterator[DoctorFinding]:
     """Report a cluster bus that neither a firewall nor TLS protects. The bus has no password authentication."""
-    is_open = {node["host"]: has_unprotected_cluster_bus(case, node) for node in cluster.want["nodes"]}
-    exposed = [host for host in (cluster.hosts[endpoint] for endpoint in cluster.views) if is_open[host]]
-    if exposed:
-        message = (
-            f"The cluster bus of {cluster.name} is unprotected: any host that reaches it can join and take over slots."
-        )
-        ports = sorted({each["bus_port"] for each in cluster.want["nodes"]})
-        members = sorted({each["address"] for each in cluster.want["nodes"]})
-        evidence = {"ports": join_names(map(str, ports)), "restrict to": join_names(members)}
-        yield case.make_finding("cluster-bus-open", exposed[0], message, evidence, "nft list ruleset")
+    nodes = cluster.spec.nodes
+    if exposed := [each.host for each in nodes if each.endpoint in cluster.views and _is_bus_open(case, each.host, each.bus_port)]:
+        text = f"The cluster bus of {cluster.spec.name} is unprotected: any host that reaches it can join and take over slots."
+        evidence = {
+            "ports": join_names(map(str, sorted({each.bus_port for each in nodes}))),
+            "restrict to": join_names(sorted({each.address for each in nodes})),
+        }
+        yield case.make_finding("CLUSTER_BUS_OPEN", exposed[0], text, evidence, "nft list ruleset")
+
+
+def _is_bus_open(case: Diagnosis, host: str, port: int) -> bool:
+    machine, state = case.evidence[host].machine, case.evidence[host].redis
+    is_firewalled = machine and port in machine.firewalled_ports
+    return bool(state and state.config and not is_firewalled and state.config.get("tls-cluster") != "yes")

@@ -1,112 +1,110 @@
 """Check a Redis server's performance: connections, slow commands, latency, CPU and hit rate. Pure."""
 
-from ....module_utils.host.formatting import format_size
-from ..context import format_duration, format_percent, format_redis_cli
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+
+from ....module_utils.doctor.application import AppState
+from ....module_utils.doctor.citus import CitusState, GroupMember
+from ....module_utils.doctor.cluster import ClusterView
+from ....module_utils.doctor.machine import Disk, MachineState
+from ....module_utils.doctor.postgres import DatabaseAttempt
+from ....module_utils.doctor.redis import Denial, RedisState
+from ....module_utils.doctor.sentinel import Monitor
+from ....module_utils.doctor.service import CertificateFile, ServerState, ServiceState
+from ....module_utils.host.findings import Finding, Severity
+from ....module_utils.host.formatting import format_count, format_redis_size, format_size
+from ....module_utils.redis.info import Info
+from ...redis.deployments import Deployment
+from ...redis.spec import Instance, Sentinel
+from ..diagnosis import Cause, Details, Diagnosis, DoctorFinding, Explanations, Part, Problem, format_duration, format_percent, format_port_test_command, get_part, join_names, list_connect_addresses, list_members, quote_shell_argument, split_endpoint
 from .memory import suggest_maxmemory
 
 
-def collect_findings(case):
-    for host, want, state in case.iter_hosts_with_component("redis"):
-        if "connected_clients" in state.get("info", {}):
-            yield from _check_client_connections(case, host, want, state)
-            yield from _check_latency_and_load(case, host, want, state)
-            yield from _check_hit_rate(case, host, want, state)
+def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
+    for host, _instance, state in case.iter_instances():
+        if state.info and state.later:
+            yield from _check_client_connections(case, host, state)
+            yield from _check_latency(case, host, state)
+            yield from _check_load(case, host, state)
+            yield from _check_hit_rate(case, host, state.info)
 
 
-def _check_client_connections(case, host, want, state):
-    info, before = state["later"], state["info"]
-    max_clients = int(state.get("config", {}).get("maxclients") or info.get("maxclients", 0))
+def _check_client_connections(case: Diagnosis, host: str, state: RedisState) -> Iterator[DoctorFinding]:
+    info = state.later
+    clients, rejected = info.get_int("connected_clients"), info.get_int("rejected_connections")
+    limit = int(state.config.get("maxclients") or info.get_int("maxclients", 0))
     evidence = {
-        "connected_clients": f"{info['connected_clients']} clients",
-        "maxclients": f"{max_clients} clients",
-        "rejected_connections": f"{info['rejected_connections']} since startup",
+        "connected_clients": f"{clients} clients",
+        "maxclients": f"{limit} clients",
+        "rejected_connections": f"{rejected} since startup",
     }
-    fix = format_redis_cli(want, "client list")
-    if info["rejected_connections"]:
-        is_rising = info["rejected_connections"] > before["rejected_connections"]
-        yield case.make_finding(
-            "clients-rejected",
-            host,
-            f"Connections {'are being' if is_rising else 'were'} rejected because maxclients was reached.",
-            evidence,
-            fix,
-            "critical" if is_rising else "",
-        )
-    if max_clients and info["connected_clients"] >= case.limits["clients_ratio"] * max_clients:
-        yield case.make_finding(
-            "clients-near-limit", host, "The number of clients is close to maxclients.", evidence, fix
-        )
-    if info["blocked_clients"]:
-        evidence = {"blocked_clients": f"{info['blocked_clients']} clients"}
-        yield case.make_finding("clients-blocked", host, "Clients are waiting in blocking commands.", evidence, fix)
+    fix = case.format_cli(host, "client list")
+    if rejected:
+        is_rising = rejected > state.info.get_int("rejected_connections")
+        text = f"Connections {'are being' if is_rising else 'were'} rejected because maxclients was reached."
+        yield case.make_finding("CLIENTS_REJECTED", host, text, evidence, fix, Severity.CRITICAL if is_rising else None)
+    if limit and clients >= case.limits.clients_ratio * limit:
+        yield case.make_finding("CLIENTS_NEAR_LIMIT", host, "The number of clients is close to maxclients.", evidence, fix)
+    if blocked := info.get_int("blocked_clients"):
+        evidence = {"blocked_clients": f"{blocked} clients"}
+        yield case.make_finding("CLIENTS_BLOCKED", host, "Clients are waiting in blocking commands.", evidence, fix)
 
 
-def _check_latency_and_load(case, host, want, state):
+def _check_latency(case: Diagnosis, host: str, state: RedisState) -> Iterator[DoctorFinding]:
     limits = case.limits
-    slow = [each for each in state["slow"] if each["ms"] >= limits["slow_command_ms"]]
-    if slow:
-        worst = sorted(slow, key=lambda each: -each["ms"])[:5]
-        lines = [
-            f"{each['command']}: {each['ms']:.0f} ms, {format_duration(each['seconds_ago'])} ago" for each in worst
-        ]
-        fix = format_redis_cli(want, "slowlog get 10")
-        yield case.make_finding(
-            "slow-commands", host, "Slow commands blocked the server in the last hour.", {"slowest": lines}, fix
-        )
-    events = {name: each for name, each in state["latency"].items() if each["max_ms"] >= limits["latency_event_ms"]}
-    if events:
-        lines = [
-            f"{name}: {each['max_ms']} ms, {format_duration(each['seconds_ago'])} ago" for name, each in events.items()
-        ]
-        fix = format_redis_cli(want, "latency doctor")
-        yield case.make_finding(
-            "latency-events", host, "The latency monitor recorded spikes in the last hour.", {"events": lines}, fix
-        )
-    if state["ping_ms"] >= limits["ping_ms"]:
-        evidence = {"PING on the host": f"{state['ping_ms']} ms"}
-        fix = format_redis_cli(want, "--intrinsic-latency 10")
-        yield case.make_finding("ping-slow", host, "The server responds slowly to a local PING.", evidence, fix)
-    busy = sum(state["later"][name] - state["info"][name] for name in ("used_cpu_sys", "used_cpu_user"))
-    if state["seconds"] and busy / state["seconds"] >= limits["cpu_ratio"]:
-        evidence = {"CPU": f"{format_percent(busy, state['seconds'])} of a core over {state['seconds']} s"}
-        fix = format_redis_cli(want, "info commandstats")
-        yield case.make_finding("cpu-busy", host, "The server's CPU usage is high.", evidence, fix)
-    commands = state["info"]["total_commands_processed"]
-    mean = state["info"]["total_net_output_bytes"] / commands if commands else 0
-    if commands >= limits["hit_rate_lookups"] and mean >= 1024 * limits["reply_kb"]:
-        fix = format_redis_cli(want, "--bigkeys")
+    if slow := [each for each in state.slow if each.ms >= limits.slow_command_ms]:
+        worst = sorted(slow, key=lambda each: -each.ms)[:5]
+        lines = [f"{each.command}: {each.ms:.0f} ms, {format_duration(each.seconds_ago)} ago" for each in worst]
+        text = "Slow commands blocked the server in the last hour."
+        yield case.make_finding("SLOW_COMMANDS", host, text, {"slowest": lines}, case.format_cli(host, "slowlog get 10"))
+    if events := {name: each for name, each in state.latency.items() if each.max_ms >= limits.latency_event_ms}:
+        lines = [f"{name}: {each.max_ms} ms, {format_duration(each.seconds_ago)} ago" for name, each in events.items()]
+        text = "The latency monitor recorded spikes in the last hour."
+        yield case.make_finding("LATENCY_EVENTS", host, text, {"events": lines}, case.format_cli(host, "latency doctor"))
+    if state.ping_ms >= limits.ping_ms:
+        evidence, fix = {"PING on the host": f"{state.ping_ms} ms"}, case.format_cli(host, "--intrinsic-latency 10")
+        yield case.make_finding("PING_SLOW", host, "The server responds slowly to a local PING.", evidence, fix)
+
+
+def _check_load(case: Diagnosis, host: str, state: RedisState) -> Iterator[DoctorFinding]:
+    busy = sum(state.later.get_float(name) - state.info.get_float(name) for name in ("used_cpu_sys", "used_cpu_user"))
+    if state.seconds and busy / state.seconds >= case.limits.cpu_ratio:
+        evidence = {"CPU": f"{format_percent(busy, state.seconds)} of a core over {state.seconds} s"}
+        fix = case.format_cli(host, "info commandstats")
+        yield case.make_finding("CPU_BUSY", host, "The server's CPU usage is high.", evidence, fix)
+    commands = state.info.get_int("total_commands_processed")
+    mean = state.info.get_int("total_net_output_bytes") / commands if commands else 0
+    if commands >= case.limits.hit_rate_lookups and mean >= 1024 * case.limits.reply_kb:
+        text = "Replies are large, which costs bandwidth and client time."
         evidence = {"mean reply": format_size(mean, narrow=True)}
-        yield case.make_finding(
-            "replies-large", host, "Replies are large, which costs bandwidth and client time.", evidence, fix
-        )
+        yield case.make_finding("REPLIES_LARGE", host, text, evidence, case.format_cli(host, "--bigkeys"))
 
 
-def _check_hit_rate(case, host, want, state):
-    info = state["info"]
-    lookups = info["keyspace_hits"] + info["keyspace_misses"]
-    if lookups < case.limits["hit_rate_lookups"] or info["keyspace_hits"] >= case.limits["hit_rate"] * lookups:
+def _check_hit_rate(case: Diagnosis, host: str, info: Info) -> Iterator[DoctorFinding]:
+    hits = info.get_int("keyspace_hits")
+    lookups = hits + info.get_int("keyspace_misses")
+    if lookups < case.limits.hit_rate_lookups or hits >= case.limits.hit_rate * lookups:
         return
-    removals = {name: info[f"{name}_keys"] for name in ("evicted", "expired")}
+    evicted, expired = info.get_int("evicted_keys"), info.get_int("expired_keys")
     # A replica also counts replicated deletions as commands, but has no lookups.
-    calls = [dict(part.split("=") for part in str(text).split(",")) for name, text in info.items() if "cmdstat" in name]
-    removals["deleted"] = sum(int(each.get("calls", 0)) for each in calls)
-    cause = max(removals, key=lambda name: removals[name]) if any(removals.values()) else "expired"
-    causes = {
-        "evicted": "maxmemory is too low",
-        "expired": "TTLs are too short",
-        "deleted": "keys are invalidated often",
-    }
+    deleted = sum(info.get_group(f"cmdstat_{name}").get_int("calls", 0) for name in ("del", "unlink"))
+    advice: Details = {}
+    if evicted and evicted >= max(expired, deleted):
+        cause, (advice, fix) = "maxmemory is too low", suggest_maxmemory(case, host)
+    elif deleted > expired:
+        cause = "keys are invalidated often"
+        fix = case.format_cli(host, "info commandstats | grep -E 'cmdstat_(del|unlink|set|get)'")
+    else:
+        cause = "TTLs are too short" if expired else "keys are read before they are written"
+        fix = case.format_cli(host, "info stats | grep -E '^(expired_keys|keyspace)'")
     evidence = {
-        "hit rate": f"{format_percent(info['keyspace_hits'], lookups)} of {lookups} lookups",
-        **{
-            name: f"{number} {'keys' if name != 'deleted' else 'calls of DEL and UNLINK'}"
-            for name, number in removals.items()
-        },
-        "likely cause": causes[cause] if removals[cause] else "keys are read before they are written",
+        "hit rate": f"{format_percent(hits, lookups)} of {lookups} lookups",
+        "evicted": f"{evicted} keys",
+        "expired": f"{expired} keys",
+        "deleted": f"{deleted} calls of DEL and UNLINK",
+        "likely cause": cause,
+        **advice,
     }
-    fixes = {
-        "expired": "info stats | grep -E '^(expired_keys|keyspace)'",
-        "deleted": "info commandstats | grep -E 'cmdstat_(del|unlink|set|get)'",
-    }
-    advice, fix = suggest_maxmemory(case, host) if cause == "evicted" else ({}, format_redis_cli(want, fixes[cause]))
-    yield case.make_finding("hit-rate-low", host, "The hit rate is low.", evidence | advice, fix)
+    yield case.make_finding("HIT_RATE_LOW", host, "The hit rate is low.", evidence, fix)

@@ -1,152 +1,159 @@
 """Check the replication of a deployment: primaries, links and replication lag. Pure."""
 
-from ....module_utils.host.formatting import format_count, format_size
-from ....module_utils.redis import health, modes
-from ....module_utils.redis.topology import normalize_endpoint
-from ..context import format_duration, format_redis_cli, join_names
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+
+from ....module_utils.doctor.application import AppState
+from ....module_utils.doctor.citus import CitusState, GroupMember
+from ....module_utils.doctor.cluster import ClusterView
+from ....module_utils.doctor.machine import Disk, MachineState
+from ....module_utils.doctor.postgres import DatabaseAttempt
+from ....module_utils.doctor.redis import Denial, RedisState
+from ....module_utils.doctor.sentinel import Monitor
+from ....module_utils.doctor.service import CertificateFile, ServerState, ServiceState
+from ....module_utils.host.findings import Finding, Severity
+from ....module_utils.host.formatting import format_count, format_redis_size, format_size
+from ....module_utils.redis.info import Info
+from ...redis.deployments import Deployment
+from ...redis.spec import Instance, Sentinel
+from ..diagnosis import Cause, Details, Diagnosis, DoctorFinding, Explanations, Part, Problem, format_duration, format_percent, format_port_test_command, get_part, join_names, list_connect_addresses, list_members, quote_shell_argument, split_endpoint
+from ....module_utils.redis import topology
+from ....module_utils.redis.topology import NodeState, View
 from .members import iter_redis_clusters
 
 
-def collect_findings(case):
-    for name, deployment in case.want["deployments"].items():
-        if modes.get_deployment_mode(deployment).linked:
-            yield from _check_replication_topology(case, name, deployment)
-    for host, _want, state in case.iter_hosts_with_component("redis"):
-        info, config = state.get("later", {}), state.get("config", {})
-        if info.get("role") == "master" and health.has_too_few_replicas(info, config):
-            evidence = {
-                "min-replicas-to-write": format_count(int(config["min-replicas-to-write"]), "replica"),
-                "in sync": format_count(info["min_slaves_good_slaves"], "replica"),
-            }
-            message = "The primary rejects writes (NOREPLICAS) because too few replicas are in sync."
-            yield case.make_finding(
-                "replication-min-replicas", host, message, evidence, case.format_reprovision_command(host)
-            )
+def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
+    for deployment in case.deployments.values():
+        infos, hosts = collect_info_by_host(case, deployment), deployment.hosts
+        for host, info in infos.items() if deployment.traits.linked else ():
+            if not info.is_primary:
+                yield from _check_replica(case, host, hosts, infos)
+            # In a cluster, unknown replicas are reported as CLUSTER_UNKNOWN_NODE.
+            elif deployment.traits.replicated and (unknown := [each.endpoint for each in info.replicas if each.endpoint not in hosts]):
+                text = "This primary has a replica that is not in the inventory."
+                fix = case.format_cli(host, "info replication")
+                yield case.make_finding("REPLICATION_UNKNOWN_REPLICA", host, text, {"replicas": join_names(unknown)}, fix)
 
 
-def find_replica_hosts(case):
-    """Return the set of hosts whose Redis instance is a replica.
+def list_problems(case: Diagnosis) -> Iterator[Problem]:
+    """Apply the run's rules for replicas to each replica and its primary, which in a cluster is one of several."""
+    for deployment in case.deployments.values():
+        infos, hosts = collect_info_by_host(case, deployment), deployment.hosts
+        for node in deployment.nodes if deployment.traits.linked else ():
+            info = infos.get(node.host)
+            upstream = info.upstream if info else None
+            if not info or not upstream or not _may_be_primary(hosts.get(upstream), infos):
+                continue
+            # A stopped primary has its own finding.
+            if case.is_server_responding(hosts[upstream], Part.REDIS) is False and not info.is_syncing:
+                continue
+            primary = topology.parse_node_state(infos[hosts[upstream]]) if hosts[upstream] in infos else NodeState(role="primary")
+            seen = View({upstream: primary, node.endpoint: topology.parse_node_state(info)})
+            found = topology.find_replication_problems(deployment, seen, upstream, case.limits.replica_lag_mb * (1 << 20))
+            yield from (Problem(each, node.host, deployment) for each in found)
+
+
+def find_replica_hosts(case: Diagnosis) -> set[str]:
+    """Return the hosts whose Redis instance is a replica.
 
     An instance that did not respond counts as a replica only if the primaries are known to be on other hosts.
     """
     redundant = set()
-    for deployment in case.want["deployments"].values():
-        mode = modes.get_deployment_mode(deployment)
-        if mode.linked:
-            redundant |= {
-                host for host, info in collect_redis_info_by_host(case, deployment).items() if info["role"] != "master"
-            }
-        if mode.replicated and (serving := find_primaries(case, deployment)):
-            redundant |= {node["host"] for node in deployment["nodes"]} - set(serving)
+    for deployment in case.deployments.values():
+        if deployment.traits.linked:
+            redundant |= {host for host, info in collect_info_by_host(case, deployment).items() if not info.is_primary}
+        if deployment.traits.replicated and (serving := find_primaries(case, deployment)):
+            redundant |= set(deployment.instance_hosts) - set(serving)
     for cluster in iter_redis_clusters(case):
-        hosts, owners = (
-            set(cluster.hosts.values()),
-            set(map(cluster.get_host_for_node_id, cluster.now.list_primaries())),
-        )
+        hosts, owners = set(cluster.hosts.values()), set(map(cluster.get_host, cluster.topology.list_primaries()))
         # An owner that cannot be identified could be any of the stopped nodes.
         redundant |= hosts - owners if owners and owners <= hosts else set()
     return redundant
 
 
-def collect_redis_info_by_host(case, deployment):
-    """Return {host: INFO fields} for the deployment's instances that responded."""
-    reported = {
-        node["host"]: (case.get_observed_state(node["host"], "redis") or {}).get("later", {})
-        for node in deployment["nodes"]
-    }
-    return {host: info for host, info in reported.items() if "role" in info}
+def collect_info_by_host(case: Diagnosis, deployment: Deployment) -> dict[str, Info]:
+    """Return the latest INFO of the deployment's instances that responded."""
+    states = {host: case.get_evidence(host).redis for host in deployment.instance_hosts}
+    return {host: state.later for host, state in states.items() if state and state.later}
 
 
-def find_primaries(case, deployment):
-    return [host for host, info in collect_redis_info_by_host(case, deployment).items() if info["role"] == "master"]
+def find_primaries(case: Diagnosis, deployment: Deployment) -> list[str]:
+    return [host for host, info in collect_info_by_host(case, deployment).items() if info.is_primary]
 
 
-def _check_replication_topology(case, name, deployment):
-    observed = [node["host"] for node in deployment["nodes"] if case.is_server_inspected(node["host"], "redis")]
-    info_by_host = collect_redis_info_by_host(case, deployment)
-    if not observed:
-        return
-    masters = find_primaries(case, deployment)
-    roles = {host: "primary" if info["role"] == "master" else "replica" for host, info in info_by_host.items()}
-    roles.update({host: "not responding" for host in observed if host not in info_by_host})
-    is_complete = len(observed) == len(deployment["nodes"])
-    has_single_primary = modes.get_deployment_mode(deployment).replicated
-    if has_single_primary and not masters and is_complete:
-        fix = case.format_reprovision_command(observed[0])
-        yield case.make_finding("replication-no-primary", observed[0], f"{name} has no primary.", roles, fix)
-    if has_single_primary and len(masters) > 1:
-        with_replicas = [host for host in masters if info_by_host[host].get("connected_slaves")]
-        surplus = [host for host in masters if host not in with_replicas] or masters[1:]
-        message = f"{name} has {len(masters)} primaries (split brain): {join_names(masters)}."
-        # REPLICAOF would discard one side's writes without the data-safety guard.
-        yield case.make_finding(
-            "replication-two-primaries", surplus[0], message, roles, case.format_reprovision_command(surplus[0])
-        )
-    for host, info in info_by_host.items():
-        want = case.want["hosts"][host]["redis"]
-        if info["role"] == "master":
-            yield from _check_replication_on_primary(case, host, want, deployment, info)
-        else:
-            yield from _check_replication_on_replica(case, host, want, deployment, info, info_by_host, masters)
+def _may_be_primary(host: str | None, infos: Mapping[str, Info]) -> bool:
+    return host is not None and (host not in infos or infos[host].is_primary)
 
 
-def _check_replication_on_primary(case, host, want, deployment, info):
-    known = {node["endpoint"] for node in deployment["nodes"]}
-    attached = [
-        dict(part.split("=") for part in str(info[key]).split(",")) for key in info if _is_info_replica_field(key)
-    ]
-    unknown = [
-        normalize_endpoint(each["ip"], each["port"])
-        for each in attached
-        if normalize_endpoint(each["ip"], each["port"]) not in known
-    ]
-    # In a cluster, unknown replicas are reported as cluster-unknown-node.
-    if unknown and modes.get_deployment_mode(deployment).replicated:
-        message = "This primary has a replica that is not in the inventory."
-        fix = format_redis_cli(want, "info replication")
-        yield case.make_finding("replication-unknown-replica", host, message, {"replicas": join_names(unknown)}, fix)
+def _check_replica(case: Diagnosis, host: str, hosts: Mapping[str, str], infos: Mapping[str, Info]) -> Iterator[DoctorFinding]:
+    info = infos[host]
+    upstream = info.upstream or ""
+    source = hosts.get(upstream, upstream)
+    if not _may_be_primary(hosts.get(upstream), infos):
+        text = f"The server replicates from {source}, which is not a primary of the deployment."
+        fix = case.format_reprovision_command(host)
+        yield case.make_finding("REDIS_REPLICA_DETACHED", host, text, {"replica of": upstream}, fix)
+    elif info.is_synchronized and info.get_int("master_last_io_seconds_ago", 0) > case.limits.replica_last_contact_seconds:
+        cause = _describe_lag(case, host, info, infos.get(source))
+        text = f"The replica lags behind its primary {source}."
+        yield case.make_finding("REDIS_REPLICA_LAGGING", host, text, cause.evidence, cause.fix)
 
 
-def _is_info_replica_field(key):
-    return key.startswith("slave") and key[5:].isdigit()
+def _format_log_command(case: Diagnosis, host: str) -> str:
+    instance = case.get_instance(host)
+    if instance.log_file:
+        return f"tail --lines 30 {quote_shell_argument(instance.log_file)}"
+    return f"journalctl --unit {quote_shell_argument(instance.unit)} --lines 30"
 
 
-def _check_replication_on_replica(case, host, want, deployment, info, info_by_host, masters):
-    hosts = {node["endpoint"]: node["host"] for node in deployment["nodes"]}
-    source_endpoint = normalize_endpoint(info["master_host"], info["master_port"])
-    log = f"tail --lines 30 {want['log']}"
-    source = hosts.get(source_endpoint, source_endpoint)
-    if source not in hosts.values() or (source in info_by_host and source not in masters):
-        message = f"The server replicates from {source}, which is not a primary of the deployment."
-        yield case.make_finding(
-            "replication-wrong-primary",
-            host,
-            message,
-            {"replica of": source_endpoint},
-            case.format_reprovision_command(host),
-        )
-    elif info.get("master_sync_in_progress"):
-        yield case.make_finding(
-            "replication-syncing", host, f"The replica is running a full sync from {source}.", {}, log
-        )
-    elif info.get("master_link_status") != "up":
-        # A stopped primary has its own finding.
-        if case.is_server_responding(source, "redis") is False:
-            return
-        down = info.get("master_link_down_since_seconds", -1)
-        evidence = {
-            "primary": source_endpoint,
-            "down for": format_duration(down) if isinstance(down, int) and down >= 0 else "",
-        }
-        yield case.make_finding(
-            "replication-link-down", host, f"The replication link to the primary {source} is down.", evidence, log
-        )
-    else:
-        behind = info_by_host.get(source, {}).get("master_repl_offset", 0) - info.get("slave_repl_offset", 0)
-        idle_seconds = info.get("master_last_io_seconds_ago", 0)
-        is_lagging = behind > case.limits["replica_lag_mb"] * (1 << 20)
-        if is_lagging or idle_seconds > case.limits["replica_last_contact_seconds"]:
-            evidence = {"lag": format_size(max(behind, 0)), "last contact": f"{idle_seconds} s ago"}
-            yield case.make_finding(
-                "replication-lag", host, f"The replica lags behind its primary {source}.", evidence, log
-            )
+def _describe_lag(case: Diagnosis, host: str, info: Info, primary: Info | None) -> Cause:
+    behind = (primary or Info()).get_int("master_repl_offset", 0) - info.get_int("slave_repl_offset", 0)
+    evidence = {"lag": format_size(max(behind, 0)), "last contact": f"{info.get_int('master_last_io_seconds_ago', 0)} s ago"}
+    return Cause(evidence, _format_log_command(case, host))
+
+
+def _explain_lag(case: Diagnosis, problem: Problem) -> Cause | None:
+    if not (state := case.get_affected_instance(problem)):
+        return None
+    primary = case.get_evidence(case.find_host(state.later.upstream or "", Part.REDIS)).redis
+    return _describe_lag(case, problem.host, state.later, primary.later if primary else None)
+
+
+def _explain_link(case: Diagnosis, problem: Problem) -> Cause | None:
+    if not (state := case.get_affected_instance(problem)):
+        return None
+    seconds = state.later.get_int("master_link_down_since_seconds", -1)
+    evidence = {"primary": state.later.upstream or "", "down for": format_duration(seconds) if seconds >= 0 else ""}
+    return Cause(evidence, _format_log_command(case, problem.host))
+
+
+def _explain_primaries(case: Diagnosis, problem: Problem) -> Cause | None:
+    """REPLICAOF would discard one side's writes without the data-safety guard, so the fix is the playbook."""
+    if not problem.deployment:
+        return None
+    if not problem.deployment.traits.linked:
+        return Cause({}, case.format_reprovision_command(problem.host))
+    infos = collect_info_by_host(case, problem.deployment)
+    observed = [host for host in problem.deployment.instance_hosts if case.is_server_inspected(host, Part.REDIS)]
+    roles = {host: "primary" if info.is_primary else "replica" for host, info in infos.items()}
+    roles |= {host: "not responding" for host in observed if host not in infos}
+    primaries = find_primaries(case, problem.deployment)
+    surplus = [host for host in primaries if not infos[host].is_set("connected_slaves")] or primaries[1:]
+    host = (surplus or observed or [problem.host])[0]
+    return Cause(roles, case.format_reprovision_command(host), host)
+
+
+def _explain_too_few_replicas(case: Diagnosis, problem: Problem) -> Cause:
+    return Cause({}, case.format_reprovision_command(problem.host))
+
+
+EXPLANATIONS: Explanations = {
+    "REDIS_PRIMARY_UNAVAILABLE": _explain_primaries,
+    "REDIS_MULTIPLE_PRIMARIES": _explain_primaries,
+    "REDIS_TOO_FEW_REPLICAS": _explain_too_few_replicas,
+    "REDIS_REPLICA_LOADING": _explain_link,
+    "REDIS_REPLICA_LINK_DOWN": _explain_link,
+    "REDIS_REPLICA_LAGGING": _explain_lag,
+}

@@ -1,133 +1,120 @@
 """Check the systemd units, sockets and configuration files of Redis, Sentinel and PostgreSQL. Pure."""
 
-from ....module_utils.host.formatting import format_count
-from ..context import join_names, quote_shell_argument
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+
+from ....module_utils.doctor.application import AppState
+from ....module_utils.doctor.citus import CitusState, GroupMember
+from ....module_utils.doctor.cluster import ClusterView
+from ....module_utils.doctor.machine import Disk, MachineState
+from ....module_utils.doctor.postgres import DatabaseAttempt
+from ....module_utils.doctor.redis import Denial, RedisState
+from ....module_utils.doctor.sentinel import Monitor
+from ....module_utils.doctor.service import CertificateFile, ServerState, ServiceState
+from ....module_utils.host.findings import Finding, Severity
+from ....module_utils.host.formatting import format_count, format_redis_size, format_size
+from ....module_utils.redis.info import Info
+from ...redis.deployments import Deployment
+from ...redis.spec import Instance, Sentinel
+from ..diagnosis import Cause, Details, Diagnosis, DoctorFinding, Explanations, Part, Problem, format_duration, format_percent, format_port_test_command, get_part, join_names, list_connect_addresses, list_members, quote_shell_argument, split_endpoint
+from ...citus.spec import Node
 from . import startup
 
+Server = Instance | Sentinel | Node
 # {code: summary} for a redis.conf that no temporary server has parsed.
 UNCHECKED = {
-    "[REDIS_MODULE_UNDECLARED]": "{} loads a module that is not in the inventory.",
-    "[HOST_SANDBOX_FAILED]": "{} cannot be checked.",
+    "REDIS_MODULE_UNDECLARED": "{} loads a module that is not in the inventory.",
+    "HOST_SANDBOX_FAILED": "{} cannot be checked.",
 }
-NAMES = {"redis": "Redis", "sentinel": "Sentinel", "citus": "PostgreSQL"}
 
 
-def collect_findings(case):
-    for part in NAMES:
-        for host, want, state in case.iter_hosts_with_component(part):
-            yield from _check_systemd_unit(case, part, host, want, state)
-            if state["unit"]["active"] == "active":
-                yield from _check_listening_sockets(case, part, host, want, state)
-            if "file" in state:
-                yield from _check_config_file(case, part, host, want, state)
+def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
+    for _part, server, state in case.iter_servers():
+        yield from _check_service(case, server.name, server, state)
+        yield from _check_config_file(case, server, state)
+    for host, node, citus in case.iter_citus_nodes():
+        yield from _check_service(case, host, node, citus)
 
 
-def _check_systemd_unit(case, part, host, want, state):
-    unit = state["unit"]
-    log = unit.get("log") or unit.get("journal")
-    evidence = {
-        "unit": want["unit"],
-        "state": f"{unit['active']} ({unit.get('sub', '')})",
-        "result": unit.get("result") if unit.get("result") != "success" else "",
-        "log": log,
-    }
-    fix = case.format_reprovision_command(host, part=part)
-    start = f"systemctl start {quote_shell_argument(want['unit'])}"
-    if part == "citus" and not state["data"]["is_initialized"]:
-        start = case.format_reprovision_command(host, "--check", part=part)
-    running = unit["active"] in ("active", "reloading")
-    name = "Patroni" if want.get("patroni") else NAMES[part]
-    if unit["load"] == "not-found":
-        yield case.make_finding(f"{part}-missing", host, f"{name} is not installed.", {"unit": want["unit"]}, fix)
-    elif state.get("blocked"):
-        yield startup.describe_failed_pre_start_check(case, host, state["blocked"])
-    elif state.get("corruption"):
-        yield startup.describe_corrupt_data_file(case, host, want, state["corruption"])
-    elif unit["active"] == "failed" or unit.get("sub") == "auto-restart":
-        message = f"{want['unit']} has failed."
-        yield case.make_finding(f"{part}-failed", host, message, evidence, start if part == "citus" else fix)
-    elif not running:
-        state_text = {"activating": "is starting", "deactivating": "is stopping"}.get(unit["active"], "is stopped")
-        yield case.make_finding(f"{part}-stopped", host, f"{want['unit']} {state_text}.", evidence, start)
-    elif unit.get("restarts"):
-        evidence = {"restarts": format_count(unit["restarts"], "time"), "log": log}
-        quoted = quote_shell_argument(want["unit"])
-        fix = f"journalctl --unit {quoted} --lines 100; systemctl reset-failed {quoted}"
-        yield case.make_finding(
-            f"{part}-restarted", host, f"systemd restarted {want['unit']} after a failure.", evidence, fix
-        )
+def _check_service(case: Diagnosis, host: str, server: Server, state: ServiceState) -> Iterator[DoctorFinding]:
+    part, unit = get_part(server), state.unit
+    if unit.load == "not-found":
+        name = "Patroni" if isinstance(server, Node) and server.has_ha else part.value
+        fix = case.format_reprovision_command(host, part=part)
+        yield case.make_finding(f"{part.name}_MISSING", host, f"{name} is not installed.", {"unit": server.unit}, fix)
+    elif isinstance(state, RedisState) and state.blocked:
+        yield startup.describe_blocked_start(case, host, state.blocked)
+    elif isinstance(state, RedisState) and state.corruption:
+        yield startup.describe_corrupt_data_file(case, case.get_instance(host), state.corruption)
+    else:
+        yield from _check_unit_state(case, host, server, state)
     # Indirect and generated units are started by another unit.
-    if unit["load"] == "loaded" and unit["enabled"] == "disabled":
-        evidence = {"unit": want["unit"], "at boot": unit["enabled"]}
-        yield case.make_finding(
-            f"{part}-not-enabled",
-            host,
-            f"{want['unit']} does not start at boot.",
-            evidence,
-            f"systemctl enable {quote_shell_argument(want['unit'])}",
-        )
+    if unit.load == "loaded" and unit.enabled == "disabled":
+        evidence, fix = {"unit": server.unit, "at boot": unit.enabled}, f"systemctl enable {quote_shell_argument(server.unit)}"
+        yield case.make_finding(f"{part.name}_NOT_ENABLED", host, f"{server.unit} does not start at boot.", evidence, fix)
+    if unit.is_active:
+        yield from _check_listening_sockets(case, host, server, state)
 
 
-def _check_listening_sockets(case, part, host, want, state):
+def _check_unit_state(case: Diagnosis, host: str, server: Server, state: ServiceState) -> Iterator[DoctorFinding]:
+    part, unit, quoted = get_part(server), state.unit, quote_shell_argument(server.unit)
+    evidence: Details = {
+        "unit": server.unit,
+        "state": f"{unit.active} ({unit.sub})",
+        "result": "" if unit.result == "success" else unit.result,
+        "log": unit.log or unit.journal,
+    }
+    start = f"systemctl start {quoted}"
+    if isinstance(state, CitusState) and not state.data.is_initialized:
+        start = case.format_reprovision_command(host, "--check", part=part)
+    if unit.active == "failed" or unit.sub == "auto-restart":
+        fix = start if part is Part.CITUS else case.format_reprovision_command(host)
+        yield case.make_finding(f"{part.name}_FAILED", host, f"{server.unit} has failed.", evidence, fix)
+    elif unit.active not in ("active", "reloading"):
+        text = {"activating": "is starting", "deactivating": "is stopping"}.get(unit.active, "is stopped")
+        yield case.make_finding(f"{part.name}_STOPPED", host, f"{server.unit} {text}.", evidence, start)
+    elif unit.restarts:
+        evidence = {"restarts": format_count(unit.restarts, "time"), "log": unit.log or unit.journal}
+        fix = f"journalctl --unit {quoted} --lines 100; systemctl reset-failed {quoted}"
+        yield case.make_finding(f"{part.name}_RESTARTED", host, f"systemd restarted {server.unit} after a failure.", evidence, fix)
+
+
+def _check_listening_sockets(case: Diagnosis, host: str, server: Server, state: ServiceState) -> Iterator[DoctorFinding]:
     """Report a port that another program uses, or inventory addresses that the server does not listen on."""
-    at_port = [each for each in state["sockets"] if each["port"] == want["port"]]
-    own = [each for each in at_port if each["pid"] in (0, state["unit"]["pid"]) or part == "citus"]
-    foreign = [each for each in at_port if each not in own]
-    if foreign and not own:
-        process = foreign[0]
-        yield case.make_finding(
-            f"{part}-port-taken",
-            host,
-            f"Another program is using port {want['port']}.",
-            {"program": f"{process['program']} (process {process['pid']})"},
-            f"ss --listening --tcp --numeric --processes 'sport = :{want['port']}'",
-        )
+    part, port = get_part(server), case.get_port(server)
+    at_port = [each for each in state.sockets if each.port == port]
+    own = [each for each in at_port if each.pid in (0, state.unit.pid) or part is Part.CITUS]
+    if at_port and not own:
+        evidence = {"program": f"{at_port[0].program} (process {at_port[0].pid})"}
+        fix = f"ss --listening --tcp --numeric --processes 'sport = :{port}'"
+        yield case.make_finding(f"{part.name}_PORT_TAKEN", host, f"Another program is using port {port}.", evidence, fix)
         return
-    bound = {each["address"] for each in own}
     # Sockets count too, because a server that hangs is still listening.
+    bound, reachable = {each.address for each in own}, {endpoint for endpoint, each in state.endpoints.items() if each.connects}
     missing = [
         address
-        for address in want["addresses"]
-        if not bound & {"*", "0.0.0.0", "::", address} and not _is_reachable(state, address, want["port"])
+        for address in list_connect_addresses(server.bind)
+        if not bound & {"*", "0.0.0.0", "::", address} and f"{address} {port}" not in reachable
     ]
     if missing:
-        listeners = [f"{each['address']} port {each['port']}" for each in state["sockets"]]
-        yield case.make_finding(
-            f"{part}-not-listening",
-            host,
-            f"{NAMES[part]} is running but is not listening on {join_names(missing)} port {want['port']}.",
-            {"listens on": join_names(dict.fromkeys(listeners)) or "nothing"},
-            case.format_reprovision_command(host, part=part),
-        )
+        listeners = dict.fromkeys(f"{each.address} port {each.port}" for each in state.sockets)
+        text = f"{part.value} is running but is not listening on {join_names(missing)} port {port}."
+        fix = case.format_reprovision_command(host, part=part)
+        yield case.make_finding(f"{part.name}_NOT_LISTENING", host, text, {"listens on": join_names(listeners) or "nothing"}, fix)
 
 
-def _is_reachable(state, address, port):
-    return state["endpoints"].get(f"{address} {port}", {}).get("connects")
+def _check_config_file(case: Diagnosis, server: Instance | Sentinel, state: ServerState) -> Iterator[DoctorFinding]:
+    part, file, path = get_part(server), state.file, server.conf_path
 
+    def report(code: str, text: str, evidence: Details) -> DoctorFinding:
+        return case.make_finding(f"{part.name}_{code}", server.name, text, evidence, case.format_reprovision_command(server.name))
 
-def _check_config_file(case, part, host, want, state):
-    file = state["file"]
-    fix = case.format_reprovision_command(host, part=part)
-    if not file["exists"] and state["unit"]["load"] != "not-found":
-        yield case.make_finding(
-            f"{part}-conf-broken", host, f"{want['conf']} cannot be read.", {"error": file.get("why")}, fix
-        )
-    if file.get("problem"):
-        yield case.make_finding(
-            f"{part}-conf-broken",
-            host,
-            next(
-                (text.format(want["conf"]) for code, text in UNCHECKED.items() if file["problem"].startswith(code)),
-                f"{NAMES[part]} cannot start with {want['conf']}.",
-            ),
-            {"error": file["problem"]},
-            fix,
-        )
-    if file["exists"] and int(file["mode"], 8) & 0o007:
-        yield case.make_finding(
-            f"{part}-conf-open",
-            host,
-            f"{want['conf']} contains passwords and is accessible to all users.",
-            {"mode": file["mode"]},
-            fix,
-        )
+    if not file.exists and state.unit.load != "not-found":
+        yield report("CONF_BROKEN", f"{path} cannot be read.", {"error": file.error})
+    if file.problem:
+        text = UNCHECKED.get(file.problem.code, f"{part.value} cannot start with {{}}.").format(path)
+        yield report("CONF_BROKEN", text, {"error": str(file.problem)})
+    if file.exists and int(file.mode, 8) & 0o007:
+        yield report("CONF_OPEN", f"{path} contains passwords and is accessible to all users.", {"mode": file.mode})
