@@ -90,10 +90,12 @@ def add_rebalance_plan(session: Session, state: ClusterState, strategy: str = ""
     return dataclasses.replace(state, moves=read_rebalance_plan(session, strategy)) if can_plan else state
 
 
-def find_health_problems(where: Connection, hosts: Mapping[str, str]) -> list[Finding]:
+def find_health_problems(
+    where: Connection, hosts: Mapping[str, str], timeout: str = client.OBSERVE_TIMEOUT
+) -> list[Finding]:
     """Connect to the local node and apply the health rules to the cluster. `hosts` is {endpoint: inventory host}."""
     try:
-        with client.connect(where, client.OBSERVE_TIMEOUT) as session:
+        with client.connect(where, timeout) as session:
             topology = read_topology(session)
     except Failed as error:
         return [client.describe_error(error)]

@@ -87,7 +87,9 @@ def check_env_file_and_connections(env: EnvFile) -> AppState:
         invalid_lines=invalid_lines,
         missing=sorted(expected.keys() - values.keys()),
         differs=sorted(
-            name for name in expected.keys() & values.keys() if not _has_expected_value(name, values[name], expected[name])
+            name
+            for name in expected.keys() & values.keys()
+            if not _has_expected_value(name, values[name], expected[name])
         ),
         shown={name: values[name] for name in SHOWN if name in values},
         url=_strip_credentials(values.get("REDIS_URL", "")),

@@ -9,9 +9,11 @@ from dataclasses import dataclass
 from typing import Literal
 
 from ..citus import data_directory, membership
+from ..citus.cluster import find_health_problems
 from ..citus.data_directory import DataDirectory
 from ..citus.patroni.api import ApiError
 from ..citus.patroni.health import Group
+from ..citus.spec import Connection, map_endpoints_to_hosts
 from ..citus.state import Metadata
 from ..etcd import api, health, observe
 from ..etcd.spec import UNIT
@@ -55,10 +57,13 @@ class EtcdState:
 
 def check_cluster(server: CitusServer) -> list[Finding] | None:
     """Make the same check as the module citus_health, with short timeouts. This switches the process's user."""
-    raise NotImplementedError
+    where = Connection(server.database, server.port)
+    return find_health_problems(where, map_endpoints_to_hosts(server.nodes), TIMEOUTS) if server.nodes else None
 
 
-def collect_node_state(server: CitusServer, sockets: list[service.Socket], problems: list[Finding] | None) -> CitusState:
+def collect_node_state(
+    server: CitusServer, sockets: list[service.Socket], problems: list[Finding] | None
+) -> CitusState:
     """Return the state of the local node. Its TCP port is not probed, because the server would log that."""
     listeners = [each for each in sockets if each.port == server.port]
     bound = {each.address for each in listeners}

@@ -1,8 +1,6 @@
 """Inspect the machine: memory, disks, kernel settings, clock, OOM kills and firewall. Read-only."""
 
 from __future__ import annotations
-from dataclasses import dataclass, field
-from collections.abc import Iterable, Sequence
 
 import ctypes
 import os
@@ -10,6 +8,8 @@ import pwd
 import re
 import stat
 import time
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, field
 
 from ..host import exporters, facts, fs, kernel
 from ..host.logs import read_command_output

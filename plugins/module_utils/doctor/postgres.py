@@ -1,8 +1,6 @@
 """Test an application's DATABASE_URL: TCP connection, server certificate and login."""
 
 from __future__ import annotations
-from dataclasses import dataclass, replace
-from typing import Literal
 
 import contextlib
 import re
@@ -11,6 +9,8 @@ import socket
 import ssl
 import subprocess
 import time
+from dataclasses import dataclass, replace
+from typing import Literal
 from urllib.parse import urlsplit
 
 from .redis_queries import TIMEOUT_SECONDS, describe_error

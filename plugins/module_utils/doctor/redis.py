@@ -134,7 +134,9 @@ def collect_instance_state(server: RedisServer, sockets: list[service.Socket]) -
     state = redis_queries.probe_addresses(state, server.addresses, server.port, passwords, read)
     if not state.responds and state.login != "refused" and unit.is_active:
         # The server may be listening on a different address or port than the inventory declares.
-        for port in dict.fromkeys([str(server.port), configuration.get_directive_value(text, "port", str(server.port))]):
+        for port in dict.fromkeys(
+            [str(server.port), configuration.get_directive_value(text, "port", str(server.port))]
+        ):
             state, _attempt = redis_queries.probe_endpoint(state, "127.0.0.1", port, passwords, read)
     return dataclasses.replace(state, deployment=check_deployment(server))
 
@@ -155,7 +157,7 @@ def _parse_with_temporary_server(text: str, module_lines: str) -> tuple[dict[str
         return {}, None
     try:
         return temporary_server.parse_settings(text, declared=module_lines), None
-    except (ConfigRejected, configuration.Unreadable, acl.Unusable, OSError, RuntimeError) as error:
+    except (ConfigRejected, configuration.IncludeUnreadable, acl.Unusable, OSError, RuntimeError) as error:
         cause = Finding.from_error("REDIS_CONFIG_REJECTED", error)
         return {}, Finding(cause.code, " ".join(logs.extract_last_lines(cause.text)))
 
@@ -175,7 +177,9 @@ def _query_server(client: Connection, state: RedisState, declared: Mapping[str, 
         version=info.version,
         info=info,
         config={name: settings[name] for name in CONFIG if name in settings},
-        drift=sorted(name for name in settings.keys() & declared.keys() - _NOT_DRIFT if declared[name] != settings[name]),
+        drift=sorted(
+            name for name in settings.keys() & declared.keys() - _NOT_DRIFT if declared[name] != settings[name]
+        ),
         ping_ms=round(min(pings), 3),
         node=cluster.collect_cluster_view(client),
         users=users,

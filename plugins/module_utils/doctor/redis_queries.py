@@ -51,6 +51,9 @@ class Connection(connection.Connection):
         super().__init__(address, port, seconds=TIMEOUT_SECONDS)
         self.reset_deadline(TIMEOUT_SECONDS - self.connect_ms / 1000)
 
+    def __enter__(self) -> Connection:
+        return self
+
     def _open_socket(self) -> socket.socket:
         started = time.monotonic()
         self._timed_socket = _DeadlineSocket(super()._open_socket())

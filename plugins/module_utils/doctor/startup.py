@@ -1,18 +1,17 @@
 """Find the corrupt data file that keeps Redis from starting. Read-only."""
 
 from __future__ import annotations
-from dataclasses import dataclass
-from typing import Literal
-from collections.abc import Mapping
-from .spec import RedisServer
 
-import json
 import os
 import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Literal
 
 from ..host import logs
 from ..redis import data_files
 from ..redis.start_guard import state
+from .spec import RedisServer
 
 LOG_BYTES = 32 << 10
 # Messages from src/aof.c and src/rdb.c. The RDB errors also apply to the base file of an AOF.

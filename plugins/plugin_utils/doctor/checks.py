@@ -63,7 +63,9 @@ def _list_problems(case: Diagnosis) -> list[Problem]:
     found = [*_list_redis_problems(case), *_list_cluster_problems(case)]
     known = {(each.finding.code, each.host) for each in found}
     local = [*_list_write_problems(case), *replication.list_problems(case), *database.list_problems(case)]
-    return found + [each for each in [*local, *citus_ha.list_problems(case)] if (each.finding.code, each.host) not in known]
+    return found + [
+        each for each in [*local, *citus_ha.list_problems(case)] if (each.finding.code, each.host) not in known
+    ]
 
 
 def _list_redis_problems(case: Diagnosis) -> Iterator[Problem]:

@@ -53,7 +53,7 @@ class Definition:
     topic: str
     means: str
     warning_on_replica: bool = False
-    shared: bool = False
+    fails_run: bool = False
 
 
 @functools.cache
@@ -95,7 +95,7 @@ Explanations = Mapping[str, Callable[["Diagnosis", Problem], "Cause | None"]]
 
 
 @dataclass(frozen=True)
-class Services:
+class HostServices:
     """The Specs of the services that the inventory assigns to a host."""
 
     machine: Machine
@@ -131,7 +131,7 @@ class Diagnosis:
     # This run's `-i` options.
     inventory: str
     limits: Limits
-    hosts: Mapping[str, Services]
+    hosts: Mapping[str, HostServices]
     evidence: Mapping[str, HostEvidence]
     deployments: Mapping[str, Deployment]
     cluster: CitusCheck | None = None
@@ -222,7 +222,9 @@ class Diagnosis:
     def has_login_or_bind_problem(self, host: str, part: Part) -> bool:
         """Whether a Redis or Sentinel server refused a login, or refused a connection on one of its addresses."""
         state = self.get_server(host, part)
-        return not (state and state.login in ("accepted", "") and all(each.connects for each in state.endpoints.values()))
+        return not (
+            state and state.login in ("accepted", "") and all(each.connects for each in state.endpoints.values())
+        )
 
     def blame_firewall(self, host: str) -> Details:
         """Return the evidence for a server that responds on its own host, but not to other hosts."""
@@ -303,7 +305,9 @@ class Diagnosis:
         addresses, port = list_connect_addresses(server.bind), self.get_port(server)
         address_args = [] if "127.0.0.1" in addresses else [f"-h {quote_shell_argument(addresses[0])}"]
         port_args = [f"-p {port}"] if port != 6379 else []
-        return " ".join([f"{server.flavor.name}-cli", *self.list_cli_options(server), *address_args, *port_args, *words])
+        return " ".join(
+            [f"{server.flavor.name}-cli", *self.list_cli_options(server), *address_args, *port_args, *words]
+        )
 
 
 def get_part(server: Instance | Sentinel | spec.Node) -> Part:

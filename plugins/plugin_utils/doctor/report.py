@@ -85,7 +85,9 @@ def build_json_report(findings: Sequence[DoctorFinding], evidence: Mapping[str, 
         hosts={host: each.state for host, each in evidence.items()},
         counts=count_by_severity(findings),
         findings=[
-            JsonFinding(each.code, each.severity, each.subject, each.deployment, each.problem, each.evidence, each.remedy)
+            JsonFinding(
+                each.code, each.severity, each.subject, each.deployment, each.problem, each.evidence, each.remedy
+            )
             for each in findings
         ],
     )

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from ...module_utils.citus import health
-from ...module_utils.citus.observation import ClusterDrift, EtcdDrift, NodeDrift
+from ...module_utils.citus.inspection.spec import ClusterDrift, EtcdDrift, NodeDrift
 from ...module_utils.host.findings import Finding, Severity, format_all
 from ...module_utils.host.quoting import escape_unprintable
 from ...module_utils.redis.availability.health import HealthResult
@@ -178,7 +178,9 @@ def _read_sentinel_findings(results: Results, host: str) -> Iterator[Finding]:
             for register in (Register.SENTINEL_OBSERVED, Register.REDIS_OBSERVED, Register.OBSERVED)
         ),
     ]
-    latest: Mapping[str, list[Finding]] = next((each.health for each in reports if each and each.health is not None), {})
+    latest: Mapping[str, list[Finding]] = next(
+        (each.health for each in reports if each and each.health is not None), {}
+    )
     for name, findings in latest.items():
         yield from (each.about(host).about(f"deployment {name}") for each in findings)
 

@@ -1,45 +1,155 @@
-"""The expected state of each host of the play, for the doctor's diagnostic checks."""
+"""The options of the doctor's probe for one host, and the input of its checks for all hosts of the play."""
+
+from __future__ import annotations
 
 import functools
 
 from ansible.errors import AnsibleError
-from ansible.module_utils.parsing.convert_bool import boolean
 
-from ..doctor import expected
+from ...module_utils.citus.patroni.api import Api
+from ...module_utils.citus.spec import Node
+from ...module_utils.doctor.observe import ProbeResult
+from ...module_utils.doctor.spec import CitusServer, EnvFile, EtcdServer, Patroni, ProbeSpec, RedisServer, Server
+from ...module_utils.host.certificate import Certificate
+from ...module_utils.redis import tls
+from ..app_env import dotenv, env_file
+from ..app_env.spec import InvalidVariables, Services
+from ..citus import spec
+from ..common.results import Register
+from ..doctor.diagnosis import ClockOffset, Diagnosis, HostEvidence, HostServices, list_connect_addresses, select_port
+from ..doctor.variables import Limits
+from ..redis import certificates, users
+from ..redis.spec import Instance, Sentinel
+from . import etcd
 from .app_env import Client
+
+SECRET_KEYS = ("PASSWORD", "DATABASE_URL")
 
 
 class Doctor(Client):
-    @functools.cached_property
-    def topology(self):
-        """The Redis deployments, the Sentinels and the Citus cluster, from redis_check and citus_check."""
-        sentinels = self.get_validation_result("redis", "__redis_check").get("sentinels", {})
-        return {"deployments": self.deployments, "sentinels": sentinels, "cluster": self.cluster}
+    def describe_probe(self) -> ProbeSpec:
+        """Return the options of doctor_probe for this host. Raises AnsibleError if app_env_path cannot be evaluated."""
+        services = self.read_services(self.host)
+        directories = [services.redis.data_dir, services.redis.flavor.log_directory] if services.redis else []
+        directories += [services.citus.data_dir] if services.citus else []
+        return ProbeSpec(
+            directories=list(dict.fromkeys(directories or ["/"])),
+            redis=self._describe_instance(services.redis) if services.redis else None,
+            sentinel=self._describe_sentinel(services.sentinel) if services.sentinel else None,
+            app=self._describe_env_file() if self.host in self.groups["app"] else None,
+            citus=self._describe_citus_node(services.citus) if services.citus else None,
+            etcd=self._describe_etcd_member(),
+        )
 
-    def describe_expected_host_services(self, host):
-        """Return a host's expected services and their settings, without passwords, for the diagnostic checks."""
-        machine = {"machine": " ".join(map(str, self.inventory.get_ssh_address_and_port(host)))}
+    def build_diagnosis(self, inventory_options: str, limits: Limits) -> Diagnosis:
+        hosts = self["ansible_play_hosts_all"]
+        return Diagnosis(
+            inventory=inventory_options,
+            limits=limits,
+            hosts={host: self.read_services(host) for host in hosts},
+            evidence={host: self._read_evidence(host) for host in hosts},
+            deployments=self.deployments,
+            cluster=self.cluster,
+        )
+
+    def read_services(self, host: str) -> HostServices:
+        variables = self.inventory[host]
+        return HostServices(
+            machine=self.inventory.get_ssh_address_and_port(host),
+            redis=Instance(variables) if host in self._instances else None,
+            sentinel=Sentinel(variables) if host in self.redis_check.sentinels else None,
+            citus=spec.read_node(variables) if host in self.groups["citus"] else None,
+            env_path=variables.get_valid("app_env_path", {"type": "str"}) if host in self.groups["app"] else "",
+        )
+
+    @functools.cached_property
+    def _instances(self) -> set[str]:
+        return set(self.groups["redis"])
+
+    def _read_evidence(self, host: str) -> HostEvidence:
         try:
-            parts = expected.build_probe_options(self.inventory[host], self.topology)
-        except AnsibleError:
-            # doctor_probe has reported the error.
-            return machine
-        for part, members in (("redis", "nodes"), ("sentinel", "sentinels")):
-            for name, deployment in self.deployments.items() if part in parts else ():
-                if any(member["host"] == host for member in deployment[members]):
-                    default_user = boolean(self.inventory[host]["redis_default_user"], strict=False)
-                    parts[part]["options"] = expected.build_redis_cli_options(deployment, part, default_user)
-                    parts[part]["flavor"] = self.inventory[host]["redis_flavor"]
-                    parts[part]["pin"] = str(self.inventory[host]["redis_version"])
-                    if part == "redis":
-                        parts[part].update(deployment=name, mode=deployment["mode"])
-        if "citus" in parts:
-            parts["citus"]["pin"] = str(self.inventory[host]["citus_version"])
-        for options in parts.values():
-            if isinstance(options, dict):
-                options.pop("password", None)
-                options.pop("secrets", None)
-        return {**parts, **machine}
+            result = self.results.get(Register.DOCTOR_PROBE, ProbeResult, host)
+        except AnsibleError as error:
+            return HostEvidence(state="failed", error=error.message[:300])
+        if result and result.refusal:
+            return HostEvidence(state="refused", refusal=result.refusal)
+        if result and result.evidence:
+            clock = ClockOffset(least=result.ended - result.received, most=result.began - result.sent)
+            return HostEvidence(**vars(result.evidence), clock=clock)
+        status = self.results.get_status(Register.DOCTOR_PROBE, host)
+        message = str(status and status.msg or "").strip().removeprefix("Task failed: ") or "the host was not probed"
+        return HostEvidence(
+            state="unreachable" if status and status.unreachable else "failed", error=message.splitlines()[0][:300]
+        )
+
+    def _describe_instance(self, instance: Instance) -> RedisServer:
+        deployment = self.deployments[instance.deployment]
+        certificate = f"{tls.DIRECTORY}/{deployment.name}/{instance.service_name}.crt"
+        return RedisServer(
+            unit=instance.unit,
+            log=instance.log_file,
+            addresses=list_connect_addresses(instance.bind),
+            port=select_port(instance, deployment),
+            conf=instance.conf_path,
+            password=instance.password,
+            host=instance.name,
+            directory=instance.data_dir,
+            certificates=[certificate, certificates.get_ca_path(deployment.name)] if deployment.has_tls else [],
+            module_lines=instance.module_lines,
+            deployment=deployment.for_module() if deployment.traits.linked else None,
+            sentinel_passwords=users.list_sentinel_passwords(self.inventory, deployment, self.deployments.values()),
+        )
+
+    def _describe_sentinel(self, sentinel: Sentinel) -> Server:
+        # A Sentinel's deployments have the same TLS level.
+        deployment = self.deployments[self.redis_check.sentinels[sentinel.name].deployments[0]]
+        addresses, port = list_connect_addresses(sentinel.bind), select_port(sentinel, deployment)
+        return Server(sentinel.unit, sentinel.log_file, addresses, port, sentinel.conf_path, sentinel.password)
+
+    def _describe_env_file(self) -> EnvFile:
+        """Return the connection settings of the .env file, or only its path if the host's variables are invalid."""
+        try:
+            file = env_file.build_env_file(self.variables, Services(self.deployments, self.cluster), {})
+        except (InvalidVariables, AnsibleError):
+            return EnvFile(self["app_env_path"], {}, {})
+        values = {name: dotenv.format_value(value) for name, value in file.values.items() if name in env_file.COMPUTED}
+        secrets = {name: value for name, value in values.items() if name.endswith(SECRET_KEYS)}
+        return EnvFile(file.settings.path, {name: values[name] for name in values if name not in secrets}, secrets)
+
+    def _describe_citus_node(self, node: spec.Node) -> CitusServer:
+        patroni = None
+        if node.patroni:
+            api = Api(node.address, node.patroni.port, spec.CA_FILE, spec.CERTIFICATE_FILE, spec.KEY_FILE)
+            patroni = Patroni(api, node.patroni.failover.synchronous_mode)
+        return CitusServer(
+            unit=node.unit,
+            log=node.log_file,
+            addresses=list_connect_addresses(node.bind),
+            port=node.port,
+            certificates=[spec.CERTIFICATE_FILE, spec.CA_FILE],
+            database=node.database,
+            data_dir=node.data_dir,
+            packages=node.server_packages,
+            patroni=patroni,
+            nodes=self._list_nodes_to_check(node),
+        )
+
+    def _list_nodes_to_check(self, node: spec.Node) -> list[Node]:
+        """Return all nodes if this one checks the cluster: the coordinator or, with --limit, the first worker.
+
+        With high availability, all members of that group check, because any of them may be the primary.
+        """
+        nodes, play = self.cluster.nodes if self.cluster else [], set(self["ansible_play_hosts_all"])
+        first = next((each for each in nodes if each.is_present and each.host in play), None)
+        is_selected = first and (first.group == node.group if node.has_ha else first.host == node.host)
+        return [Node(each.host, each.address, each.port) for each in nodes] if is_selected else []
+
+    def _describe_etcd_member(self) -> EtcdServer | None:
+        members = self.cluster.etcd_members if self.cluster else []
+        if all(each.name != self.host for each in members):
+            return None
+        certificate, key, ca = (f"{etcd.TLS_DIR}/{name}" for name in ("member.crt", "member.key", "ca.crt"))
+        return EtcdServer([each.peer for each in members], Certificate(certificate, key, ca))
 
 
 SPECS = {"services": lambda variables: Client(variables).detect_redis_and_citus_in_inventory()}

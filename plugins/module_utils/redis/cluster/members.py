@@ -90,6 +90,7 @@ def validate_unique_node_ids(views: dict[str, NodeView], hosts: Mapping[str, str
                     f"{' and '.join(duplicates)} have the same node ID {name[:8]}, so one has a copy of the other's "
                     "nodes.conf",
                     f"Stop {duplicates[-1]}, delete its nodes.conf, and rerun",
+                    values={"host": duplicates[0]},
                 )
             )
 
@@ -126,6 +127,7 @@ def validate_joining_nodes(
                     f"{format_ranges(convert_to_ranges(contested))} with a higher config "
                     "epoch than their current owners. If it joined, these owners would delete their keys in these "
                     "slots. Reset the node (FLUSHALL, then CLUSTER RESET HARD), or remove it from the inventory group",
+                    values={"host": hosts[endpoint]},
                 )
             )
         was_member = any(views[each].id in view.entries for each in member_endpoints)
@@ -147,6 +149,7 @@ def validate_joining_nodes(
                     f"{hosts[endpoint]} belongs to another cluster, which includes {', '.join(sorted(foreign)[:3])}. "
                     "Joining would merge the two clusters",
                     f"Run CLUSTER RESET HARD on {hosts[endpoint]}, or remove it from the inventory group",
+                    values={"host": hosts[endpoint]},
                 )
             )
 
@@ -157,6 +160,7 @@ def explain_joining_node_has_keys(host: str, keys: int, cluster: str) -> Finding
         f"{host} holds {keys} keys and is not a member of {cluster}: joining would delete these keys",
         "Remove the host from the inventory group, or stop its Redis server and move its data files and nodes.conf to "
         "another directory. If the keys are not needed, delete them with FLUSHALL",
+        values={"host": host},
     )
 
 

@@ -1,192 +1,231 @@
 ---
-# The doctor's findings: default severity, troubleshooting topic (`part`) and description (`means`).
-# A test compares this list with docs/doctor.md. Each finding has a case file in tests/unit/cases/doctor/findings.
+# The doctor's findings by code. `make docs` generates the tables in docs/reference/doctor.md from this file.
+#
+#   severity            the default; a finding of the health rules that runs use too carries its own
+#   topic, means        the troubleshooting topic, and the description
+#   warning_on_replica  the severity is warning on a Redis replica or a Citus standby
+#   fails_run           the finding also fails the health check of a run
+#
+# Each finding has a case file in tests/unit/cases/doctor/findings.
 __doctor_findings:
   # Hosts
-  host-unreachable: {severity: critical, part: Hosts, means: Ansible cannot reach the host}
-  host-not-inspected: {severity: critical, part: Hosts, means: "the host could not be inspected: no Python, no sudo, or a timeout"}
-  machine-memory-low: {severity: warning, part: Hosts, means: the machine is almost out of memory}
-  memory-oom-kill: {severity: warning, part: Hosts, means: the OOM killer has killed a process in the last 24 hours}
-  kernel-overcommit: {severity: warning, part: Hosts, means: "vm.overcommit_memory is not 1; a note in a container"}
-  kernel-hugepages: {severity: warning, part: Hosts, means: transparent huge pages are always enabled; a note in a container}
-  kernel-somaxconn: {severity: warning, part: Hosts, means: "net.core.somaxconn is below tcp-backlog; a note in a container"}
-  clock-unsynchronized: {severity: warning, part: Hosts, means: the clock is not synchronized}
-  clock-differs: {severity: warning, part: Hosts, means: the clocks of two hosts differ}
-  exporter-exposed: {severity: warning, part: Hosts, means: "any host can use the exporters, because neither systemd nor the firewall filters their ports"}
-  redis-py-missing: {severity: critical, part: Hosts, means: "Redis was not inspected because python3-redis is missing; a warning on an application host"}
-  disk-full: {severity: critical, part: Hosts, means: a data or log file system is full}
-  disk-low: {severity: warning, part: Hosts, means: a data or log file system is low on space}
-  disk-inodes: {severity: critical, part: Hosts, means: a data or log file system is almost out of inodes}
-  disk-read-only: {severity: critical, part: Hosts, means: a data or log file system is read-only}
+  HOST_UNREACHABLE: {severity: critical, topic: Hosts, means: Ansible cannot reach the host}
+  HOST_NOT_INSPECTED: {severity: critical, topic: Hosts, means: "the host could not be inspected: no Python, no sudo, or a timeout"}
+  HOST_PATHS_UNSAFE: {severity: critical, topic: Hosts, means: the host was not inspected because a service user has replaced a path with a link}
+  MACHINE_MEMORY_LOW: {severity: warning, topic: Hosts, means: the machine is almost out of memory}
+  MEMORY_OOM_KILL: {severity: warning, topic: Hosts, means: the OOM killer has killed a process in the last 24 hours}
+  KERNEL_OVERCOMMIT: {severity: warning, topic: Hosts, means: "vm.overcommit_memory is not 1; a note in a container"}
+  KERNEL_HUGEPAGES: {severity: warning, topic: Hosts, means: transparent huge pages are always enabled; a note in a container}
+  KERNEL_SOMAXCONN: {severity: warning, topic: Hosts, means: "net.core.somaxconn is below tcp-backlog; a note in a container"}
+  CLOCK_UNSYNCHRONIZED: {severity: warning, topic: Hosts, means: the clock is not synchronized}
+  CLOCK_DIFFERS: {severity: warning, topic: Hosts, means: the clocks of two hosts differ}
+  MONITORING_EXPORTER_EXPOSED:
+    severity: warning
+    topic: Hosts
+    means: "any host can use the exporters, because neither systemd nor the firewall filters their ports"
+  REDIS_PY_MISSING: {severity: critical, topic: Hosts, means: "Redis was not inspected because python3-redis is missing; a warning on an application host"}
+  DISK_FULL: {severity: critical, topic: Hosts, means: a data or log file system is full}
+  DISK_LOW: {severity: warning, topic: Hosts, means: a data or log file system is low on space}
+  DISK_INODES: {severity: critical, topic: Hosts, means: a data or log file system is almost out of inodes}
+  DISK_READ_ONLY: {severity: critical, topic: Hosts, means: a data or log file system is read-only}
 
   # Connection refused
-  redis-missing: {severity: critical, part: Connection refused, means: Redis is not installed, warning_on_replica: true}
-  redis-failed: {severity: critical, part: Connection refused, means: the unit has failed, warning_on_replica: true}
-  redis-stopped: {severity: critical, part: Connection refused, means: the unit is stopped, warning_on_replica: true}
-  redis-start-blocked: {severity: critical, part: Connection refused, means: the start guard has blocked the start, warning_on_replica: true}
-  redis-data-corrupt: {severity: critical, part: Connection refused, means: the server cannot load its RDB or AOF files, warning_on_replica: true}
-  redis-restarted: {severity: warning, part: Connection refused, means: systemd restarted the service after a failure}
-  redis-not-enabled: {severity: warning, part: Connection refused, means: the unit does not start at boot}
-  redis-port-taken: {severity: critical, part: Connection refused, means: another program is using the port, warning_on_replica: true}
-  redis-not-listening: {severity: critical, part: Connection refused, means: the server is not listening on an inventory address, warning_on_replica: true}
-  redis-hangs: {severity: critical, part: Connection refused, means: the server accepts connections but does not respond, warning_on_replica: true}
-  redis-busy: {severity: critical, part: Connection refused, means: a script is blocking the server, warning_on_replica: true}
-  redis-loading: {severity: critical, part: Connection refused, means: the server is loading its data, warning_on_replica: true}
-  redis-protected: {severity: critical, part: Connection refused, means: protected mode rejects remote clients}
-  redis-protected-off: {severity: warning, part: Connection refused, means: protected-mode is off}
-  redis-conf-broken: {severity: critical, part: Connection refused, means: redis.conf is unreadable or invalid}
-  redis-drift: {severity: note, part: Connection refused, means: the running configuration differs from redis.conf}
-  redis-restart-pending: {severity: warning, part: Connection refused, means: the server has not been restarted since an upgrade}
-  redis-versions-differ: {severity: warning, part: Connection refused, means: the instances of a deployment run different versions}
-  redis-security-update-available: {severity: warning, part: Connection refused, means: a security update is available}
-  redis-upgrade-available: {severity: note, part: Connection refused, means: a newer package is available}
+  REDIS_MISSING: {severity: critical, topic: Connection refused, means: Redis is not installed, warning_on_replica: true}
+  REDIS_FAILED: {severity: critical, topic: Connection refused, means: the unit has failed, warning_on_replica: true}
+  REDIS_STOPPED: {severity: critical, topic: Connection refused, means: the unit is stopped, warning_on_replica: true}
+  REDIS_START_BLOCKED: {severity: critical, topic: Connection refused, means: the start guard has blocked the start, warning_on_replica: true}
+  REDIS_DATA_CORRUPT: {severity: critical, topic: Connection refused, means: the server cannot load its RDB or AOF files, warning_on_replica: true}
+  REDIS_RESTARTED: {severity: warning, topic: Connection refused, means: systemd restarted the service after a failure}
+  REDIS_NOT_ENABLED: {severity: warning, topic: Connection refused, means: the unit does not start at boot}
+  REDIS_PORT_TAKEN: {severity: critical, topic: Connection refused, means: another program is using the port, warning_on_replica: true}
+  REDIS_NOT_LISTENING: {severity: critical, topic: Connection refused, means: the server is not listening on an inventory address, warning_on_replica: true}
+  REDIS_PORT_BLOCKED:
+    severity: critical
+    topic: Connection refused
+    means: "the server responds locally, but its peers cannot reach it; a firewall is the likely cause"
+    warning_on_replica: true
+  REDIS_HANGS: {severity: critical, topic: Connection refused, means: the server accepts connections but does not respond, warning_on_replica: true}
+  REDIS_BUSY: {severity: critical, topic: Connection refused, means: a script is blocking the server, warning_on_replica: true}
+  REDIS_LOADING: {severity: critical, topic: Connection refused, means: the server is loading its data, warning_on_replica: true}
+  REDIS_PROTECTED: {severity: critical, topic: Connection refused, means: protected mode rejects remote clients}
+  REDIS_PROTECTED_OFF: {severity: warning, topic: Connection refused, means: protected-mode is off}
+  REDIS_CONF_BROKEN: {severity: critical, topic: Connection refused, means: redis.conf is unreadable or invalid}
+  REDIS_DRIFT: {severity: note, topic: Connection refused, means: the running configuration differs from redis.conf}
+  REDIS_RESTART_PENDING: {severity: warning, topic: Connection refused, means: the server has not been restarted since an upgrade}
+  REDIS_VERSIONS_DIFFER: {severity: warning, topic: Connection refused, means: the instances of a deployment run different versions}
+  REDIS_SECURITY_UPDATE_AVAILABLE: {severity: warning, topic: Connection refused, means: a security update is available}
+  REDIS_UPGRADE_AVAILABLE: {severity: note, topic: Connection refused, means: a newer package is available}
 
   # Authentication
-  redis-password-refused: {severity: critical, part: Authentication error, means: the server rejects the inventory's password}
-  redis-open: {severity: critical, part: Authentication error, means: the server requires no password}
-  redis-conf-open: {severity: warning, part: Authentication error, means: redis.conf is accessible to all users}
+  REDIS_PASSWORD_REFUSED: {severity: critical, topic: Authentication error, means: the server rejects the inventory's password}
+  REDIS_AUTH_DISABLED: {severity: critical, topic: Authentication error, means: the server requires no password}
+  REDIS_CONF_OPEN: {severity: warning, topic: Authentication error, means: redis.conf is accessible to all users}
+  ACL_USER_NOPASS: {severity: warning, topic: Authentication error, means: an enabled ACL user accepts any password}
+  ACL_USER_INCONSISTENT: {severity: warning, topic: Authentication error, means: an ACL user differs between the instances of a deployment}
+  ACL_REQUESTS_DENIED: {severity: note, topic: Authentication error, means: the server denied commands or logins in the last hour}
 
   # Memory
-  memory-full: {severity: critical, part: Memory, means: writes fail because maxmemory is reached and no key can be evicted, warning_on_replica: true}
-  memory-near-limit: {severity: warning, part: Memory, means: memory use is close to maxmemory and no key can be evicted}
-  memory-at-limit: {severity: note, part: Memory, means: the cache is full and evicts keys as needed}
-  memory-unlimited: {severity: warning, part: Memory, means: maxmemory is 0}
-  memory-over-machine: {severity: warning, part: Memory, means: maxmemory exceeds the machine's memory}
-  memory-evicting: {severity: warning, part: Memory, means: keys were evicted during a one-second sample}
-  memory-fragmented: {severity: warning, part: Memory, means: memory fragmentation is high}
-  memory-swapped: {severity: warning, part: Memory, means: part of the server's memory is swapped out}
-  keys-without-ttl: {severity: note, part: Memory, means: many keys have no TTL; a warning if the policy cannot evict them}
+  REDIS_OUT_OF_MEMORY:
+    severity: critical
+    topic: Memory
+    means: writes fail because maxmemory is reached and no key can be evicted
+    warning_on_replica: true
+    fails_run: true
+  MEMORY_NEAR_LIMIT: {severity: warning, topic: Memory, means: memory use is close to maxmemory and no key can be evicted}
+  MEMORY_AT_LIMIT: {severity: note, topic: Memory, means: the cache is full and evicts keys as needed}
+  MEMORY_UNLIMITED: {severity: warning, topic: Memory, means: maxmemory is 0}
+  MEMORY_OVER_MACHINE: {severity: warning, topic: Memory, means: maxmemory exceeds the machine's memory}
+  MEMORY_EVICTING: {severity: warning, topic: Memory, means: keys were evicted during a one-second sample}
+  MEMORY_FRAGMENTED: {severity: warning, topic: Memory, means: memory fragmentation is high}
+  MEMORY_SWAPPED: {severity: warning, topic: Memory, means: part of the server's memory is swapped out}
+  KEYS_WITHOUT_TTL: {severity: note, topic: Memory, means: many keys have no TTL; a warning if the policy cannot evict them}
 
   # Persistence
-  save-failed: {severity: critical, part: Persistence, means: "the last snapshot failed; a warning if writes continue", warning_on_replica: true}
-  aof-failed: {severity: critical, part: Persistence, means: the AOF cannot be written, warning_on_replica: true}
-  aof-rewrite-failed: {severity: warning, part: Persistence, means: the last AOF rewrite failed}
-  fork-slow: {severity: warning, part: Persistence, means: the last fork blocked the server for a long time}
-  disk-not-writable: {severity: critical, part: Persistence, means: the server cannot write to its data directory}
+  REDIS_DISK_ERROR: {severity: critical, topic: Persistence, means: the primary rejects writes because it cannot write a snapshot or its AOF, fails_run: true}
+  REDIS_PERSISTENCE_FAILED: {severity: warning, topic: Persistence, means: "a snapshot, an AOF write or an AOF rewrite failed, but writes continue"}
+  FORK_SLOW: {severity: warning, topic: Persistence, means: the last fork blocked the server for a long time}
+  DISK_NOT_WRITABLE: {severity: critical, topic: Persistence, means: the server cannot write to its data directory}
 
   # Performance
-  slow-commands: {severity: warning, part: Slow, means: the slow log has entries from the last hour}
-  latency-events: {severity: warning, part: Slow, means: the latency monitor recorded spikes in the last hour}
-  ping-slow: {severity: warning, part: Slow, means: the server responds slowly to a local PING}
-  cpu-busy: {severity: warning, part: Slow, means: the server's CPU usage is high}
-  replies-large: {severity: note, part: Slow, means: the mean reply is large; check serialization and big keys}
-  clients-rejected: {severity: warning, part: Slow, means: connections were rejected; critical if they still are}
-  clients-near-limit: {severity: warning, part: Slow, means: connected_clients is close to maxclients}
-  clients-blocked: {severity: note, part: Slow, means: clients are waiting in blocking commands}
-  env-connect-slow: {severity: warning, part: Slow, means: connecting to Redis from the application host is slow}
+  SLOW_COMMANDS: {severity: warning, topic: Slow, means: the slow log has entries from the last hour}
+  LATENCY_EVENTS: {severity: warning, topic: Slow, means: the latency monitor recorded spikes in the last hour}
+  PING_SLOW: {severity: warning, topic: Slow, means: the server responds slowly to a local PING}
+  CPU_BUSY: {severity: warning, topic: Slow, means: the server's CPU usage is high}
+  REPLIES_LARGE: {severity: note, topic: Slow, means: the mean reply is large; check serialization and big keys}
+  CLIENTS_REJECTED: {severity: warning, topic: Slow, means: connections were rejected; critical if they still are}
+  CLIENTS_NEAR_LIMIT: {severity: warning, topic: Slow, means: connected_clients is close to maxclients}
+  CLIENTS_BLOCKED: {severity: note, topic: Slow, means: clients are waiting in blocking commands}
+  ENV_CONNECT_SLOW: {severity: warning, topic: Slow, means: connecting to Redis from the application host is slow}
 
   # Hit rate
-  hit-rate-low: {severity: warning, part: High miss rate, means: the hit rate is low; the finding names the likely cause}
+  HIT_RATE_LOW: {severity: warning, topic: High miss rate, means: the hit rate is low; the finding names the likely cause}
 
   # Replication
-  replication-no-primary: {severity: critical, part: Replication, means: the deployment has no primary}
-  replication-two-primaries: {severity: critical, part: Replication, means: the deployment has several primaries (split brain)}
-  replication-wrong-primary: {severity: warning, part: Replication, means: a replica replicates from a server that is not the primary}
-  replication-link-down: {severity: warning, part: Replication, means: a replica is disconnected from its running primary}
-  replication-syncing: {severity: warning, part: Replication, means: a replica is running a full sync}
-  replication-lag: {severity: warning, part: Replication, means: replication lag is high}
-  replication-min-replicas: {severity: critical, part: Replication, means: the primary rejects writes because too few replicas are in sync}
-  replication-unknown-replica: {severity: warning, part: Replication, means: a connected replica is not in the inventory}
+  REDIS_PRIMARY_UNAVAILABLE: {severity: critical, topic: Replication, means: the deployment has no primary, fails_run: true}
+  REDIS_MULTIPLE_PRIMARIES: {severity: critical, topic: Replication, means: the deployment has several primaries (split brain), fails_run: true}
+  REDIS_REPLICA_DETACHED: {severity: warning, topic: Replication, means: a replica replicates from a server that is not the primary}
+  REDIS_REPLICA_LINK_DOWN: {severity: warning, topic: Replication, means: a replica is disconnected from its running primary}
+  REDIS_REPLICA_LOADING: {severity: warning, topic: Replication, means: a replica is running a full sync}
+  REDIS_REPLICA_LAGGING: {severity: warning, topic: Replication, means: replication lag is high}
+  REDIS_TOO_FEW_REPLICAS: {severity: critical, topic: Replication, means: the primary rejects writes because too few replicas are in sync, fails_run: true}
+  REPLICATION_UNKNOWN_REPLICA: {severity: warning, topic: Replication, means: a connected replica is not in the inventory}
 
   # Sentinel. One lost Sentinel is a warning; a lost quorum is critical.
-  sentinel-missing: {severity: warning, part: Sentinel, means: Sentinel is not installed}
-  sentinel-failed: {severity: warning, part: Sentinel, means: the unit has failed}
-  sentinel-stopped: {severity: warning, part: Sentinel, means: the unit is stopped}
-  sentinel-restarted: {severity: warning, part: Sentinel, means: systemd restarted the service after a failure}
-  sentinel-not-enabled: {severity: warning, part: Sentinel, means: the unit does not start at boot}
-  sentinel-port-taken: {severity: warning, part: Sentinel, means: another program is using the port}
-  sentinel-not-listening: {severity: warning, part: Sentinel, means: the Sentinel is not listening on an inventory address}
-  sentinel-hangs: {severity: warning, part: Sentinel, means: the Sentinel accepts connections but does not respond}
-  sentinel-protected: {severity: warning, part: Sentinel, means: protected mode rejects remote clients}
-  sentinel-conf-broken: {severity: warning, part: Sentinel, means: sentinel.conf is unreadable or invalid}
-  sentinel-conf-open: {severity: warning, part: Sentinel, means: sentinel.conf is accessible to all users}
-  sentinel-unrestricted: {severity: warning, part: Sentinel, means: the clients' login allows more than discovery}
-  sentinel-password-refused: {severity: critical, part: Sentinel, means: the server rejects the inventory's password}
-  sentinel-open: {severity: warning, part: Sentinel, means: the server requires no password}
-  sentinel-restart-pending: {severity: warning, part: Sentinel, means: the server has not been restarted since an upgrade}
-  sentinel-versions-differ: {severity: warning, part: Sentinel, means: the Sentinels run different versions}
-  sentinel-no-quorum: {severity: critical, part: Sentinel, means: "the Sentinels have no quorum, so failover is impossible"}
-  sentinel-cut-off: {severity: warning, part: Sentinel, means: a Sentinel cannot reach enough of its peers}
-  sentinel-too-few: {severity: warning, part: Sentinel, means: the deployment has fewer than three Sentinels}
-  sentinel-not-monitoring: {severity: critical, part: Sentinel, means: a Sentinel does not monitor its deployment}
-  sentinel-disagree: {severity: critical, part: Sentinel, means: the Sentinels report different primaries}
-  sentinel-quorum-differs: {severity: warning, part: Sentinel, means: the quorum differs from the inventory}
-  sentinel-unknown-primary: {severity: critical, part: Sentinel, means: the Sentinels report a primary that is not in the inventory}
-  sentinel-wrong-primary: {severity: critical, part: Sentinel, means: the Sentinels report a replica as the primary}
-  sentinel-primary-down: {severity: critical, part: Sentinel, means: the Sentinels cannot reach a running primary}
-  sentinel-replica-down: {severity: warning, part: Sentinel, means: a Sentinel cannot reach a running replica}
-  sentinel-sentinel-down: {severity: warning, part: Sentinel, means: a Sentinel cannot reach a running peer}
-  sentinel-stale: {severity: warning, part: Sentinel, means: a Sentinel lists replicas or Sentinels that are not in the inventory}
-  sentinel-unknown-peer: {severity: warning, part: Sentinel, means: a Sentinel has not discovered one of its peers}
-  sentinel-failover: {severity: note, part: Sentinel, means: a failover is in progress}
-  sentinel-tilt: {severity: warning, part: Sentinel, means: a Sentinel is in TILT mode and takes no action}
+  SENTINEL_MISSING: {severity: warning, topic: Sentinel, means: Sentinel is not installed}
+  SENTINEL_FAILED: {severity: warning, topic: Sentinel, means: the unit has failed}
+  SENTINEL_STOPPED: {severity: warning, topic: Sentinel, means: the unit is stopped}
+  SENTINEL_RESTARTED: {severity: warning, topic: Sentinel, means: systemd restarted the service after a failure}
+  SENTINEL_NOT_ENABLED: {severity: warning, topic: Sentinel, means: the unit does not start at boot}
+  SENTINEL_PORT_TAKEN: {severity: warning, topic: Sentinel, means: another program is using the port}
+  SENTINEL_NOT_LISTENING: {severity: warning, topic: Sentinel, means: the Sentinel is not listening on an inventory address}
+  SENTINEL_PORT_BLOCKED:
+    severity: warning
+    topic: Sentinel
+    means: "the Sentinel responds locally, but its peers cannot reach it; a firewall is the likely cause"
+  SENTINEL_HANGS: {severity: warning, topic: Sentinel, means: the Sentinel accepts connections but does not respond}
+  SENTINEL_PROTECTED: {severity: warning, topic: Sentinel, means: protected mode rejects remote clients}
+  SENTINEL_CONF_BROKEN: {severity: warning, topic: Sentinel, means: sentinel.conf is unreadable or invalid}
+  SENTINEL_CONF_OPEN: {severity: warning, topic: Sentinel, means: sentinel.conf is accessible to all users}
+  SENTINEL_UNRESTRICTED: {severity: warning, topic: Sentinel, means: the clients' login allows more than discovery}
+  SENTINEL_PASSWORD_REFUSED: {severity: critical, topic: Sentinel, means: the server rejects the inventory's password}
+  SENTINEL_AUTH_DISABLED: {severity: warning, topic: Sentinel, means: the server requires no password}
+  SENTINEL_RESTART_PENDING: {severity: warning, topic: Sentinel, means: the server has not been restarted since an upgrade}
+  SENTINEL_VERSIONS_DIFFER: {severity: warning, topic: Sentinel, means: the Sentinels run different versions}
+  SENTINEL_NO_QUORUM: {severity: critical, topic: Sentinel, means: "the Sentinels have no quorum, so failover is impossible", fails_run: true}
+  SENTINEL_ISOLATED: {severity: warning, topic: Sentinel, means: a Sentinel cannot reach enough of its peers}
+  SENTINEL_TOO_FEW: {severity: warning, topic: Sentinel, means: the deployment has fewer than three Sentinels}
+  SENTINEL_NOT_MONITORING: {severity: critical, topic: Sentinel, means: a Sentinel does not monitor its deployment}
+  SENTINEL_NO_PRIMARY:
+    severity: critical
+    topic: Sentinel
+    means: "the Sentinels report different primaries, or one that is down, a replica or not in the inventory"
+    fails_run: true
+  SENTINEL_QUORUM_DIFFERS: {severity: warning, topic: Sentinel, means: the quorum differs from the inventory}
+  SENTINEL_PRIMARY_UNREACHABLE: {severity: warning, topic: Sentinel, means: some Sentinels cannot reach a running primary}
+  SENTINEL_REPLICA_UNREACHABLE: {severity: warning, topic: Sentinel, means: a Sentinel cannot reach a running replica}
+  SENTINEL_PEER_UNREACHABLE: {severity: warning, topic: Sentinel, means: a Sentinel cannot reach a running peer}
+  SENTINEL_STALE: {severity: warning, topic: Sentinel, means: a Sentinel lists replicas or Sentinels that are not in the inventory}
+  SENTINEL_UNKNOWN_PEER: {severity: warning, topic: Sentinel, means: a Sentinel has not discovered one of its peers}
+  SENTINEL_FAILOVER_IN_PROGRESS: {severity: note, topic: Sentinel, means: a failover is in progress}
+  SENTINEL_TILT: {severity: warning, topic: Sentinel, means: a Sentinel is in TILT mode and takes no action}
 
   # Redis Cluster
-  cluster-slots-unserved: {severity: critical, part: Cluster, means: some slots are not served by any running node}
-  cluster-slots-open: {severity: warning, part: Cluster, means: a slot migration is in progress or was interrupted}
-  cluster-keys-stray: {severity: warning, part: Cluster, means: a node has keys in slots that it does not own}
-  cluster-epochs: {severity: warning, part: Cluster, means: two primaries have the same configuration epoch}
-  cluster-replicas-missing: {severity: warning, part: Cluster, means: a primary has fewer replicas than the inventory declares}
-  cluster-replica-colocated: {severity: warning, part: Cluster, means: a replica is on the same machine as its primary}
-  cluster-machine-majority: {severity: warning, part: Cluster, means: one machine has half or more of the primaries}
-  cluster-settings: {severity: warning, part: Cluster, means: the nodes differ in settings that must be equal}
-  cluster-unknown-node: {severity: critical, part: Cluster, means: a member of the cluster is not in the inventory}
-  cluster-node-gone: {severity: warning, part: Cluster, means: the cluster still lists a failed node that is not in the inventory}
-  cluster-foreign: {severity: critical, part: Cluster, means: a node belongs to another cluster or has unrelated keys}
-  cluster-not-joined: {severity: critical, part: Cluster, means: a node has not joined the cluster}
-  cluster-bus-blocked: {severity: critical, part: Cluster, means: the cluster bus of a running node is unreachable}
-  cluster-down: {severity: critical, part: Cluster, means: nodes reject all clients (CLUSTERDOWN)}
-  cluster-address: {severity: critical, part: Cluster, means: a node announces an address that differs from the inventory}
-  cluster-bus-open: {severity: note, part: Cluster, means: neither a firewall nor TLS protects the cluster bus}
+  CLUSTER_SLOTS_UNCOVERED: {severity: critical, topic: Cluster, means: some slots are not served by any running node, fails_run: true}
+  CLUSTER_SLOTS_OPEN: {severity: warning, topic: Cluster, means: a slot migration is in progress or was interrupted}
+  CLUSTER_KEYS_STRAY: {severity: warning, topic: Cluster, means: a node has keys in slots that it does not own}
+  CLUSTER_EPOCHS: {severity: warning, topic: Cluster, means: two primaries have the same configuration epoch}
+  CLUSTER_REPLICAS_MISSING: {severity: warning, topic: Cluster, means: a primary has fewer replicas than the inventory declares}
+  CLUSTER_REPLICA_COLOCATED: {severity: warning, topic: Cluster, means: a replica is on the same machine as its primary}
+  CLUSTER_MACHINE_MAJORITY: {severity: warning, topic: Cluster, means: one machine has half or more of the primaries}
+  CLUSTER_SETTINGS: {severity: warning, topic: Cluster, means: the nodes differ in settings that must be equal}
+  CLUSTER_UNKNOWN_NODE: {severity: critical, topic: Cluster, means: a member of the cluster is not in the inventory}
+  CLUSTER_NODE_GONE: {severity: warning, topic: Cluster, means: the cluster still lists a failed node that is not in the inventory}
+  CLUSTER_FOREIGN_NODE: {severity: critical, topic: Cluster, means: a node belongs to another cluster}
+  CLUSTER_JOINING_NODE_HAS_KEYS: {severity: critical, topic: Cluster, means: a node that is not a member has keys}
+  CLUSTER_SLOT_OWNERSHIP_CONFLICT: {severity: critical, topic: Cluster, means: a node that is not a member claims the members' slots}
+  CLUSTER_DUPLICATE_NODE_ID: {severity: critical, topic: Cluster, means: two nodes have the same ID}
+  CLUSTER_NOT_JOINED: {severity: critical, topic: Cluster, means: a node has not joined the cluster}
+  CLUSTER_BUS_BLOCKED: {severity: critical, topic: Cluster, means: the cluster bus of a running node is unreachable}
+  CLUSTER_STATE_FAIL: {severity: critical, topic: Cluster, means: nodes reject all clients (CLUSTERDOWN), fails_run: true}
+  CLUSTER_ADDRESS: {severity: critical, topic: Cluster, means: a node announces an address that differs from the inventory}
+  CLUSTER_BUS_OPEN: {severity: note, topic: Cluster, means: neither a firewall nor TLS protects the cluster bus}
 
   # The application's .env file and its connections
-  env-missing: {severity: critical, part: Application, means: the .env file is missing or unreadable}
-  env-not-inspected: {severity: warning, part: Application, means: the .env file was not checked because python3-dotenv is missing}
-  env-database-not-inspected: {severity: warning, part: Application, means: the database was not fully checked because python3-psycopg2 or openssl is missing}
-  env-unreadable: {severity: warning, part: Application, means: the .env file has invalid lines or addresses}
-  env-incomplete: {severity: critical, part: Application, means: the .env file lacks required keys}
-  env-differs: {severity: warning, part: Application, means: the .env file differs from the inventory}
-  env-open: {severity: warning, part: Application, means: the .env file is accessible to all users}
-  env-no-server: {severity: critical, part: Application, means: REDIS_URL has no host name}
-  env-redis-unreachable: {severity: critical, part: Application, means: the application host cannot reach Redis}
-  env-redis-protected: {severity: critical, part: Application, means: Redis is in protected mode}
-  env-password-refused: {severity: critical, part: Application, means: Redis rejects REDIS_PASSWORD}
-  env-not-primary: {severity: critical, part: Application, means: the .env file directs writes to a replica}
-  env-replica-unreachable: {severity: warning, part: Application, means: the application host cannot reach a replica}
-  env-no-sentinel: {severity: critical, part: Application, means: the application host cannot reach any Sentinel}
-  env-sentinel-unreachable: {severity: warning, part: Application, means: the application host cannot reach a running Sentinel}
-  env-sentinel-password-refused: {severity: critical, part: Application, means: Sentinel rejects REDIS_SENTINEL_PASSWORD}
-  env-sentinel-master: {severity: critical, part: Application, means: no Sentinel monitors REDIS_SENTINEL_MASTER}
-  env-sentinels-disagree: {severity: critical, part: Application, means: the Sentinels in the .env file report different primaries}
-  env-database-unreachable: {severity: critical, part: Application, means: the application host cannot reach the database}
-  env-database-certificate: {severity: critical, part: Application, means: the database's certificate cannot be verified}
-  env-database-certificate-expiring: {severity: warning, part: Application, means: the database's certificate expires soon}
-  env-database-refused: {severity: critical, part: Application, means: logging in with DATABASE_URL fails}
+  ENV_MISSING: {severity: critical, topic: Application, means: the .env file is missing or unreadable}
+  ENV_NOT_INSPECTED: {severity: warning, topic: Application, means: the .env file was not checked because python3-dotenv is missing}
+  ENV_DATABASE_NOT_INSPECTED: {severity: warning, topic: Application, means: the database was not fully checked because python3-psycopg2 or openssl is missing}
+  ENV_UNREADABLE: {severity: warning, topic: Application, means: the .env file has invalid lines or addresses}
+  ENV_INCOMPLETE: {severity: critical, topic: Application, means: the .env file lacks required keys}
+  ENV_DIFFERS: {severity: warning, topic: Application, means: the .env file differs from the inventory}
+  ENV_OPEN: {severity: warning, topic: Application, means: the .env file is accessible to all users}
+  ENV_NO_SERVER: {severity: critical, topic: Application, means: REDIS_URL has no host name}
+  ENV_REDIS_UNREACHABLE: {severity: critical, topic: Application, means: the application host cannot reach Redis}
+  ENV_REDIS_PROTECTED: {severity: critical, topic: Application, means: Redis is in protected mode}
+  ENV_PASSWORD_REFUSED: {severity: critical, topic: Application, means: Redis rejects REDIS_PASSWORD}
+  ENV_NOT_PRIMARY: {severity: critical, topic: Application, means: the .env file directs writes to a replica}
+  ENV_REPLICA_UNREACHABLE: {severity: warning, topic: Application, means: the application host cannot reach a replica}
+  ENV_NO_SENTINEL: {severity: critical, topic: Application, means: the application host cannot reach any Sentinel}
+  ENV_SENTINEL_UNREACHABLE: {severity: warning, topic: Application, means: the application host cannot reach a running Sentinel}
+  ENV_SENTINEL_PASSWORD_REFUSED: {severity: critical, topic: Application, means: Sentinel rejects REDIS_SENTINEL_PASSWORD}
+  ENV_SENTINEL_MASTER: {severity: critical, topic: Application, means: no Sentinel monitors REDIS_SENTINEL_MASTER}
+  ENV_SENTINELS_DISAGREE: {severity: critical, topic: Application, means: the Sentinels in the .env file report different primaries}
+  ENV_DATABASE_UNREACHABLE: {severity: critical, topic: Application, means: the application host cannot reach the database}
+  ENV_DATABASE_CERTIFICATE: {severity: critical, topic: Application, means: the database's certificate cannot be verified}
+  ENV_DATABASE_CERTIFICATE_EXPIRING: {severity: warning, topic: Application, means: the database's certificate expires soon}
+  ENV_DATABASE_REFUSED: {severity: critical, topic: Application, means: logging in with DATABASE_URL fails}
 
   # Citus nodes and certificates
-  citus-missing: {severity: critical, part: Database, means: PostgreSQL is not installed, warning_on_replica: true}
-  citus-failed: {severity: critical, part: Database, means: the unit has failed, warning_on_replica: true}
-  citus-stopped: {severity: critical, part: Database, means: the unit is stopped, warning_on_replica: true}
-  citus-restarted: {severity: warning, part: Database, means: systemd restarted the service after a failure}
-  citus-not-enabled: {severity: warning, part: Database, means: the unit does not start at boot}
-  citus-restart-pending: {severity: warning, part: Database, means: the server has not been restarted since an upgrade}
-  citus-security-update-available: {severity: warning, part: Database, means: a security update for PostgreSQL is available}
-  citus-upgrade-available: {severity: note, part: Database, means: a newer PostgreSQL or Citus package is available}
-  citus-shards-missing: {severity: critical, part: Database, means: shards or the shard map are missing}
-  citus-node-mismatch: {severity: critical, part: Database, means: a node holds the data of another node or cluster}
-  citus-data-missing: {severity: critical, part: Database, means: the data directory is missing or incomplete}
-  citus-node-unreachable: {severity: critical, part: Database, means: a running node cannot be queried, warning_on_replica: true}
-  citus-node-inactive: {severity: critical, part: Database, means: a node is disabled in the Citus metadata}
-  citus-read-only: {severity: critical, part: Database, means: a node rejects writes}
-  citus-no-primary: {severity: critical, part: Database, means: a group has no primary}
-  citus-multiple-primaries: {severity: critical, part: Database, means: a group has more than one primary}
-  citus-standby-not-streaming: {severity: warning, part: Database, means: a standby does not replicate from its primary}
-  citus-no-failover-candidate: {severity: warning, part: Database, means: a group has no standby that Patroni can promote (by default a synchronous one)}
-  citus-patroni-unavailable: {severity: warning, part: Database, means: Patroni's REST API does not respond}
-  citus-patroni-paused: {severity: warning, part: Database, means: automatic failover is paused}
-  citus-etcd-unavailable: {severity: warning, part: Database, means: Patroni cannot read from etcd}
-  citus-metadata-stale: {severity: warning, part: Database, means: a worker's metadata is outdated}
-  citus-not-listening: {severity: critical, part: Database, means: PostgreSQL is not listening on an inventory address, warning_on_replica: true}
-  certificate-missing: {severity: critical, part: Database, means: a server's certificate is missing or invalid}
-  certificate-expired: {severity: critical, part: Database, means: a server's certificate has expired}
-  certificate-expiring: {severity: warning, part: Database, means: a server's certificate expires soon}
+  CITUS_MISSING: {severity: critical, topic: Database, means: PostgreSQL is not installed, warning_on_replica: true}
+  CITUS_FAILED: {severity: critical, topic: Database, means: the unit has failed, warning_on_replica: true}
+  CITUS_STOPPED: {severity: critical, topic: Database, means: the unit is stopped, warning_on_replica: true}
+  CITUS_RESTARTED: {severity: warning, topic: Database, means: systemd restarted the service after a failure}
+  CITUS_NOT_ENABLED: {severity: warning, topic: Database, means: the unit does not start at boot}
+  CITUS_RESTART_PENDING: {severity: warning, topic: Database, means: the server has not been restarted since an upgrade}
+  CITUS_SECURITY_UPDATE_AVAILABLE: {severity: warning, topic: Database, means: a security update for PostgreSQL is available}
+  CITUS_UPGRADE_AVAILABLE: {severity: note, topic: Database, means: a newer PostgreSQL or Citus package is available}
+  CITUS_SHARDS_MISSING: {severity: critical, topic: Database, means: a node lacks some of its shards, fails_run: true}
+  CITUS_NODE_DATA_LOST: {severity: critical, topic: Database, means: a worker that should have shards is empty, fails_run: true}
+  CITUS_COORDINATOR_DATA_LOST: {severity: critical, topic: Database, means: the coordinator has lost the shard map, fails_run: true}
+  CITUS_NODE_IDENTITY_MISMATCH: {severity: critical, topic: Database, means: a node holds the data of another node, fails_run: true}
+  CITUS_NODE_FOREIGN: {severity: critical, topic: Database, means: a node holds the data of another cluster, fails_run: true}
+  CITUS_NODE_ADDRESS_CHANGED: {severity: warning, topic: Database, means: a node is registered at another address}
+  CITUS_DATA_MISSING: {severity: critical, topic: Database, means: the data directory is missing or incomplete}
+  CITUS_NODE_UNREACHABLE: {severity: critical, topic: Database, means: a node cannot be queried, warning_on_replica: true, fails_run: true}
+  CITUS_NODE_INACTIVE: {severity: critical, topic: Database, means: a node is disabled in the Citus metadata, fails_run: true}
+  CITUS_NODE_READ_ONLY: {severity: critical, topic: Database, means: a node rejects writes, fails_run: true}
+  CITUS_NO_PRIMARY: {severity: critical, topic: Database, means: a group has no primary}
+  CITUS_MULTIPLE_PRIMARIES: {severity: critical, topic: Database, means: a group has more than one primary}
+  CITUS_STANDBY_NOT_STREAMING: {severity: warning, topic: Database, means: a standby does not replicate from its primary}
+  CITUS_FAILOVER_UNAVAILABLE: {severity: warning, topic: Database, means: "Patroni is paused, or a group has no standby that it can promote"}
+  CITUS_PATRONI_UNAVAILABLE: {severity: warning, topic: Database, means: Patroni's REST API does not respond}
+  CITUS_ETCD_UNAVAILABLE: {severity: warning, topic: Database, means: Patroni cannot read from etcd}
+  ETCD_NO_QUORUM: {severity: critical, topic: Database, means: no etcd member is healthy, fails_run: true}
+  ETCD_NO_SPACE: {severity: critical, topic: Database, means: etcd rejects writes because its database has reached its quota, fails_run: true}
+  ETCD_ALARM: {severity: critical, topic: Database, means: etcd rejects writes because of another alarm, fails_run: true}
+  ETCD_MEMBER_DOWN: {severity: warning, topic: Database, means: an etcd member is down or has not joined}
+  ETCD_MEMBER_UNKNOWN: {severity: warning, topic: Database, means: an etcd member is not in the inventory}
+  CITUS_METADATA_NOT_SYNCED: {severity: warning, topic: Database, means: a worker's metadata is outdated}
+  CITUS_NOT_LISTENING: {severity: critical, topic: Database, means: PostgreSQL is not listening on an inventory address, warning_on_replica: true}
+  CERTIFICATE_MISSING: {severity: critical, topic: Database, means: a server's certificate is missing or invalid}
+  CERTIFICATE_EXPIRED: {severity: critical, topic: Database, means: a server's certificate has expired}
+  CERTIFICATE_EXPIRING: {severity: warning, topic: Database, means: a server's certificate expires soon}

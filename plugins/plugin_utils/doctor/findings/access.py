@@ -2,24 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Iterator
 
-from ....module_utils.doctor.application import AppState
-from ....module_utils.doctor.citus import CitusState, GroupMember
-from ....module_utils.doctor.cluster import ClusterView
-from ....module_utils.doctor.machine import Disk, MachineState
-from ....module_utils.doctor.postgres import DatabaseAttempt
-from ....module_utils.doctor.redis import Denial, RedisState
-from ....module_utils.doctor.sentinel import Monitor
-from ....module_utils.doctor.service import CertificateFile, ServerState, ServiceState
-from ....module_utils.host.findings import Finding, Severity
-from ....module_utils.host.formatting import format_count, format_redis_size, format_size
-from ....module_utils.redis.info import Info
+from ....module_utils.doctor.redis import RedisState
+from ....module_utils.doctor.service import ServerState
+from ....module_utils.host import versions
 from ...redis.deployments import Deployment
 from ...redis.spec import Instance, Sentinel
-from ..diagnosis import Cause, Details, Diagnosis, DoctorFinding, Explanations, Part, Problem, format_duration, format_percent, format_port_test_command, get_part, join_names, list_connect_addresses, list_members, quote_shell_argument, split_endpoint
-from ....module_utils.host import versions
+from ..diagnosis import Diagnosis, DoctorFinding, Part, get_part, join_names, list_members, quote_shell_argument
 
 PASSWORD_VARIABLES = {Part.REDIS: "redis_password", Part.SENTINEL: "redis_sentinel_password"}
 
@@ -46,7 +36,9 @@ def _check_login(case: Diagnosis, server: Instance | Sentinel, state: ServerStat
         in_file = {True: "has the inventory's password", False: "has a different password", None: ""}
         text = f"{part.value} rejects the inventory's {PASSWORD_VARIABLES[part]}."
         evidence = {**reply, server.conf_path: in_file[state.file.has_password]}
-        yield case.make_finding(f"{part.name}_PASSWORD_REFUSED", host, text, evidence, case.format_reprovision_command(host))
+        yield case.make_finding(
+            f"{part.name}_PASSWORD_REFUSED", host, text, evidence, case.format_reprovision_command(host)
+        )
     elif state.login == "not needed":
         text = f"{part.value} does not require a password."
         yield case.make_finding(f"{part.name}_AUTH_DISABLED", host, text, reply, case.format_reprovision_command(host))
@@ -82,7 +74,9 @@ def _check_pending_restart(case: Diagnosis, server: Instance | Sentinel, state: 
     if isinstance(server, Sentinel):
         fix = f"systemctl restart {quote_shell_argument(server.unit)}"
     elif server.mode.linked:
-        fix = case.format_playbook_command("redis_restart", f"-e cistern_target={quote_shell_argument(server.deployment)}")
+        fix = case.format_playbook_command(
+            "redis_restart", f"-e cistern_target={quote_shell_argument(server.deployment)}"
+        )
     else:
         fix = case.format_reprovision_command(server.name, "-e redis_restart_policy=rolling")
     part = get_part(server)

@@ -2,24 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Iterator
 
 from ....module_utils.doctor.application import AppState
-from ....module_utils.doctor.citus import CitusState, GroupMember
-from ....module_utils.doctor.cluster import ClusterView
-from ....module_utils.doctor.machine import Disk, MachineState
-from ....module_utils.doctor.postgres import DatabaseAttempt
-from ....module_utils.doctor.redis import Denial, RedisState
-from ....module_utils.doctor.sentinel import Monitor
-from ....module_utils.doctor.service import CertificateFile, ServerState, ServiceState
-from ....module_utils.host.findings import Finding, Severity
-from ....module_utils.host.formatting import format_count, format_redis_size, format_size
-from ....module_utils.redis.info import Info
-from ...redis.deployments import Deployment
-from ...redis.spec import Instance, Sentinel
-from ..diagnosis import Cause, Details, Diagnosis, DoctorFinding, Explanations, Part, Problem, format_duration, format_percent, format_port_test_command, get_part, join_names, list_connect_addresses, list_members, quote_shell_argument, split_endpoint
 from ....module_utils.host.endpoint import Endpoint
+from ..diagnosis import (
+    Details,
+    Diagnosis,
+    DoctorFinding,
+    Part,
+    format_port_test_command,
+    join_names,
+    quote_shell_argument,
+    split_endpoint,
+)
 from .replication import find_primaries
 
 
@@ -27,8 +23,11 @@ def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
     for host, state in case.iter_applications():
         yield from _check_env_file(case, host, state)
         if package := state.missing_package:
-            text = f"Without {package}, the doctor cannot check the contents of {case.hosts[host].env_path} or its connections."
-            yield case.make_finding("ENV_NOT_INSPECTED", host, text, {}, f"apt-get install {quote_shell_argument(package)}")
+            path = case.hosts[host].env_path
+            text = f"Without {package}, the doctor cannot check the contents of {path} or its connections."
+            yield case.make_finding(
+                "ENV_NOT_INSPECTED", host, text, {}, f"apt-get install {quote_shell_argument(package)}"
+            )
         if state.kind == "sentinel":
             yield from _check_sentinel_connections(case, host, state)
         yield from _check_redis_connections(case, host, state)
@@ -77,7 +76,9 @@ def _check_sentinel_connections(case: Diagnosis, host: str, state: AppState) -> 
         yield case.make_finding("ENV_NO_SENTINEL", host, text, causes, format_port_test_command(unreachable[0]))
     elif unexplained:
         text = f"The application cannot reach Sentinel at {join_names(unexplained)}."
-        yield case.make_finding("ENV_SENTINEL_UNREACHABLE", host, text, causes, format_port_test_command(unexplained[0]))
+        yield case.make_finding(
+            "ENV_SENTINEL_UNREACHABLE", host, text, causes, format_port_test_command(unexplained[0])
+        )
     if len(set(primaries.values())) > 1:
         text = "The Sentinels in the .env file report different primaries."
         yield case.make_finding("ENV_SENTINELS_DISAGREE", host, text, primaries, fix)
@@ -127,7 +128,9 @@ def _check_redis_connections(case: Diagnosis, host: str, state: AppState) -> Ite
 def _describe_writes_to_replica(case: Diagnosis, host: str, endpoint: str) -> DoctorFinding:
     deployments = [each for each in case.deployments.values() if endpoint in each.hosts]
     primary = next((name for each in deployments for name in find_primaries(case, each)), "")
-    fix = case.format_playbook_command("app_env", *([f"-e {quote_shell_argument(f'app_env_primary={primary}')}"] if primary else []))
+    fix = case.format_playbook_command(
+        "app_env", *([f"-e {quote_shell_argument(f'app_env_primary={primary}')}"] if primary else [])
+    )
     text = f"The .env file directs writes to {endpoint}, which is a replica."
     return case.make_finding("ENV_NOT_PRIMARY", host, text, {"role": "replica", "primary": primary}, fix)
 

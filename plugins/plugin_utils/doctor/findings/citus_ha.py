@@ -2,25 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator, Sequence
 
-from ....module_utils.doctor.application import AppState
-from ....module_utils.doctor.citus import CitusState, GroupMember
-from ....module_utils.doctor.cluster import ClusterView
-from ....module_utils.doctor.machine import Disk, MachineState
-from ....module_utils.doctor.postgres import DatabaseAttempt
-from ....module_utils.doctor.redis import Denial, RedisState
-from ....module_utils.doctor.sentinel import Monitor
-from ....module_utils.doctor.service import CertificateFile, ServerState, ServiceState
-from ....module_utils.host.findings import Finding, Severity
-from ....module_utils.host.formatting import format_count, format_redis_size, format_size
-from ....module_utils.redis.info import Info
-from ...redis.deployments import Deployment
-from ...redis.spec import Instance, Sentinel
-from ..diagnosis import Cause, Details, Diagnosis, DoctorFinding, Explanations, Part, Problem, format_duration, format_percent, format_port_test_command, get_part, join_names, list_connect_addresses, list_members, quote_shell_argument, split_endpoint
 from ....module_utils.citus.patroni.health import Group, evaluate_group_health
+from ....module_utils.doctor.citus import CitusState, GroupMember
 from ....module_utils.etcd.spec import UNIT
+from ..diagnosis import Cause, Diagnosis, DoctorFinding, Explanations, Problem, join_names, quote_shell_argument
 
 ETCD_LOG = f"journalctl --unit {UNIT} --lines 30"
 
@@ -114,7 +101,8 @@ def _select_reporting_host(case: Diagnosis, hosts: Sequence[str]) -> str:
 
 def _format_patronictl(case: Diagnosis, host: str, words: str) -> str:
     node = case.hosts[host].citus
-    return f"runuser --pty -u postgres -- patronictl -c {quote_shell_argument(node.patroni_config_file if node else '')} {words}"
+    config = quote_shell_argument(node.patroni_config_file if node else "")
+    return f"runuser --pty -u postgres -- patronictl -c {config} {words}"
 
 
 def _check_patroni(case: Diagnosis, host: str, state: CitusState, member: GroupMember) -> Iterator[DoctorFinding]:
@@ -162,7 +150,9 @@ def _explain_etcd_member(case: Diagnosis, problem: Problem) -> Cause:
         return Cause({}, case.format_playbook_command("citus"))
     if state.unit.is_active:
         return Cause(case.blame_firewall(problem.host), ETCD_LOG)
-    return Cause({"state": f"{state.unit.active} ({state.unit.sub})", "log": state.unit.journal}, f"systemctl start {UNIT}")
+    return Cause(
+        {"state": f"{state.unit.active} ({state.unit.sub})", "log": state.unit.journal}, f"systemctl start {UNIT}"
+    )
 
 
 EXPLANATIONS: Explanations = {

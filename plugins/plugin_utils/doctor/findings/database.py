@@ -2,26 +2,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Iterator
 
-from ....module_utils.doctor.application import AppState
-from ....module_utils.doctor.citus import CitusState, GroupMember
-from ....module_utils.doctor.cluster import ClusterView
-from ....module_utils.doctor.machine import Disk, MachineState
-from ....module_utils.doctor.postgres import DatabaseAttempt
-from ....module_utils.doctor.redis import Denial, RedisState
-from ....module_utils.doctor.sentinel import Monitor
-from ....module_utils.doctor.service import CertificateFile, ServerState, ServiceState
-from ....module_utils.host.findings import Finding, Severity
-from ....module_utils.host.formatting import format_count, format_redis_size, format_size
-from ....module_utils.redis.info import Info
-from ...redis.deployments import Deployment
-from ...redis.spec import Instance, Sentinel
-from ..diagnosis import Cause, Details, Diagnosis, DoctorFinding, Explanations, Part, Problem, format_duration, format_percent, format_port_test_command, get_part, join_names, list_connect_addresses, list_members, quote_shell_argument, split_endpoint
 from ....module_utils.citus import health, membership
 from ....module_utils.citus.state import COORDINATOR, Topology
+from ....module_utils.doctor.citus import CitusState
+from ....module_utils.doctor.postgres import DatabaseAttempt
+from ....module_utils.doctor.service import ServiceState
 from ...citus.spec import Node
+from ..diagnosis import (
+    Cause,
+    Diagnosis,
+    DoctorFinding,
+    Explanations,
+    Problem,
+    format_duration,
+    format_port_test_command,
+    quote_shell_argument,
+)
 from . import citus_ha
 
 DAY = 86400
@@ -49,7 +47,9 @@ def list_problems(case: Diagnosis) -> Iterator[Problem]:
     """
     # Only primaries are in pg_dist_node.
     standbys, unclear = citus_ha.find_standby_hosts(case), citus_ha.find_hosts_without_single_primary(case)
-    nodes = [node for node in (case.cluster.nodes if case.cluster else []) if node.is_present and node.host not in standbys]
+    nodes = [
+        node for node in (case.cluster.nodes if case.cluster else []) if node.is_present and node.host not in standbys
+    ]
     if not nodes or nodes[0].group:
         return
     hosts = {f"{node.address} {node.port}": node.host for node in nodes}
@@ -77,7 +77,12 @@ def _explain_lost_data(case: Diagnosis, problem: Problem) -> Cause | None:
     state = case.get_evidence(problem.host).citus
     if not case.cluster or not state or not state.data.is_initialized:
         return None
-    return Cause({}, case.format_playbook_command("citus_restore", f"-e cistern_target={quote_shell_argument(case.cluster.database)}"))
+    return Cause(
+        {},
+        case.format_playbook_command(
+            "citus_restore", f"-e cistern_target={quote_shell_argument(case.cluster.database)}"
+        ),
+    )
 
 
 def _explain_unreachable_node(case: Diagnosis, problem: Problem) -> Cause:
@@ -103,7 +108,9 @@ def _suggest_playbook(case: Diagnosis, _problem: Problem) -> Cause:
 
 
 EXPLANATIONS: Explanations = {
-    **dict.fromkeys(("CITUS_SHARDS_MISSING", "CITUS_NODE_DATA_LOST", "CITUS_COORDINATOR_DATA_LOST"), _explain_lost_data),
+    **dict.fromkeys(
+        ("CITUS_SHARDS_MISSING", "CITUS_NODE_DATA_LOST", "CITUS_COORDINATOR_DATA_LOST"), _explain_lost_data
+    ),
     **dict.fromkeys(("CITUS_NODE_INACTIVE", "CITUS_METADATA_NOT_SYNCED"), _suggest_playbook),
     "CITUS_NODE_UNREACHABLE": _explain_unreachable_node,
     "CITUS_NODE_READ_ONLY": _explain_read_only_node,
@@ -115,7 +122,9 @@ def _check_pending_restart(case: Diagnosis, node: Node, state: CitusState) -> It
         text = f"PostgreSQL needs a restart because an upgrade replaced {state.unit.replaced}."
         fix = f"systemctl restart {quote_shell_argument(node.unit)}"
         if node.has_ha:
-            fix = case.format_playbook_command("citus_restart", f"-e {quote_shell_argument(f'cistern_target={node.host}')}")
+            fix = case.format_playbook_command(
+                "citus_restart", f"-e {quote_shell_argument(f'cistern_target={node.host}')}"
+            )
         yield case.make_finding("CITUS_RESTART_PENDING", node.host, text, {}, fix)
 
 
@@ -132,7 +141,9 @@ def _check_application_connection(case: Diagnosis, host: str, database: Database
         coordinator = case.get_evidence(citus_ha.find_coordinator_host(case)).citus
         if not coordinator or coordinator.unit.is_active:
             text = f"The application cannot reach the database at {endpoint}."
-            yield case.make_finding("ENV_DATABASE_UNREACHABLE", host, text, evidence, format_port_test_command(endpoint))
+            yield case.make_finding(
+                "ENV_DATABASE_UNREACHABLE", host, text, evidence, format_port_test_command(endpoint)
+            )
     elif database.tls == "refused":
         text = f"The application cannot verify the certificate of the database at {endpoint}."
         yield case.make_finding("ENV_DATABASE_CERTIFICATE", host, text, evidence, fix)
@@ -144,7 +155,9 @@ def _check_application_connection(case: Diagnosis, host: str, database: Database
     if 0 < left < case.limits.certificate_days * DAY:
         text = f"The certificate of the database at {endpoint} expires soon."
         fix = case.format_playbook_command("citus", "--tags citus_configure")
-        yield case.make_finding("ENV_DATABASE_CERTIFICATE_EXPIRING", host, text, {"expires": f"in {format_duration(left)}"}, fix)
+        yield case.make_finding(
+            "ENV_DATABASE_CERTIFICATE_EXPIRING", host, text, {"expires": f"in {format_duration(left)}"}, fix
+        )
 
 
 def _get_time(case: Diagnosis, host: str) -> float:
@@ -164,4 +177,6 @@ def _check_certificates(case: Diagnosis, host: str, role: str, state: ServiceSta
             yield case.make_finding("CERTIFICATE_EXPIRED", host, f"The certificate {path} has expired.", evidence, fix)
         elif left < case.limits.certificate_days * DAY:
             evidence = {"expires": f"in {format_duration(left)}"}
-            yield case.make_finding("CERTIFICATE_EXPIRING", host, f"The certificate {path} expires soon.", evidence, fix)
+            yield case.make_finding(
+                "CERTIFICATE_EXPIRING", host, f"The certificate {path} expires soon.", evidence, fix
+            )

@@ -2,24 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Iterator
 
-from ....module_utils.doctor.application import AppState
-from ....module_utils.doctor.citus import CitusState, GroupMember
-from ....module_utils.doctor.cluster import ClusterView
 from ....module_utils.doctor.machine import Disk, MachineState
-from ....module_utils.doctor.postgres import DatabaseAttempt
-from ....module_utils.doctor.redis import Denial, RedisState
-from ....module_utils.doctor.sentinel import Monitor
-from ....module_utils.doctor.service import CertificateFile, ServerState, ServiceState
-from ....module_utils.host.findings import Finding, Severity
-from ....module_utils.host.formatting import format_count, format_redis_size, format_size
-from ....module_utils.redis.info import Info
-from ...redis.deployments import Deployment
-from ...redis.spec import Instance, Sentinel
-from ..diagnosis import Cause, Details, Diagnosis, DoctorFinding, Explanations, Part, Problem, format_duration, format_percent, format_port_test_command, get_part, join_names, list_connect_addresses, list_members, quote_shell_argument, split_endpoint
-from ..diagnosis import HostEvidence
+from ....module_utils.host.findings import Severity
+from ....module_utils.host.formatting import format_size
+from ..diagnosis import (
+    Details,
+    Diagnosis,
+    DoctorFinding,
+    HostEvidence,
+    Part,
+    format_duration,
+    format_percent,
+    quote_shell_argument,
+)
 
 # timedatectl fails if no NTP service is installed.
 ENABLE_NTP = "timedatectl set-ntp true || apt-get install systemd-timesyncd"
@@ -42,10 +39,14 @@ def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
 def _check_inspection(case: Diagnosis, host: str, evidence: HostEvidence) -> Iterator[DoctorFinding]:
     if evidence.state == "unreachable":
         fix = f"ansible {case.inventory} {quote_shell_argument(host)} -m ansible.builtin.ping"
-        yield case.make_finding("HOST_UNREACHABLE", host, "Ansible cannot reach the host.", {"error": evidence.error}, fix)
+        yield case.make_finding(
+            "HOST_UNREACHABLE", host, "Ansible cannot reach the host.", {"error": evidence.error}, fix
+        )
     elif evidence.state == "failed":
         fix = case.format_playbook_command("doctor", "-vvv", limit=host)
-        yield case.make_finding("HOST_NOT_INSPECTED", host, "The host could not be inspected.", {"error": evidence.error}, fix)
+        yield case.make_finding(
+            "HOST_NOT_INSPECTED", host, "The host could not be inspected.", {"error": evidence.error}, fix
+        )
     elif evidence.state == "refused":
         text = "The host responds, but was not inspected because it has an unsafe path."
         fix = case.format_playbook_command("doctor", limit=host)
@@ -70,7 +71,8 @@ def _check_redis_py_is_installed(case: Diagnosis, host: str, evidence: HostEvide
         skipped.append("the application's connections to Redis")
     if skipped:
         message = f"Cannot inspect {' and '.join(skipped)}, because python3-redis is not installed."
-        fix = f"ansible {case.inventory} {quote_shell_argument(host)} --become -m ansible.builtin.apt -a name=python3-redis"
+        install = "--become -m ansible.builtin.apt -a name=python3-redis"
+        fix = f"ansible {case.inventory} {quote_shell_argument(host)} {install}"
         yield case.make_finding("REDIS_PY_MISSING", host, message, {"package": "python3-redis"}, fix, severity)
 
 
@@ -81,7 +83,9 @@ def _check_kernel_settings(case: Diagnosis, host: str, machine: MachineState) ->
         if not machine.container:
             return case.make_finding(code, host, text, evidence, case.format_playbook_command("redis", limit=host))
         # A container cannot change these settings.
-        return case.make_finding(code, host, text, {"run the fix on": "the container's host", **evidence}, command, Severity.NOTE)
+        return case.make_finding(
+            code, host, text, {"run the fix on": "the container's host", **evidence}, command, Severity.NOTE
+        )
 
     if (overcommit := machine.kernel.get("vm.overcommit_memory", "1")) != "1":
         text = f"vm.overcommit_memory is {overcommit}, so a fork for a snapshot may fail."
@@ -126,7 +130,10 @@ def _check_disk(case: Diagnosis, host: str, directory: str, disk: Disk) -> Itera
         "free": f"{format_size(disk.free)} ({format_percent(disk.free, disk.total)})",
         "size": format_size(disk.total),
     }
-    name, fix = f"The file system of {directory}", f"du -xh --max-depth=1 {quote_shell_argument(directory)} | sort -h | tail"
+    name, fix = (
+        f"The file system of {directory}",
+        f"du -xh --max-depth=1 {quote_shell_argument(directory)} | sort -h | tail",
+    )
     if disk.read_only:
         yield case.make_finding("DISK_READ_ONLY", host, f"{name} is read-only.", evidence, "dmesg | tail -n 30")
     if disk.total and disk.free <= case.limits.disk_full_ratio * disk.total:
@@ -157,4 +164,6 @@ def _check_clock_skew(case: Diagnosis) -> Iterator[DoctorFinding]:
         # Report the host that is further from the controller's clock.
         skewed = max((behind, ahead), key=lambda host: abs(bounds[host].least + bounds[host].most))
         text = f"The clock differs from the clock on {ahead if skewed == behind else behind}."
-        yield case.make_finding("CLOCK_DIFFERS", skewed, text, {"difference": f"at least {format_duration(skew)}"}, ENABLE_NTP)
+        yield case.make_finding(
+            "CLOCK_DIFFERS", skewed, text, {"difference": f"at least {format_duration(skew)}"}, ENABLE_NTP
+        )

@@ -2,33 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+import collections
+from collections.abc import Iterator
 from dataclasses import dataclass
 
-from ....module_utils.doctor.application import AppState
-from ....module_utils.doctor.citus import CitusState, GroupMember
 from ....module_utils.doctor.cluster import ClusterView
-from ....module_utils.doctor.machine import Disk, MachineState
-from ....module_utils.doctor.postgres import DatabaseAttempt
-from ....module_utils.doctor.redis import Denial, RedisState
-from ....module_utils.doctor.sentinel import Monitor
-from ....module_utils.doctor.service import CertificateFile, ServerState, ServiceState
-from ....module_utils.host.findings import Finding, Severity
-from ....module_utils.host.formatting import format_count, format_redis_size, format_size
-from ....module_utils.redis.info import Info
-from ...redis.deployments import Deployment
-from ...redis.spec import Instance, Sentinel
-from ..diagnosis import Cause, Details, Diagnosis, DoctorFinding, Explanations, Part, Problem, format_duration, format_percent, format_port_test_command, get_part, join_names, list_connect_addresses, list_members, quote_shell_argument, split_endpoint
-import collections
-
 from ....module_utils.host.endpoint import Endpoint, normalize_ip
 from ....module_utils.host.errors import Refused
+from ....module_utils.host.findings import Finding
 from ....module_utils.redis.cluster import slots
 from ....module_utils.redis.cluster.members import find_cluster_members, merge_cluster_nodes_output
 from ....module_utils.redis.cluster.spec import ClusterSpec
 from ....module_utils.redis.cluster.state import ClusterState
 from ....module_utils.redis.cluster.topology import Topology, UnknownNode, build_topology, find_nodes_not_in_inventory
-from ...redis.clusters import describe_cluster
+from ...redis.clusters import build_cluster_spec
+from ...redis.deployments import Deployment
+from ..diagnosis import Diagnosis, DoctorFinding, Part, format_port_test_command, join_names, quote_shell_argument
 
 FAILURE_FLAGS = {"fail", "fail?"}
 # A reply on the cluster bus normally takes milliseconds.
@@ -67,11 +56,13 @@ class Cluster:
 
 def iter_redis_clusters(case: Diagnosis) -> Iterator[Cluster]:
     """Yield a Cluster for each cluster deployment in which at least one node responded."""
-    return filter(None, (merge_cluster_views(case, each) for each in case.deployments.values() if each.traits.has_slots))
+    return filter(
+        None, (merge_cluster_views(case, each) for each in case.deployments.values() if each.traits.has_slots)
+    )
 
 
 def merge_cluster_views(case: Diagnosis, deployment: Deployment) -> Cluster | None:
-    spec, hosts = describe_cluster(deployment), deployment.hosts
+    spec, hosts = build_cluster_spec(deployment), deployment.hosts
     states = {endpoint: state for endpoint, host in hosts.items() if (state := case.get_evidence(host).redis)}
     views, foreign = {endpoint: state.node for endpoint, state in states.items() if state.node}, {}
     while views:
@@ -87,7 +78,9 @@ def merge_cluster_views(case: Diagnosis, deployment: Deployment) -> Cluster | No
         known = merge_cluster_nodes_output(views[endpoint] for endpoint in find_cluster_members({**views}))
         # A node that could not be inspected may still be running.
         lost = {name for name, each in known.items() if each.lost} - {view.id for view in views.values()}
-        lost |= {topology.ids[each] for each, state in states.items() if each in topology.ids and not state.unit.is_active}
+        lost |= {
+            topology.ids[each] for each, state in states.items() if each in topology.ids and not state.unit.is_active
+        }
         return Cluster(spec, views, topology, lost, foreign)
     return None
 
@@ -139,7 +132,8 @@ def _format_forget_command(case: Diagnosis, cluster: Cluster, node_id: str) -> s
     options = case.list_cli_options(server)
     nodes = [Endpoint(node.address, node.port) for node in cluster.spec.nodes if node.endpoint in cluster.views]
     cli = " ".join([f"{server.flavor.name}-cli", *options, f"-u redis{'s' * ('--tls' in options)}://$node"])
-    return f"for node in {' '.join(map(quote_shell_argument, nodes))}; do {cli} cluster forget {quote_shell_argument(node_id)}; done"
+    forget = f"{cli} cluster forget {quote_shell_argument(node_id)}"
+    return f"for node in {' '.join(map(quote_shell_argument, nodes))}; do {forget}; done"
 
 
 def _may_be_unresponsive_inventory_node(cluster: Cluster, unknown: UnknownNode) -> bool:
@@ -173,7 +167,9 @@ def _check_bus_reachability(case: Diagnosis, cluster: Cluster) -> Iterator[Docto
             or _find_wrong_announced_address(cluster, node.endpoint)
         ):
             continue
-        peers = {hosts[each]: view for each, view in views.items() if each != node.endpoint and _is_link_down(view, name)}
+        peers = {
+            hosts[each]: view for each, view in views.items() if each != node.endpoint and _is_link_down(view, name)
+        }
         if peers:
             flags = sorted(FAILURE_FLAGS & {flag for view in peers.values() for flag in view.entries[name].flags})
             evidence = {"unreachable from": join_names(peers), "flags": join_names(flags)}
@@ -212,8 +208,11 @@ def _find_wrong_announced_address(cluster: Cluster, endpoint: str) -> str:
 def _check_bus_protection(case: Diagnosis, cluster: Cluster) -> Iterator[DoctorFinding]:
     """Report a cluster bus that neither a firewall nor TLS protects. The bus has no password authentication."""
     nodes = cluster.spec.nodes
-    if exposed := [each.host for each in nodes if each.endpoint in cluster.views and _is_bus_open(case, each.host, each.bus_port)]:
-        text = f"The cluster bus of {cluster.spec.name} is unprotected: any host that reaches it can join and take over slots."
+    if exposed := [
+        each.host for each in nodes if each.endpoint in cluster.views and _is_bus_open(case, each.host, each.bus_port)
+    ]:
+        text = f"The cluster bus of {cluster.spec.name} is unprotected: "
+        text += "any host that reaches it can join and take over slots."
         evidence = {
             "ports": join_names(map(str, sorted({each.bus_port for each in nodes}))),
             "restrict to": join_names(sorted({each.address for each in nodes})),

@@ -2,25 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Iterator
 
-from ....module_utils.doctor.application import AppState
-from ....module_utils.doctor.citus import CitusState, GroupMember
-from ....module_utils.doctor.cluster import ClusterView
-from ....module_utils.doctor.machine import Disk, MachineState
-from ....module_utils.doctor.postgres import DatabaseAttempt
-from ....module_utils.doctor.redis import Denial, RedisState
-from ....module_utils.doctor.sentinel import Monitor
-from ....module_utils.doctor.service import CertificateFile, ServerState, ServiceState
-from ....module_utils.host.findings import Finding, Severity
-from ....module_utils.host.formatting import format_count, format_redis_size, format_size
-from ....module_utils.redis.info import Info
-from ...redis.deployments import Deployment
-from ...redis.spec import Instance, Sentinel
-from ..diagnosis import Cause, Details, Diagnosis, DoctorFinding, Explanations, Part, Problem, format_duration, format_percent, format_port_test_command, get_part, join_names, list_connect_addresses, list_members, quote_shell_argument, split_endpoint
+from ....module_utils.doctor.redis import RedisState
+from ....module_utils.host.findings import Severity
+from ....module_utils.host.formatting import format_redis_size, format_size
 from ....module_utils.redis import health
+from ....module_utils.redis.info import Info
 from ....module_utils.redis.instance.setting_risks import FULL_RATIO
+from ..diagnosis import Cause, Details, Diagnosis, DoctorFinding, Explanations, Problem, format_percent
 
 # Evictions between the two INFO samples that cause a finding.
 MIN_EVICTIONS = 1
@@ -97,14 +87,22 @@ def _check_maxmemory_and_eviction(case: Diagnosis, host: str, state: RedisState)
     if not info.is_set("maxmemory"):
         yield report("MEMORY_UNLIMITED", "maxmemory is 0, so the server can use all of the machine's memory.")
         return
-    if info.get_int("used_memory") >= limits.memory_ratio * info.get_int("maxmemory") and not health.is_out_of_memory(info):
+    if info.get_int("used_memory") >= limits.memory_ratio * info.get_int("maxmemory") and not health.is_out_of_memory(
+        info
+    ):
         if health.can_evict(info):
             yield report("MEMORY_AT_LIMIT", "The cache is full and evicts keys as needed.")
         else:
-            yield report("MEMORY_NEAR_LIMIT", "The server is close to maxmemory and cannot evict keys, so writes will fail soon.")
+            yield report(
+                "MEMORY_NEAR_LIMIT", "The server is close to maxmemory and cannot evict keys, so writes will fail soon."
+            )
     total = info.get_int("evicted_keys")
     if (evicted := total - state.info.get_int("evicted_keys")) >= MIN_EVICTIONS:
-        yield report("MEMORY_EVICTING", "The server is evicting keys.", evicted=f"{evicted} keys in {state.seconds} s, {total} in total")
+        yield report(
+            "MEMORY_EVICTING",
+            "The server is evicting keys.",
+            evicted=f"{evicted} keys in {state.seconds} s, {total} in total",
+        )
     keys, permanent = info.keys, info.keys - info.expiring_keys
     if keys >= limits.keys_without_ttl_keys and permanent > limits.keys_without_ttl_ratio * keys:
         # Only the allkeys-* policies evict keys without a TTL.
@@ -143,4 +141,6 @@ def _check_total_maxmemory_fits_ram(case: Diagnosis) -> Iterator[DoctorFinding]:
                 "memory": format_redis_size(machine.memory.total),
                 **advice,
             }
-            yield case.make_finding("MEMORY_OVER_MACHINE", largest, "maxmemory exceeds the machine's memory.", evidence, fix)
+            yield case.make_finding(
+                "MEMORY_OVER_MACHINE", largest, "maxmemory exceeds the machine's memory.", evidence, fix
+            )

@@ -2,23 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Iterator, Mapping
 
-from ....module_utils.doctor.application import AppState
-from ....module_utils.doctor.citus import CitusState, GroupMember
-from ....module_utils.doctor.cluster import ClusterView
-from ....module_utils.doctor.machine import Disk, MachineState
-from ....module_utils.doctor.postgres import DatabaseAttempt
-from ....module_utils.doctor.redis import Denial, RedisState
-from ....module_utils.doctor.sentinel import Monitor
-from ....module_utils.doctor.service import CertificateFile, ServerState, ServiceState
-from ....module_utils.host.findings import Finding, Severity
-from ....module_utils.host.formatting import format_count, format_redis_size, format_size
-from ....module_utils.redis.info import Info
 from ...redis.deployments import Deployment
-from ...redis.spec import Instance, Sentinel
-from ..diagnosis import Cause, Details, Diagnosis, DoctorFinding, Explanations, Part, Problem, format_duration, format_percent, format_port_test_command, get_part, join_names, list_connect_addresses, list_members, quote_shell_argument, split_endpoint
+from ..diagnosis import Diagnosis, DoctorFinding, Part, join_names, list_members, split_endpoint
 
 
 def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
@@ -46,15 +33,25 @@ def _is_serving(case: Diagnosis, host: str, part: Part) -> bool:
 
 
 def _is_isolated(case: Diagnosis, deployment: Deployment, host: str, unreachable: Mapping[str, str]) -> bool:
-    local = {name for name in deployment.all_hosts if name in case.hosts and case.hosts[name].machine == case.hosts[host].machine}
-    return all(node.endpoint in unreachable for node in deployment.nodes + deployment.sentinels if node.host not in local)
+    local = {
+        name
+        for name in deployment.all_hosts
+        if name in case.hosts and case.hosts[name].machine == case.hosts[host].machine
+    }
+    return all(
+        node.endpoint in unreachable for node in deployment.nodes + deployment.sentinels if node.host not in local
+    )
 
 
-def _describe_blocked_port(case: Diagnosis, part: Part, host: str, endpoint: str, errors: Mapping[str, str]) -> DoctorFinding:
+def _describe_blocked_port(
+    case: Diagnosis, part: Part, host: str, endpoint: str, errors: Mapping[str, str]
+) -> DoctorFinding:
     address, port = split_endpoint(endpoint)
     machine = case.get_evidence(host).machine
     commands = {"ufw": "ufw status verbose", "firewalld": "firewall-cmd --list-all"}
-    fix = next((commands[name] for name in (machine.firewalls if machine else []) if name in commands), "nft list ruleset")
+    fix = next(
+        (commands[name] for name in (machine.firewalls if machine else []) if name in commands), "nft list ruleset"
+    )
     text = f"{part.value} responds on {host}, but {join_names(errors)} cannot reach it at {address} port {port}."
     evidence = {**case.blame_firewall(host), "errors": [f"{peer}: {error}" for peer, error in errors.items()]}
     return case.make_finding(f"{part.name}_PORT_BLOCKED", host, text, evidence, fix)

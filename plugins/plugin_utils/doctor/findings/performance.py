@@ -2,23 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Iterator
 
-from ....module_utils.doctor.application import AppState
-from ....module_utils.doctor.citus import CitusState, GroupMember
-from ....module_utils.doctor.cluster import ClusterView
-from ....module_utils.doctor.machine import Disk, MachineState
-from ....module_utils.doctor.postgres import DatabaseAttempt
-from ....module_utils.doctor.redis import Denial, RedisState
-from ....module_utils.doctor.sentinel import Monitor
-from ....module_utils.doctor.service import CertificateFile, ServerState, ServiceState
-from ....module_utils.host.findings import Finding, Severity
-from ....module_utils.host.formatting import format_count, format_redis_size, format_size
+from ....module_utils.doctor.redis import RedisState
+from ....module_utils.host.findings import Severity
+from ....module_utils.host.formatting import format_size
 from ....module_utils.redis.info import Info
-from ...redis.deployments import Deployment
-from ...redis.spec import Instance, Sentinel
-from ..diagnosis import Cause, Details, Diagnosis, DoctorFinding, Explanations, Part, Problem, format_duration, format_percent, format_port_test_command, get_part, join_names, list_connect_addresses, list_members, quote_shell_argument, split_endpoint
+from ..diagnosis import Details, Diagnosis, DoctorFinding, format_duration, format_percent
 from .memory import suggest_maxmemory
 
 
@@ -46,7 +36,9 @@ def _check_client_connections(case: Diagnosis, host: str, state: RedisState) -> 
         text = f"Connections {'are being' if is_rising else 'were'} rejected because maxclients was reached."
         yield case.make_finding("CLIENTS_REJECTED", host, text, evidence, fix, Severity.CRITICAL if is_rising else None)
     if limit and clients >= case.limits.clients_ratio * limit:
-        yield case.make_finding("CLIENTS_NEAR_LIMIT", host, "The number of clients is close to maxclients.", evidence, fix)
+        yield case.make_finding(
+            "CLIENTS_NEAR_LIMIT", host, "The number of clients is close to maxclients.", evidence, fix
+        )
     if blocked := info.get_int("blocked_clients"):
         evidence = {"blocked_clients": f"{blocked} clients"}
         yield case.make_finding("CLIENTS_BLOCKED", host, "Clients are waiting in blocking commands.", evidence, fix)
@@ -58,11 +50,15 @@ def _check_latency(case: Diagnosis, host: str, state: RedisState) -> Iterator[Do
         worst = sorted(slow, key=lambda each: -each.ms)[:5]
         lines = [f"{each.command}: {each.ms:.0f} ms, {format_duration(each.seconds_ago)} ago" for each in worst]
         text = "Slow commands blocked the server in the last hour."
-        yield case.make_finding("SLOW_COMMANDS", host, text, {"slowest": lines}, case.format_cli(host, "slowlog get 10"))
+        yield case.make_finding(
+            "SLOW_COMMANDS", host, text, {"slowest": lines}, case.format_cli(host, "slowlog get 10")
+        )
     if events := {name: each for name, each in state.latency.items() if each.max_ms >= limits.latency_event_ms}:
         lines = [f"{name}: {each.max_ms} ms, {format_duration(each.seconds_ago)} ago" for name, each in events.items()]
         text = "The latency monitor recorded spikes in the last hour."
-        yield case.make_finding("LATENCY_EVENTS", host, text, {"events": lines}, case.format_cli(host, "latency doctor"))
+        yield case.make_finding(
+            "LATENCY_EVENTS", host, text, {"events": lines}, case.format_cli(host, "latency doctor")
+        )
     if state.ping_ms >= limits.ping_ms:
         evidence, fix = {"PING on the host": f"{state.ping_ms} ms"}, case.format_cli(host, "--intrinsic-latency 10")
         yield case.make_finding("PING_SLOW", host, "The server responds slowly to a local PING.", evidence, fix)

@@ -2,25 +2,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Iterator, Mapping
 
-from ....module_utils.doctor.application import AppState
-from ....module_utils.doctor.citus import CitusState, GroupMember
-from ....module_utils.doctor.cluster import ClusterView
-from ....module_utils.doctor.machine import Disk, MachineState
-from ....module_utils.doctor.postgres import DatabaseAttempt
-from ....module_utils.doctor.redis import Denial, RedisState
-from ....module_utils.doctor.sentinel import Monitor
-from ....module_utils.doctor.service import CertificateFile, ServerState, ServiceState
-from ....module_utils.host.findings import Finding, Severity
-from ....module_utils.host.formatting import format_count, format_redis_size, format_size
-from ....module_utils.redis.info import Info
-from ...redis.deployments import Deployment
-from ...redis.spec import Instance, Sentinel
-from ..diagnosis import Cause, Details, Diagnosis, DoctorFinding, Explanations, Part, Problem, format_duration, format_percent, format_port_test_command, get_part, join_names, list_connect_addresses, list_members, quote_shell_argument, split_endpoint
+from ....module_utils.host.formatting import format_size
 from ....module_utils.redis import topology
+from ....module_utils.redis.info import Info
 from ....module_utils.redis.topology import NodeState, View
+from ...redis.deployments import Deployment
+from ..diagnosis import (
+    Cause,
+    Diagnosis,
+    DoctorFinding,
+    Explanations,
+    Part,
+    Problem,
+    format_duration,
+    join_names,
+    quote_shell_argument,
+)
 from .members import iter_redis_clusters
 
 
@@ -31,10 +30,14 @@ def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
             if not info.is_primary:
                 yield from _check_replica(case, host, hosts, infos)
             # In a cluster, unknown replicas are reported as CLUSTER_UNKNOWN_NODE.
-            elif deployment.traits.replicated and (unknown := [each.endpoint for each in info.replicas if each.endpoint not in hosts]):
+            elif deployment.traits.replicated and (
+                unknown := [each.endpoint for each in info.replicas if each.endpoint not in hosts]
+            ):
                 text = "This primary has a replica that is not in the inventory."
                 fix = case.format_cli(host, "info replication")
-                yield case.make_finding("REPLICATION_UNKNOWN_REPLICA", host, text, {"replicas": join_names(unknown)}, fix)
+                yield case.make_finding(
+                    "REPLICATION_UNKNOWN_REPLICA", host, text, {"replicas": join_names(unknown)}, fix
+                )
 
 
 def list_problems(case: Diagnosis) -> Iterator[Problem]:
@@ -49,9 +52,15 @@ def list_problems(case: Diagnosis) -> Iterator[Problem]:
             # A stopped primary has its own finding.
             if case.is_server_responding(hosts[upstream], Part.REDIS) is False and not info.is_syncing:
                 continue
-            primary = topology.parse_node_state(infos[hosts[upstream]]) if hosts[upstream] in infos else NodeState(role="primary")
+            primary = (
+                topology.parse_node_state(infos[hosts[upstream]])
+                if hosts[upstream] in infos
+                else NodeState(role="primary")
+            )
             seen = View({upstream: primary, node.endpoint: topology.parse_node_state(info)})
-            found = topology.find_replication_problems(deployment, seen, upstream, case.limits.replica_lag_mb * (1 << 20))
+            found = topology.find_replication_problems(
+                deployment, seen, upstream, case.limits.replica_lag_mb * (1 << 20)
+            )
             yield from (Problem(each, node.host, deployment) for each in found)
 
 
@@ -87,7 +96,9 @@ def _may_be_primary(host: str | None, infos: Mapping[str, Info]) -> bool:
     return host is not None and (host not in infos or infos[host].is_primary)
 
 
-def _check_replica(case: Diagnosis, host: str, hosts: Mapping[str, str], infos: Mapping[str, Info]) -> Iterator[DoctorFinding]:
+def _check_replica(
+    case: Diagnosis, host: str, hosts: Mapping[str, str], infos: Mapping[str, Info]
+) -> Iterator[DoctorFinding]:
     info = infos[host]
     upstream = info.upstream or ""
     source = hosts.get(upstream, upstream)
@@ -95,7 +106,10 @@ def _check_replica(case: Diagnosis, host: str, hosts: Mapping[str, str], infos: 
         text = f"The server replicates from {source}, which is not a primary of the deployment."
         fix = case.format_reprovision_command(host)
         yield case.make_finding("REDIS_REPLICA_DETACHED", host, text, {"replica of": upstream}, fix)
-    elif info.is_synchronized and info.get_int("master_last_io_seconds_ago", 0) > case.limits.replica_last_contact_seconds:
+    elif (
+        info.is_synchronized
+        and info.get_int("master_last_io_seconds_ago", 0) > case.limits.replica_last_contact_seconds
+    ):
         cause = _describe_lag(case, host, info, infos.get(source))
         text = f"The replica lags behind its primary {source}."
         yield case.make_finding("REDIS_REPLICA_LAGGING", host, text, cause.evidence, cause.fix)
@@ -110,7 +124,10 @@ def _format_log_command(case: Diagnosis, host: str) -> str:
 
 def _describe_lag(case: Diagnosis, host: str, info: Info, primary: Info | None) -> Cause:
     behind = (primary or Info()).get_int("master_repl_offset", 0) - info.get_int("slave_repl_offset", 0)
-    evidence = {"lag": format_size(max(behind, 0)), "last contact": f"{info.get_int('master_last_io_seconds_ago', 0)} s ago"}
+    evidence = {
+        "lag": format_size(max(behind, 0)),
+        "last contact": f"{info.get_int('master_last_io_seconds_ago', 0)} s ago",
+    }
     return Cause(evidence, _format_log_command(case, host))
 
 

@@ -2,23 +2,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Iterator
 
-from ....module_utils.doctor.application import AppState
-from ....module_utils.doctor.citus import CitusState, GroupMember
-from ....module_utils.doctor.cluster import ClusterView
-from ....module_utils.doctor.machine import Disk, MachineState
-from ....module_utils.doctor.postgres import DatabaseAttempt
-from ....module_utils.doctor.redis import Denial, RedisState
 from ....module_utils.doctor.sentinel import Monitor
-from ....module_utils.doctor.service import CertificateFile, ServerState, ServiceState
-from ....module_utils.host.findings import Finding, Severity
-from ....module_utils.host.formatting import format_count, format_redis_size, format_size
-from ....module_utils.redis.info import Info
+from ....module_utils.host.formatting import format_count
 from ...redis.deployments import Deployment
-from ...redis.spec import Instance, Sentinel
-from ..diagnosis import Cause, Details, Diagnosis, DoctorFinding, Explanations, Part, Problem, format_duration, format_percent, format_port_test_command, get_part, join_names, list_connect_addresses, list_members, quote_shell_argument, split_endpoint
+from ..diagnosis import (
+    Cause,
+    Details,
+    Diagnosis,
+    DoctorFinding,
+    Explanations,
+    Part,
+    Problem,
+    format_port_test_command,
+    join_names,
+    list_members,
+    quote_shell_argument,
+)
 from .replication import collect_info_by_host
 
 MIN_SENTINELS = 3
@@ -32,7 +33,9 @@ def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
     for host, _sentinel, state in case.iter_sentinels():
         if state.tilt:
             text = "The Sentinel is in TILT mode after a clock jump or a stall, and takes no action."
-            yield case.make_finding("SENTINEL_TILT", host, text, {}, case.format_cli(host, "info sentinel", part=Part.SENTINEL))
+            yield case.make_finding(
+                "SENTINEL_TILT", host, text, {}, case.format_cli(host, "info sentinel", part=Part.SENTINEL)
+            )
 
 
 def _list_inspected(case: Diagnosis, deployment: Deployment) -> list[str]:
@@ -40,7 +43,10 @@ def _list_inspected(case: Diagnosis, deployment: Deployment) -> list[str]:
 
 
 def _collect_monitors(case: Diagnosis, deployment: Deployment) -> dict[str, Monitor]:
-    states, name = {host: case.get_evidence(host).sentinel for host in deployment.sentinel_hosts}, deployment.monitor_name
+    states, name = (
+        {host: case.get_evidence(host).sentinel for host in deployment.sentinel_hosts},
+        deployment.monitor_name,
+    )
     return {host: state.monitors[name] for host, state in states.items() if state and name in state.monitors}
 
 
@@ -50,18 +56,28 @@ def _select_trusted(monitors: dict[str, Monitor]) -> dict[str, Monitor]:
 
 
 def _format_query(case: Diagnosis, host: str, deployment: Deployment, subcommand: str) -> str:
-    return case.format_cli(host, "sentinel", subcommand, quote_shell_argument(deployment.monitor_name), part=Part.SENTINEL)
+    return case.format_cli(
+        host, "sentinel", subcommand, quote_shell_argument(deployment.monitor_name), part=Part.SENTINEL
+    )
 
 
 def _check_deployment(case: Diagnosis, deployment: Deployment) -> Iterator[DoctorFinding]:
-    name, inspected, monitors = deployment.monitor_name, _list_inspected(case, deployment), _collect_monitors(case, deployment)
+    name, inspected, monitors = (
+        deployment.monitor_name,
+        _list_inspected(case, deployment),
+        _collect_monitors(case, deployment),
+    )
     reprovision = case.format_playbook_command("redis", "--tags redis_sentinel")
     if (count := len(deployment.sentinels)) < MIN_SENTINELS:
-        text = f"{name} has {format_count(count, 'Sentinel')}, too few to tolerate a failure. Add more to the inventory."
+        text = (
+            f"{name} has {format_count(count, 'Sentinel')}, too few to tolerate a failure. Add more to the inventory."
+        )
         yield case.make_finding("SENTINEL_TOO_FEW", inspected[0], text, {}, case.format_playbook_command("redis"))
     for host in inspected:
         if case.is_server_responding(host, Part.SENTINEL) and host not in monitors:
-            yield case.make_finding("SENTINEL_NOT_MONITORING", host, f"The Sentinel does not monitor {name}.", {}, reprovision)
+            yield case.make_finding(
+                "SENTINEL_NOT_MONITORING", host, f"The Sentinel does not monitor {name}.", {}, reprovision
+            )
     if any(state.deployment for host in deployment.instance_hosts if (state := case.get_evidence(host).redis)):
         yield from _check_isolation(case, deployment, monitors)
     else:
@@ -77,7 +93,9 @@ def _check_deployment(case: Diagnosis, deployment: Deployment) -> Iterator[Docto
         yield case.make_finding("SENTINEL_QUORUM_DIFFERS", wrong[0], text, evidence, reprovision)
 
 
-def _check_without_instances(case: Diagnosis, deployment: Deployment, monitors: dict[str, Monitor]) -> Iterator[DoctorFinding]:
+def _check_without_instances(
+    case: Diagnosis, deployment: Deployment, monitors: dict[str, Monitor]
+) -> Iterator[DoctorFinding]:
     """No instance has checked the deployment, as with --limit. A run then fails if any Sentinel lacks a quorum."""
     name, inspected = deployment.monitor_name, _list_inspected(case, deployment)
     stopped = [host for host in inspected if host not in monitors and case.evidence[host].sentinel]
@@ -104,7 +122,8 @@ def _check_isolation(case: Diagnosis, deployment: Deployment, monitors: dict[str
     isolated = {host: each for host, each in monitors.items() if not each.has_quorum}
     for host, monitor in isolated.items() if len(isolated) < len(monitors) else ():
         causes, port_test = _describe_missing_peers(case, deployment, host, monitor)
-        text = f"This Sentinel of {deployment.monitor_name} cannot reach enough of its peers. They have a quorum without it."
+        text = f"This Sentinel of {deployment.monitor_name} cannot reach enough of its peers. "
+        text += "They have a quorum without it."
         fix = port_test or _format_query(case, host, deployment, "sentinels")
         yield case.make_finding("SENTINEL_ISOLATED", host, text, {"reply": monitor.quorum_reply, **causes}, fix)
 
@@ -123,7 +142,9 @@ def _describe_lost_quorum(case: Diagnosis, deployment: Deployment) -> Cause:
     return Cause(evidence, port_test or case.format_playbook_command("redis", "--tags redis_sentinel"), host)
 
 
-def _describe_missing_peers(case: Diagnosis, deployment: Deployment, host: str, monitor: Monitor) -> tuple[Details, str]:
+def _describe_missing_peers(
+    case: Diagnosis, deployment: Deployment, host: str, monitor: Monitor
+) -> tuple[Details, str]:
     """Explain why the Sentinel on `host` cannot reach other Sentinels: they are stopped, or the network fails.
 
     Return (details, command that tests the port). The command is "" unless the network may be the cause.
@@ -140,7 +161,11 @@ def _describe_missing_peers(case: Diagnosis, deployment: Deployment, host: str, 
             # The playbook fixes a wrong password or listening address.
             if not state or not case.has_login_or_bind_problem(peer.host, Part.SENTINEL):
                 tests.append(format_port_test_command(peer.endpoint))
-    evidence = {"stopped or unresponsive": stopped, "running but unreachable": running, "unreachable, not inspected": unknown}
+    evidence = {
+        "stopped or unresponsive": stopped,
+        "running but unreachable": running,
+        "unreachable, not inspected": unknown,
+    }
     if not tests:
         return evidence, ""
     advice = (
@@ -175,11 +200,15 @@ def _explain_no_primary(case: Diagnosis, problem: Problem) -> Cause | None:
 EXPLANATIONS: Explanations = {"SENTINEL_NO_QUORUM": _explain_lost_quorum, "SENTINEL_NO_PRIMARY": _explain_no_primary}
 
 
-def _check_primary_flags(case: Diagnosis, deployment: Deployment, monitors: dict[str, Monitor]) -> Iterator[DoctorFinding]:
+def _check_primary_flags(
+    case: Diagnosis, deployment: Deployment, monitors: dict[str, Monitor]
+) -> Iterator[DoctorFinding]:
     name = deployment.monitor_name
     if running := _list_failing_over(monitors):
         fix = _format_query(case, running[0], deployment, "master")
-        yield case.make_finding("SENTINEL_FAILOVER_IN_PROGRESS", running[0], f"A failover of {name} is in progress.", {}, fix)
+        yield case.make_finding(
+            "SENTINEL_FAILOVER_IN_PROGRESS", running[0], f"A failover of {name} is in progress.", {}, fix
+        )
     elif monitors and _agree_on_member(deployment, monitors):
         host = [*monitors][0]
         primary = deployment.hosts[monitors[host].primary]
@@ -191,7 +220,9 @@ def _check_primary_flags(case: Diagnosis, deployment: Deployment, monitors: dict
             yield case.make_finding("SENTINEL_PRIMARY_UNREACHABLE", host, text, {"flags": join_names(flags)}, fix)
 
 
-def _check_discovered_members(case: Diagnosis, host: str, monitor: Monitor, deployment: Deployment) -> Iterator[DoctorFinding]:
+def _check_discovered_members(
+    case: Diagnosis, host: str, monitor: Monitor, deployment: Deployment
+) -> Iterator[DoctorFinding]:
     """Report the replicas and peers that a Sentinel should not list, and the peers that it has not discovered."""
     sentinels = {each.endpoint: each.host for each in deployment.sentinels}
     stale = [f"replica {endpoint}" for endpoint in monitor.replicas if endpoint not in deployment.hosts]
@@ -204,17 +235,25 @@ def _check_discovered_members(case: Diagnosis, host: str, monitor: Monitor, depl
     if missing := [peer for endpoint, peer in sentinels.items() if endpoint not in monitor.sentinels and peer != host]:
         text = f"The Sentinel has not discovered its peer on {join_names(missing)}."
         evidence = {"discovered": format_count(len(monitor.sentinels), "peer")}
-        yield case.make_finding("SENTINEL_UNKNOWN_PEER", host, text, evidence, _format_query(case, host, deployment, "sentinels"))
+        yield case.make_finding(
+            "SENTINEL_UNKNOWN_PEER", host, text, evidence, _format_query(case, host, deployment, "sentinels")
+        )
 
 
-def _check_reachable_members(case: Diagnosis, host: str, monitor: Monitor, deployment: Deployment) -> Iterator[DoctorFinding]:
+def _check_reachable_members(
+    case: Diagnosis, host: str, monitor: Monitor, deployment: Deployment
+) -> Iterator[DoctorFinding]:
     for code, label, part, known in (
         ("SENTINEL_REPLICA_UNREACHABLE", "replica", Part.REDIS, monitor.replicas),
         ("SENTINEL_PEER_UNREACHABLE", "Sentinel", Part.SENTINEL, monitor.sentinels),
     ):
         down = [node.host for node in list_members(deployment, part) if {*DOWN_FLAGS} & {*known.get(node.endpoint, ())}]
         # Servers that are down or misconfigured have their own findings.
-        down = [each for each in down if case.is_server_responding(each, part) and not case.has_login_or_bind_problem(each, part)]
+        down = [
+            each
+            for each in down
+            if case.is_server_responding(each, part) and not case.has_login_or_bind_problem(each, part)
+        ]
         if down:
             text = f"The Sentinel cannot reach the running {label} on {join_names(down)}."
             fix = _format_query(case, host, deployment, f"{label.lower()}s")

@@ -2,24 +2,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Iterator
 
-from ....module_utils.doctor.application import AppState
-from ....module_utils.doctor.citus import CitusState, GroupMember
-from ....module_utils.doctor.cluster import ClusterView
-from ....module_utils.doctor.machine import Disk, MachineState
-from ....module_utils.doctor.postgres import DatabaseAttempt
-from ....module_utils.doctor.redis import Denial, RedisState
-from ....module_utils.doctor.sentinel import Monitor
-from ....module_utils.doctor.service import CertificateFile, ServerState, ServiceState
-from ....module_utils.host.findings import Finding, Severity
-from ....module_utils.host.formatting import format_count, format_redis_size, format_size
-from ....module_utils.redis.info import Info
-from ...redis.deployments import Deployment
-from ...redis.spec import Instance, Sentinel
-from ..diagnosis import Cause, Details, Diagnosis, DoctorFinding, Explanations, Part, Problem, format_duration, format_percent, format_port_test_command, get_part, join_names, list_connect_addresses, list_members, quote_shell_argument, split_endpoint
+from ....module_utils.doctor.citus import CitusState
+from ....module_utils.doctor.redis import RedisState
+from ....module_utils.doctor.service import ServerState, ServiceState
+from ....module_utils.host.formatting import format_count
 from ...citus.spec import Node
+from ...redis.spec import Instance, Sentinel
+from ..diagnosis import (
+    Details,
+    Diagnosis,
+    DoctorFinding,
+    Part,
+    get_part,
+    join_names,
+    list_connect_addresses,
+    quote_shell_argument,
+)
 from . import startup
 
 Server = Instance | Sentinel | Node
@@ -52,8 +52,13 @@ def _check_service(case: Diagnosis, host: str, server: Server, state: ServiceSta
         yield from _check_unit_state(case, host, server, state)
     # Indirect and generated units are started by another unit.
     if unit.load == "loaded" and unit.enabled == "disabled":
-        evidence, fix = {"unit": server.unit, "at boot": unit.enabled}, f"systemctl enable {quote_shell_argument(server.unit)}"
-        yield case.make_finding(f"{part.name}_NOT_ENABLED", host, f"{server.unit} does not start at boot.", evidence, fix)
+        evidence, fix = (
+            {"unit": server.unit, "at boot": unit.enabled},
+            f"systemctl enable {quote_shell_argument(server.unit)}",
+        )
+        yield case.make_finding(
+            f"{part.name}_NOT_ENABLED", host, f"{server.unit} does not start at boot.", evidence, fix
+        )
     if unit.is_active:
         yield from _check_listening_sockets(case, host, server, state)
 
@@ -78,10 +83,14 @@ def _check_unit_state(case: Diagnosis, host: str, server: Server, state: Service
     elif unit.restarts:
         evidence = {"restarts": format_count(unit.restarts, "time"), "log": unit.log or unit.journal}
         fix = f"journalctl --unit {quoted} --lines 100; systemctl reset-failed {quoted}"
-        yield case.make_finding(f"{part.name}_RESTARTED", host, f"systemd restarted {server.unit} after a failure.", evidence, fix)
+        yield case.make_finding(
+            f"{part.name}_RESTARTED", host, f"systemd restarted {server.unit} after a failure.", evidence, fix
+        )
 
 
-def _check_listening_sockets(case: Diagnosis, host: str, server: Server, state: ServiceState) -> Iterator[DoctorFinding]:
+def _check_listening_sockets(
+    case: Diagnosis, host: str, server: Server, state: ServiceState
+) -> Iterator[DoctorFinding]:
     """Report a port that another program uses, or inventory addresses that the server does not listen on."""
     part, port = get_part(server), case.get_port(server)
     at_port = [each for each in state.sockets if each.port == port]
@@ -89,10 +98,15 @@ def _check_listening_sockets(case: Diagnosis, host: str, server: Server, state: 
     if at_port and not own:
         evidence = {"program": f"{at_port[0].program} (process {at_port[0].pid})"}
         fix = f"ss --listening --tcp --numeric --processes 'sport = :{port}'"
-        yield case.make_finding(f"{part.name}_PORT_TAKEN", host, f"Another program is using port {port}.", evidence, fix)
+        yield case.make_finding(
+            f"{part.name}_PORT_TAKEN", host, f"Another program is using port {port}.", evidence, fix
+        )
         return
     # Sockets count too, because a server that hangs is still listening.
-    bound, reachable = {each.address for each in own}, {endpoint for endpoint, each in state.endpoints.items() if each.connects}
+    bound, reachable = (
+        {each.address for each in own},
+        {endpoint for endpoint, each in state.endpoints.items() if each.connects},
+    )
     missing = [
         address
         for address in list_connect_addresses(server.bind)
@@ -102,14 +116,18 @@ def _check_listening_sockets(case: Diagnosis, host: str, server: Server, state: 
         listeners = dict.fromkeys(f"{each.address} port {each.port}" for each in state.sockets)
         text = f"{part.value} is running but is not listening on {join_names(missing)} port {port}."
         fix = case.format_reprovision_command(host, part=part)
-        yield case.make_finding(f"{part.name}_NOT_LISTENING", host, text, {"listens on": join_names(listeners) or "nothing"}, fix)
+        yield case.make_finding(
+            f"{part.name}_NOT_LISTENING", host, text, {"listens on": join_names(listeners) or "nothing"}, fix
+        )
 
 
 def _check_config_file(case: Diagnosis, server: Instance | Sentinel, state: ServerState) -> Iterator[DoctorFinding]:
     part, file, path = get_part(server), state.file, server.conf_path
 
     def report(code: str, text: str, evidence: Details) -> DoctorFinding:
-        return case.make_finding(f"{part.name}_{code}", server.name, text, evidence, case.format_reprovision_command(server.name))
+        return case.make_finding(
+            f"{part.name}_{code}", server.name, text, evidence, case.format_reprovision_command(server.name)
+        )
 
     if not file.exists and state.unit.load != "not-found":
         yield report("CONF_BROKEN", f"{path} cannot be read.", {"error": file.error})

@@ -2,26 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
-
-from ....module_utils.doctor.application import AppState
-from ....module_utils.doctor.citus import CitusState, GroupMember
-from ....module_utils.doctor.cluster import ClusterView
-from ....module_utils.doctor.machine import Disk, MachineState
-from ....module_utils.doctor.postgres import DatabaseAttempt
-from ....module_utils.doctor.redis import Denial, RedisState
-from ....module_utils.doctor.sentinel import Monitor
-from ....module_utils.doctor.service import CertificateFile, ServerState, ServiceState
-from ....module_utils.host.findings import Finding, Severity
-from ....module_utils.host.formatting import format_count, format_redis_size, format_size
-from ....module_utils.redis.info import Info
-from ...redis.deployments import Deployment
-from ...redis.spec import Instance, Sentinel
-from ..diagnosis import Cause, Details, Diagnosis, DoctorFinding, Explanations, Part, Problem, format_duration, format_percent, format_port_test_command, get_part, join_names, list_connect_addresses, list_members, quote_shell_argument, split_endpoint
 import collections
+from collections.abc import Iterator
 
+from ....module_utils.host.formatting import format_count
 from ....module_utils.redis.cluster import placement, slots
+from ..diagnosis import (
+    Cause,
+    Diagnosis,
+    DoctorFinding,
+    Explanations,
+    Problem,
+    format_percent,
+    join_names,
+    quote_shell_argument,
+)
 from .members import Cluster, iter_redis_clusters, merge_cluster_views
 
 FULL_COVERAGE = "cluster-require-full-coverage"
@@ -42,7 +37,10 @@ def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
 
 
 def _explain_uncovered_slots(case: Diagnosis, problem: Problem) -> Cause:
-    cluster, fix = problem.deployment and merge_cluster_views(case, problem.deployment), case.format_playbook_command("redis")
+    cluster, fix = (
+        problem.deployment and merge_cluster_views(case, problem.deployment),
+        case.format_playbook_command("redis"),
+    )
     if not cluster:
         return Cause({}, fix)
     host = cluster.responding_hosts[0]
@@ -77,12 +75,15 @@ def _check_slot_migrations(case: Diagnosis, cluster: Cluster) -> Iterator[Doctor
             marked[mark.state, mark.node].append(mark.slot)
         if marked:
             evidence[cluster.hosts[endpoint]] = [
-                f"{slots.format_ranges(slots.convert_to_ranges(numbers))} {state} {directions[state]} {cluster.get_host(name)}"
+                f"{slots.format_ranges(slots.convert_to_ranges(numbers))} {state} {directions[state]} "
+                f"{cluster.get_host(name)}"
                 for (state, name), numbers in marked.items()
             ]
     if evidence:
         text = f"A slot migration in {cluster.spec.name} is in progress or was interrupted."
-        yield case.make_finding("CLUSTER_SLOTS_OPEN", [*evidence][0], text, evidence, case.format_playbook_command("redis"))
+        yield case.make_finding(
+            "CLUSTER_SLOTS_OPEN", [*evidence][0], text, evidence, case.format_playbook_command("redis")
+        )
 
 
 def _check_keys_in_unowned_slots(case: Diagnosis, cluster: Cluster) -> Iterator[DoctorFinding]:
@@ -130,7 +131,9 @@ def _check_replica_count(case: Diagnosis, cluster: Cluster) -> Iterator[DoctorFi
     # A primary that is down is reported as CLUSTER_SLOTS_UNCOVERED.
     for name in [each for each in topology.list_primaries() if each not in cluster.lost]:
         host, served = cluster.get_host(name), topology.list_owned_slots(name)
-        replicas = [each for each, primary in topology.primary_of.items() if primary == name and each not in cluster.lost]
+        replicas = [
+            each for each, primary in topology.primary_of.items() if primary == name and each not in cluster.lost
+        ]
         if len(replicas) < wanted and host in case.hosts:
             share = format_percent(len(served), slots.COUNT)
             consequence = "" if replicas else f". If it fails, {share} of the slots become unavailable"
@@ -139,13 +142,19 @@ def _check_replica_count(case: Diagnosis, cluster: Cluster) -> Iterator[DoctorFi
                 "slots": slots.format_ranges(slots.convert_to_ranges(served)),
                 "replicas": join_names(map(cluster.get_host, replicas)),
             }
-            yield case.make_finding("CLUSTER_REPLICAS_MISSING", host, text, evidence, case.format_playbook_command("redis"))
+            yield case.make_finding(
+                "CLUSTER_REPLICAS_MISSING", host, text, evidence, case.format_playbook_command("redis")
+            )
 
 
 def _check_replica_placement(case: Diagnosis, cluster: Cluster) -> Iterator[DoctorFinding]:
     endpoints, primary_of = cluster.topology.endpoints, cluster.topology.primary_of
-    follows = {endpoints[name]: endpoints.get(each, "") for name, each in primary_of.items() if each and name in endpoints}
-    for replica, primary in placement.find_replicas_in_failure_domain_of_primary(cluster.spec.nodes, follows, "machine"):
+    follows = {
+        endpoints[name]: endpoints.get(each, "") for name, each in primary_of.items() if each and name in endpoints
+    }
+    for replica, primary in placement.find_replicas_in_failure_domain_of_primary(
+        cluster.spec.nodes, follows, "machine"
+    ):
         host, name = cluster.hosts[replica], cluster.hosts[primary]
         text = f"The replica is on the same machine as its primary {name}, so one machine failure loses both copies."
         if host in case.hosts:

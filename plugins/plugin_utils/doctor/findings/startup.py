@@ -2,26 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
-
-from ....module_utils.doctor.application import AppState
-from ....module_utils.doctor.citus import CitusState, GroupMember
-from ....module_utils.doctor.cluster import ClusterView
-from ....module_utils.doctor.machine import Disk, MachineState
-from ....module_utils.doctor.postgres import DatabaseAttempt
-from ....module_utils.doctor.redis import Denial, RedisState
-from ....module_utils.doctor.sentinel import Monitor
-from ....module_utils.doctor.service import CertificateFile, ServerState, ServiceState
-from ....module_utils.host.findings import Finding, Severity
-from ....module_utils.host.formatting import format_count, format_redis_size, format_size
-from ....module_utils.redis.info import Info
-from ...redis.deployments import Deployment
-from ...redis.spec import Instance, Sentinel
-from ..diagnosis import Cause, Details, Diagnosis, DoctorFinding, Explanations, Part, Problem, format_duration, format_percent, format_port_test_command, get_part, join_names, list_connect_addresses, list_members, quote_shell_argument, split_endpoint
 from ....module_utils.doctor.startup import Corruption
 from ....module_utils.redis import data_files
 from ....module_utils.redis.start_guard.state import BlockedStart
+from ...redis.spec import Instance
+from ..diagnosis import Diagnosis, DoctorFinding, quote_shell_argument
 from . import members, replication
 
 
@@ -31,7 +16,8 @@ def describe_blocked_start(case: Diagnosis, host: str, blocked: BlockedStart) ->
     recovery = "The command shows which data is at risk, and how to keep it or confirm its loss."
     if peers := [peer for name in blocked.waits_for if name in case.hosts and (peer := case.hosts[name].redis)]:
         start = quote_shell_argument(f"systemctl start {quote_shell_argument(peers[0].unit)}")
-        fix = f"ansible {case.inventory} {quote_shell_argument(peers[0].name)} --become -m ansible.builtin.command -a {start}"
+        peer_name = quote_shell_argument(peers[0].name)
+        fix = f"ansible {case.inventory} {peer_name} --become -m ansible.builtin.command -a {start}"
         recovery = f"Start {peers[0].name}. systemd then retries the blocked start automatically."
     text = "The start guard has blocked the server's start, to protect newer data."
     return case.make_finding("REDIS_START_BLOCKED", host, text, {"reason": blocked.message, "recovery": recovery}, fix)
@@ -44,7 +30,10 @@ def describe_corrupt_data_file(case: Diagnosis, instance: Instance, corruption: 
     # As root, the commands would follow links that the server has planted.
     as_server = f"runuser -u {instance.flavor.name} --"
     prepare, start = f"systemctl stop {unit} && kept=$({as_server} mktemp -d {template})", f"systemctl start {unit}"
-    program, file = f"{as_server} {instance.flavor.name}-check-{corruption.format}", quote_shell_argument(corruption.file)
+    program, file = (
+        f"{as_server} {instance.flavor.name}-check-{corruption.format}",
+        quote_shell_argument(corruption.file),
+    )
     is_redundant = instance.name in replication.find_replica_hosts(case)
     if instance.mode.linked and not is_redundant and not corruption.has_guard:
         fix = f"{program} {file}"
@@ -65,7 +54,9 @@ def describe_corrupt_data_file(case: Diagnosis, instance: Instance, corruption: 
             "files aside, start the server and restore a backup (docs/redis-restore.md)."
         )
     evidence = {"error": corruption.error, "recovery": recovery}
-    return case.make_finding("REDIS_DATA_CORRUPT", instance.name, f"Redis cannot load {corruption.file}.", evidence, fix)
+    return case.make_finding(
+        "REDIS_DATA_CORRUPT", instance.name, f"Redis cannot load {corruption.file}.", evidence, fix
+    )
 
 
 def _has_running_peer_with_data(case: Diagnosis, instance: Instance, is_redundant: bool) -> bool:

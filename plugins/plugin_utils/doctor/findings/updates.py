@@ -5,29 +5,16 @@ A version that the inventory excludes is not reported, because the playbooks wou
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
-
-from ....module_utils.doctor.application import AppState
-from ....module_utils.doctor.citus import CitusState, GroupMember
-from ....module_utils.doctor.cluster import ClusterView
-from ....module_utils.doctor.machine import Disk, MachineState
-from ....module_utils.doctor.postgres import DatabaseAttempt
-from ....module_utils.doctor.redis import Denial, RedisState
-from ....module_utils.doctor.sentinel import Monitor
-from ....module_utils.doctor.service import CertificateFile, ServerState, ServiceState
-from ....module_utils.host.findings import Finding, Severity
-from ....module_utils.host.formatting import format_count, format_redis_size, format_size
-from ....module_utils.redis.info import Info
-from ...redis.deployments import Deployment
-from ...redis.spec import Instance, Sentinel
-from ..diagnosis import Cause, Details, Diagnosis, DoctorFinding, Explanations, Part, Problem, format_duration, format_percent, format_port_test_command, get_part, join_names, list_connect_addresses, list_members, quote_shell_argument, split_endpoint
 import re
+from collections.abc import Iterator, Mapping
 
+from ....module_utils.doctor.service import ServerState, ServiceState
 from ....module_utils.host import versions
 from ....module_utils.host.packages import Update
 from ...common.hostvars import Machine
 from ...redis.packages import matches_pin
+from ...redis.spec import Instance, Sentinel
+from ..diagnosis import Diagnosis, DoctorFinding, Part, quote_shell_argument
 
 
 def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
@@ -49,7 +36,9 @@ def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
             if re.fullmatch(r"postgresql-\d+", name) or matches_pin(each.offered, node.citus_version)
         }
         if pending:
-            fix = case.format_playbook_command("citus_upgrade", f"-e {quote_shell_argument(f'cistern_target={node.database}')}")
+            fix = case.format_playbook_command(
+                "citus_upgrade", f"-e {quote_shell_argument(f'cistern_target={node.database}')}"
+            )
             yield _describe_updates(case, Part.CITUS, host, pending, fix)
 
 
@@ -71,7 +60,9 @@ def _describe_updates(case: Diagnosis, part: Part, host: str, pending: Mapping[s
     return case.make_finding(f"{part.name}_UPGRADE_AVAILABLE", host, text, evidence, fix)
 
 
-def _format_redis_fix(case: Diagnosis, hosts: list[str], first: Instance | Sentinel, pending: Mapping[str, Update]) -> str:
+def _format_redis_fix(
+    case: Diagnosis, hosts: list[str], first: Instance | Sentinel, pending: Mapping[str, Update]
+) -> str:
     """Return the commands that update the machine of `hosts` and restart its servers."""
     inventory, host = case.inventory, quote_shell_argument(first.name)
     package = pending[min(pending)]
@@ -87,7 +78,9 @@ def _format_redis_fix(case: Diagnosis, hosts: list[str], first: Instance | Senti
     commands = [f"ansible {inventory} {host} --become -m ansible.builtin.apt -a {quote_shell_argument(options)}"]
     if held := sorted(name for name, each in pending.items() if each.hold):
         # An update removes the hold.
-        commands.append(f"ansible {inventory} {host} --become -a {quote_shell_argument(' '.join(['apt-mark hold', *held]))}")
+        commands.append(
+            f"ansible {inventory} {host} --become -a {quote_shell_argument(' '.join(['apt-mark hold', *held]))}"
+        )
     limit = quote_shell_argument(",".join(case.list_linked_hosts(hosts)))
     commands.append(f"ansible-playbook {inventory} cistern.core.redis -e redis_restart_policy=rolling --limit {limit}")
     return " && ".join(commands)

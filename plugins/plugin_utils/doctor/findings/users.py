@@ -2,24 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Iterator
 
-from ....module_utils.doctor.application import AppState
-from ....module_utils.doctor.citus import CitusState, GroupMember
-from ....module_utils.doctor.cluster import ClusterView
-from ....module_utils.doctor.machine import Disk, MachineState
-from ....module_utils.doctor.postgres import DatabaseAttempt
-from ....module_utils.doctor.redis import Denial, RedisState
-from ....module_utils.doctor.sentinel import Monitor
-from ....module_utils.doctor.service import CertificateFile, ServerState, ServiceState
-from ....module_utils.host.findings import Finding, Severity
-from ....module_utils.host.formatting import format_count, format_redis_size, format_size
-from ....module_utils.redis.info import Info
-from ...redis.deployments import Deployment
-from ...redis.spec import Instance, Sentinel
-from ..diagnosis import Cause, Details, Diagnosis, DoctorFinding, Explanations, Part, Problem, format_duration, format_percent, format_port_test_command, get_part, join_names, list_connect_addresses, list_members, quote_shell_argument, split_endpoint
+from ....module_utils.doctor.redis import Denial
 from ....module_utils.redis import acl
+from ...redis.deployments import Deployment
+from ..diagnosis import Diagnosis, DoctorFinding, join_names
 
 MAX_LISTED = 8
 
@@ -27,9 +15,13 @@ MAX_LISTED = 8
 def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
     for host, _instance, state in case.iter_instances():
         # REDIS_AUTH_DISABLED covers the default user.
-        if names := [name for name, user in state.users.items() if user.enabled and user.nopass and name != acl.DEFAULT]:
+        if names := [
+            name for name, user in state.users.items() if user.enabled and user.nopass and name != acl.DEFAULT
+        ]:
             text = "Some ACL users accept any password. Declare them in redis_users, or delete them."
-            yield case.make_finding("ACL_USER_NOPASS", host, text, {"users": join_names(names)}, case.format_cli(host, "acl list"))
+            yield case.make_finding(
+                "ACL_USER_NOPASS", host, text, {"users": join_names(names)}, case.format_cli(host, "acl list")
+            )
         denied = sorted((each for each in state.denied if _is_relevant(case, each)), key=lambda each: -each.count)
         if denied:
             text = "The server denied requests in the last hour."
@@ -61,7 +53,9 @@ def _check_consistency(case: Diagnosis, deployment: Deployment) -> Iterator[Doct
         return
     first, reference = listed[0]
     for host, state in listed[1:]:
-        names = sorted(name for name in {*state.users, *reference.users} if state.users.get(name) != reference.users.get(name))
+        names = sorted(
+            name for name in {*state.users, *reference.users} if state.users.get(name) != reference.users.get(name)
+        )
         if names:
             text = f"Some ACL users differ from those on {first}, so a failover would change their permissions."
             fix = case.format_reprovision_command(host, "--check")
