@@ -5,11 +5,13 @@ import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host import fs
 from ansible_collections.cistern.core.plugins.module_utils.redis import temporary_server
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import upgrade
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.spec import Spec
 from local_deployment import Deployment
 from local_host import ModuleFailed
 from local_sentinel import SentinelDeployment
 from local_services import find_program
 from messages import Message, extract_codes, raises
+from redis_specs import split_findings
 from waiting import wait_for
 
 
@@ -52,13 +54,14 @@ def test_upgrade_is_refused_before_the_installation_when_the_disk_is_full(networ
     instance.call("SET", "key", 1)
 
     def plan():
-        observed = {instance.name: {"instance": instance.observe(), "facts": {"packages": {}}}}
-        return upgrade.plan_upgrades(deployment.inventory_hosts([instance]), {"cache": deployment.describe()}, observed)
+        return split_findings(
+            upgrade.plan_upgrades(Spec.read(deployment.build_inventory()), deployment.observe()).findings
+        )
 
-    _upgrades, errors, warnings = plan()
+    errors, warnings = plan()
     assert errors == [] and Message("REDIS_UPGRADE_PENDING", read_version(instance), "99.0") in warnings
     monkeypatch.setattr(fs, "read_free_bytes", lambda _path: 4096)
-    assert plan()[1] == [Message("REDIS_DISK_SPACE_LOW", instance.data_directory)]
+    assert plan()[0] == [Message("REDIS_DISK_SPACE_LOW", instance.data_directory)]
 
 
 def test_server_is_not_restarted_with_an_older_series_even_if_confirmed(network, monkeypatch):

@@ -2,7 +2,11 @@
 
 import local_services
 import pytest
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import inventory, schema
+import redis_specs
+from ansible_collections.cistern.core.plugins.module_utils.host.facts import Facts
+from ansible_collections.cistern.core.plugins.module_utils.host.packages import Package
+from ansible_collections.cistern.core.plugins.module_utils.redis.inspection.spec import RedisObservation
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.spec import Spec
 from local_deployment import Deployment
 from local_sentinel import SentinelDeployment
 from messages import Message
@@ -11,14 +15,14 @@ from messages import Message
 def validate(instance, directives):
     """Return the (errors, warnings) of the role's validation, after it has inspected the running instance."""
     instance.variables["redis_config"] = directives
-    observed = instance.observe()
-    packages = {"redis-server": {"version": observed.get("version") or "99.0.0", "hold": False}}
-    facts = {"memory_mb": 4096, "container": False, "packages": packages, "wrong": observed.errors}
-    [host] = instance.deployment.inventory_hosts([instance])
-    values = {name: value for name, value in host.values.items() if name.startswith("redis_")}
-    origins = {("redis_config", name): "redis.yml:7" for name in directives}
-    host = host._replace(values=values, origins=origins, facts=facts, rejected=observed.get("rejected", {}))
-    return inventory.validate_inventory([host], schema.load_role_argument_spec(), schema.load_directives())
+    report = instance.observe()
+    facts = Facts(memory_mb=4096, packages={"redis-server": Package(report.version or "99.0.0")})
+    spec = Spec.read(instance.deployment.build_inventory())
+    spec.instances[instance.name].declared.origins.update(
+        {("redis_config", name): "redis.yml:7" for name in directives}
+    )
+    errors, warnings = redis_specs.validate(spec, {instance.name: RedisObservation(facts, instance=report)})
+    return sorted(errors, key=str), warnings
 
 
 @pytest.fixture
@@ -50,7 +54,7 @@ def test_hidden_directive_is_set_corrected_and_reset_without_a_restart(instance)
 def test_validation_reports_every_directive_that_the_server_rejects(instance):
     directives = {"key-load-delay": "soon", "maxclientcount": 5, "login-password": "hush-hush", "no.module": 1}
     errors, _warnings = validate(instance, directives)
-    assert sorted(errors) == [
+    assert errors == [
         Message("REDIS_CONFIG_REJECTED", "key-load-delay", "redis.yml:7"),
         Message("REDIS_CONFIG_REJECTED", "login-password", "redis.yml:7"),
         Message("REDIS_CONFIG_REJECTED", "maxclientcount", "redis.yml:7", "maxclients"),
@@ -68,7 +72,7 @@ def test_newer_directives_values_and_commands_are_applied_live(start_newest):
     assert apply(instance, change) and apply(instance, change) == []
     assert [instance.get_config(name) for name in change] == ["cpu", "allkeys-lrm", "7"]
     assert instance.service.pid == pid and "+delex" in str(instance.call("ACL", "LIST"))
-    assert sorted(validate(instance, {"maxmemory-policy": "allkeys-lur", "maxclientcount": 5})[0]) == [
+    assert validate(instance, {"maxmemory-policy": "allkeys-lur", "maxclientcount": 5})[0] == [
         Message("REDIS_CONFIG_REJECTED", "maxclientcount", "redis.yml:7", "maxclients"),
         Message("REDIS_CONFIG_REJECTED", "maxmemory-policy", "redis.yml:7", "allkeys-lru"),
     ]

@@ -19,12 +19,12 @@ from unittest import mock
 import pytest
 import redis
 from ansible_collections.cistern.core.plugins.module_utils.host import safety
-from messages import extract_error_code
 from hypothesis import HealthCheck, Phase, event, given, note, settings, stateful
 from hypothesis import strategies as st
 from local_deployment import Deployment
 from local_host import LocalNetwork, ModuleFailed
 from local_services import Service, find_program
+from messages import extract_error_code
 
 SEQUENCES = int(os.environ.get("CISTERN_TEST_SEQUENCES") or 0)
 BATCHES = ["sentinel"] * 4 + ["replication"] * 12 + ["standalone"] * 4 if SEQUENCES else ["replication", "standalone"]

@@ -11,6 +11,7 @@ import pytest
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import worker
 from ansible_collections.cistern.core.plugins.module_utils.doctor import application
 from ansible_collections.cistern.core.plugins.module_utils.host import systemd
+from ansible_collections.cistern.core.plugins.module_utils.host.files import File
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl, configuration, data_files, flavors
 from local_deployment import Deployment
 from local_host import ModuleFailed
@@ -125,7 +126,7 @@ def test_does_not_report_a_file_of_root_as_the_log_of_a_failed_start(network, mo
     log = network.directory / "auth.log"
     log.touch(0o600)
 
-    def fail(*_arguments):
+    def fail(*_arguments, **_options):
         append(log, SECRET)
         raise RuntimeError("failed")
 
@@ -139,7 +140,7 @@ def test_hands_over_a_directory_only_if_it_has_no_foreign_files(network, name, i
     directory = network.directory / "cron.d"
     directory.mkdir()
     (directory / name).touch()
-    errors = data_files.check_directory_handover([{"path": str(directory), "owner": "redis"}])
+    errors = data_files.check_directory_handover([File(str(directory), "redis", "redis", "0750")])
     assert errors == [Message("REDIS_DIRECTORY_SHARED", directory, name)] * is_refused
 
 

@@ -8,14 +8,14 @@ from pathlib import Path
 
 import pytest
 import redis
+from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.certificate import REISSUED
-from messages import strip_error_code
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import RedisInstance
 from certificates import HOUR, Authority
 from local_deployment import Deployment
 from local_host import USER
 from local_redis import PASSWORD
-from messages import Message
+from messages import Message, strip_error_code
 from redis.backoff import NoBackoff
 from redis.retry import Retry
 from waiting import wait_for
@@ -36,7 +36,7 @@ class TlsDeployment(Deployment):
         super().__init__(network, 2, redis_mode="replication", redis_ca_dir=str(self.ca_dir), **tls)
         self.client_pair = self.sign("tests")
         for server in self.instances:
-            server.host.run("managed_files", {"files": RedisInstance(server.role_variables()).tls_files})
+            server.host.run("managed_files", {"files": records.dump(RedisInstance(server.role_variables()).tls_files)})
             self.issue(server)
             install_client_certificate(server, self.sign("programs"))
 
