@@ -2,7 +2,11 @@
 
 import citus_specs
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.citus.inspection.spec import ClusterDrift, EtcdDrift, GroupMember
+from ansible_collections.cistern.core.plugins.module_utils.citus.inspection.spec import (
+    ClusterDrift,
+    EtcdDrift,
+    GroupMember,
+)
 from ansible_collections.cistern.core.plugins.module_utils.citus.state import Metadata, RegisteredNode
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate, records
 from ansible_collections.cistern.core.plugins.module_utils.host.certificate import CertificateState

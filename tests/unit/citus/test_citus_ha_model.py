@@ -4,7 +4,7 @@ import citus_specs
 import local_role
 import yaml
 from ansible_collections.cistern.core.plugins.module_utils.citus.inspection.spec import GroupMember
-from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.observe import STANDBY_LIMITS
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.state import STANDBY_LIMITS
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import spec
 
 GROUPS = {"c1": 0, "c2": 0, "w1": 1, "w2": 1}

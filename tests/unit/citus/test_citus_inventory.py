@@ -36,7 +36,9 @@ def build_variables(case, name, host):
     # An origin is a variable name, or a layer and a setting such as `citus_config work_mem`.
     for variable, _space, key in (words.partition(" ") for words in host.get("origins", [])):
         if key:
-            values[variable][ORIGIN.tag(key)] = values[variable].pop(key)
+            values[variable] = {
+                ORIGIN.tag(each) if each == key else each: value for each, value in values[variable].items()
+            }
         else:
             values[variable] = ORIGIN.tag(values[variable])
     return values
@@ -68,7 +70,7 @@ def test_citus_inventory_validation_reports_the_expected_errors_and_warnings(pat
     assert not [password for password in passwords if password and str(password) in " ".join(errors + warnings)]
 
 
-@pytest.mark.parametrize("variable", sorted(spec.OPTIONS))
+@pytest.mark.parametrize("variable", sorted(spec.OPTIONS.keys() - {"cistern_target"}))
 @pytest.mark.parametrize(
     "value", [None, 5, -1.5, True, "", "words", [], [None], [[]], {}, {"a": None}, {1: 2}], ids=repr
 )

@@ -2,7 +2,7 @@
 
 import citus_specs
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.citus.observation import (
+from ansible_collections.cistern.core.plugins.module_utils.citus.inspection.spec import (
     CitusObservation,
     ClusterDrift,
     GroupMember,
