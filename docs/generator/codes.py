@@ -1,6 +1,7 @@
 """Generate the list of message codes from the source files."""
 
 import re
+from pathlib import Path
 
 from generator.sources import ROOT
 
@@ -33,7 +34,7 @@ def find_code_sources():
         "examples/roles/*/[tv]*/**/*.*",
         "playbooks/*.yml",
     ):
-        for path in sorted(ROOT.glob(pattern)):
+        for path in sorted(filter(Path.is_file, ROOT.glob(pattern))):
             text = path.read_text(encoding="utf-8")
             for code in {*CODE.findall(text), *CODE_FIELD.findall(text)}:
                 found.setdefault(code, []).append(path.relative_to(ROOT))

@@ -7,6 +7,7 @@ plays. A background process therefore renews and releases each lease, over the t
 from __future__ import annotations
 
 import contextlib
+import math
 import os
 import shlex
 import time
@@ -17,7 +18,7 @@ from ansible import constants, context
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.utils.display import Display
 
-from ..module_utils.host import records
+from ..module_utils.host import records, wait
 from ..module_utils.host.findings import Finding
 from ..module_utils.host.lock import Lease
 from ..plugin_utils import ansible_compat
@@ -98,13 +99,14 @@ class ActionModule(Action):
             os.setsid()
             Display().verbosity = 0
             renewed = time.monotonic()
-            while locking.is_lock_holder_running(self._holder):
+            for _ in wait.poll(math.inf, EXIT_POLL_SECONDS):
+                if not locking.is_lock_holder_running(self._holder):
+                    break
                 if time.monotonic() - renewed >= duration / RENEWALS_PER_DURATION:
                     renewed = time.monotonic()
                     # A failed request may leave a stale path.
                     ansible_compat.forget_remote_temporary_directory(self)
                     self._request_lock()
-                time.sleep(EXIT_POLL_SECONDS)
             self._release_lock(path)
         finally:
             os._exit(0)

@@ -1,6 +1,7 @@
-"""Architecture rules: allowed imports, no import cycles, typed planners, and a single list of secrets."""
+"""Architecture rules: allowed imports, no import cycles, typed data, and one place for each shared concern."""
 
 import ast
+import functools
 import re
 from pathlib import Path
 
@@ -13,32 +14,38 @@ ROOT = Path(__file__).resolve().parents[2]
 PLUGINS = ROOT / "plugins"
 NAME = "ansible_collections.cistern.core.plugins."
 SHARED = ("module_utils", "plugin_utils")
-# Every domain may import itself, host/, common/ (on the controller), and the domain of the same name in module_utils.
-# These are the additional imports allowed.
-ALLOWED_IMPORTS = {
-    # Backup jobs, cache jobs and the doctor query servers.
-    "module_utils/backup": {"redis", "citus"},
-    "module_utils/cache": {"redis"},
-    "module_utils/doctor": {"redis", "citus"},
-    "module_utils/monitoring": {"redis"},
-    # The backup for a restore point is also selected on hosts. etcd is validated with the Citus cluster.
-    "plugin_utils/citus": {"backup", "etcd"},
-    "plugin_utils/cache": {"redis", "app_env"},  # A TTL can refer to a .env variable.
-    "plugin_utils/app_env": {"redis"},  # Client settings depend on the deployment mode.
-    "plugin_utils/firewall": {"redis", "citus"},
-    "plugin_utils/doctor": {"redis", "citus", "app_env"},  # The doctor checks an application's .env.
-    # The models are the top layer. No domain imports them.
-    "plugin_utils/model": {
-        "redis",
-        "citus",
-        "etcd",
-        "cache",
-        "backup",
-        "app_env",
-        "doctor",
-        "monitoring",
-    },
-}
+# Imports point one way. A package may import itself and the layers before its own. In a nested list, each package may
+# also import those before it.
+LAYERS = [
+    [["module_utils/host", "module_utils/units"]],
+    ["module_utils/redis", ["module_utils/etcd", "module_utils/citus"]],
+    ["module_utils/backup", "module_utils/cache", "module_utils/doctor", "module_utils/monitoring"],
+    [["plugin_utils/ansible_compat", "plugin_utils/common", "plugin_utils/host"]],
+    ["plugin_utils/redis", "plugin_utils/citus"],
+    [[f"plugin_utils/{name}" for name in ("app_env", "cache", "monitoring", "firewall", "health", "doctor")]],
+    ["plugin_utils/model"],
+    ["action", "modules", "lookup", "filter", "callback", "doc_fragments"],
+]
+# These serve all products, so they import none.
+GENERIC = {"plugin_utils/ansible_compat", "plugin_utils/common", "plugin_utils/host", *LAYERS[0][0]}
+
+
+def list_allowed_imports():
+    allowed, below = {}, set()
+    for layer in LAYERS:
+        for chain in ([each] if isinstance(each, str) else each for each in layer):
+            allowed |= {name: below | {*chain[: index + 1]} for index, name in enumerate(chain)}
+        below = set(allowed)
+    return {name: targets & GENERIC if name in GENERIC else targets for name, targets in allowed.items()}
+
+
+def get_package(parts):
+    return "/".join(parts[: 2 if parts[0] in SHARED else 1])
+
+
+@functools.cache
+def parse(path):
+    return ast.parse(path.read_text(encoding="utf-8"))
 
 
 def modules():
@@ -47,15 +54,10 @@ def modules():
 
 def imports(path, parts):
     """Yield the plugin modules that a file imports, as path tuples. `from package import module` yields the module."""
-    for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
-        if not isinstance(node, ast.ImportFrom):
+    for node in ast.walk(parse(path)):
+        if not isinstance(node, ast.ImportFrom) or not node.level:
             continue
-        if node.level:
-            base = [*parts[: len(parts) - node.level], *(node.module or "").split(".")]
-        elif (node.module or "").startswith(NAME):
-            base = node.module.removeprefix(NAME).split(".")
-        else:
-            continue
+        base = [*parts[: len(parts) - node.level], *(node.module or "").split(".")]
         base = [part for part in base if part]
         for alias in node.names:
             name = [*base, alias.name]
@@ -66,35 +68,28 @@ def _is_package(parts):
     return PLUGINS.joinpath(*parts).is_dir()
 
 
-def test_plugin_packages_import_only_their_allowed_dependencies():
-    violations = []
-    for path, parts in modules().items():
-        if parts[0] not in SHARED or len(parts) < 3:
-            continue
-        for target in imports(path, parts):
-            kind, domain = target[:2]
-            if parts[0] == "module_utils" and kind != "module_utils":
-                violations.append((path.name, target))
-            own = {parts[1], "host", *(["common", "ansible_compat"] if kind == "plugin_utils" else [])}
-            if domain not in own | ALLOWED_IMPORTS.get("/".join(parts[:2]), set()):
-                violations.append(("/".join(parts), "/".join(target)))
-    assert violations == []
+def list_imports():
+    return [(parts, target) for path, parts in modules().items() for target in imports(path, parts)]
 
 
-def test_shared_plugin_packages_do_not_import_feature_specific_packages():
-    base_packages = {"module_utils/host": {"host"}, "plugin_utils/common": {"common", "host", "ansible_compat"}}
-    violations = [
-        ("/".join(parts), "/".join(target))
-        for path, parts in modules().items()
-        if "/".join(parts[:2]) in base_packages
-        for target in imports(path, parts)
-        if target[1] not in base_packages["/".join(parts[:2])]
-    ]
-    assert violations == []
+def test_packages_import_only_lower_layers():
+    allowed = list_allowed_imports()
+    assert [each for each in list_imports() if get_package(each[1]) not in allowed[get_package(each[0])]] == []
+
+
+@pytest.mark.parametrize("product", ["redis", "citus"])
+def test_shared_files_of_a_product_import_no_operation(product):
+    own = [each for each in list_imports() if each[0][:2] == each[1][:2] == ("module_utils", product)]
+    assert [(parts, target) for parts, target in own if len(parts) == 3 < len(target)] == []
+
+
+def test_imports_within_the_collection_are_relative():
+    absolute = [path for path in modules() if re.search(rf"^ *(from|import) {NAME}", path.read_text("utf-8"), re.M)]
+    assert absolute == []
 
 
 def test_modules_have_no_top_level_import_of_community_collections():
-    """Ansible bundles a module's top-level imports, and `observe` imports all domains, even for Redis alone."""
+    """Ansible bundles a module's top-level imports even if they are not used."""
     violations = []
     for path, parts in modules().items():
         for node in ast.parse(path.read_text(encoding="utf-8")).body:
@@ -127,7 +122,9 @@ def test_shared_plugin_code_is_in_subpackages_instead_of_top_level_modules():
 
 
 def test_only_ansible_compat_uses_the_internals_of_ansible():
-    pattern = re.compile(r"ansible\._internal|raw_get|_variable_manager|\._engine\b|import gc\b")
+    pattern = re.compile(
+        r"ansible\._internal|raw_get|_variable_manager|\._engine\b|\._shell\b|\._vault\b|get_play\(|task\.environment"
+    )
     assert [path.name for path in modules() if pattern.search(path.read_text("utf-8"))] == ["ansible_compat.py"]
 
 
@@ -136,15 +133,13 @@ def test_package_init_files_are_empty():
     assert [str(path) for path in PLUGINS.rglob("__init__.py") if path.read_text(encoding="utf-8")] == []
 
 
-@pytest.mark.parametrize("level", ["modules", "packages"])
-def test_imports_have_no_cycles(level):
-    """Cycles between modules break imports. Cycles between packages make the code hard to follow."""
+def test_imports_have_no_cycles_at_any_level():
+    """The entries of a directory, whether files or packages, must not import each other in a loop."""
     edges = {}
-    for path, parts in modules().items():
-        for target in imports(path, parts):
-            ends = [each if level == "modules" else each[:2] for each in (parts, target)]
-            if ends[0] != ends[1] and ends[1][0] in SHARED:
-                edges.setdefault(ends[0], set()).add(ends[1])
+    for parts, target in list_imports():
+        depth = next((index for index, pair in enumerate(zip(parts, target)) if pair[0] != pair[1]), None)
+        if depth is not None:
+            edges.setdefault(parts[: depth + 1], set()).add(target[: depth + 1])
     assert find_cycle(edges) == []
 
 
@@ -171,24 +166,44 @@ def test_import_cycle_check_detects_a_cycle():
     assert find_cycle({"a": {"b", "c"}, "b": {"c"}}) == []
 
 
-# -- Planners
-
-PLANNERS = sorted(PLUGINS.glob("module_utils/**/plan.py"))
+# -- Typed data
 
 
-@pytest.mark.parametrize("path", PLANNERS, ids=lambda path: str(path.parent.relative_to(PLUGINS / "module_utils")))
-def test_every_plan_function_has_typed_input_and_output(path):
-    """mypy checks the observed state against these types. They must not contain live connections."""
-    shapes = ast.parse(path.with_name("contract.py").read_text(encoding="utf-8"))
-    named = {node.name for node in shapes.body if isinstance(node, ast.ClassDef)}
-    fields = {node.target.id for node in ast.walk(shapes) if isinstance(node, ast.AnnAssign)}
-    assert {"Have", "Step"} <= named and not fields & {"client", "connection", "link", "servers"}
-    functions = {node.name: node for node in ast.parse(path.read_text(encoding="utf-8")).body if hasattr(node, "args")}
-    plan = next(node for name, node in functions.items() if name.startswith("plan_"))
-    describe = functions.get("describe_step")
-    assert [ast.unparse(each.annotation) for each in plan.args.args] == ["Want", "Have"]
-    assert ast.unparse(plan.returns) == "list[Step]"
-    assert not describe or ast.unparse(describe.args.args[0].annotation) == "Step"
+def find_files(pattern):
+    return [
+        str(path.relative_to(PLUGINS))
+        for path in modules()
+        if re.search(pattern, path.read_text("utf-8"), re.MULTILINE)
+    ]
+
+
+def test_data_is_not_typed_by_assertion():
+    assert find_files(r"TypedDict|\bcast\(") == []
+
+
+def test_only_results_names_registers():
+    tasks = "".join(
+        path.read_text("utf-8") for path in [*ROOT.glob("roles/*/tasks/*.yml"), *ROOT.glob("playbooks/*.yml")]
+    )
+    registers = "|".join(set(re.findall(r"register: (\w+)", tasks)))
+    # hostvars.py rejects facts whose names start with __observed.
+    found = find_files(rf"[\"']({registers})[\"']")
+    assert found == ["plugin_utils/common/hostvars.py", "plugin_utils/common/results.py"]
+
+
+def test_only_the_wait_helper_sleeps_in_a_loop():
+    found = {
+        str(path.relative_to(PLUGINS))
+        for path in modules()
+        for loop in ast.walk(parse(path))
+        if isinstance(loop, ast.While) and "time.sleep(" in ast.unparse(loop)
+    }
+    assert found == {"module_utils/host/wait.py"}
+
+
+@pytest.mark.parametrize("path", sorted(PLUGINS.glob("module_utils/**/plan.py")), ids=lambda path: path.parent.name)
+def test_planners_do_no_io(path):
+    assert not re.search(r"\b(fs|subprocess|wait|socket)\.\w+\(|execute_command|run_systemctl", path.read_text("utf-8"))
 
 
 # -- Secrets
@@ -206,7 +221,7 @@ def test_secret_directives_are_listed_only_in_the_secrets_module():
     own = PLUGINS / "module_utils/host/secrets.py"
     violations = []
     for path in modules():
-        for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
+        for node in ast.walk(parse(path)):
             if path != own and isinstance(node, (ast.Tuple, ast.List, ast.Set)):
                 texts = {each.value for each in node.elts if isinstance(each, ast.Constant)}
                 violations += [path.name] if len(texts & {*secrets.REDIS, *secrets.SENTINEL} - {"user"}) > 1 else []

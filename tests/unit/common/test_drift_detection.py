@@ -23,7 +23,7 @@ OBSERVED = {
             "exists": True,
             "owner": "app",
             "role": {"active": "app", "next": "app_b", "is_converged": True},
-            "extensions": {"citus": {"installed_version": "13.0", "default_version": "13.0"}},
+            "extensions": {"citus": {"name": "citus", "installed_version": "13.0", "default_version": "13.0"}},
             "observers": ["exporter"],
         },
     },

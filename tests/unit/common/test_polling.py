@@ -6,8 +6,8 @@ import pytest
 import yaml
 
 
-# The Citus role always passes a timeout to its two polling modules.
-@pytest.mark.parametrize("name", ["cache_warm", "redis_cluster"])
+# The other polling modules require a timeout.
+@pytest.mark.parametrize("name", ["redis_cluster"])
 def test_long_running_action_passes_the_documented_default_timeout_to_its_module(name):
     package = "ansible_collections.cistern.core.plugins"
     documented = yaml.safe_load(importlib.import_module(f"{package}.modules.{name}").DOCUMENTATION)["options"]

@@ -6,6 +6,7 @@ import os
 import re
 import runpy
 import shlex
+import sys
 import syslog
 from dataclasses import dataclass
 from pathlib import Path
@@ -130,7 +131,9 @@ def test_unexpected_exception_hides_the_secret(run, monkeypatch):
 def test_every_module_starts_through_the_collection_class(path, monkeypatch):
     started = []
     monkeypatch.setattr(base, "run_main", started.append)
-    assert runpy.run_path(str(path), run_name="__main__")["AnsibleModule"] is base.AnsibleModule
+    name = f"ansible_collections.cistern.core.plugins.modules.{path.stem}"
+    monkeypatch.delitem(sys.modules, name, raising=False)
+    assert runpy.run_module(name, run_name="__main__")["AnsibleModule"] is base.AnsibleModule
     assert len(started) == 1
 
 

@@ -5,8 +5,8 @@ import pathlib
 import stat
 
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.cache.warm import worker
 from ansible_collections.cistern.core.plugins.module_utils.host import files, fs
-from ansible_collections.cistern.core.plugins.modules import cache_warm
 
 
 @pytest.fixture
@@ -36,6 +36,6 @@ def test_existing_parent_directory_keeps_its_mode(strict_umask, tmp_path):
 def test_cache_warming_state_directory_is_private(tmp_path):
     """The module can create it before the systemd units do, and must use the same mode."""
     directory = tmp_path / "cistern" / "cache-warm" / "cache"
-    cache_warm.create_state_directory(str(directory))
+    worker.create_state_directory(str(directory))
     modes = [stat.S_IMODE(each.stat().st_mode) for each in (directory, directory.parent, directory.parent.parent)]
     assert modes == [0o700, 0o700, 0o755]
