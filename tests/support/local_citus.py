@@ -11,9 +11,11 @@ from pathlib import Path
 import chat_tables
 import citus_load
 import citus_packages
+import citus_specs
 import psycopg
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import settings
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import read_installed_version
+from ansible_collections.cistern.core.plugins.plugin_utils.citus.check import Request, validate
 from local_host import PLUGINS, run_module
 from local_postgres import LocalPostgres, find_system_bin_dir, make_directory
 from waiting import wait_for
@@ -126,10 +128,22 @@ class LocalCitus(contextlib.ExitStack):
     def nodes(self):
         return [self.coordinator, *self.workers]
 
+    def validate(self, absent=None):
+        """Run the role's validation, as citus_remove.yml does if `absent` is a worker, and return its result."""
+        # It rejects loopback addresses, which other machines could not reach.
+        hosts = {
+            node.name: {"ansible_host": f"192.0.2.{number}", "citus_port": node.port}
+            for number, node in enumerate(self.nodes, 1)
+        }
+        inventory = citus_specs.build_inventory(hosts, citus_tables=TABLES, citus_shard_move_timeout=TIMEOUT_SECONDS)
+        request = Request("citus_remove", absent.name) if absent else Request()
+        findings, result = validate(inventory[self.coordinator.name], request)
+        assert result, findings
+        return result
+
     def _arguments(self, module, absent=None, **options):
-        workers = [
-            {**node.inventory_entry(), "state": "absent" if node is absent else "present"} for node in self.workers
-        ]
+        states = {node.host: node.state for node in self.validate(absent).nodes}
+        workers = [{**node.inventory_entry(), "state": states[node.name]} for node in self.workers]
         moves = {"nodes": workers, "timeout": TIMEOUT_SECONDS, "poll": TIMEOUT_SECONDS}
         defaults = {
             "citus_node": {**moves, "coordinator": self.coordinator.inventory_entry()},

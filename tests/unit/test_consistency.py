@@ -6,12 +6,11 @@ import subprocess
 import sys
 from pathlib import Path
 
+import citus_specs
 import jinja2
 import pytest
 import yaml
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory as citus_inventory
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import node as citus_node
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import schema as citus_schema
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.common.hostvars import OPT_INS
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives, inventory, variables
@@ -105,15 +104,12 @@ def test_redis_defaults_pass_validation():
 
 
 def test_citus_defaults_pass_validation():
-    values = {
-        **literal_defaults(CITUS),
-        "citus_password": "sixteen letters.",
-        "citus_client_networks": ["192.0.2.0/24"],
-    }
-    node = citus_node.Node("one", True, ("one", 22), values=values, origins={}, broken={})
-    assert citus_inventory.validate_inventory(
-        [node], citus_schema.load_role_argument_spec(), citus_schema.load_known_settings()
-    ) == ([], [])
+    assert (
+        citus_inventory.validate_inventory(
+            citus_specs.build_cluster({"one": literal_defaults(CITUS) | citus_specs.VARIABLES})
+        )
+        == []
+    )
 
 
 def test_default_and_role_controlled_redis_directives_are_in_the_schema():
