@@ -3,6 +3,7 @@
 import json
 import os
 import pwd
+import shutil
 import subprocess
 from pathlib import Path
 from urllib.parse import quote
@@ -85,6 +86,22 @@ def test_refuses_a_link_in_place_of_the_sentinel_configuration(network, marker):
     assert sentinel.observe().errors == [Message("FILE_LINK_UNTRUSTED", sentinel.config_file)]
     with raises(ModuleFailed, "FILE_LINK_UNTRUSTED", sentinel.config_file):
         sentinel.configure()
+
+
+@pytest.mark.parametrize("kind", ["link", "FIFO"])
+@pytest.mark.parametrize("name", ["/etc/redis", "/etc/redis/redis.conf", "/etc/redis/sentinel.conf", "/var/lib/redis"])
+def test_validation_lists_an_unsafe_path_once(network, marker, name, kind):
+    deployment = Deployment(network, redis_mode="sentinel")
+    path = deployment.instances[0].host.path(name)
+    path.parent.mkdir(parents=True, exist_ok=True)
+    if kind == "link":
+        plant(path, marker if path.suffix else marker.parent)
+    else:
+        path.unlink(missing_ok=True) if not path.is_dir() else shutil.rmtree(path)
+        os.mkfifo(path)
+    with pytest.raises(ModuleFailed) as refusal:
+        deployment.validate()
+    assert len(refusal.value.result["errors"]) == 1 and str(path) in str(refusal.value), refusal.value
 
 
 @pytest.mark.parametrize("directive", ["appenddirname", "dbfilename", "appendfilename", "cluster-config-file"])

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis import configuration, modes
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import baseline
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import conf
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import conf_template, directives, schema
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.spec import Instance
 from local_role import ROOT, render_file
@@ -103,11 +103,11 @@ def test_included_file_can_override_every_default_directive(mode, tmp_path):
     (tmp_path / "outer").write_text(f"include {tmp_path}/*.conf\n")
     (tmp_path / "inner.conf").write_text("".join(f"{old_names.get(name, name)} 7\n" for name in settings))
     lines = directives.format_config_lines(settings, schema.load_directives())
-    text = baseline.comment_out_defaults_set_by_includes(
+    text = conf.comment_out_defaults_set_by_includes(
         render_default({**settings, **MANAGED, "include": f"{tmp_path}/outer"}), lines, aliases
     )
     assert configuration.select_directives(text, settings) == ""
-    observed = Instance(host.variables, baseline.find_overridden_defaults(text, lines, aliases))
+    observed = Instance(host.variables, conf.find_overridden_defaults(text, lines, aliases))
     assert observed.directives == {**dict.fromkeys(settings, "7"), "save": ["7"]}
 
 
@@ -122,7 +122,7 @@ class ActionModule(ActionBase):
         variables = {"settings": args["settings"]}
         results = {name: conf_template.build_validated_conf(self, name, variables, {}) for name in args["names"]}
         with open(args["output"], "w") as file:
-            json.dump(results, file)
+            json.dump(results, file, default=str)
         return {}
 """
 

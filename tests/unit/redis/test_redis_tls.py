@@ -1,9 +1,12 @@
 """The staged TLS rollout: the stage that a run reaches, given the observed servers and Sentinels."""
 
+from types import SimpleNamespace
+
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host.certificate import Certificate, CertificateState, Pair
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import tls
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance import drift, tls_ports
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import checks, drift
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import drift as sentinel_drift
 from ansible_collections.cistern.core.plugins.module_utils.redis.tls import detect_tls_migration_level
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Node
@@ -144,16 +147,17 @@ def test_tls_connection_to_loopback_uses_the_ca_of_the_deployment_on_this_machin
 
 def test_reports_blocked_tls_port_before_replication_switches_to_it(monkeypatch):
     closed = {("192.0.2.2", "7379")}
-    monkeypatch.setattr(tls_ports, "_is_port_not_firewalled", lambda address, port: (address, str(port)) not in closed)
-    nodes = [{"address": f"192.0.2.{number}", "port": 7379, "other": f"192.0.2.{number} 6379"} for number in (1, 2)]
-    want = {"port": 7379, "deployment": {"nodes": nodes}}
+    monkeypatch.setattr(checks, "_is_firewalled", lambda address, port: (address, str(port)) in closed)
+    nodes = [Node(f"redis{number}", f"192.0.2.{number}", 7379, f"192.0.2.{number} 6379") for number in (1, 2)]
     running = {"port": "6379", "tls-port": "7379", "tls-cert-file": f"{tls.DIRECTORY}/cache/redis.crt"}
-    assert tls_ports.check_tls_ports(want, {"running": running}) == [
-        Message("TLS_PORT_UNREACHABLE", "redis_tls", "192.0.2.2", 7379)
-    ]
+
+    def check(port, settings):
+        spec = SimpleNamespace(port=port, deployment=SimpleNamespace(nodes=nodes))
+        return checks.check_tls_ports(spec, SimpleNamespace(running=settings))
+
+    assert check(7379, running) == [Message("TLS_PORT_UNREACHABLE", "redis_tls", "192.0.2.2", 7379)]
     # Replication already uses TLS, or is not going to.
-    assert tls_ports.check_tls_ports(want, {"running": {**running, "tls-replication": "yes"}}) == []
-    assert tls_ports.check_tls_ports({**want, "port": 6379}, {"running": running}) == []
+    assert check(7379, {**running, "tls-replication": "yes"}) == check(6379, running) == []
 
 
 @pytest.mark.parametrize(
@@ -186,34 +190,38 @@ def test_mtls_is_enforced_only_once_every_machine_has_a_client_certificate(
 
 def test_tls_state_detection_ignores_the_default_redis_conf_of_the_package():
     """Otherwise a new instance would count as plaintext and go through the staged rollout."""
-    want, settings = {"conf": {"path": "redis.conf"}}, {"port": "6379"}
+    spec, settings = SimpleNamespace(conf=SimpleNamespace(path="redis.conf")), {"port": "6379"}
     for text, found in (("# Written by Cistern\nport 6379\n", settings), ("port 6379\n", None)):
-        assert (
-            drift._get_settings_if_written_by_cistern(
-                want, {"files": {"redis.conf": {"text": text}}, "on_disk": settings}
-            )
-            == found
-        )
+        state = SimpleNamespace(get_text={"redis.conf": text}.get, on_disk=settings)
+        assert drift._get_settings_if_written_by_cistern(spec, state) == found
 
 
 def test_reports_certificate_drift_even_if_the_server_is_unreachable(monkeypatch, tmp_path):
     """An expired client certificate can be the reason why the server is unreachable, so it must still be renewed."""
 
-    def refuses(*_arguments):
+    def refuses(*_arguments, **_options):
         raise Refused("nothing answers")
 
-    monkeypatch.setattr(drift, "check_path_access", lambda want: [])
+    monkeypatch.setattr(checks, "check_path_access", lambda spec: [])
     monkeypatch.setattr(drift, "check_data_left_by_other_flavor", lambda text, unit: [])
-    monkeypatch.setattr(drift, "read_instance_state", refuses)
-    monkeypatch.setattr(sentinel_drift.redis_sentinel_state, "read_sentinel_state", refuses)
-    pair = {"certificate": str(tmp_path / "none.crt"), "key": str(tmp_path / "none.key")}
-    trusts = {"ca": str(tmp_path / "none.crt"), "ca_content": "another", "authority": ""}
-    want = {"conf": {"content": ""}, "certificate": {**pair, **trusts, "client": pair, "names": []}}
-    want |= {"unit": "redis-server.service", "baseline": [], "aliases": {}, "template_errors": [], "files": []}
-    for found in (drift.detect_instance_drift(want), sentinel_drift.detect_sentinel_drift(want)):
-        assert found["certificate"] == found["client_certificate"] == Message("TLS_CERT_MISSING")
-        assert found["trusts"] is False
-    assert "certificate" not in drift.detect_instance_drift({**want, "certificate": None})
+    monkeypatch.setattr(drift.observe, "read_instance_state", refuses)
+    monkeypatch.setattr(sentinel_drift.observe, "read_sentinel_state", refuses)
+    paths = str(tmp_path / "none.crt"), str(tmp_path / "none.key")
+    certificate = Certificate(*paths, ca=paths[0], ca_content="another", client=Pair(*paths))
+    spec = SimpleNamespace(
+        conf_text="",
+        certificate=certificate,
+        unit="redis-server.service",
+        baseline=[],
+        aliases={},
+        template_errors=[],
+        files=[],
+    )
+    for found in (drift.detect_instance_drift(spec), sentinel_drift.detect_sentinel_drift(spec)):
+        assert found.certificate.renewal == found.certificate.client_renewal == Message("TLS_CERT_MISSING")
+        assert found.certificate.is_bundle_current is False
+    spec.certificate = None
+    assert drift.detect_instance_drift(spec).certificate == CertificateState()
 
 
 def test_each_host_uses_the_client_certificate_of_the_deployment_that_it_runs_or_monitors():
