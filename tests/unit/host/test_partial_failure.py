@@ -7,21 +7,20 @@ import os
 from unittest import mock
 
 import pytest
-from ansible_collections.cistern.core.plugins.modules import citus_password
+from ansible_collections.cistern.core.plugins.module_utils.citus.password import apply
 from local_host import ModuleFailed, run_module
 
 
-@pytest.mark.parametrize(("failing", "changed"), [("read_role_login_state", False), ("apply_role_change", True)])
-def test_failed_module_reports_changed_only_if_it_had_started_making_changes(monkeypatch, failing, changed):
-    monkeypatch.setattr(
-        citus_password.citus_sql, "connect_with_advisory_lock", lambda _module: contextlib.nullcontext()
-    )
-    monkeypatch.setattr(citus_password.citus_roles, "read_role_login_state", lambda *_args: {})
-    monkeypatch.setattr(citus_password.citus_roles, failing, mock.Mock(side_effect=OSError("connection lost")))
-    arguments = {"phase": "replace", "database": "chat", "roles": ["a", "b"], "role": "a", "password": "secret"}
+@pytest.mark.parametrize(("fails_to_read", "changed"), [(True, False), (False, True)])
+def test_failed_module_reports_changed_only_if_it_had_started_making_changes(monkeypatch, fails_to_read, changed):
+    lost = mock.Mock(side_effect=OSError("connection lost"))
+    monkeypatch.setattr(apply.client, "connect_with_advisory_lock", lambda *_args: contextlib.nullcontext())
+    monkeypatch.setattr(apply, "read_roles", lost if fails_to_read else lambda *_args: {})
+    monkeypatch.setattr(apply, "Login", lost)
+    arguments = {"phase": "replace", "database": "chat", "port": 1, "roles": ["a", "b"], "role": "a"}
     with pytest.raises(ModuleFailed, match="connection lost") as failure:
-        run_module("citus_password", arguments)
-    assert failure.value.result.get("changed", False) is changed
+        run_module("citus_password", {**arguments, "password": "secret"})
+    assert failure.value.result["changed"] is changed
 
 
 def test_failed_file_write_still_reports_the_files_written_before_it(tmp_path):
