@@ -27,7 +27,8 @@ def inventory():
             monitor = {"primary": "", "replicas": [], "has_quorum": True, "has_credentials": True}
             summary = {"running": True, "announced": ["", ""], "accepts_login": True, "monitors": {name: monitor}}
             summary["tls_port"] = "27379" if found in ("linked", "required") else None
-            variables["reported"] = {"facts": {}, "instance": {"tls": found}, "sentinel": {"summary": summary}}
+            instance = {"tls": found, "health": {"instance": [], "deployment": []}}
+            variables["reported"] = {"facts": {}, "instance": instance, "sentinel": {"summary": summary}}
         children[name] = {"vars": variables, "hosts": hosts}
     common = {"ansible_connection": "local", "redis_mode": "sentinel", "redis_password": "a-password-of-the-test"}
     common["cistern_monitoring"] = True
