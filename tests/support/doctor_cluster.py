@@ -1,9 +1,6 @@
 """Doctor input for a healthy Redis Cluster: three machines, each with a primary and a replica."""
 
-import copy
-
-import doctor_evidence
-from doctor_evidence import ADDRESSES, make_machine_state, make_redis_state
+from doctor_evidence import ADDRESSES, describe_redis_host, make_machine_state, make_redis_state, make_server_state
 
 HOSTS = [f"feed{number}" for number in range(1, 7)]
 PORTS = {host: 6379 if number < 3 else 6380 for number, host in enumerate(HOSTS)}
@@ -22,18 +19,13 @@ def make_node_entry(host):
     primary = PRIMARY_OF.get(host, "")
     return {
         "endpoint": format_endpoint(host), "flags": ["slave" if primary else "master"],
-        "of": f"id-{primary}" if primary else "",
-        "epoch": int((primary or host)[-1]), "linked": True, "slots": [SLOTS[host]] if host in SLOTS else [],
+        "primary_id": f"id-{primary}" if primary else "",
+        "epoch": int((primary or host)[-1]), "connected": True, "slots": [SLOTS[host]] if host in SLOTS else [],
     }  # fmt: skip
 
 
 def make_instance(host):
-    """Return (expected state, probe evidence) for an instance."""
-    template_host = "redis2" if host in PRIMARY_OF else "redis1"
-    want, have = copy.deepcopy(make_redis_state(template_host))
-    expected_server, reported = doctor_evidence.make_server_state(host, PORTS[host], "server")
-    want.update(expected_server, deployment="feed", mode="cluster")
-    have.update(reported)
+    have = make_redis_state("redis2" if host in PRIMARY_OF else "redis1") | make_server_state(host, PORTS[host], "server")
     for info in (have["info"], have["later"]):
         if host in PRIMARY_OF:
             info.update(master_host=ADDRESSES[PRIMARY_OF[host]], master_port=PORTS[PRIMARY_OF[host]])
@@ -50,34 +42,19 @@ def make_instance(host):
         }
     )
     have["node"] = {
-        "id": f"id-{host}", "ok": True, "epoch": 3, "knows": {f"id-{each}": make_node_entry(each) for each in HOSTS},
-        "unanswered": {}, "open": [], "keys": 1000, "stray": [],
+        "reachable": True, "id": f"id-{host}", "ok": True, "epoch": 3, "keys": 1000,
+        "entries": {f"id-{each}": make_node_entry(each) for each in HOSTS},
     }  # fmt: skip
-    return want, have
+    return have
 
 
 def make_healthy_cluster():
-    """Return (expected state, probe evidence) for a healthy cluster."""
-    want, _evidence = doctor_evidence.make_healthy_deployment()
-    nodes = [
-        {
-            "host": host, "address": ADDRESSES[host], "port": PORTS[host], "endpoint": format_endpoint(host),
-            "bus_port": PORTS[host] + 10000, "machine": f"{ADDRESSES[host]} 22", "zone": "", "guarded": False,
-        }
+    """Return (want, evidence) for a healthy cluster."""
+    shared = {"redis_deployment": "feed", "redis_mode": "cluster", "redis_cluster_replicas": 1}
+    hosts = {host: describe_redis_host(host, redis_port=PORTS[host], **shared) for host in HOSTS}
+    clock = {"least": -0.5, "most": 0.5}
+    evidence = {
+        host: {"machine": make_machine_state(["/var/lib/redis"]), "redis": make_instance(host), "clock": clock}
         for host in HOSTS
-    ]  # fmt: skip
-    want["deployments"] = {
-        "feed": {
-            "name": "feed", "mode": "cluster", "quorum": 0, "initial_primary": "feed1",
-        "initial": format_endpoint("feed1"),
-            "nodes": nodes, "sentinels": [], "replicas": 1, "rebalance": True, "leaving": [],
-        }
-    }  # fmt: skip
-    want["hosts"], evidence = {}, {}
-    for host in HOSTS:
-        expected_redis, reported = make_instance(host)
-        want["hosts"][host] = {"machine": f"{ADDRESSES[host]} 22", "redis": expected_redis}
-        evidence[host] = {
-            "machine": make_machine_state(["/var/lib/redis"]), "redis": reported, "clock": {"least": -0.5, "most": 0.5}
-        }  # fmt: skip
-    return want, evidence
+    }
+    return {"hosts": hosts, "groups": {"redis": HOSTS}}, evidence

@@ -25,6 +25,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.instance.drift 
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.spec import InstanceSpec
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.drift import detect_sentinel_drift
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.spec import SentinelSpec
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor import verdict
 from ansible_collections.cistern.core.plugins.plugin_utils.model import redis_instance, redis_sentinel
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments, module_args
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.check import Check, Request
@@ -216,18 +217,13 @@ class Deployment:
         return second.build_result()
 
     def health(self, timeout=0):
-        """Return the verdict of the run's final health check: {health: [message]}, with `failed` if it fails the run.
-
-        A run waits up to 30 seconds for transient problems to clear.
-        """
-        from ansible_collections.cistern.core.plugins.plugin_utils.common import health
-
-        names, hosts = ("host", "addresses", "port", "password", "sentinel_passwords", "deployment"), {}
+        """Return the Verdict of the run's final health check. A run waits up to 30 seconds for problems to clear."""
+        names, registers = ("host", "addresses", "port", "password", "sentinel_passwords", "deployment"), {}
         for instance in self.instances if self.variables["redis_mode"] == "standalone" else self.instances[-1:]:
             arguments = {name: value for name, value in instance.arguments().items() if name in names}
             result = instance.host.run("redis_health", {**arguments, "timeout": timeout})
-            hosts[instance.name] = {"__redis_verified": result}
-        return health.build_health_check_result(hosts, strict=False)
+            registers[instance.name] = {"__redis_verified": result}
+        return verdict.decide(verdict.read_host_health(self.build_inventory(registers).results, registers))
 
     def converge(self):
         """Start or reconfigure all servers, without restarts, and wait until they are connected. Return self.

@@ -6,7 +6,7 @@ from messages import Message
 
 pytestmark = pytest.mark.slow
 # These nodes have neither TLS nor a firewall.
-EXPECTED = "cluster-bus-open"
+EXPECTED = "CLUSTER_BUS_OPEN"
 
 
 def cluster_findings(cluster):
@@ -25,7 +25,7 @@ def test_doctor_reports_slots_left_in_migrating_state(cluster):
     slot = cluster.slots(source)[0]
     cluster.open_slot(slot, source, target)
     try:
-        assert cluster_findings(cluster) == {("cluster-slots-open", source.name)}
+        assert cluster_findings(cluster) == {("CLUSTER_SLOTS_OPEN", source.name)}
     finally:
         for node in (source, target):
             node.call("CLUSTER", "SETSLOT", slot, "STABLE")
@@ -36,7 +36,7 @@ def test_doctor_reports_a_primary_without_a_replica(cluster):
     replica = cluster.replica_of(primary)
     replica.service.kill()
     try:
-        assert cluster_findings(cluster) == {("cluster-replicas-missing", primary.name)}
+        assert cluster_findings(cluster) == {("CLUSTER_REPLICAS_MISSING", primary.name)}
         assert not cluster.deployment.health().get("failed") and not diagnose_deployment(cluster.deployment).critical
     finally:
         replica.service.start()
@@ -53,5 +53,5 @@ def test_health_check_and_doctor_report_a_stopped_shard_as_critical(cluster):
         for node in shard:
             node.service.start()
     assert verdict["failed"] and verdict["health"] == [Message("CLUSTER_SLOTS_UNCOVERED", primary.name)]
-    assert "cluster-slots-unserved" in {name for name, _host in found.critical}
-    assert ("redis-stopped", primary.name) in found.critical
+    assert "CLUSTER_SLOTS_UNCOVERED" in {name for name, _host in found.critical}
+    assert ("REDIS_STOPPED", primary.name) in found.critical

@@ -29,10 +29,10 @@ def server():
 @pytest.mark.parametrize(
     ("password", "ca_file", "findings"),
     [
-        ("correct%2Fpassword", "ca.crt", {"env-database-certificate-expiring"}),
-        ("incorrect", "ca.crt", {"env-database-certificate-expiring", "env-database-refused"}),
-        ("correct%2Fpassword", "missing.crt", {"env-database-certificate"}),
-        ("correct%2Fpassword", "other.crt", {"env-database-certificate"}),
+        ("correct%2Fpassword", "ca.crt", {"ENV_DATABASE_CERTIFICATE_EXPIRING"}),
+        ("incorrect", "ca.crt", {"ENV_DATABASE_CERTIFICATE_EXPIRING", "ENV_DATABASE_REFUSED"}),
+        ("correct%2Fpassword", "missing.crt", {"ENV_DATABASE_CERTIFICATE"}),
+        ("correct%2Fpassword", "other.crt", {"ENV_DATABASE_CERTIFICATE"}),
     ],
 )
 def test_doctor_reports_postgresql_login_and_certificate_problems(server, password, ca_file, findings):

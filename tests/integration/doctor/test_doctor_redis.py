@@ -55,9 +55,9 @@ def test_doctor_finds_no_problems_in_a_healthy_deployment(deployment, tmp_path):
 @pytest.mark.parametrize(
     ("variable", "value", "finding"),
     [
-        ("REDIS_PASSWORD", WRONG_PASSWORD, "env-password-refused"),
-        ("REDIS_SENTINEL_PASSWORD", WRONG_PASSWORD, "env-sentinel-password-refused"),
-        ("REDIS_SENTINEL_MASTER", "unknown", "env-sentinel-master"),
+        ("REDIS_PASSWORD", WRONG_PASSWORD, "ENV_PASSWORD_REFUSED"),
+        ("REDIS_SENTINEL_PASSWORD", WRONG_PASSWORD, "ENV_SENTINEL_PASSWORD_REFUSED"),
+        ("REDIS_SENTINEL_MASTER", "unknown", "ENV_SENTINEL_MASTER"),
     ],
 )
 def test_doctor_reports_wrong_value_in_env_file(deployment, tmp_path, variable, value, finding):
@@ -65,7 +65,7 @@ def test_doctor_reports_wrong_value_in_env_file(deployment, tmp_path, variable, 
         deployment, write_env_file(deployment, tmp_path, **{variable: value}), hidden=[WRONG_PASSWORD]
     )
     assert found.critical == {(finding, "cache1")}, found.output
-    assert ("env-differs", "cache1") in found.of("warning")
+    assert ("ENV_DIFFERS", "cache1") in found.of("warning")
 
 
 def test_doctor_reports_changed_password_and_bind_address(deployment):
@@ -78,9 +78,9 @@ def test_doctor_reports_changed_password_and_bind_address(deployment):
     finally:
         unbound.client(host=addresses[0]).config_set("bind", " ".join(addresses))
         locked.client(password=WRONG_PASSWORD).config_set("requirepass", locked.password)
-    assert found.critical == {("redis-password-refused", locked.name)}
-    assert ("redis-not-listening", unbound.name) in found.of("warning")
-    assert ("redis-drift", unbound.name) in found.of("note")
+    assert found.critical == {("REDIS_PASSWORD_REFUSED", locked.name)}
+    assert ("REDIS_NOT_LISTENING", unbound.name) in found.of("warning")
+    assert ("REDIS_DRIFT", unbound.name) in found.of("note")
 
 
 def test_doctor_reports_full_memory_with_noeviction_as_critical(deployment):
@@ -99,7 +99,7 @@ def test_doctor_reports_full_memory_with_noeviction_as_critical(deployment):
         for name, value in previous.items():
             client.config_set(name, value)
         client.flushall()
-    assert found.critical == {("memory-full", primary.name)}, found.output
+    assert found.critical == {("REDIS_OUT_OF_MEMORY", primary.name)}, found.output
 
 
 def test_doctor_reports_lost_sentinel_quorum(deployment):
@@ -114,5 +114,5 @@ def test_doctor_reports_lost_sentinel_quorum(deployment):
         survivor.call("SENTINEL", "SET", "cache", "down-after-milliseconds", 60000)
         for sentinel in killed:
             sentinel.service.start()
-    assert found.critical == {("sentinel-no-quorum", survivor.name)}, found.output
-    assert found.of("warning") == {("sentinel-failed", sentinel.name) for sentinel in killed}
+    assert found.critical == {("SENTINEL_NO_QUORUM", survivor.name)}, found.output
+    assert found.of("warning") == {("SENTINEL_FAILED", sentinel.name) for sentinel in killed}

@@ -48,7 +48,7 @@ def read_kept_files(server):
 
 
 @pytest.mark.parametrize(
-    ("limit", "policy", "finding"), [("5mb", "noeviction", "memory-full"), (0, "allkeys-lru", "memory-unlimited")]
+    ("limit", "policy", "finding"), [("5mb", "noeviction", "REDIS_OUT_OF_MEMORY"), (0, "allkeys-lru", "MEMORY_UNLIMITED")]
 )
 def test_maxmemory_suggested_by_the_doctor_exceeds_the_memory_in_use(network, limit, policy, finding):
     deployment, server = create(network, config={"save": []})
@@ -74,7 +74,7 @@ def test_suggested_fix_for_a_failed_bgsave_unblocks_writes(network):
     obstacle.mkdir()
     server.call("BGSAVE")
     wait_for(lambda: server.call("INFO", "persistence")["rdb_last_bgsave_status"] == "err", 60)
-    command = diagnose_deployment(deployment).get_fix("save-failed", server.name)
+    command = diagnose_deployment(deployment).get_fix("REDIS_DISK_ERROR", server.name)
     obstacle.rmdir()
     with pytest.raises(redis.ResponseError, match="MISCONF"):
         server.call("SET", "new", 1)
@@ -86,8 +86,8 @@ def test_corrupt_aof_is_truncated_only_after_confirmation(network):
     deployment, server = create(network, config=AOF)
     original = corrupt(server, "appendonlydir/*.incr.aof")
     found = diagnose_deployment(deployment)
-    assert found.critical == {("redis-data-corrupt", server.name)}, found.output
-    command = found.get_fix("redis-data-corrupt", server.name)
+    assert found.critical == {("REDIS_DATA_CORRUPT", server.name)}, found.output
+    command = found.get_fix("REDIS_DATA_CORRUPT", server.name)
 
     assert run_suggested_command(command, server, answer="n", check=False).returncode != 0
     assert original in [path.read_bytes() for path in server.data_directory.glob("appendonlydir/*")]
@@ -95,14 +95,14 @@ def test_corrupt_aof_is_truncated_only_after_confirmation(network):
     run_suggested_command(command, server, answer="y")
     assert 0 < server.call("DBSIZE") < 500 and original in read_kept_files(server)
     server.service.stop()
-    assert diagnose_deployment(deployment).critical == {("redis-stopped", server.name)}
+    assert diagnose_deployment(deployment).critical == {("REDIS_STOPPED", server.name)}
 
 
 def test_doctor_fix_leaves_a_corrupt_snapshot_in_place_if_it_is_the_only_copy_of_the_data(network):
     deployment, server = create(network)
     original = corrupt(server, "dump.rdb")
     result = run_suggested_command(
-        diagnose_deployment(deployment).get_fix("redis-data-corrupt", server.name), server, check=False
+        diagnose_deployment(deployment).get_fix("REDIS_DATA_CORRUPT", server.name), server, check=False
     )
     assert "RDB ERROR DETECTED" in result.stdout
     assert (server.data_directory / "dump.rdb").read_bytes() == original
@@ -118,9 +118,9 @@ def test_server_with_corrupt_data_files_recovers_all_keys_from_its_peer(network,
     server = deployment.instances[index]
     original = corrupt(server, pattern)
     found = diagnose_deployment(deployment)
-    assert ("redis-data-corrupt", server.name) in found.of(severity), found.output
+    assert ("REDIS_DATA_CORRUPT", server.name) in found.of(severity), found.output
 
-    run_suggested_command(found.get_fix("redis-data-corrupt", server.name), server)
+    run_suggested_command(found.get_fix("REDIS_DATA_CORRUPT", server.name), server)
 
     wait_for(lambda: replica.is_replica_of(primary), 60)
     wait_for_keys(deployment.instances, 500)
@@ -135,14 +135,14 @@ def test_primary_without_data_files_starts_once_its_replica_is_running(network):
     with pytest.raises(RuntimeError):
         primary.service.start()
     found = diagnose_deployment(deployment)
-    assert ("redis-start-blocked", primary.name) in found.critical, found.output
+    assert ("REDIS_START_BLOCKED", primary.name) in found.critical, found.output
     assert "REDIS_START_BLOCKED" in found.output
 
-    *ansible, command = shlex.split(found.get_fix("redis-start-blocked", primary.name))
+    *ansible, command = shlex.split(found.get_fix("REDIS_START_BLOCKED", primary.name))
     assert replica.name in ansible
     run_suggested_command(command, replica)
     primary.service.start()  # systemd retries automatically.
 
     wait_for_keys(deployment.instances, 500)
     primary.service.stop()
-    assert ("redis-stopped", primary.name) in diagnose_deployment(deployment).critical
+    assert ("REDIS_STOPPED", primary.name) in diagnose_deployment(deployment).critical

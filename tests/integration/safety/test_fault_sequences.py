@@ -254,7 +254,7 @@ class DeploymentMachine(stateful.RuleBasedStateMachine):
         except ModuleFailed as error:
             return str(error)
         verdict = self.deployment.health(timeout=5)
-        return verdict["msg"] if verdict.get("failed") else None
+        return verdict.format_failure() if verdict.failures else None
 
 
 @pytest.mark.parametrize("mode", BATCHES)

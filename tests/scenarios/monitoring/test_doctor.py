@@ -74,7 +74,7 @@ def test_doctor_passes_a_healthy_deployment_and_changes_nothing(diagnose, all_in
     assert found.code == 0 and found.critical == set(), found.output
     # Whether the distribution's packages are patched is outside the collection's control.
     # test_exposure.py covers the exporters.
-    expected = {"redis-security-update-available", "exporter-exposed"}
+    expected = {"REDIS_SECURITY_UPDATE_AVAILABLE", "MONITORING_EXPORTER_EXPOSED"}
     assert {name for name, _host in found.of("warning")} <= expected, found.output
     assert found.document["hosts"][prometheus_host.name] == "inspected"
     checked = diagnose(["--check"], doctor_strict=True)
@@ -95,8 +95,8 @@ def test_clock_skew_and_a_pending_restart_fail_the_doctor_playbook_only_in_stric
         found = diagnose(doctor_strict=strict)
         assert found.code == exit_code and found.critical == set(), found.output
         assert ("[DOCTOR_CHECK_FAILED]" in found.output) is strict
-        assert {host for name, host in found.of("warning") if name == "clock-differs"} == {skewed.name}
-        assert ("redis-restart-pending", upgraded.name) in found.of("warning")
+        assert {host for name, host in found.of("warning") if name == "CLOCK_DIFFERS"} == {skewed.name}
+        assert ("REDIS_RESTART_PENDING", upgraded.name) in found.of("warning")
 
 
 def test_doctor_detects_a_stopped_server_and_broken_config_files_and_suggests_working_fixes(
@@ -115,22 +115,22 @@ def test_doctor_detects_a_stopped_server_and_broken_config_files_and_suggests_wo
         preserve_file(restore, coordinator, certificate)
         coordinator.run(f"openssl x509 -in /root/original -signkey {key} -days 0 -out {certificate}; {reload}")
         found = diagnose()
-    assert found.code == 2 and {("env-differs", prometheus_host.name), ("redis-stopped", stopped.name)} <= found.of(
+    assert found.code == 2 and {("ENV_DIFFERS", prometheus_host.name), ("REDIS_STOPPED", stopped.name)} <= found.of(
         "warning"
     )
     # With an expired certificate, the coordinator also cannot connect to the nodes.
-    assert {finding for finding in found.critical if finding[0] != "citus-node-unreachable"} == {
-        ("redis-conf-broken", misconfigured.name),
-        ("env-password-refused", prometheus_host.name),
-        ("certificate-expired", coordinator.name),
-        ("env-database-certificate", prometheus_host.name),
+    assert {finding for finding in found.critical if finding[0] != "CITUS_NODE_UNREACHABLE"} == {
+        ("REDIS_CONF_BROKEN", misconfigured.name),
+        ("ENV_PASSWORD_REFUSED", prometheus_host.name),
+        ("CERTIFICATE_EXPIRED", coordinator.name),
+        ("ENV_DATABASE_CERTIFICATE", prometheus_host.name),
     }
 
-    command = found.get_fix("redis-stopped", stopped.name)
+    command = found.get_fix("REDIS_STOPPED", stopped.name)
     assert "redis-server.service" in command and command in found.output
     stopped.run(command)
     assert wait_for(stopped.role, 60) == "slave"
-    subprocess.run(found.get_fix("env-differs", prometheus_host.name), shell=True, cwd=instances.ROOT, check=True)
+    subprocess.run(found.get_fix("ENV_DIFFERS", prometheus_host.name), shell=True, cwd=instances.ROOT, check=True)
     prometheus_host.run(f"cmp {app_env} /root/original")
 
 
@@ -153,8 +153,8 @@ def test_doctor_reports_failed_unit_and_full_disk(diagnose, replicas, cleanup):
     failed.run("systemctl restart redis-server || true")
 
     found = diagnose()
-    assert {("redis-failed", failed.name), ("save-failed", full.name)} <= found.of("warning")
-    assert found.critical == {("redis-conf-broken", failed.name), ("disk-full", full.name)}
+    assert {("REDIS_FAILED", failed.name), ("REDIS_DISK_ERROR", full.name)} <= found.of("warning")
+    assert found.critical == {("REDIS_CONF_BROKEN", failed.name), ("DISK_FULL", full.name)}
     # diagnose() has verified that the password on this line is masked.
     assert "requirepass" in found.output
 
@@ -171,6 +171,6 @@ def test_doctor_reports_partitioned_replica_and_frozen_host(diagnose, primary, r
     faults.freeze_host(frozen)
     cleanup.callback(faults.unfreeze_host, frozen)
     found = diagnose(doctor_timeout=20)
-    finding = {"unreachable": "host-unreachable", "failed": "host-not-inspected"}[found.document["hosts"][frozen.name]]
-    assert found.code == 2 and ("replication-link-down", isolated.name) in found.of("warning")
+    finding = {"unreachable": "HOST_UNREACHABLE", "failed": "HOST_NOT_INSPECTED"}[found.document["hosts"][frozen.name]]
+    assert found.code == 2 and ("REDIS_REPLICA_LINK_DOWN", isolated.name) in found.of("warning")
     assert found.critical == {(finding, frozen.name)}, found.output

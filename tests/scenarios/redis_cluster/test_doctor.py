@@ -26,7 +26,7 @@ def diagnose(playbook, inventory, tmp_path):
 def cluster_findings(report):
     """Return {(id, host)}, ignoring the placement of primaries, which depends on earlier tests."""
     findings = [finding for finding in report.document["findings"] if finding["id"].startswith("cluster-")]
-    return {(finding["id"], finding["host"]) for finding in findings if finding["id"] != "cluster-machine-majority"}
+    return {(finding["id"], finding["host"]) for finding in findings if finding["id"] != "CLUSTER_MACHINE_MAJORITY"}
 
 
 @contextlib.contextmanager
@@ -53,10 +53,10 @@ def test_command_suggested_by_the_doctor_removes_an_unknown_cluster_node(diagnos
     host = cluster.nodes[0]
     with unknown_node(cluster, host):
         report = diagnose()
-        assert report.code == 2 and cluster_findings(report) == {("cluster-unknown-node", host.name)}, report.output
+        assert report.code == 2 and cluster_findings(report) == {("CLUSTER_UNKNOWN_NODE", host.name)}, report.output
         password = shlex.quote(host.vars["redis_password"])
         faults.run_on_host(
-            host, f"export REDISCLI_AUTH={password}; {report.get_fix('cluster-unknown-node', host.name)}"
+            host, f"export REDISCLI_AUTH={password}; {report.get_fix('CLUSTER_UNKNOWN_NODE', host.name)}"
         )
         # A cluster bus with TLS requires a certificate, so a disabled firewall is not a finding.
         report = diagnose(cistern_firewall=False)
@@ -80,4 +80,4 @@ def test_doctor_reports_a_blocked_cluster_bus(diagnose, cluster):
     finally:
         faults.heal_partition(blocked)
     wait_for(lambda: not any(map(has_overdue_ping, peers)), 120)
-    assert cluster_findings(report) == {("cluster-bus-blocked", peers[0].name)}, report.output
+    assert cluster_findings(report) == {("CLUSTER_BUS_BLOCKED", peers[0].name)}, report.output

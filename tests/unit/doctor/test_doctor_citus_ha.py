@@ -15,21 +15,21 @@ NO_LEADER = {"citus": {"member": {"group": {"leader": ""}}}}
     ("have", "findings"),
     [
         ({}, []),
-        ({"db1": {"citus": STOPPED}}, ["warning db1 citus-stopped"]),
-        ({"db1": {"citus": {**STOPPED, "data": {"is_initialized": False}}}}, ["warning db1 citus-stopped"]),
+        ({"db1": {"citus": STOPPED}}, ["warning db1 CITUS_STOPPED"]),
+        ({"db1": {"citus": {**STOPPED, "data": {"is_initialized": False}}}}, ["warning db1 CITUS_STOPPED"]),
         (
             {"db3": NO_LEADER, "db4": {"citus": STOPPED}},
-            ["critical db3 citus-no-primary", "critical db4 citus-stopped"],
+            ["critical db3 CITUS_NO_PRIMARY", "critical db4 CITUS_STOPPED"],
         ),
-        ({"db2": {"citus": {"nodes": {"192.0.2.18 5432": {"reply": "on"}}}}}, ["critical db4 citus-read-only"]),
-        ({"db4": {"citus": {"metadata": {"group": 2}}}}, ["critical db4 citus-node-mismatch"]),
+        ({"db2": {"citus": {"nodes": {"192.0.2.18 5432": {"reply": "on"}}}}}, ["critical db4 CITUS_NODE_READ_ONLY"]),
+        ({"db4": {"citus": {"metadata": {"group": 2}}}}, ["critical db4 CITUS_NODE_IDENTITY_MISMATCH"]),
         ({"db1": "gone", "db2": "gone"}, []),
     ],
     ids=["healthy", "stopped standby", "empty standby", "stopped primary", "read-only", "other data", "limit"],
 )
 def test_doctor_findings_are_based_on_the_current_primary_of_each_citus_group(have, findings):
     found, _evidence = evaluate_changes({"have": have}, make_healthy_citus_groups)
-    assert [f"{each.severity} {each.host} {each.id}" for each in found] == findings
+    assert [f"{each.severity} {each.subject} {each.code}" for each in found] == findings
 
 
 @pytest.mark.parametrize(("failing", "error"), [("", None), ("/patroni", "api_error"), ("/cluster", "etcd_error")])

@@ -6,14 +6,14 @@ from doctor_evidence import STOPPED, assert_finding, evaluate_changes
 from messages import Message
 
 UNKNOWN_NODE = {
-    "endpoint": "192.0.2.99 6379", "flags": ["master"], "of": "", "epoch": 4, "linked": True, "slots": [],
+    "endpoint": "192.0.2.99 6379", "flags": ["master"], "primary_id": "", "epoch": 4, "connected": True, "slots": [],
 }  # fmt: skip
 
 
 def stopped(*hosts):
     """Return the evidence for stopped servers that their peers have flagged as failed."""
-    gone = {f"id-{host}": {"flags": ["fail"], "linked": False} for host in hosts}
-    have = {host: {"redis": {"node": {"knows": gone}}} for host in HOSTS}
+    gone = {f"id-{host}": {"flags": ["fail"], "connected": False} for host in hosts}
+    have = {host: {"redis": {"node": {"entries": gone}}} for host in HOSTS}
     for host in hosts:
         silent = {each: {"connects": False} for each in (f"127.0.0.1 {PORTS[host]}", format_endpoint(host))}
         have[host] = {"redis": {**STOPPED, "node": "gone", "endpoints": silent}}
@@ -31,15 +31,15 @@ def config(**settings):
 
 def diagnose(have, want=None):
     return {
-        f"{each.host} {each.id}": each
+        f"{each.subject} {each.code}": each
         for each in evaluate_changes({"have": have, "want": want or {}}, make_healthy_cluster)[0]
     }
 
 
 def test_doctor_reports_uncovered_slots_when_a_shard_is_stopped():
     seen = diagnose(stopped("feed2", "feed4"))
-    assert set(seen) == {"feed2 redis-stopped", "feed4 redis-stopped", "feed1 cluster-slots-unserved"}
-    finding = seen["feed1 cluster-slots-unserved"]
+    assert set(seen) == {"feed2 REDIS_STOPPED", "feed4 REDIS_STOPPED", "feed1 CLUSTER_SLOTS_UNCOVERED"}
+    finding = seen["feed1 CLUSTER_SLOTS_UNCOVERED"]
     assert_finding(finding, message=[5462, "5461-10922", "feed"], evidence=["feed2"], evidence_count=2)
     assert "cluster-require-full-coverage" not in str(finding.evidence)
 
@@ -50,25 +50,25 @@ def test_doctor_reports_unserved_slots_as_the_root_cause_and_omits_the_clusterdo
         have[host]["redis"]["node"]["ok"] = False
         have[host]["redis"]["config"] = {"cluster-require-full-coverage": "yes"}
     seen = diagnose(have)
-    assert_finding(seen["feed1 cluster-slots-unserved"], evidence=["cluster-require-full-coverage"])
-    assert not [name for name in seen if name.endswith("cluster-down")]
+    assert_finding(seen["feed1 CLUSTER_SLOTS_UNCOVERED"], evidence=["cluster-require-full-coverage"])
+    assert not [name for name in seen if name.endswith("CLUSTER_STATE_FAIL")]
 
 
 def test_doctor_reports_only_stopped_services_if_the_whole_cluster_is_stopped():
-    assert set(diagnose(stopped(*HOSTS))) == {f"{host} redis-stopped" for host in HOSTS}
+    assert set(diagnose(stopped(*HOSTS))) == {f"{host} REDIS_STOPPED" for host in HOSTS}
 
 
 def test_doctor_ignores_the_cluster_view_of_an_isolated_node():
-    others = {f"id-{host}": {"flags": ["fail?"], "linked": False} for host in HOSTS if host != "feed3"}
-    cut_off = {"id-feed3": {"flags": ["master", "fail"], "linked": False}}
-    have = {host: {"redis": {"node": {"knows": cut_off}}} for host in HOSTS}
-    have.update(node("feed3", ok=False, knows=others))
-    assert set(diagnose(have)) == {"feed1 cluster-bus-blocked", "feed3 cluster-down"}
+    others = {f"id-{host}": {"flags": ["fail?"], "connected": False} for host in HOSTS if host != "feed3"}
+    cut_off = {"id-feed3": {"flags": ["master", "fail"], "connected": False}}
+    have = {host: {"redis": {"node": {"entries": cut_off}}} for host in HOSTS}
+    have.update(node("feed3", ok=False, entries=others))
+    assert set(diagnose(have)) == {"feed1 CLUSTER_BUS_BLOCKED", "feed3 CLUSTER_STATE_FAIL"}
 
 
 def test_doctor_reports_duplicate_node_id():
-    finding = diagnose(node("feed5", id="id-feed4"))["feed4 cluster-foreign"]
-    assert finding.message == Message("CLUSTER_DUPLICATE_NODE_ID", "feed4", "feed5")
+    finding = diagnose(node("feed5", id="id-feed4"))["feed4 CLUSTER_JOINING_NODE_HAS_KEYS"]
+    assert finding.problem == Message("CLUSTER_DUPLICATE_NODE_ID", "feed4", "feed5")
 
 
 @pytest.mark.parametrize(("address", "known"), [("feed6.example.com", True), ("192.0.2.23", False)])
@@ -79,36 +79,36 @@ def test_unresponsive_node_with_dns_name_is_not_reported_as_unknown(address, kno
     nodes[5] = {**nodes[5], "address": address, "endpoint": f"{address} 6380"}
     have = stopped("feed6")
     for host in HOSTS[:5]:
-        have[host]["redis"]["node"]["knows"]["id-feed6"] = {"endpoint": "192.0.2.99 6380", "flags": ["slave"]}
+        have[host]["redis"]["node"]["entries"]["id-feed6"] = {"endpoint": "192.0.2.99 6380", "flags": ["slave"]}
     seen = diagnose(have, {"deployments": {"feed": {"nodes": nodes}}})
-    assert ("feed1 cluster-unknown-node" in seen) is not known
+    assert ("feed1 CLUSTER_UNKNOWN_NODE" in seen) is not known
 
 
 def test_doctor_reports_a_single_finding_when_a_node_outside_the_inventory_owns_slots():
     taken = {"id-unknown": {**UNKNOWN_NODE, "slots": ["0-5460"]}}
-    assert set(diagnose(node("feed1", knows=taken))) == {"feed1 cluster-unknown-node"}
+    assert set(diagnose(node("feed1", entries=taken))) == {"feed1 CLUSTER_UNKNOWN_NODE"}
 
 
 def test_doctor_reports_an_exposed_cluster_bus_if_redis_was_built_without_tls():
-    assert "feed1 cluster-bus-open" in diagnose(config(tls_cluster="gone"))
+    assert "feed1 CLUSTER_BUS_OPEN" in diagnose(config(tls_cluster="gone"))
 
 
 def test_doctor_checks_the_loaded_firewall_rules_to_decide_if_the_cluster_bus_is_protected():
     want = make_healthy_cluster()[0]["deployments"]["feed"]
-    guarded = {**want, "nodes": [{**each, "guarded": True} for each in want["nodes"]]}
+    guarded = {**want, "nodes": [{**each, "firewalled_ports": True} for each in want["nodes"]]}
     opened = config(tls_cluster="no")
-    assert "feed1 cluster-bus-open" in diagnose(opened, {"deployments": {"feed": guarded}})
+    assert "feed1 CLUSTER_BUS_OPEN" in diagnose(opened, {"deployments": {"feed": guarded}})
     for host in opened:
-        opened[host]["machine"] = {"guarded": [6379, 16379, 16380]}
+        opened[host]["machine"] = {"firewalled_ports": [6379, 16379, 16380]}
     assert diagnose(opened) == {}
 
 
 def test_doctor_reports_chained_replica_in_a_cluster():
     wrong = {"feed4": {"redis": {"later": {"master_host": "192.0.2.22", "master_port": 6380}}}}
-    assert set(diagnose(wrong)) == {"feed4 replication-wrong-primary"}
+    assert set(diagnose(wrong)) == {"feed4 REDIS_REPLICA_DETACHED"}
 
 
 def test_doctor_reports_broken_replication_link_in_a_cluster():
     assert set(diagnose({"feed4": {"redis": {"later": {"master_link_status": "down"}}}})) == {
-        "feed4 replication-link-down"
+        "feed4 REDIS_REPLICA_LINK_DOWN"
     }

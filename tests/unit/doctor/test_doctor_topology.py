@@ -27,75 +27,75 @@ def with_mode(mode, **deployment):
         (
             with_mode("standalone"),
             {"redis1": {"redis": {"installed": "7.0.16"}}},
-            "redis-restart-pending",
+            "REDIS_RESTART_PENDING",
             ("redis1", f"{PLAY}/redis.yml -e redis_restart_policy=rolling --limit redis1"),
         ),
-        (with_mode("standalone"), {"redis1": {"redis": {"later": REPLICA}}}, "replication-no-primary", None),
+        (with_mode("standalone"), {"redis1": {"redis": {"later": REPLICA}}}, "REDIS_PRIMARY_UNAVAILABLE", None),
         # A Sentinel-only host never forks.
         (
             {"hosts": {"watch1": {"sentinel": {}}}},
             {"watch1": {"machine": BAD_KERNEL_SETTINGS}},
-            "kernel-overcommit",
+            "KERNEL_OVERCOMMIT",
             None,
         ),
         (
             {"hosts": {"watch1": {"sentinel": {}}}},
             {"watch1": {"machine": BAD_KERNEL_SETTINGS}},
-            "kernel-hugepages",
+            "KERNEL_HUGEPAGES",
             None,
         ),
         (
             {"hosts": {"watch1": {"redis": {"deployment": "other"}}}},
             {"watch1": {"machine": BAD_KERNEL_SETTINGS}},
-            "kernel-overcommit",
+            "KERNEL_OVERCOMMIT",
             ("watch1", f"{PLAY}/redis.yml --limit watch1"),
         ),
         # Two instances share a machine. Each limit fits, but their sum does not.
         (
             ONE_MACHINE,
             {host: {"redis": {"info": {"maxmemory": 3 << 30}}} for host in HOSTS[:2]},
-            "memory-over-machine",
+            "MEMORY_OVER_MACHINE",
             ("redis1", "redis-cli config set maxmemory 1536mb"),
         ),
-        ({}, {host: {"redis": {"info": {"maxmemory": 3 << 30}}} for host in HOSTS[:2]}, "memory-over-machine", None),
+        ({}, {host: {"redis": {"info": {"maxmemory": 3 << 30}}} for host in HOSTS[:2]}, "MEMORY_OVER_MACHINE", None),
         (
             ONE_MACHINE,
             {"redis1": {"redis": {"info": {"maxmemory": 4 << 30}}}, "redis2": {"redis": STOPPED}},
-            "memory-over-machine",
+            "MEMORY_OVER_MACHINE",
             None,
         ),
         (
             ONE_MACHINE,
             {host: {"machine": {"memory": {"available": 0}}} for host in HOSTS[:2]},
-            "machine-memory-low",
+            "MACHINE_MEMORY_LOW",
             ("redis1", "ps -eo rss,pid,comm --sort=-rss | head"),
         ),
         # No primary, with and without Sentinel.
         (
             with_mode("replication", sentinels=[]),
             {"redis1": {"redis": {"later": REPLICA}}},
-            "replication-no-primary",
+            "REDIS_PRIMARY_UNAVAILABLE",
             ("redis1", CONVERGE),
         ),
         (
             with_mode("replication"),
             {"redis1": {"redis": {"later": REPLICA}}},
-            "replication-no-primary",
+            "REDIS_PRIMARY_UNAVAILABLE",
             ("redis1", CONVERGE),
         ),
         (
             with_mode("sentinel", sentinels=[]),
             {"redis1": {"redis": {"later": REPLICA}}},
-            "replication-no-primary",
+            "REDIS_PRIMARY_UNAVAILABLE",
             ("redis1", CONVERGE),
         ),
-        ({}, {"redis1": {"redis": {"later": REPLICA}}, "redis3": "gone"}, "replication-no-primary", None),
-        ({}, dict.fromkeys(HOSTS, "gone"), "replication-no-primary", None),
+        ({}, {"redis1": {"redis": {"later": REPLICA}}, "redis3": "gone"}, "REDIS_PRIMARY_UNAVAILABLE", None),
+        ({}, dict.fromkeys(HOSTS, "gone"), "REDIS_PRIMARY_UNAVAILABLE", None),
         # Split brain is reported on the primary without replicas, or on the second if both have replicas.
         (
             with_mode("replication", sentinels=[]),
             {"redis2": {"redis": {"later": PRIMARY}}},
-            "replication-two-primaries",
+            "REDIS_MULTIPLE_PRIMARIES",
             ("redis2", CONVERGE),
         ),
         (
@@ -104,47 +104,47 @@ def with_mode(mode, **deployment):
                 "redis1": {"redis": {"later": {"connected_slaves": 0}}},
                 "redis2": {"redis": {"later": PRIMARY_WITH_REPLICA}},
             },
-            "replication-two-primaries",
+            "REDIS_MULTIPLE_PRIMARIES",
             ("redis1", CONVERGE),
         ),
         (
             with_mode("replication", sentinels=[]),
             {"redis2": {"redis": {"later": PRIMARY_WITH_REPLICA}}},
-            "replication-two-primaries",
+            "REDIS_MULTIPLE_PRIMARIES",
             ("redis2", CONVERGE),
         ),
         # The coordinator is not in the inventory.
         (
             {"cluster": {"coordinator": "gone"}},
-            {"watch1": {"app": {"database": {"connects": False, "why": "timed out"}}}},
-            "env-database-unreachable",
+            {"watch1": {"app": {"database": {"connects": False, "error": "timed out"}}}},
+            "ENV_DATABASE_UNREACHABLE",
             ("watch1", "nc -vz 192.0.2.15 5432"),
         ),
         (
             {"limits": {"replica_lag_mb": 2}},
             {"redis2": {"redis": {"later": {"slave_repl_offset": 5000 - (3 << 19)}}}},
-            "replication-lag",
+            "REDIS_REPLICA_LAGGING",
             None,
         ),
     ],
 )
 def test_doctor_findings_depend_on_the_declared_topology(want, have, name, expected):
-    found = [each for each in evaluate_changes({"want": want, "have": have})[0] if each.id == name]
-    assert [(each.host, each.fix) for each in found] == ([expected] if expected else [])
+    found = [each for each in evaluate_changes({"want": want, "have": have})[0] if each.code == name]
+    assert [(each.subject, each.remedy) for each in found] == ([expected] if expected else [])
 
 
 @pytest.mark.parametrize("mode", ["replication", "sentinel"])
 def test_deployment_without_sentinels_has_no_sentinel_findings(mode):
     change = {"mode": mode, "sentinels": []}
     found = evaluate_changes({"want": {"deployments": {"cache": change}}})[0]
-    assert [each.id for each in found if each.id.startswith("sentinel-")] == []
+    assert [each.code for each in found if each.code.startswith("sentinel-")] == []
 
 
 def test_doctor_detects_clock_skew_with_only_two_hosts():
     off = {"clock": {"least": 4.0, "most": 5.0}}
     rest = dict.fromkeys(("redis3", "watch1", "db1"), {"clock": "gone"})
-    assert [(each.id, each.host) for each in evaluate_changes({"have": {"redis2": off, **rest}})[0]] == [
-        ("clock-differs", "redis2")
+    assert [(each.code, each.subject) for each in evaluate_changes({"have": {"redis2": off, **rest}})[0]] == [
+        ("CLOCK_DIFFERS", "redis2")
     ]
     assert evaluate_changes({"have": {"redis2": off, "redis1": {"clock": "gone"}, **rest}})[0] == []
 
@@ -154,7 +154,7 @@ def test_doctor_reports_a_full_disk_once_per_directory_and_machine():
     want["hosts"]["db1"]["machine"] = want["hosts"]["redis1"]["machine"]
     for host, directories in (("redis1", ["/srv"]), ("db1", ["/srv", "/var/lib/postgresql"])):
         evidence[host]["machine"]["disks"] = {directory: {**DISK, "free": 0} for directory in directories}
-    found = [each for each in doctor_judgement.collect_findings(want, evidence) if each.id == "disk-full"]
+    found = [each for each in doctor_judgement.collect_findings(want, evidence) if each.code == "DISK_FULL"]
     assert len(found) == 2
     assert_finding(found[0], host="redis1", evidence=["/srv"])
     assert_finding(found[1], host="db1", evidence=["/var/lib/postgresql"])
@@ -163,8 +163,8 @@ def test_doctor_reports_a_full_disk_once_per_directory_and_machine():
 @pytest.mark.parametrize(
     ("have", "found"),
     [
-        ({"redis": {"info": {"maxmemory": 5 << 30}, "later": {"maxmemory": 5 << 30}}}, "memory-over-machine"),
-        ({"machine": {"kernel": {"vm.overcommit_memory": "0"}}}, "kernel-overcommit"),
+        ({"redis": {"info": {"maxmemory": 5 << 30}, "later": {"maxmemory": 5 << 30}}}, "MEMORY_OVER_MACHINE"),
+        ({"machine": {"kernel": {"vm.overcommit_memory": "0"}}}, "KERNEL_OVERCOMMIT"),
     ],
 )
 @pytest.mark.parametrize("part", ["app", "sentinel"])
@@ -174,6 +174,6 @@ def test_doctor_checks_memory_and_kernel_settings_if_redis_shares_a_machine_with
     machine = evidence["redis1"]["machine"]
     want["hosts"] = {"first": {"machine": want["hosts"]["redis1"]["machine"], part: {}}, **want["hosts"]}
     evidence = {"first": {"machine": machine}, **evidence}
-    assert [f"{each.host} {each.id}" for each in doctor_judgement.collect_findings(want, evidence)] == [
+    assert [f"{each.subject} {each.code}" for each in doctor_judgement.collect_findings(want, evidence)] == [
         f"redis1 {found}"
     ]

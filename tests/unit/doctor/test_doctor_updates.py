@@ -10,12 +10,12 @@ def test_upgrade_to_another_series_uses_the_pin_of_the_inventory():
     [finding], _evidence = evaluate_changes(
         {"want": want, "have": {"redis2": {"redis": {"updates": {"redis-server": NEW_SERIES}}}}}
     )
-    assert finding.fix.endswith("cistern.core.redis_upgrade -e cistern_target=cache")
+    assert finding.remedy.endswith("cistern.core.redis_upgrade -e cistern_target=cache")
 
 
 def test_updates_a_machine_that_runs_only_a_sentinel():
     have = {"redis3": {"redis": "gone", "sentinel": {"updates": {"redis-sentinel": NEW_SERIES}}}}
     findings, _evidence = evaluate_changes({"have": have})
-    [finding] = [each for each in findings if each.id == "redis-upgrade-available"]
-    assert finding.host == "redis3" and "name=redis-sentinel=6:8.0.3-1 " in finding.fix
-    assert finding.fix.endswith("--limit redis1,redis2,redis3") and "apt-mark" not in finding.fix
+    [finding] = [each for each in findings if each.code == "REDIS_UPGRADE_AVAILABLE"]
+    assert finding.subject == "redis3" and "name=redis-sentinel=6:8.0.3-1 " in finding.remedy
+    assert finding.remedy.endswith("--limit redis1,redis2,redis3") and "apt-mark" not in finding.remedy

@@ -4,9 +4,9 @@ fires:
       citus:
         certificates:
           /etc/ssl/cistern-citus/node.crt:
-            ends: 982000
+            expires: 982000
   findings:
-    - db1 certificate-expired
+    - db1 CERTIFICATE_EXPIRED
   finding:
     message: [/etc/ssl/cistern-citus/node.crt]
     evidence: [5 h]
@@ -17,4 +17,4 @@ quiet:
       citus:
         certificates:
           /etc/ssl/cistern-citus/node.crt:
-            ends: 6184000
+            expires: 6184000

@@ -4,9 +4,9 @@ fires:
       citus:
         certificates:
           /etc/ssl/cistern-citus/node.crt:
-            ends: 2036800
+            expires: 2036800
   findings:
-    - db1 certificate-expiring
+    - db1 CERTIFICATE_EXPIRING
   finding:
     message: [/etc/ssl/cistern-citus/node.crt]
     evidence: [12 days]
@@ -17,4 +17,4 @@ quiet:
       citus:
         certificates:
           /etc/ssl/cistern-citus/node.crt:
-            ends: 3678400
+            expires: 3678400

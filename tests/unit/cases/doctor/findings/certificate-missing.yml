@@ -5,9 +5,9 @@ fires:
         certificates:
           /etc/ssl/cistern-citus/node.crt:
             exists: false
-            ends: null
+            expires: null
   findings:
-    - db1 certificate-missing
+    - db1 CERTIFICATE_MISSING
   finding:
     message: [/etc/ssl/cistern-citus/node.crt]
     evidence: [/etc/ssl/cistern-citus/node.crt]

@@ -1,12 +1,10 @@
 fires:
-  want:
-    cluster: {database: chat}
   have:
     db1:
       citus:
         data: {is_initialized: false}
   findings:
-    - db1 citus-data-missing
+    - db1 CITUS_DATA_MISSING
   finding:
     message: [/var/lib/postgresql/17/citus]
     evidence: [docs/citus-recovery.md]

@@ -12,10 +12,10 @@ fires:
         endpoints:
           192.0.2.15 5432:
             connects: false
-            why: Connection refused
+            error: Connection refused
         sockets: []
   findings:
-    - db1 citus-failed
+    - db1 CITUS_FAILED
   finding:
     message: [postgresql@17-citus.service]
     evidence:

@@ -11,10 +11,10 @@ fires:
         endpoints:
           192.0.2.15 5432:
             connects: false
-            why: Connection refused
+            error: Connection refused
         sockets: []
   findings:
-    - db1 citus-missing
+    - db1 CITUS_MISSING
   finding:
     message: [PostgreSQL]
     evidence: [postgresql@17-citus.service]

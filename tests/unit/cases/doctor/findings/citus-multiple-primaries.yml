@@ -1,7 +1,7 @@
 fires:
   have:
     db3: {citus: {member: {role: primary}}}
-  findings: [db3 citus-multiple-primaries]
+  findings: [db3 CITUS_MULTIPLE_PRIMARIES]
   finding:
     message: [1, db3, db4]
 quiet:

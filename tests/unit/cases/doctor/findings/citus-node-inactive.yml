@@ -2,10 +2,10 @@ fires:
   have:
     db1:
       citus:
-        nodes:
-          192.0.2.15 5432: {reachable: true, active: false, synced: true, reply: 'off'}
+        topology:
+          192.0.2.15 5432: {reachable: true, active: false, synced: true, read_only: false}
   findings:
-    - db1 citus-node-inactive
+    - db1 CITUS_NODE_INACTIVE
   finding:
     message: [db1]
     fix: ansible-playbook -i inventories/staging playbooks/citus.yml
@@ -13,5 +13,5 @@ quiet:
   have:
     db1:
       citus:
-        nodes:
-          192.0.2.15 5432: {reachable: true, active: true, synced: true, reply: 'off'}
+        topology:
+          192.0.2.15 5432: {reachable: true, active: true, synced: true, read_only: false}

@@ -2,10 +2,10 @@ fires:
   have:
     db1:
       citus:
-        nodes:
-          192.0.2.15 5432: {reachable: false, active: true, synced: true, reply: failed to connect}
+        topology:
+          192.0.2.15 5432: {reachable: false, active: true, synced: true, error: failed to connect}
   findings:
-    - db1 citus-node-unreachable
+    - db1 CITUS_NODE_UNREACHABLE
   finding:
     message: [db1]
     fix: ansible-playbook -i inventories/staging playbooks/citus.yml
@@ -13,5 +13,5 @@ quiet:
   have:
     db1:
       citus:
-        nodes:
-          192.0.2.15 5432: {reachable: true, active: true, synced: true, reply: 'off'}
+        topology:
+          192.0.2.15 5432: {reachable: true, active: true, synced: true, read_only: false}

@@ -5,7 +5,7 @@ fires:
         unit:
           enabled: disabled
   findings:
-    - db1 citus-not-enabled
+    - db1 CITUS_NOT_ENABLED
   finding:
     message: [postgresql@17-citus.service]
     evidence: [postgresql@17-citus.service, disabled]

@@ -10,9 +10,9 @@ fires:
         endpoints:
           192.0.2.15 5432:
             connects: false
-            why: Connection refused
+            error: Connection refused
   findings:
-    - db1 citus-not-listening
+    - db1 CITUS_NOT_LISTENING
   finding:
     message: [PostgreSQL, 192.0.2.15, 5432]
     evidence: [[127.0.0.1, 5432]]

@@ -7,7 +7,7 @@ fires:
           log:
             - segfault
   findings:
-    - db1 citus-restarted
+    - db1 CITUS_RESTARTED
   finding:
     message: [postgresql@17-citus.service]
     evidence: [3, segfault]

@@ -1,17 +1,17 @@
 fires:
-  want: {hosts: {db1: {citus: {pin: '13.0'}}}}
+  want: {hosts: {db1: {citus_version: '13.0'}}}
   have:
     db1:
       citus:
         updates:
-          postgresql-17-citus-13.0: {version: 13.0.3.citus-1, offered: 13.0.4.citus-1, security: false}
-          postgresql-17: {version: 17.6-0+deb13u1, offered: 17.7-0+deb13u1, security: true}
+          postgresql-17-citus-13.0: {version: 13.0.3.citus-1, offered: 13.0.4.citus-1, security: false, hold: false}
+          postgresql-17: {version: 17.6-0+deb13u1, offered: 17.7-0+deb13u1, security: true, hold: false}
   findings:
-    - db1 citus-security-update-available
+    - db1 CITUS_SECURITY_UPDATE_AVAILABLE
   finding:
     message: [PostgreSQL]
     evidence: [[17.6-0+deb13u1, 17.7-0+deb13u1]]
-    fix: ansible-playbook -i inventories/staging playbooks/citus_upgrade.yml -e cistern_target=citus
+    fix: ansible-playbook -i inventories/staging playbooks/citus_upgrade.yml -e cistern_target=chat
 quiet:
   have:
     db1:

@@ -1,12 +1,10 @@
 fires:
-  want:
-    cluster: {database: chat}
   have:
     db1:
       citus:
         metadata: {shard_tables: '102008'}
   findings:
-    - db1 citus-shards-missing
+    - db1 CITUS_SHARDS_MISSING
   finding:
     message: [db1, 1, 2, 102009]
     evidence: [docs/citus-recovery.md]

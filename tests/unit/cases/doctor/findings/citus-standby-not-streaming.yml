@@ -1,7 +1,7 @@
 fires:
   have:
     db3: {citus: {member: {group: {streaming: [], candidates: []}}}}
-  findings: [db3 citus-standby-not-streaming, db4 citus-no-failover-candidate]
+  findings: [db3 CITUS_STANDBY_NOT_STREAMING, db4 CITUS_FAILOVER_UNAVAILABLE]
   finding:
     message: [db3, 1]
     fix: journalctl --unit patroni@17-citus.service --lines 30

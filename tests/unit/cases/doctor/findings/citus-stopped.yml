@@ -9,10 +9,10 @@ fires:
         endpoints:
           192.0.2.15 5432:
             connects: false
-            why: Connection refused
+            error: Connection refused
         sockets: []
   findings:
-    - db1 citus-stopped
+    - db1 CITUS_STOPPED
   finding:
     message: [postgresql@17-citus.service]
     evidence: [postgresql@17-citus.service, [inactive, dead]]

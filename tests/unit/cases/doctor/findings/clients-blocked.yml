@@ -7,7 +7,7 @@ fires:
         later:
           blocked_clients: 3
   findings:
-    - redis1 clients-blocked
+    - redis1 CLIENTS_BLOCKED
   finding:
     evidence: [[blocked_clients, 3]]
     fix: redis-cli client list

@@ -5,7 +5,7 @@ fires:
         later:
           connected_clients: 8500
   findings:
-    - redis1 clients-near-limit
+    - redis1 CLIENTS_NEAR_LIMIT
   finding:
     evidence: [[connected_clients, 8500], [maxclients, 10000], [rejected_connections, 0]]
     fix: redis-cli client list

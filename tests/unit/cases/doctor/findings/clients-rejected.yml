@@ -7,7 +7,7 @@ fires:
         later:
           rejected_connections: 4
   findings:
-    - redis1 clients-rejected
+    - redis1 CLIENTS_REJECTED
   finding:
     evidence: [[connected_clients, 20], [maxclients, 10000], [rejected_connections, 4]]
     fix: redis-cli client list

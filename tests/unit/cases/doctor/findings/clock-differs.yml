@@ -5,7 +5,7 @@ fires:
         least: 4.0
         most: 5.0
   findings:
-    - redis2 clock-differs
+    - redis2 CLOCK_DIFFERS
   finding:
     message: [redis1]
     evidence: [3.5 s]

@@ -6,7 +6,7 @@ fires:
           synchronized: false
           service: ''
   findings:
-    - redis1 clock-unsynchronized
+    - redis1 CLOCK_UNSYNCHRONIZED
   finding:
     fix: timedatectl set-ntp true || apt-get install systemd-timesyncd
 # A container uses the clock of its host.

@@ -3,19 +3,19 @@ fires:
     feed1:
       redis:
         node:
-          knows: &at-another-address
+          entries: &at-another-address
             id-feed2:
               endpoint: 203.0.113.5 6379
     feed3:
       redis:
         node:
-          knows: *at-another-address
+          entries: *at-another-address
     feed4:
       redis:
         node:
-          knows: *at-another-address
+          entries: *at-another-address
   findings:
-    - feed2 cluster-address
+    - feed2 CLUSTER_ADDRESS
   finding:
     evidence: [203.0.113.5 6379, 192.0.2.22 6379]
     fix: ansible-playbook -i inventories/staging playbooks/redis.yml
@@ -25,6 +25,6 @@ quiet:
     feed1:
       redis:
         node:
-          knows:
+          entries:
             id-feed2:
               endpoint: 203.0.113.5 6379

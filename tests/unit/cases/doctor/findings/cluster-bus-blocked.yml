@@ -9,11 +9,11 @@ fires:
     feed4:
       redis:
         node:
-          knows:
+          entries:
             id-feed3:
-              linked: false
+              connected: false
   findings:
-    - feed2 cluster-bus-blocked
+    - feed2 CLUSTER_BUS_BLOCKED
   finding:
     message: [feed3, 16379]
     evidence: [[feed2, feed4]]

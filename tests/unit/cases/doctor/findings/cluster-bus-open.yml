@@ -5,7 +5,7 @@ fires:
         config:
           tls-cluster: "no"
   findings:
-    - feed2 cluster-bus-open
+    - feed2 CLUSTER_BUS_OPEN
   finding:
     message: [feed]
     evidence: [[16379, 16380], [192.0.2.21, 192.0.2.22, 192.0.2.23]]

@@ -3,11 +3,11 @@ fires:
     feed1:
       redis:
         node:
-          knows:
+          entries:
             id-feed1:
               epoch: 2
   findings:
-    - feed1 cluster-epochs
+    - feed1 CLUSTER_EPOCHS
   finding:
     message: [feed1, feed2]
     evidence: [2]
@@ -18,6 +18,6 @@ quiet:
     feed6:
       redis:
         node:
-          knows:
+          entries:
             id-feed6:
               epoch: 2

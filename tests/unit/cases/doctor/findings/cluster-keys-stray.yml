@@ -8,7 +8,7 @@ fires:
             - 7-9
             - "11000"
   findings:
-    - feed2 cluster-keys-stray
+    - feed2 CLUSTER_KEYS_STRAY
   finding:
     evidence: [[5, 5, 7-9, 11000], feed1, ansible-playbook -i inventories/staging playbooks/redis.yml]
     fix: for slot in 5 $(seq 7 9); do redis-cli cluster setslot $slot importing id-feed1; done

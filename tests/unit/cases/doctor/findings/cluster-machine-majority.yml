@@ -4,21 +4,21 @@ fires:
     feed2:
       redis:
         node:
-          knows: &feed4-took-over
+          entries: &feed4-took-over
             id-feed2:
-              of: id-feed4
+              primary_id: id-feed4
               slots: []
             id-feed4:
-              of: ""
+              primary_id: ""
               epoch: 4
               slots:
                 - 5461-10922
     feed4:
       redis:
         node:
-          knows: *feed4-took-over
+          entries: *feed4-took-over
   findings:
-    - feed1 cluster-machine-majority
+    - feed1 CLUSTER_MACHINE_MAJORITY
   finding:
     message: [feed1, feed4, 2, 3]
     evidence: [192.0.2.21]
@@ -29,48 +29,48 @@ quiet:
     feed1:
       redis:
         node:
-          knows: &two-took-over
+          entries: &two-took-over
             id-feed1:
-              of: id-feed6
+              primary_id: id-feed6
               slots: []
             id-feed3:
-              of: id-feed5
+              primary_id: id-feed5
               slots: []
             id-feed2:
-              of: id-feed4
+              primary_id: id-feed4
               slots: []
             id-feed4:
-              of: ""
+              primary_id: ""
               epoch: 4
               slots:
                 - 5461-10922
             id-feed5:
-              of: ""
+              primary_id: ""
               epoch: 5
               slots:
                 - 10923-16383
             id-feed6:
-              of: ""
+              primary_id: ""
               epoch: 6
               slots:
                 - 0-5460
     feed2:
       redis:
         node:
-          knows: *two-took-over
+          entries: *two-took-over
     feed3:
       redis:
         node:
-          knows: *two-took-over
+          entries: *two-took-over
     feed4:
       redis:
         node:
-          knows: *two-took-over
+          entries: *two-took-over
     feed5:
       redis:
         node:
-          knows: *two-took-over
+          entries: *two-took-over
     feed6:
       redis:
         node:
-          knows: *two-took-over
+          entries: *two-took-over

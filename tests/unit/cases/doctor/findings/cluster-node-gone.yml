@@ -3,18 +3,18 @@ fires:
     feed2:
       redis:
         node:
-          knows:
+          entries:
             id-former:
               endpoint: 192.0.2.99 6379
               flags:
                 - slave
                 - fail
-              of: id-feed1
+              primary_id: id-feed1
               epoch: 1
-              linked: false
+              connected: false
               slots: []
   findings:
-    - feed1 cluster-node-gone
+    - feed1 CLUSTER_NODE_GONE
   finding:
     message: [feed]
     evidence: [[id-former, 192.0.2.99 6379], feed1]
@@ -30,22 +30,21 @@ quiet:
           - host: feed7
             address: 192.0.2.99
             port: 6379
-            endpoint: 192.0.2.99 6379
             bus_port: 16379
             machine: 192.0.2.99 22
             zone: ""
-            guarded: false
+            maxmemory: 0
   have:
     feed2:
       redis:
         node:
-          knows:
+          entries:
             id-former:
               endpoint: 192.0.2.99 6379
               flags:
                 - slave
                 - fail
-              of: id-feed1
+              primary_id: id-feed1
               epoch: 1
-              linked: false
+              connected: false
               slots: []

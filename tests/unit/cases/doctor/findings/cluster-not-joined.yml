@@ -6,7 +6,7 @@ fires:
           id: id-new
           ok: false
           keys: 0
-          knows:
+          entries:
             id-feed1: gone
             id-feed2: gone
             id-feed3: gone
@@ -17,12 +17,12 @@ fires:
               endpoint: 192.0.2.23 6380
               flags:
                 - master
-              of: ""
+              primary_id: ""
               epoch: 0
-              linked: true
+              connected: true
               slots: []
   findings:
-    - feed6 cluster-not-joined
+    - feed6 CLUSTER_NOT_JOINED
   finding:
     message: [feed]
     fix: ansible-playbook -i inventories/staging playbooks/redis.yml

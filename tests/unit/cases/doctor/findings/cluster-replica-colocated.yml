@@ -3,17 +3,17 @@ fires:
     feed4:
       redis:
         node:
-          knows:
+          entries:
             id-feed4:
-              of: id-feed1
+              primary_id: id-feed1
     feed6:
       redis:
         node:
-          knows:
+          entries:
             id-feed6:
-              of: id-feed2
+              primary_id: id-feed2
   findings:
-    - feed4 cluster-replica-colocated
+    - feed4 CLUSTER_REPLICA_COLOCATED
   finding:
     message: [feed1]
     fix: ansible-playbook -i inventories/staging playbooks/redis.yml
@@ -23,18 +23,18 @@ quiet:
     feed4:
       redis:
         node:
-          knows:
+          entries:
             id-feed4:
-              of: id-feed3
+              primary_id: id-feed3
     feed5:
       redis:
         node:
-          knows:
+          entries:
             id-feed5:
-              of: id-feed1
+              primary_id: id-feed1
     feed6:
       redis:
         node:
-          knows:
+          entries:
             id-feed6:
-              of: id-feed2
+              primary_id: id-feed2

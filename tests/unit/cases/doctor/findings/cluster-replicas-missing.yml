@@ -6,7 +6,7 @@ fires:
           active: inactive
           sub: dead
           pid: 0
-        answers: false
+        responds: false
         login: ""
         sockets: []
         endpoints:
@@ -19,8 +19,8 @@ fires:
         later: gone
         config: gone
   findings:
-    - feed6 redis-stopped
-    - feed1 cluster-replicas-missing
+    - feed6 REDIS_STOPPED
+    - feed1 CLUSTER_REPLICAS_MISSING
   finding:
     message: [feed1, 0, 1, 33.3 %]
     evidence: [[5461, 0-5460]]

@@ -5,7 +5,7 @@ fires:
         config:
           cluster-node-timeout: "15000"
   findings:
-    - feed1 cluster-settings
+    - feed1 CLUSTER_SETTINGS
   finding:
     message: [feed, cluster-node-timeout]
     evidence: [[feed1, 5000], [feed3, '15000']]

@@ -3,19 +3,19 @@ fires:
     feed1:
       redis:
         node:
-          open:
+          open_slots:
             - slot: 7
               state: migrating
               node: id-feed2
     feed2:
       redis:
         node:
-          open:
+          open_slots:
             - slot: 7
               state: importing
               node: id-feed1
   findings:
-    - feed1 cluster-slots-open
+    - feed1 CLUSTER_SLOTS_OPEN
   finding:
     message: [feed]
     evidence: [[feed1, 1, 7, migrating, feed2], [feed2, 1, 7, importing, feed1]]
@@ -25,7 +25,7 @@ quiet:
     feed2:
       redis:
         node:
-          knows:
+          entries:
             id-feed2:
               epoch: 4
               slots:

@@ -3,18 +3,18 @@ fires:
     feed2:
       redis:
         node:
-          knows:
+          entries:
             id-unknown:
               endpoint: 192.0.2.99 6379
               flags:
                 - master
-              of: ""
+              primary_id: ""
               epoch: 4
-              linked: true
+              connected: true
               slots:
                 - "12000"
   findings:
-    - feed1 cluster-unknown-node
+    - feed1 CLUSTER_UNKNOWN_NODE
   finding:
     message: [feed, 192.0.2.99 6379]
     evidence: [[id-unknown, 192.0.2.99 6379], [1, 12000]]
@@ -25,12 +25,12 @@ quiet:
     feed2:
       redis:
         node:
-          knows:
+          entries:
             id-unknown:
               endpoint: 192.0.2.99 6379
               flags:
                 - handshake
-              of: ""
+              primary_id: ""
               epoch: 0
-              linked: true
+              connected: true
               slots: []

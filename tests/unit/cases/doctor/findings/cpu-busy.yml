@@ -5,7 +5,7 @@ fires:
         later:
           used_cpu_user: 1.96
   findings:
-    - redis1 cpu-busy
+    - redis1 CPU_BUSY
   finding:
     evidence: [[96.0 %, 1.0 s]]
     fix: redis-cli info commandstats

@@ -6,7 +6,7 @@ fires:
           /var/lib/redis:
             free: 1073741824
   findings:
-    - redis1 disk-full
+    - redis1 DISK_FULL
   finding:
     message: [/var/lib/redis]
     evidence: [/var/lib/redis, [1.0 GiB, 1.0 %], 100.0 GiB]
@@ -19,4 +19,4 @@ quiet:
           /var/lib/redis:
             free: 3221225472
   findings:
-    - redis1 disk-low
+    - redis1 DISK_LOW

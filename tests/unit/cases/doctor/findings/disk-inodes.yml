@@ -6,7 +6,7 @@ fires:
           /var/lib/redis:
             files_free: 10
   findings:
-    - redis1 disk-inodes
+    - redis1 DISK_INODES
   finding:
     message: [/var/lib/redis]
     evidence: [/var/lib/redis, 10, 1000000]

@@ -6,7 +6,7 @@ fires:
           /var/lib/redis:
             free: 9663676416
   findings:
-    - redis1 disk-low
+    - redis1 DISK_LOW
   finding:
     message: [/var/lib/redis]
     evidence: [/var/lib/redis, [9.0 GiB, 9.0 %], 100.0 GiB]

@@ -4,7 +4,7 @@ fires:
       redis:
         may_write: false
   findings:
-    - redis1 disk-not-writable
+    - redis1 DISK_NOT_WRITABLE
   finding:
     message: [/var/lib/redis]
     evidence: [/var/lib/redis]

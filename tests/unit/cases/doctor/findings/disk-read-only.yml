@@ -6,7 +6,7 @@ fires:
           /var/lib/redis:
             read_only: true
   findings:
-    - redis1 disk-read-only
+    - redis1 DISK_READ_ONLY
   finding:
     message: [/var/lib/redis]
     evidence: [/var/lib/redis, [60.0 GiB, 60.0 %], 100.0 GiB]

@@ -6,7 +6,7 @@ fires:
           192.0.2.11 6379:
             ms: 80.0
   findings:
-    - watch1 env-connect-slow
+    - watch1 ENV_CONNECT_SLOW
   finding:
     evidence: [[192.0.2.11 6379, 80.0 ms]]
     fix: ping -c 5 192.0.2.11

@@ -3,9 +3,9 @@ fires:
     watch1:
       app:
         database:
-          ends: 2036800
+          expires: 2036800
   findings:
-    - watch1 env-database-certificate-expiring
+    - watch1 ENV_DATABASE_CERTIFICATE_EXPIRING
   finding:
     message: [192.0.2.15 5432]
     evidence: [12 days]
@@ -15,4 +15,4 @@ quiet:
     watch1:
       app:
         database:
-          ends: 3678400
+          expires: 3678400

@@ -5,9 +5,9 @@ fires:
         database:
           tls: refused
           login: ''
-          why: certificate has expired
+          error: certificate has expired
   findings:
-    - watch1 env-database-certificate
+    - watch1 ENV_DATABASE_CERTIFICATE
   finding:
     message: [192.0.2.15 5432]
     evidence: [certificate has expired]
@@ -17,4 +17,4 @@ quiet:
     watch1:
       app:
         database:
-          ends: 1
+          expires: 1

@@ -4,7 +4,7 @@ fires:
       app:
         database: {missing_package: python3-psycopg2, tls: '', login: ''}
   findings:
-    - watch1 env-database-not-inspected
+    - watch1 ENV_DATABASE_NOT_INSPECTED
   finding:
     message: [python3-psycopg2, 192.0.2.15 5432]
     fix: apt-get install python3-psycopg2

@@ -4,9 +4,9 @@ fires:
       app:
         database:
           login: refused
-          why: password authentication failed for user "chat_app"
+          error: password authentication failed for user "chat_app"
   findings:
-    - watch1 env-database-refused
+    - watch1 ENV_DATABASE_REFUSED
   finding:
     message: [192.0.2.15 5432, DATABASE_URL]
     evidence: [password authentication failed for user "chat_app"]

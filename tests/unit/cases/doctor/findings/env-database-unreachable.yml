@@ -6,9 +6,9 @@ fires:
           connects: false
           tls: ''
           login: ''
-          why: Connection refused
+          error: Connection refused
   findings:
-    - watch1 env-database-unreachable
+    - watch1 ENV_DATABASE_UNREACHABLE
   finding:
     message: [192.0.2.15 5432]
     evidence: [Connection refused]
@@ -22,7 +22,7 @@ quiet:
           connects: false
           tls: ''
           login: ''
-          why: Connection refused
+          error: Connection refused
     db1:
       citus:
         unit:
@@ -32,7 +32,7 @@ quiet:
         endpoints:
           192.0.2.15 5432:
             connects: false
-            why: Connection refused
+            error: Connection refused
         sockets: []
   findings:
-    - db1 citus-stopped
+    - db1 CITUS_STOPPED

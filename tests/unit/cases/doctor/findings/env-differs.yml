@@ -6,7 +6,7 @@ fires:
           - REDIS_PASSWORD
           - REDIS_SENTINELS
   findings:
-    - watch1 env-differs
+    - watch1 ENV_DIFFERS
   finding:
     message: [/srv/app/.env]
     evidence:

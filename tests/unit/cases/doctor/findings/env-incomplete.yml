@@ -5,7 +5,7 @@ fires:
         missing:
           - REDIS_SENTINEL_PASSWORD
   findings:
-    - watch1 env-incomplete
+    - watch1 ENV_INCOMPLETE
   finding:
     message: [/srv/app/.env]
     evidence: [REDIS_SENTINEL_PASSWORD]

@@ -4,7 +4,7 @@ fires:
       app:
         exists: false
         mode: gone
-        wrong_lines: gone
+        invalid_lines: gone
         missing: gone
         differs: gone
         kind: gone
@@ -14,9 +14,9 @@ fires:
         redis: gone
         replicas: gone
         database: gone
-        why: No such file or directory
+        error: No such file or directory
   findings:
-    - watch1 env-missing
+    - watch1 ENV_MISSING
   finding:
     message: [/srv/app/.env]
     evidence: [No such file or directory]

@@ -5,26 +5,26 @@ fires:
         sentinels:
           192.0.2.11:26379:
             connects: false
-            why: timed out
+            error: timed out
             login: gone
             ms: gone
-            names: gone
+            primary: gone
           192.0.2.12:26379:
             connects: false
-            why: timed out
+            error: timed out
             login: gone
             ms: gone
-            names: gone
+            primary: gone
           192.0.2.13:26379:
             connects: false
-            why: timed out
+            error: timed out
             login: gone
             ms: gone
-            names: gone
+            primary: gone
         redis:
           192.0.2.11 6379: gone
   findings:
-    - watch1 env-no-sentinel
+    - watch1 ENV_NO_SENTINEL
   finding:
     evidence: [['192.0.2.11:26379', timed out], ['192.0.2.12:26379', timed out], ['192.0.2.13:26379', timed out]]
     fix: nc -vz 192.0.2.11 26379
@@ -35,15 +35,15 @@ quiet:
         sentinels:
           192.0.2.11:26379:
             connects: false
-            why: timed out
+            error: timed out
             login: gone
             ms: gone
-            names: gone
+            primary: gone
           192.0.2.12:26379:
             connects: false
-            why: timed out
+            error: timed out
             login: gone
             ms: gone
-            names: gone
+            primary: gone
   findings:
-    - watch1 env-sentinel-unreachable
+    - watch1 ENV_SENTINEL_UNREACHABLE

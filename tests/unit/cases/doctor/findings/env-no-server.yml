@@ -11,7 +11,7 @@ fires:
         redis:
           192.0.2.11 6379: gone
   findings:
-    - watch1 env-no-server
+    - watch1 ENV_NO_SERVER
   finding:
     message: [REDIS_URL]
     fix: ansible-playbook -i inventories/staging playbooks/app_env.yml --limit watch1

@@ -62,7 +62,7 @@ fires:
           192.0.2.11 6379:
             role: slave
   findings:
-    - watch1 env-not-primary
+    - watch1 ENV_NOT_PRIMARY
   finding:
     message: [192.0.2.11 6379]
     evidence: [replica, redis2]

@@ -4,7 +4,7 @@ fires:
       app:
         mode: '0644'
   findings:
-    - watch1 env-open
+    - watch1 ENV_OPEN
   finding:
     message: [/srv/app/.env]
     evidence: ['0644']

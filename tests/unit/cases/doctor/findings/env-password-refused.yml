@@ -5,10 +5,10 @@ fires:
         redis:
           192.0.2.11 6379:
             login: refused
-            words: WRONGPASS invalid username-password pair or user is disabled.
+            reply: WRONGPASS invalid username-password pair or user is disabled.
             role: ''
   findings:
-    - watch1 env-password-refused
+    - watch1 ENV_PASSWORD_REFUSED
   finding:
     message: [192.0.2.11 6379, REDIS_PASSWORD]
     evidence: [WRONGPASS invalid username-password pair or user is disabled.]

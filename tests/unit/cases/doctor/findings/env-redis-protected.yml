@@ -5,10 +5,10 @@ fires:
         redis:
           192.0.2.11 6379:
             login: protected
-            words: DENIED Redis is running in protected mode
+            reply: DENIED Redis is running in protected mode
             role: ''
   findings:
-    - watch1 env-redis-protected
+    - watch1 ENV_REDIS_PROTECTED
   finding:
     message: [192.0.2.11 6379]
     evidence: [DENIED Redis is running in protected mode]
@@ -20,5 +20,5 @@ quiet:
         redis:
           192.0.2.11 6379:
             login: loading
-            words: LOADING
+            reply: LOADING
             role: ''

@@ -5,12 +5,12 @@ fires:
         redis:
           192.0.2.11 6379:
             connects: false
-            why: Connection refused
+            error: Connection refused
             login: gone
             ms: gone
             role: gone
   findings:
-    - watch1 env-redis-unreachable
+    - watch1 ENV_REDIS_UNREACHABLE
   finding:
     message: [192.0.2.11 6379]
     evidence: [Connection refused]
@@ -23,7 +23,7 @@ quiet:
         redis:
           192.0.2.11 6379:
             connects: false
-            why: Connection refused
+            error: Connection refused
             login: gone
             ms: gone
             role: gone
@@ -36,19 +36,19 @@ quiet:
         endpoints:
           127.0.0.1 6379:
             connects: false
-            why: Connection refused
+            error: Connection refused
             login: gone
           192.0.2.11 6379:
             connects: false
-            why: Connection refused
+            error: Connection refused
             login: gone
-        answers: false
+        responds: false
         login: ''
-        why: Connection refused
+        error: Connection refused
         sockets: []
         info: gone
         later: gone
         config: gone
   findings:
-    - redis1 redis-stopped
-    - redis1 replication-no-primary
+    - redis1 REDIS_STOPPED
+    - redis1 REDIS_PRIMARY_UNAVAILABLE

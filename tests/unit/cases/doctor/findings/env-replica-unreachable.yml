@@ -5,9 +5,9 @@ fires:
         replicas:
           192.0.2.12:6379:
             connects: false
-            why: timed out
+            error: timed out
   findings:
-    - watch1 env-replica-unreachable
+    - watch1 ENV_REPLICA_UNREACHABLE
   finding:
     message: ['192.0.2.12:6379']
     evidence: [timed out]

@@ -6,15 +6,15 @@ fires:
           REDIS_SENTINEL_MASTER: cash
         sentinels:
           192.0.2.11:26379:
-            names: ''
+            primary: ''
           192.0.2.12:26379:
-            names: ''
+            primary: ''
           192.0.2.13:26379:
-            names: ''
+            primary: ''
         redis:
           192.0.2.11 6379: gone
   findings:
-    - watch1 env-sentinel-master
+    - watch1 ENV_SENTINEL_MASTER
   finding:
     message: [REDIS_SENTINEL_MASTER]
     evidence: [[REDIS_SENTINEL_MASTER, cash]]
@@ -25,4 +25,4 @@ quiet:
       app:
         sentinels:
           192.0.2.11:26379:
-            names: ''
+            primary: ''

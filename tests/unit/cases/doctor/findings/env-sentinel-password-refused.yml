@@ -5,20 +5,20 @@ fires:
         sentinels:
           192.0.2.11:26379:
             login: refused
-            words: WRONGPASS invalid username-password pair
-            names: gone
+            reply: WRONGPASS invalid username-password pair
+            primary: gone
           192.0.2.12:26379:
             login: refused
-            words: WRONGPASS invalid username-password pair
-            names: gone
+            reply: WRONGPASS invalid username-password pair
+            primary: gone
           192.0.2.13:26379:
             login: refused
-            words: WRONGPASS invalid username-password pair
-            names: gone
+            reply: WRONGPASS invalid username-password pair
+            primary: gone
         redis:
           192.0.2.11 6379: gone
   findings:
-    - watch1 env-sentinel-password-refused
+    - watch1 ENV_SENTINEL_PASSWORD_REFUSED
   finding:
     message: [REDIS_SENTINEL_PASSWORD]
     evidence:
@@ -35,4 +35,4 @@ quiet:
           192.0.2.11:26379:
             login: not needed
   findings:
-    - watch1 env-differs
+    - watch1 ENV_DIFFERS

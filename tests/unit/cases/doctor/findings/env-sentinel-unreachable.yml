@@ -5,12 +5,12 @@ fires:
         sentinels:
           192.0.2.13:26379:
             connects: false
-            why: timed out
+            error: timed out
             login: gone
             ms: gone
-            names: gone
+            primary: gone
   findings:
-    - watch1 env-sentinel-unreachable
+    - watch1 ENV_SENTINEL_UNREACHABLE
   finding:
     message: ['192.0.2.13:26379']
     evidence: [['192.0.2.13:26379', timed out]]
@@ -23,10 +23,10 @@ quiet:
         sentinels:
           192.0.2.13:26379:
             connects: false
-            why: timed out
+            error: timed out
             login: gone
             ms: gone
-            names: gone
+            primary: gone
     redis3:
       sentinel:
         unit:
@@ -36,17 +36,17 @@ quiet:
         endpoints:
           127.0.0.1 26379:
             connects: false
-            why: Connection refused
+            error: Connection refused
             login: gone
           192.0.2.13 26379:
             connects: false
-            why: Connection refused
+            error: Connection refused
             login: gone
-        answers: false
+        responds: false
         login: ''
-        why: Connection refused
+        error: Connection refused
         sockets: []
         monitors:
           cache: gone
   findings:
-    - redis3 sentinel-stopped
+    - redis3 SENTINEL_STOPPED

@@ -4,9 +4,9 @@ fires:
       app:
         sentinels:
           192.0.2.13:26379:
-            names: 192.0.2.12 6379
+            primary: 192.0.2.12 6379
   findings:
-    - watch1 env-sentinels-disagree
+    - watch1 ENV_SENTINELS_DISAGREE
   finding:
     evidence:
       - ['192.0.2.11:26379', 192.0.2.11 6379]
@@ -20,9 +20,9 @@ quiet:
         sentinels:
           192.0.2.13:26379:
             connects: false
-            why: timed out
+            error: timed out
             login: gone
             ms: gone
-            names: gone
+            primary: gone
   findings:
-    - watch1 env-sentinel-unreachable
+    - watch1 ENV_SENTINEL_UNREACHABLE

@@ -2,11 +2,11 @@ fires:
   have:
     watch1:
       app:
-        wrong_lines:
+        invalid_lines:
           - 3
           - 9
   findings:
-    - watch1 env-unreadable
+    - watch1 ENV_UNREADABLE
   finding:
     message: [/srv/app/.env]
     evidence: [[3, 9]]
@@ -15,4 +15,4 @@ quiet:
   have:
     watch1:
       app:
-        wrong_lines: []
+        invalid_lines: []

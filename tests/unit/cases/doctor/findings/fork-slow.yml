@@ -7,7 +7,7 @@ fires:
         later:
           latest_fork_usec: 900000
   findings:
-    - redis1 fork-slow
+    - redis1 FORK_SLOW
   finding:
     evidence: [[latest_fork_usec, 0.9 s]]
     fix: cat /sys/kernel/mm/transparent_hugepage/enabled

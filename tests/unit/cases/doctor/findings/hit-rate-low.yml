@@ -13,7 +13,7 @@ fires:
           expired_keys: 50000
           cmdstat_del: calls=12,usec=9
   findings:
-    - redis1 hit-rate-low
+    - redis1 HIT_RATE_LOW
   finding:
     evidence: [[40.0 %, 10000], 0, 50000, [12, UNLINK]]
     fix: redis-cli info stats | grep -E '^(expired_keys|keyspace)'

@@ -2,13 +2,13 @@ fires:
   have:
     redis3:
       state: failed
-      why: Timed out after 45 seconds.
+      error: Timed out after 45 seconds.
       machine: gone
       redis: gone
       sentinel: gone
       clock: gone
   findings:
-    - redis3 host-not-inspected
+    - redis3 HOST_NOT_INSPECTED
   finding:
     evidence: [Timed out after 45 seconds.]
     fix: ansible-playbook -i inventories/staging playbooks/doctor.yml -vvv --limit redis3

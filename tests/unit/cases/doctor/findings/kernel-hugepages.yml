@@ -5,7 +5,7 @@ fires:
         kernel:
           transparent_hugepage: always
   findings:
-    - redis1 kernel-hugepages
+    - redis1 KERNEL_HUGEPAGES
   finding:
     fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1
 quiet:

@@ -5,7 +5,7 @@ fires:
         kernel:
           vm.overcommit_memory: '0'
   findings:
-    - redis1 kernel-overcommit
+    - redis1 KERNEL_OVERCOMMIT
   finding:
     message: [vm.overcommit_memory, 0]
     fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1

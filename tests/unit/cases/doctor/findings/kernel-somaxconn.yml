@@ -6,7 +6,7 @@ fires:
         kernel:
           net.core.somaxconn: '128'
   findings:
-    - redis1 kernel-somaxconn
+    - redis1 KERNEL_SOMAXCONN
   finding:
     message: [tcp-backlog]
     evidence: [[net.core.somaxconn, 128], [tcp-backlog, 511]]

@@ -7,7 +7,7 @@ fires:
         later:
           db0: keys=1000,expires=300,avg_ttl=9
   findings:
-    - redis1 keys-without-ttl
+    - redis1 KEYS_WITHOUT_TTL
   finding:
     evidence: [1000, [700, 70.0 %]]
     fix: redis-cli --scan --pattern '*' | head

@@ -5,10 +5,9 @@ fires:
         latency:
           fork:
             max_ms: 250
-            latest_ms: 9
             seconds_ago: 300
   findings:
-    - redis1 latency-events
+    - redis1 LATENCY_EVENTS
   finding:
     evidence: [[fork, 250 ms, 5 min]]
     fix: redis-cli latency doctor
@@ -19,5 +18,4 @@ quiet:
         latency:
           command:
             max_ms: 60
-            latest_ms: 9
             seconds_ago: 300

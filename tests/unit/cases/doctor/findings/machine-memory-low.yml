@@ -5,7 +5,7 @@ fires:
         memory:
           available: 171798691
   findings:
-    - redis1 machine-memory-low
+    - redis1 MACHINE_MEMORY_LOW
   finding:
     evidence: [163.8 MiB, 4.0 GiB]
     fix: ps -eo rss,pid,comm --sort=-rss | head

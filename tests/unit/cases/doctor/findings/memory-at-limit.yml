@@ -7,7 +7,7 @@ fires:
         later:
           used_memory: 251658240
   findings:
-    - redis1 memory-at-limit
+    - redis1 MEMORY_AT_LIMIT
   finding:
     evidence:
       - [used_memory, 240mb]

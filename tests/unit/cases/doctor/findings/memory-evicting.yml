@@ -7,7 +7,7 @@ fires:
         later:
           evicted_keys: 5040
   findings:
-    - redis1 memory-evicting
+    - redis1 MEMORY_EVICTING
   finding:
     evidence:
       - [used_memory, 64mb]

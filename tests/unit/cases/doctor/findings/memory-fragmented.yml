@@ -9,7 +9,7 @@ fires:
           used_memory_rss: 209715200
           mem_fragmentation_ratio: 3.1
   findings:
-    - redis1 memory-fragmented
+    - redis1 MEMORY_FRAGMENTED
   finding:
     evidence: [[mem_fragmentation_ratio, '3.1'], [used_memory, 64.0 MiB], [used_memory_rss, 200.0 MiB]]
     fix: redis-cli memory purge

@@ -11,8 +11,8 @@ fires:
           maxmemory_policy: volatile-lru
           db0: keys=1000,expires=0,avg_ttl=0
   findings:
-    - redis1 memory-near-limit
-    - redis1 keys-without-ttl
+    - redis1 MEMORY_NEAR_LIMIT
+    - redis1 KEYS_WITHOUT_TTL
   finding:
     evidence:
       - [used_memory, 240mb]
@@ -31,4 +31,4 @@ quiet:
           used_memory: 251658240
           maxmemory_policy: volatile-lru
   findings:
-    - redis1 memory-at-limit
+    - redis1 MEMORY_AT_LIMIT

@@ -7,7 +7,7 @@ fires:
         later:
           maxmemory: 5368709120
   findings:
-    - redis1 memory-over-machine
+    - redis1 MEMORY_OVER_MACHINE
   finding:
     evidence: [[maxmemory, 5120mb], 4096mb]
     fix: redis-cli config set maxmemory 3072mb

@@ -7,7 +7,7 @@ fires:
         later:
           maxmemory: 0
   findings:
-    - redis1 memory-unlimited
+    - redis1 MEMORY_UNLIMITED
   finding:
     message: [0]
     evidence: [[used_memory, 64mb], [maxmemory, 0], [maxmemory-policy, allkeys-lru], [1000, 1000]]

@@ -4,7 +4,7 @@ fires:
       redis:
         ping_ms: 25.0
   findings:
-    - redis1 ping-slow
+    - redis1 PING_SLOW
   finding:
     evidence: [25.0 ms]
     fix: redis-cli --intrinsic-latency 10

@@ -3,8 +3,8 @@ fires:
     redis2:
       redis:
         login: busy
-        words: BUSY Redis is busy running a script.
-        answers: false
+        reply: BUSY Redis is busy running a script.
+        responds: false
         endpoints:
           127.0.0.1 6379:
             login: busy
@@ -14,7 +14,7 @@ fires:
         later: gone
         config: gone
   findings:
-    - redis2 redis-busy
+    - redis2 REDIS_BUSY
   finding:
     severity: warning
     evidence: [BUSY Redis is busy running a script.]
@@ -23,4 +23,4 @@ quiet:
   have:
     redis2:
       redis:
-        words: BUSY
+        reply: BUSY

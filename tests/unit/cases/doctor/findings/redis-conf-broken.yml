@@ -3,9 +3,11 @@ fires:
     redis2:
       redis:
         file:
-          problem: Bad directive or wrong number of arguments >>> 'maxmemroy 256mb'
+          problem:
+            code: REDIS_CONFIG_REJECTED
+            problem: Bad directive or wrong number of arguments >>> 'maxmemroy 256mb'
   findings:
-    - redis2 redis-conf-broken
+    - redis2 REDIS_CONF_BROKEN
   finding:
     message: [/etc/redis/redis.conf]
     evidence: [Bad directive or wrong number of arguments >>> 'maxmemroy 256mb']
@@ -20,4 +22,4 @@ quiet:
         unit:
           load: not-found
   findings:
-    - redis2 redis-missing
+    - redis2 REDIS_MISSING

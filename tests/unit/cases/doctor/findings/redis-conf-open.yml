@@ -5,7 +5,7 @@ fires:
         file:
           mode: '0644'
   findings:
-    - redis2 redis-conf-open
+    - redis2 REDIS_CONF_OPEN
   finding:
     message: [/etc/redis/redis.conf]
     evidence: ['0644']

@@ -3,12 +3,12 @@ fires:
     redis2:
       redis:
         unit: {active: activating, sub: auto-restart, pid: 0}
-        answers: false
+        responds: false
         info: gone
         later: gone
         corruption: {error: Wrong RDB checksum, format: rdb, file: /var/lib/redis/dump.rdb, entries: [/var/lib/redis/dump.rdb]}
   findings:
-    - redis2 redis-data-corrupt
+    - redis2 REDIS_DATA_CORRUPT
   finding:
     severity: warning
     message: [/var/lib/redis/dump.rdb]
@@ -20,9 +20,9 @@ quiet:
     redis2:
       redis:
         unit: {active: activating, sub: auto-restart, pid: 0}
-        answers: false
+        responds: false
         info: gone
         later: gone
         corruption: null
   findings:
-    - redis2 redis-failed
+    - redis2 REDIS_FAILED

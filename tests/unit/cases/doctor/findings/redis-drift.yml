@@ -6,7 +6,7 @@ fires:
           - maxmemory
           - timeout
   findings:
-    - redis1 redis-drift
+    - redis1 REDIS_DRIFT
   finding:
     message: [redis.conf]
     evidence: [[maxmemory, timeout]]

@@ -2,9 +2,9 @@ fires:
   have:
     redis2:
       redis:
-        answers: false
+        responds: false
         login: ''
-        why: no answer in time
+        error: no answer in time
         endpoints:
           127.0.0.1 6379:
             connects: true
@@ -16,7 +16,7 @@ fires:
         later: gone
         config: gone
   findings:
-    - redis2 redis-hangs
+    - redis2 REDIS_HANGS
   finding:
     severity: warning
     evidence: [no answer in time]
@@ -32,18 +32,18 @@ quiet:
         endpoints:
           127.0.0.1 6379:
             connects: false
-            why: Connection refused
+            error: Connection refused
             login: gone
           192.0.2.12 6379:
             connects: false
-            why: Connection refused
+            error: Connection refused
             login: gone
-        answers: false
+        responds: false
         login: ''
-        why: Connection refused
+        error: Connection refused
         sockets: []
         info: gone
         later: gone
         config: gone
   findings:
-    - redis2 redis-stopped
+    - redis2 REDIS_STOPPED

@@ -41,7 +41,7 @@ fires:
         later: gone
         config: gone
   findings:
-    - redis2 redis-loading
+    - redis2 REDIS_LOADING
   finding:
     severity: warning
     fix: redis-cli info persistence | grep ^loading

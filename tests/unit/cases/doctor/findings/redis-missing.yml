@@ -11,21 +11,21 @@ fires:
         endpoints:
           127.0.0.1 6379:
             connects: false
-            why: Connection refused
+            error: Connection refused
             login: gone
           192.0.2.12 6379:
             connects: false
-            why: Connection refused
+            error: Connection refused
             login: gone
-        answers: false
+        responds: false
         login: ''
-        why: Connection refused
+        error: Connection refused
         sockets: []
         info: gone
         later: gone
         config: gone
   findings:
-    - redis2 redis-missing
+    - redis2 REDIS_MISSING
   finding:
     severity: warning
     evidence: [redis-server.service]

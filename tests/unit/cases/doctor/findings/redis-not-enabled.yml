@@ -5,7 +5,7 @@ fires:
         unit:
           enabled: disabled
   findings:
-    - redis2 redis-not-enabled
+    - redis2 REDIS_NOT_ENABLED
   finding:
     message: [redis-server.service]
     evidence: [redis-server.service, disabled]

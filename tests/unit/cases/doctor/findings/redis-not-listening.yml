@@ -10,10 +10,10 @@ fires:
         endpoints:
           192.0.2.12 6379:
             connects: false
-            why: Connection refused
+            error: Connection refused
             login: gone
   findings:
-    - redis2 redis-not-listening
+    - redis2 REDIS_NOT_LISTENING
   finding:
     severity: warning
     message: [192.0.2.12, 6379]

@@ -3,8 +3,8 @@ fires:
     redis2:
       redis:
         login: refused
-        words: WRONGPASS invalid username-password pair or user is disabled.
-        answers: false
+        reply: WRONGPASS invalid username-password pair or user is disabled.
+        responds: false
         endpoints:
           127.0.0.1 6379:
             login: refused
@@ -14,9 +14,9 @@ fires:
         later: gone
         config: gone
         file:
-          password: true
+          has_password: true
   findings:
-    - redis2 redis-password-refused
+    - redis2 REDIS_PASSWORD_REFUSED
   finding:
     message: [redis_password]
     evidence: [WRONGPASS invalid username-password pair or user is disabled., /etc/redis/redis.conf]
@@ -27,4 +27,4 @@ quiet:
     redis2:
       redis:
         file:
-          password: false
+          has_password: false

@@ -7,21 +7,21 @@ fires:
             port: 6379
             pid: 7
             program: nc
-        answers: false
+        responds: false
         login: ''
-        why: what answers is no Redis
+        error: what answers is no Redis
         endpoints:
           127.0.0.1 6379:
             connects: false
-            why: what answers is no Redis
+            error: what answers is no Redis
           192.0.2.12 6379:
             connects: false
-            why: what answers is no Redis
+            error: what answers is no Redis
         info: gone
         later: gone
         config: gone
   findings:
-    - redis2 redis-port-taken
+    - redis2 REDIS_PORT_TAKEN
   finding:
     severity: warning
     message: [6379]

@@ -5,7 +5,7 @@ fires:
         config:
           protected-mode: 'no'
   findings:
-    - redis1 redis-protected-off
+    - redis1 REDIS_PROTECTED_OFF
   finding:
     message: [protected-mode]
     fix: redis-cli config set protected-mode yes

@@ -3,8 +3,8 @@ fires:
     redis2:
       redis:
         login: protected
-        words: DENIED Redis is running in protected mode
-        answers: false
+        reply: DENIED Redis is running in protected mode
+        responds: false
         endpoints:
           127.0.0.1 6379:
             login: protected
@@ -14,7 +14,7 @@ fires:
         later: gone
         config: gone
   findings:
-    - redis2 redis-protected
+    - redis2 REDIS_PROTECTED
   finding:
     evidence: [DENIED Redis is running in protected mode]
     fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3
@@ -22,4 +22,4 @@ quiet:
   have:
     redis2:
       redis:
-        words: PONG
+        reply: PONG

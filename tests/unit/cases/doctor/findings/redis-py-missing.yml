@@ -4,8 +4,8 @@ fires:
     redis1: {needs_redis_py: [redis, sentinel], redis: gone, sentinel: gone}
     redis2: {needs_redis_py: [redis, sentinel], redis: gone, sentinel: gone}
   findings:
-    - redis1 redis-py-missing
-    - redis2 redis-py-missing
+    - redis1 REDIS_PY_MISSING
+    - redis2 REDIS_PY_MISSING
   finding:
     evidence: [python3-redis]
     fix: ansible -i inventories/staging redis1 --become -m ansible.builtin.apt -a name=python3-redis

@@ -5,7 +5,7 @@ fires:
         unit:
           replaced: its program
   findings:
-    - redis2 redis-restart-pending
+    - redis2 REDIS_RESTART_PENDING
   finding:
     evidence: [7.0.15, 7.0.15]
     fix: ansible-playbook -i inventories/staging playbooks/redis_restart.yml -e cistern_target=cache

@@ -7,7 +7,7 @@ fires:
           log:
             - segfault
   findings:
-    - redis2 redis-restarted
+    - redis2 REDIS_RESTARTED
   finding:
     message: [redis-server.service]
     evidence: [3, segfault]

@@ -7,7 +7,7 @@ fires:
           redis-tools: {version: '5:7.0.15-1', offered: '5:7.0.15-2', security: true, hold: true}
       sentinel: {updates: *updates}
   findings:
-    - redis2 redis-security-update-available
+    - redis2 REDIS_SECURITY_UPDATE_AVAILABLE
   finding:
     evidence: [[redis-server, '5:7.0.15-1', '5:7.0.15-2']]
     fix: >-
@@ -17,7 +17,7 @@ fires:
       && ansible-playbook -i inventories/staging cistern.core.redis -e redis_restart_policy=rolling --limit redis1,redis2,redis3
 quiet:
   # redis_version excludes the candidate.
-  want: {hosts: {redis2: {redis: {pin: 7.0.15}}}}
+  want: {hosts: {redis2: {redis_version: 7.0.15}}}
   have:
     redis2:
       redis:

@@ -3,12 +3,12 @@ fires:
     redis2:
       redis:
         unit: {active: activating, sub: auto-restart, pid: 0}
-        answers: false
+        responds: false
         info: gone
         later: gone
         blocked: {message: '[REDIS_START_BLOCKED] The primary redis1 has 0 keys.', waits_for: []}
   findings:
-    - redis2 redis-start-blocked
+    - redis2 REDIS_START_BLOCKED
   finding:
     severity: warning
     evidence: [REDIS_START_BLOCKED]
@@ -18,9 +18,9 @@ quiet:
     redis2:
       redis:
         unit: {active: activating, sub: auto-restart, pid: 0}
-        answers: false
+        responds: false
         info: gone
         later: gone
         blocked: null
   findings:
-    - redis2 redis-failed
+    - redis2 REDIS_FAILED

@@ -9,21 +9,21 @@ fires:
         endpoints:
           127.0.0.1 6379:
             connects: false
-            why: Connection refused
+            error: Connection refused
             login: gone
           192.0.2.12 6379:
             connects: false
-            why: Connection refused
+            error: Connection refused
             login: gone
-        answers: false
+        responds: false
         login: ''
-        why: Connection refused
+        error: Connection refused
         sockets: []
         info: gone
         later: gone
         config: gone
   findings:
-    - redis2 redis-stopped
+    - redis2 REDIS_STOPPED
   finding:
     severity: warning
     message: [redis-server.service]

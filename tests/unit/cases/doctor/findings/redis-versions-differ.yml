@@ -8,7 +8,7 @@ fires:
           redis_version: 7.0.11
         installed: 7.0.11
   findings:
-    - redis2 redis-versions-differ
+    - redis2 REDIS_VERSIONS_DIFFER
   finding:
     message: [cache, redis2]
     evidence: [[redis1, 7.0.15], [redis2, 7.0.11], [redis3, 7.0.15]]

@@ -7,7 +7,7 @@ fires:
         later:
           slave2: ip=192.0.2.99,port=6379,state=online,offset=5000,lag=0
   findings:
-    - redis1 replication-unknown-replica
+    - redis1 REPLICATION_UNKNOWN_REPLICA
   finding:
     evidence: [192.0.2.99 6379]
     fix: redis-cli info replication

@@ -7,7 +7,7 @@ fires:
         later:
           total_net_output_bytes: 2048000000
   findings:
-    - redis1 replies-large
+    - redis1 REPLIES_LARGE
   finding:
     evidence: [100 KiB]
     fix: redis-cli --bigkeys

@@ -3,9 +3,11 @@ fires:
     redis2:
       sentinel:
         file:
-          problem: Bad directive or wrong number of arguments >>> 'maxmemroy 256mb'
+          problem:
+            code: REDIS_CONFIG_REJECTED
+            problem: Bad directive or wrong number of arguments >>> 'maxmemroy 256mb'
   findings:
-    - redis2 sentinel-conf-broken
+    - redis2 SENTINEL_CONF_BROKEN
   finding:
     message: [/etc/redis/sentinel.conf]
     evidence: [Bad directive or wrong number of arguments >>> 'maxmemroy 256mb']
@@ -20,4 +22,4 @@ quiet:
         unit:
           load: not-found
   findings:
-    - redis2 sentinel-missing
+    - redis2 SENTINEL_MISSING

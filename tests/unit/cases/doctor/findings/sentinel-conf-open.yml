@@ -5,7 +5,7 @@ fires:
         file:
           mode: '0644'
   findings:
-    - redis2 sentinel-conf-open
+    - redis2 SENTINEL_CONF_OPEN
   finding:
     message: [/etc/redis/sentinel.conf]
     evidence: ['0644']

@@ -14,20 +14,20 @@ fires:
         endpoints:
           127.0.0.1 26379:
             connects: false
-            why: Connection refused
+            error: Connection refused
             login: gone
           192.0.2.12 26379:
             connects: false
-            why: Connection refused
+            error: Connection refused
             login: gone
-        answers: false
+        responds: false
         login: ''
-        why: Connection refused
+        error: Connection refused
         sockets: []
         monitors:
           cache: gone
   findings:
-    - redis2 sentinel-failed
+    - redis2 SENTINEL_FAILED
   finding:
     message: [redis-sentinel.service]
     evidence:

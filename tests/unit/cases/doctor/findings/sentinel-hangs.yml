@@ -2,9 +2,9 @@ fires:
   have:
     redis2:
       sentinel:
-        answers: false
+        responds: false
         login: ''
-        why: no answer in time
+        error: no answer in time
         endpoints:
           127.0.0.1 26379:
             connects: true
@@ -15,7 +15,7 @@ fires:
         monitors:
           cache: gone
   findings:
-    - redis2 sentinel-hangs
+    - redis2 SENTINEL_HANGS
   finding:
     evidence: [no answer in time]
     fix: journalctl --unit redis-sentinel.service --lines 50
@@ -30,17 +30,17 @@ quiet:
         endpoints:
           127.0.0.1 26379:
             connects: false
-            why: Connection refused
+            error: Connection refused
             login: gone
           192.0.2.12 26379:
             connects: false
-            why: Connection refused
+            error: Connection refused
             login: gone
-        answers: false
+        responds: false
         login: ''
-        why: Connection refused
+        error: Connection refused
         sockets: []
         monitors:
           cache: gone
   findings:
-    - redis2 sentinel-stopped
+    - redis2 SENTINEL_STOPPED

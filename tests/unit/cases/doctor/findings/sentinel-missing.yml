@@ -11,20 +11,20 @@ fires:
         endpoints:
           127.0.0.1 26379:
             connects: false
-            why: Connection refused
+            error: Connection refused
             login: gone
           192.0.2.12 26379:
             connects: false
-            why: Connection refused
+            error: Connection refused
             login: gone
-        answers: false
+        responds: false
         login: ''
-        why: Connection refused
+        error: Connection refused
         sockets: []
         monitors:
           cache: gone
   findings:
-    - redis2 sentinel-missing
+    - redis2 SENTINEL_MISSING
   finding:
     evidence: [redis-sentinel.service]
     fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3

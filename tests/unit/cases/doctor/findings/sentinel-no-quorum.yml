@@ -9,15 +9,15 @@ fires:
         endpoints:
           127.0.0.1 26379:
             connects: false
-            why: Connection refused
+            error: Connection refused
             login: gone
           192.0.2.12 26379:
             connects: false
-            why: Connection refused
+            error: Connection refused
             login: gone
-        answers: false
+        responds: false
         login: ''
-        why: Connection refused
+        error: Connection refused
         sockets: []
         monitors:
           cache: gone
@@ -30,15 +30,15 @@ fires:
         endpoints:
           127.0.0.1 26379:
             connects: false
-            why: Connection refused
+            error: Connection refused
             login: gone
           192.0.2.13 26379:
             connects: false
-            why: Connection refused
+            error: Connection refused
             login: gone
-        answers: false
+        responds: false
         login: ''
-        why: Connection refused
+        error: Connection refused
         sockets: []
         monitors:
           cache: gone
@@ -46,8 +46,8 @@ fires:
       sentinel:
         monitors:
           cache:
-            ckquorum: false
-            ckquorum_says: NOQUORUM 1 usable Sentinels.
+            has_quorum: false
+            quorum_reply: NOQUORUM 1 usable Sentinels.
             sentinels:
               192.0.2.12 26379:
                 - sentinel
@@ -56,9 +56,9 @@ fires:
                 - sentinel
                 - s_down
   findings:
-    - redis1 sentinel-no-quorum
-    - redis2 sentinel-stopped
-    - redis3 sentinel-stopped
+    - redis1 SENTINEL_NO_QUORUM
+    - redis2 SENTINEL_STOPPED
+    - redis3 SENTINEL_STOPPED
   finding:
     message: [cache]
     evidence: [[1, 3], 2, NOQUORUM 1 usable Sentinels.]
@@ -74,17 +74,17 @@ quiet:
         endpoints:
           127.0.0.1 26379:
             connects: false
-            why: Connection refused
+            error: Connection refused
             login: gone
           192.0.2.12 26379:
             connects: false
-            why: Connection refused
+            error: Connection refused
             login: gone
-        answers: false
+        responds: false
         login: ''
-        why: Connection refused
+        error: Connection refused
         sockets: []
         monitors:
           cache: gone
   findings:
-    - redis2 sentinel-stopped
+    - redis2 SENTINEL_STOPPED

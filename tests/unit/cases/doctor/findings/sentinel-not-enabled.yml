@@ -5,7 +5,7 @@ fires:
         unit:
           enabled: disabled
   findings:
-    - redis2 sentinel-not-enabled
+    - redis2 SENTINEL_NOT_ENABLED
   finding:
     message: [redis-sentinel.service]
     evidence: [redis-sentinel.service, disabled]

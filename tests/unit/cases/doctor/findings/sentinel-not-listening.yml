@@ -10,10 +10,10 @@ fires:
         endpoints:
           192.0.2.12 26379:
             connects: false
-            why: Connection refused
+            error: Connection refused
             login: gone
   findings:
-    - redis2 sentinel-not-listening
+    - redis2 SENTINEL_NOT_LISTENING
   finding:
     message: [192.0.2.12, 26379]
     evidence: [[127.0.0.1, 26379]]

@@ -5,7 +5,7 @@ fires:
         monitors:
           cache: gone
   findings:
-    - redis2 sentinel-not-monitoring
+    - redis2 SENTINEL_NOT_MONITORING
   finding:
     message: [cache]
     fix: ansible-playbook -i inventories/staging playbooks/redis.yml --tags redis_sentinel

@@ -3,8 +3,8 @@ fires:
     redis2:
       sentinel:
         login: refused
-        words: WRONGPASS invalid username-password pair or user is disabled.
-        answers: false
+        reply: WRONGPASS invalid username-password pair or user is disabled.
+        responds: false
         endpoints:
           127.0.0.1 26379:
             login: refused
@@ -13,9 +13,9 @@ fires:
         monitors:
           cache: gone
         file:
-          password: false
+          has_password: false
   findings:
-    - redis2 sentinel-password-refused
+    - redis2 SENTINEL_PASSWORD_REFUSED
   finding:
     message: [redis_sentinel_password]
     evidence: [WRONGPASS invalid username-password pair or user is disabled., /etc/redis/sentinel.conf]
@@ -26,4 +26,4 @@ quiet:
     redis2:
       sentinel:
         file:
-          password: false
+          has_password: false

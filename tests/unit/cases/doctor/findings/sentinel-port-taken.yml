@@ -7,20 +7,20 @@ fires:
             port: 26379
             pid: 7
             program: nc
-        answers: false
+        responds: false
         login: ''
-        why: what answers is no Redis
+        error: what answers is no Redis
         endpoints:
           127.0.0.1 26379:
             connects: false
-            why: what answers is no Redis
+            error: what answers is no Redis
           192.0.2.12 26379:
             connects: false
-            why: what answers is no Redis
+            error: what answers is no Redis
         monitors:
           cache: gone
   findings:
-    - redis2 sentinel-port-taken
+    - redis2 SENTINEL_PORT_TAKEN
   finding:
     message: [26379]
     evidence: [[nc, 7]]

@@ -3,8 +3,8 @@ fires:
     redis2:
       sentinel:
         login: protected
-        words: DENIED Redis is running in protected mode
-        answers: false
+        reply: DENIED Redis is running in protected mode
+        responds: false
         endpoints:
           127.0.0.1 26379:
             login: protected
@@ -13,7 +13,7 @@ fires:
         monitors:
           cache: gone
   findings:
-    - redis2 sentinel-protected
+    - redis2 SENTINEL_PROTECTED
   finding:
     evidence: [DENIED Redis is running in protected mode]
     fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3
@@ -21,4 +21,4 @@ quiet:
   have:
     redis2:
       sentinel:
-        words: PONG
+        reply: PONG

@@ -6,16 +6,15 @@ fires:
           cache:
             quorum: 1
   findings:
-    - redis3 sentinel-quorum-differs
+    - redis3 SENTINEL_QUORUM_DIFFERS
   finding:
     message: [cache, redis3]
     evidence: [[redis1, 2], [redis2, 2], [redis3, 1], 2]
     fix: ansible-playbook -i inventories/staging playbooks/redis.yml --tags redis_sentinel
 quiet:
   want:
-    deployments:
-      cache:
-        quorum: 3
+    hosts:
+      redis1: {redis_sentinel_quorum: 3}
   have:
     redis1:
       sentinel:

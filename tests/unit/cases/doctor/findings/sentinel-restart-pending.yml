@@ -5,7 +5,7 @@ fires:
         unit:
           replaced: its library libssl.so.3
   findings:
-    - redis2 sentinel-restart-pending
+    - redis2 SENTINEL_RESTART_PENDING
   finding:
     message: [libssl.so.3]
     evidence: [7.0.15, 7.0.15]

@@ -7,7 +7,7 @@ fires:
           log:
             - segfault
   findings:
-    - redis2 sentinel-restarted
+    - redis2 SENTINEL_RESTARTED
   finding:
     message: [redis-sentinel.service]
     evidence: [3, segfault]

@@ -4,7 +4,7 @@ fires:
       sentinel:
         tilt: true
   findings:
-    - redis1 sentinel-tilt
+    - redis1 SENTINEL_TILT
   finding:
     fix: redis-cli -p 26379 info sentinel
 quiet:

@@ -1,16 +1,6 @@
 fires:
   want:
-    deployments:
-      cache:
-        sentinels:
-          - host: redis1
-            address: 192.0.2.11
-            port: 26379
-            endpoint: 192.0.2.11 26379
-          - host: redis2
-            address: 192.0.2.12
-            port: 26379
-            endpoint: 192.0.2.12 26379
+    groups: {redis_sentinel: [redis1, redis2]}
   have:
     redis3:
       sentinel: gone
@@ -31,7 +21,7 @@ fires:
         sentinels:
           192.0.2.13:26379: gone
   findings:
-    - redis1 sentinel-too-few
+    - redis1 SENTINEL_TOO_FEW
   finding:
     message: [cache, 2]
     fix: ansible-playbook -i inventories/staging playbooks/redis.yml
@@ -41,4 +31,4 @@ quiet:
       sentinel:
         monitors:
           cache:
-            ckquorum_says: OK
+            quorum_reply: OK

@@ -7,7 +7,7 @@ fires:
             sentinels:
               192.0.2.13 26379: gone
   findings:
-    - redis1 sentinel-unknown-peer
+    - redis1 SENTINEL_UNKNOWN_PEER
   finding:
     message: [redis3]
     evidence: [1]

@@ -4,7 +4,7 @@ fires:
       sentinel:
         unrestricted: true
   findings:
-    - redis2 sentinel-unrestricted
+    - redis2 SENTINEL_UNRESTRICTED
   finding:
     fix: ansible-playbook -i inventories/staging playbooks/redis.yml
 quiet:

@@ -5,7 +5,7 @@ fires:
         version: 7.0.11
         installed: 7.0.11
   findings:
-    - redis2 sentinel-versions-differ
+    - redis2 SENTINEL_VERSIONS_DIFFER
   finding:
     message: [cache, redis2]
     evidence: [[redis1, 7.0.15], [redis2, 7.0.11], [redis3, 7.0.15]]

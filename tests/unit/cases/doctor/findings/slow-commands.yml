@@ -10,7 +10,7 @@ fires:
             seconds_ago: 90
             command: HGETALL
   findings:
-    - redis1 slow-commands
+    - redis1 SLOW_COMMANDS
   finding:
     evidence: [[KEYS, 350 ms, 60.0 s]]
     fix: redis-cli slowlog get 10

@@ -1,0 +1,16 @@
+fires:
+  have:
+    db2:
+      citus:
+        metadata:
+          nodes:
+            - {address: 192.0.2.16, port: 5432, group: 0, id: 1, synced: true}
+            - {address: 192.0.2.99, port: 5432, group: 1, id: 2, synced: true}
+  findings: [db4 CITUS_NODE_ADDRESS_CHANGED]
+  finding:
+    message: [db4, 192.0.2.99]
+    fix: ansible-playbook -i inventories/staging playbooks/citus.yml --check
+# A standby can be copied from its primary again.
+quiet:
+  have:
+    db3: {citus: {metadata: {group: 0, nodes: [], placements: gone, sole_copies: gone, shard_tables: ''}}}

@@ -1,0 +1,22 @@
+fires:
+  have:
+    feed6:
+      redis:
+        node:
+          id: id-new
+          keys: 0
+          entries:
+            id-feed1: gone
+            id-feed2: gone
+            id-feed3: gone
+            id-feed4: gone
+            id-feed5: gone
+            id-feed6: gone
+            id-new: {endpoint: 192.0.2.23 6380, flags: [master], primary_id: '', epoch: 9, connected: true, slots: [0-99]}
+  findings: [feed6 CLUSTER_SLOT_OWNERSHIP_CONFLICT]
+  finding:
+    message: [feed6, feed, 0-99]
+    fix: redis-cli -p 6380 cluster nodes
+quiet:
+  have:
+    feed6: {redis: {node: {keys: 0}}}

@@ -1,0 +1,16 @@
+fires:
+  have:
+    redis2:
+      redis:
+        login: not needed
+        reply: ERR AUTH <password> called without any password configured
+  findings:
+    - redis2 REDIS_AUTH_DISABLED
+  finding:
+    evidence: [ERR AUTH <password> called without any password configured]
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3
+quiet:
+  have:
+    redis2:
+      redis:
+        login: accepted

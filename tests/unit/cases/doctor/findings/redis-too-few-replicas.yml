@@ -1,0 +1,24 @@
+fires:
+  have:
+    redis1:
+      redis:
+        info:
+          min_slaves_good_slaves: 0
+        later:
+          min_slaves_good_slaves: 0
+  findings:
+    - redis1 REDIS_TOO_FEW_REPLICAS
+  finding:
+    message: [NOREPLICAS]
+    evidence: [[min-replicas-to-write, 1], 0]
+    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3
+quiet:
+  have:
+    redis1:
+      redis:
+        info:
+          min_slaves_good_slaves: 0
+        later:
+          min_slaves_good_slaves: 0
+        config:
+          min-replicas-to-write: '0'

@@ -1,0 +1,22 @@
+fires:
+  have:
+    redis1:
+      sentinel:
+        monitors:
+          cache:
+            flags:
+              - master
+              - failover_in_progress
+  findings:
+    - redis1 SENTINEL_FAILOVER_IN_PROGRESS
+  finding:
+    message: [cache]
+    fix: redis-cli -p 26379 sentinel master cache
+quiet:
+  have:
+    redis1:
+      sentinel:
+        monitors:
+          cache:
+            flags:
+              - master

@@ -1,0 +1,26 @@
+fires:
+  have:
+    redis3:
+      sentinel:
+        monitors:
+          cache:
+            primary: 192.0.2.12 6379
+  findings:
+    - redis1 SENTINEL_NO_PRIMARY
+  finding:
+    message: [cache]
+    evidence: [[redis1, redis1], [redis2, redis1], [redis3, redis2]]
+    fix: redis-cli -p 26379 sentinel get-master-addr-by-name cache
+# A failover is in progress.
+quiet:
+  have:
+    redis3:
+      sentinel:
+        monitors:
+          cache:
+            primary: 192.0.2.12 6379
+            flags:
+              - master
+              - failover_in_progress
+  findings:
+    - redis3 SENTINEL_FAILOVER_IN_PROGRESS
