@@ -61,18 +61,6 @@
   line: yield line.split(None, 1)[0].lower(), None, line
   mutation: 1 -> 2
   reason: Only the first word is used.
-- file: plugins/module_utils/redis/instance/plan.py
-  line: used = max(have["databases"], default=-1) + 1
-  mutation: 1 -> 2
-  reason: If no database is in use, any `databases` value is large enough. A test case covers the addition.
-- file: plugins/module_utils/redis/instance/replication.py
-  line: 'if state is None or seen is None:'
-  mutation: or -> and
-  reason: Both values are always set for a running instance of a deployment.
-- file: plugins/module_utils/redis/sentinel/conf.py
-  line: return not version or [int(part) for part in version.split(".")[:2]] >= first_version
-  mutation: 2 -> 3
-  reason: A third version component does not change the comparison.
 - file: plugins/module_utils/redis/topology.py
   line: TIMEOUT = 2
   mutation: 2 -> 3

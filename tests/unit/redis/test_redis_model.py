@@ -1,13 +1,18 @@
 """The Redis role's model: values that the integration tests do not cover, and the conditions of tasks."""
 
+import dataclasses
+
 import pytest
+import redis_specs
 from ansible.errors import AnsibleError
+from ansible_collections.cistern.core.plugins.module_utils.host.certificate import EXPIRED
+from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
 from ansible_collections.cistern.core.plugins.plugin_utils.model import site, summary
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis import SPECS
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import RedisInstance
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_sentinel import Sentinel
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments, instance, inventory, schema, tls
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.variables import MANAGED_DIRECTIVES
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema, settings, target_checks, tls
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.result import Selection
 from local_role import resolve_host_variables
 from messages import Message
 
@@ -22,17 +27,7 @@ def resolve_checked(hosts, host=None, registers=None, groups=None, **play):
     }
     host, groups = host or next(iter(hosts)), groups or {"redis": list(hosts)}
     known = resolve_host_variables("redis", host, hosts, groups, **play).inventory
-    instances = [instance.read_instance_from_inventory(known, name) for name in groups["redis"]]
-    declared = deployments.build_deployments(instances, [], schema.load_role_argument_spec())
-    check = {
-        "deployments": declared,
-        "instances": groups["redis"],
-        "sentinels": deployments.list_sentinels(declared),
-        "members": deployments.list_hosts_by_deployment(instances, declared),
-        "machines": inventory.describe_machine_wide_settings(instances, hosts),
-        "leaving": {"instances": {}, "sentinels": []},
-        "claims": {},
-    }
+    check = redis_specs.check(known)
     registers = {name: {"__redis_check": check, **(registers or {}).get(name, {})} for name in hosts}
     return resolve_host_variables("redis", host, hosts, groups, registers, **play)
 
@@ -44,25 +39,27 @@ def replicated(names, deployment="cache", mode="replication"):
 @pytest.mark.parametrize("variables", [{}, {"redis_instance": "b", "redis_port": 7000, "redis_mode": "sentinel"}])
 def test_inventory_validation_computes_the_same_default_addresses_ports_and_paths_as_the_role(variables):
     model = RedisInstance(resolve_checked({"a": variables}))
-    validated, options = model.validated, schema.load_role_argument_spec()
-    assert {
-        "redis_address": validated.get_address(),
-        "redis_bind": validated.list_bind_addresses(),
-        "redis_data_dir": validated.get_data_dir(),
-        "redis_log_file": validated.get_log_file_path(),
-        "redis_ca_dir": validated.authority,
-        "redis_tls_port": validated.get_tls_port(options),
-        "redis_sentinel_bind": validated.list_sentinel_bind_addresses(),
-        "redis_sentinel_tls_port": validated.get_sentinel_tls_port(options),
-        "redis_sentinel_password": validated.get_sentinel_auth_password(),
-    }.items() <= {name: model[name] for name in options if name in model.variables}.items()
+    spec, sentinel = model.spec, Sentinel(model.variables).spec
+    expected = {
+        "redis_address": spec.address,
+        "redis_bind": spec.bind,
+        "redis_data_dir": spec.data_dir,
+        "redis_log_file": spec.log_file,
+        "redis_ca_dir": spec.authority.dir,
+        "redis_tls_port": spec.tls_port,
+        "redis_sentinel_bind": sentinel.bind,
+        "redis_sentinel_tls_port": sentinel.tls_port,
+        "redis_sentinel_password": sentinel.password,
+    }
+    assert expected == {name: model[name] for name in expected}
 
 
 @pytest.mark.parametrize("mode", ["standalone", "sentinel", "cluster"])
 def test_inventory_cannot_set_any_directive_that_the_role_controls(mode):
     variables = {"redis_mode": mode, "redis_tls": "required"}
-    assert RedisInstance(resolve_checked({"a": variables})).managed_settings.keys() <= {
-        *MANAGED_DIRECTIVES,
+    model = RedisInstance(resolve_checked({"a": variables}))
+    assert settings.build_managed_directives(model.spec, model.deployment, model.certificate).keys() <= {
+        *schema.MANAGED_DIRECTIVES,
         *tls.MANAGED_DIRECTIVES,
     }
 
@@ -79,13 +76,13 @@ def test_inventory_cannot_set_any_directive_that_the_role_controls(mode):
     ],
 )
 def test_restart_delay_after_a_crash_is_twice_the_failure_detection_time(variables, seconds):
-    assert RedisInstance(resolve_checked({"a": variables})).restart_seconds == seconds
+    assert settings.compute_restart_seconds(RedisInstance(resolve_checked({"a": variables})).spec) == seconds
 
 
 def test_acl_users_for_local_services_exist_only_if_the_service_is_enabled():
     def list_users(variables, groups=None):
         model = RedisInstance(resolve_checked({"a": variables}, groups=groups))
-        return [user["name"] for user in model.users]
+        return [user.name for user in model.users]
 
     groups = {"redis": ["a"], "monitoring": ["a"]}
     assert list_users({}) == list_users({}, groups) == []
@@ -97,7 +94,7 @@ def test_acl_users_for_local_services_exist_only_if_the_service_is_enabled():
 def test_cache_option_of_an_acl_user_accepts_boolean_strings(cache, expected):
     users = [{"name": "chat", "password": "x", "cache": cache, "rules": "+ping"}]
     [user] = RedisInstance(resolve_checked({"a": {"redis_users": users}})).users
-    assert (user["rules"] != "+ping") == expected
+    assert (user.rules != "+ping") == expected
 
 
 def test_restarts_one_instance_per_deployment_at_a_time_and_primaries_last():
@@ -113,7 +110,7 @@ def test_restarts_one_instance_per_deployment_at_a_time_and_primaries_last():
         }
 
     def plan(**play):
-        return {host: SPECS["restart"](resolve_checked(hosts, host, registers, **play))["batch"] for host in hosts}
+        return {host: SPECS["restart"](resolve_checked(hosts, host, registers, **play)).batch for host in hosts}
 
     assert plan() == {"b": 0, "c": 1, "a": 2, "d": 0, "f": 0, "e": 1}
     assert plan(ansible_play_hosts=[*"acdef"]) == {"a": -1, "b": -1, "c": -1, "d": 0, "f": 0, "e": 1}
@@ -135,7 +132,7 @@ def test_pending_config_changes_are_rolled_back_if_a_peer_fails_to_start(registe
     registers = {host: {"__redis_configured": {"pending": ["restart"]}} for host in "bef"}
     registers["a"] = {register: {"failed": True, "start_failed": start_failed}}
     play = {**play, "ansible_play_hosts": [*"bcef"]}
-    reverts = [host for host in "bcef" if SPECS["restart"](resolve_checked(hosts, host, registers, **play))["reverts"]]
+    reverts = [host for host in "bcef" if SPECS["restart"](resolve_checked(hosts, host, registers, **play)).reverts]
     assert reverts == [*expected]
 
 
@@ -149,16 +146,16 @@ def test_replica_does_not_wait_to_sync_with_a_primary_that_failed_to_start(polic
     }
     variables = resolve_checked(replicated("ab"), "b", registers, ansible_play_hosts=["b"], redis_restart_policy=policy)
     model = RedisInstance(variables)
-    model.plan = {"selected": {"moved_primaries": {}, "clusters": [], "instances": ["a", "b"]}}
+    model.plan = dataclasses.replace(model.check, selected=Selection(instances=["a", "b"]))
     rollout = model.plan_reconfiguration_and_restart()
-    assert rollout["settles"] and not rollout["waits_for_sync"]
+    assert rollout.settles and not rollout.waits_for_sync
 
 
 def test_expired_certificate_is_not_renewed_after_another_host_has_failed():
     hosts = dict.fromkeys("ab", {"redis_mode": "replication", "redis_tls": "required"})
-    registers = {"a": {"__redis_observed": {"instance": {"certificate": "expired"}}}}
+    registers = {"a": {"__redis_observed": {"facts": {}, "instance": {"certificate": {"renewal": EXPIRED}}}}}
     issuing = SPECS["certificates"](resolve_checked(hosts, registers=registers, ansible_play_hosts=["a"]))
-    assert (issuing["is_needed"], issuing["reason"]) == (False, "expired")
+    assert issuing.server and not issuing.is_needed
 
 
 def test_redis_role_ignores_the_deployment_list_left_over_from_an_earlier_play():
@@ -176,8 +173,8 @@ def test_rejects_a_host_outside_the_redis_group():
     [("replication", "a", "ab", True), ("replication", "a", "a", False), ("standalone", "a", "ab", False)],
 )
 def test_refuses_serial_if_it_splits_a_deployment(mode, batch, playing, is_refused):
-    declared = resolve_checked(replicated("ab", mode=mode))["__redis_check"]["deployments"]
-    errors = list(deployments.find_deployments_split_across_serial_batches(declared, batch, playing))
+    declared = RedisInstance(resolve_checked(replicated("ab", mode=mode))).deployments
+    errors = list(target_checks.find_deployments_split_across_serial_batches(declared, batch, playing))
     assert errors == ([Message("PLAY_SERIAL_UNSUPPORTED", "cache")] if is_refused else [])
 
 
@@ -207,6 +204,9 @@ UNREACHABLE = {"unreachable": True}
 )
 def test_site_playbook_runs_on_a_drifted_host_and_on_all_hosts_of_its_machine_and_deployment(results, expected):
     registers = {host: {"__observed": results.get(host, {"needs_changes": {"instance": False}})} for host in SITE}
+    for each in registers.values():
+        if "needs_changes" in each["__observed"]:
+            each["__observed"] = {"facts": {}, **each["__observed"]}
     variables = resolve_checked(SITE, registers=registers, groups={"redis": [*"abcd"], "citus": [*"xy"]})
     assert site.select_hosts_needing_changes(variables) == expected
 
@@ -223,9 +223,11 @@ def test_run_summary_shows_the_primary_and_replicas_after_a_switchover():
         return [" ".join(line.split()) for line in lines]
 
     assert {"Primary a", "Replicas b", "Version 7.0.15"} <= {*describe()} and describe()[0].endswith("healthy")
-    assert describe(["[X] deployment cache: problem", "[X] deployment other: problem"])[0].endswith("1 warning")
+    assert describe([Finding("X", "problem", subject=f"deployment {name}") for name in ("cache", "other")])[0].endswith(
+        "1 warning"
+    )
     members = {"a": {"role": "replica", "version": "7.0.15"}, "b": {"role": "primary", "version": "7.0.15"}}
-    registers["b"]["__redis_verified"] = {"members": members}
+    registers["b"]["__redis_verified"] = {"scope": "deployment cache", "members": members}
     assert {"Primary b", "Replicas a"} <= {*describe()} and "-h 192.0.2.2 -p 6379" in describe()[-1]
     assert PASSWORD not in "".join(describe())
 
@@ -248,7 +250,7 @@ def test_summary_shows_a_standalone_instance_that_the_run_installed():
 def test_ca_can_be_supplied_in_variables_instead_of_a_directory():
     ca = {"redis_tls": "required", "redis_ca_certificate": "CERTIFICATE", "redis_ca_key": "SECRET"}
     model = RedisInstance(resolve_checked({"a": ca}))
-    assert model.certificate["ca_content"] == "CERTIFICATE\n" and model.authority["key"] == "SECRET"
+    assert model.certificate.ca_content == "CERTIFICATE\n" and model.authority.key == "SECRET"
     assert "SECRET" not in str(model.describe_desired_instance_state())
 
 
@@ -265,4 +267,4 @@ def test_sentinel_has_an_exporter_user_only_if_it_is_scraped(value, users):
     hosts, groups = replicated("abc", mode="sentinel"), {"redis": list("abc"), "monitoring": ["a"]}
     play = {} if value is None else {"monitoring_scrape_sentinels": value}
     variables = resolve_checked(hosts, groups=groups, cistern_monitoring=True, **play)
-    assert len(Sentinel(variables).describe_desired_sentinel_state()["users"]) == users
+    assert len(Sentinel(variables).describe_desired_sentinel_state().users) == users

@@ -1,9 +1,10 @@
 """Selection of packages to install or hold, and the directives that need a restart in each series."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.observe import get_immutable_directives
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import packages as redis_packages
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema
+from ansible_collections.cistern.core.plugins.module_utils.host import records
+from ansible_collections.cistern.core.plugins.module_utils.host.packages import Package
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import observation, packages, schema
+from converged_instance import load_instance, make_converged_instance
 
 NAMES = ["redis-server", "python3-redis"]
 
@@ -22,8 +23,8 @@ NAMES = ["redis-server", "python3-redis"]
     ],
 )
 def test_installs_a_package_only_if_it_is_missing_or_differs_from_the_pinned_version(installed, version, wanted):
-    packages = {name: {"version": text, "hold": False} for name, text in installed.items()}
-    assert redis_packages.list_packages_to_install(NAMES, packages, version) == wanted
+    found = {name: Package(text) for name, text in installed.items()}
+    assert packages.list_packages_to_install(NAMES, found, version) == wanted
 
 
 @pytest.mark.parametrize(
@@ -39,8 +40,8 @@ def test_installs_a_package_only_if_it_is_missing_or_differs_from_the_pinned_ver
 )
 def test_finds_redis_packages_with_the_wrong_apt_hold_state(held, hold, mismatched):
     names = ["redis-server", "redis-tools", "python3-redis"]
-    installed = {name: {"version": "5:7.0.15-1", "hold": name in held} for name in names}
-    assert redis_packages.find_apt_hold_mismatches(installed, hold) == mismatched
+    installed = {name: Package("5:7.0.15-1", name in held) for name in names}
+    assert packages.find_apt_hold_mismatches(installed, hold) == mismatched
 
 
 INSTALLED = {name: {"version": "5:7.0.15-1", "hold": False} for name in NAMES}
@@ -48,7 +49,7 @@ HELD = {**INSTALLED, "redis-server": {"version": "5:7.0.15-1", "hold": True}}
 
 
 @pytest.mark.parametrize(
-    "packages, files, differs, instance, sentinel",
+    "installed, files, differs, instance, sentinel",
     [
         (INSTALLED, [], False, False, False),
         ({"redis-server": INSTALLED["redis-server"]}, [], False, True, True),
@@ -58,12 +59,11 @@ HELD = {**INSTALLED, "redis-server": {"version": "5:7.0.15-1", "hold": True}}
         (INSTALLED, [], True, True, True),
     ],
 )
-def test_package_or_configuration_drift_marks_a_host_as_needing_changes(packages, files, differs, instance, sentinel):
-    observed = {"facts": {"packages": packages, "differing_files": files}}
+def test_package_or_configuration_drift_marks_a_host_as_needing_changes(installed, files, differs, instance, sentinel):
+    observed = {"facts": {"packages": installed}, "differing_files": files}
     observed |= dict.fromkeys(("instance", "sentinel"), {"differs": differs})
-    args = {"packages": NAMES, "apt": {"version": "7.0", "hold": False}}
-    assert redis_packages.needs_instance_changes(observed, args) is instance
-    assert redis_packages.needs_sentinel_changes(observed, args) is sentinel
+    due = dict.fromkeys(("instance", "sentinel"), records.dump(packages.PackageRequirements(NAMES, "7.0", False)))
+    assert observation.decide_changes(observed, {**due, "cache": {}}) == {"instance": instance, "sentinel": sentinel}
 
 
 def test_immutable_directives_differ_between_redis_versions():
@@ -75,6 +75,6 @@ def test_immutable_directives_differ_between_redis_versions():
 
 @pytest.mark.parametrize("version, series", [("7.0.15", "7.0"), ("7.3.0", "7.2"), ("9.1.0", "8.0"), ("", None)])
 def test_unknown_redis_version_uses_the_directives_of_the_closest_older_known_release(version, series):
-    assert get_immutable_directives({"7.0": ["7.0"], "7.2": ["7.2"], "8.0": ["8.0"]}, version) == (
-        [series] if series else []
-    )
+    spec, state = make_converged_instance()
+    spec, _state = load_instance({**spec, "immutable": {each: [each] for each in ("7.0", "7.2", "8.0")}}, state)
+    assert spec.list_immutable_directives(version) == ([series] if series else [])
