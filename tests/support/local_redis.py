@@ -40,7 +40,7 @@ class Server:
     @property
     def member(self):
         """The server's entry in a deployment's `nodes` or `sentinels`."""
-        return {"host": self.name, "address": self.address, "port": self.port, "endpoint": self.endpoint}
+        return {"host": self.name, "address": self.address, "port": self.port}
 
     def client(self, **options):
         """Return a new redis-py client that does not retry."""
