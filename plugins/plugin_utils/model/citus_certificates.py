@@ -3,34 +3,15 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Iterable
 from dataclasses import dataclass
 
 from ...module_utils.host.certificate import Certificate
 from ..citus import spec
 from ..citus.spec import Node
 from ..common import certificates, external_certificates
-from ..common.certificates import Authority
-from ..common.results import Register, Results
+from . import signing
 from .citus_cluster import ClusterModel
-
-
-@dataclass(frozen=True)
-class NamedAuthority(Authority):
-    """The variable certificates_authority of the role certificates. It contains the CA's key."""
-
-    name: str = "CA of the Citus nodes"
-
-
-@dataclass(frozen=True)
-class SigningRequest:
-    """The variable certificates_server of the role certificates."""
-
-    key: str
-    names: list[str]
-    owner: str
-    common_name: str
-    days: int
+from .signing import NamedAuthority, SigningRequest, deduplicate_names, read_signed_certificate
 
 
 @dataclass(frozen=True)
@@ -49,19 +30,8 @@ class CertificateTasks(Issuance):
     needs_signature: bool
 
 
-@dataclass(frozen=True)
-class _Signed:
-    certificate: str = ""
-
-
 def name_authority(node: Node) -> NamedAuthority:
-    authority = node.authority
-    return NamedAuthority(authority.dir, authority.certificate, authority.key, authority.passphrase)
-
-
-def read_signed_certificate(results: Results) -> str:
-    """Return the certificate that this run has last signed for this host, for any of its services, or ""."""
-    return (results.get(Register.CERTIFICATES_SIGNED, _Signed) or _Signed()).certificate
+    return signing.name_authority(node.authority, "CA of the Citus nodes")
 
 
 def describe_certificate(node: Node, directory: str, name: str, names: list[str]) -> Certificate:
@@ -77,14 +47,6 @@ def describe_certificate(node: Node, directory: str, name: str, names: list[str]
         rotate=node.rotate_certificates,
         days_left=spec.RENEWAL_DAYS,
     )
-
-
-def deduplicate_names(names: Iterable[str]) -> list[str]:
-    """Return the names without case-insensitive duplicates, keeping the first of each."""
-    spellings: dict[str, str] = {}
-    for name in names:
-        spellings.setdefault(name.lower(), name)
-    return list(spellings.values())
 
 
 def needs_certificate(model: ClusterModel, host: str) -> bool:

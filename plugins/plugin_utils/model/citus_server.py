@@ -18,7 +18,7 @@ from ..citus.spec import HbaRule, Patroni
 from ..citus.variables import is_private_directory
 from ..common.rendering import FileTemplate
 from ..common.results import Register
-from . import citus_certificates, citus_package, citus_pgbouncer
+from . import citus_certificates, citus_package, citus_pgbouncer, signing
 from .base import build_file_spec
 from .citus_backup import BackupModel
 from .citus_cluster import ClusterModel
@@ -83,7 +83,7 @@ class ServerModel(ClusterModel):
         """The database roles as which a node may log in to other nodes with its certificate (pg_ident.conf)."""
         users = [rule.user for rule in self.node.hba if rule.method != "reject"]
         names = ["postgres", *self.node.roles, *users, *(user.name for user in self.node.present_users)]
-        return citus_certificates.deduplicate_names(name for name in names if name != "all")
+        return signing.deduplicate_names(name for name in names if name != "all")
 
     @property
     def start_file(self) -> FileTemplate:

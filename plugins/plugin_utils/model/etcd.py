@@ -18,7 +18,8 @@ from ..common.hostvars import HostVariables
 from ..common.results import Register
 from . import citus_certificates
 from .base import Model, build_file_spec
-from .citus_certificates import Issuance, SigningRequest
+from .citus_certificates import Issuance
+from .signing import SigningRequest, read_signed_certificate
 
 TLS_DIR = "/etc/ssl/cistern-etcd"
 # pg_ident.conf does not map this name, so a member's certificate cannot log in to PostgreSQL.
@@ -102,7 +103,7 @@ class EtcdModel(Model):
         """Return the member with the plan for the whole cluster, and with its new certificate."""
         plan = self.plan
         # Unless this member needs a certificate, the register belongs to another service on the host.
-        signed = citus_certificates.read_signed_certificate(self.results) if self.report.renewal else ""
+        signed = read_signed_certificate(self.results) if self.report.renewal else ""
         return dataclasses.replace(
             self.describe_member(),
             tls=dataclasses.replace(self.tls, certificate_content=signed),
