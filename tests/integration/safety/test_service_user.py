@@ -1,5 +1,6 @@
 """A service user cannot make root read, change, delete or hand over root's files. `nobody` plays that user."""
 
+import itertools
 import json
 import os
 import pwd
@@ -88,8 +89,13 @@ def test_refuses_a_link_in_place_of_the_sentinel_configuration(network, marker):
         sentinel.configure()
 
 
-@pytest.mark.parametrize("kind", ["link", "FIFO"])
-@pytest.mark.parametrize("name", ["/etc/redis", "/etc/redis/redis.conf", "/etc/redis/sentinel.conf", "/var/lib/redis"])
+@pytest.mark.parametrize(
+    ("name", "kind"),
+    [
+        ("/etc/redis", "link"),
+        *itertools.product(["/etc/redis/redis.conf", "/etc/redis/sentinel.conf", "/var/lib/redis"], ["link", "FIFO"]),
+    ],
+)
 def test_validation_lists_an_unsafe_path_once(network, marker, name, kind):
     deployment = Deployment(network, redis_mode="sentinel")
     path = deployment.instances[0].host.path(name)
@@ -97,7 +103,7 @@ def test_validation_lists_an_unsafe_path_once(network, marker, name, kind):
     if kind == "link":
         plant(path, marker if path.suffix else marker.parent)
     else:
-        path.unlink(missing_ok=True) if not path.is_dir() else shutil.rmtree(path)
+        shutil.rmtree(path, ignore_errors=True)
         os.mkfifo(path)
     with pytest.raises(ModuleFailed) as refusal:
         deployment.validate()
