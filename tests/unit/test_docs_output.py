@@ -18,7 +18,9 @@ from ansible_collections.cistern.core.plugins.callback.steps import CallbackModu
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import describe as warming
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm.spec import Report
 from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance import plan as citus_rebalance
-from ansible_collections.cistern.core.plugins.module_utils.citus.restore.describe import describe_phase
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.points import BaseBackup, RestorePoint, WalPosition
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.spec import RestorePlan
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.steps import select_step_types
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import describe_step
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import plan_instance_changes
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal import plan
@@ -130,13 +132,13 @@ def doctor_findings():
 
 def restore_points():
     hosts = ("db1", "db2", "db3")
-    nodes = {str(group): [host, 1, "0/5000000", []] for group, host in enumerate(hosts)}
+    nodes = {str(group): WalPosition(host, 1, "0/5000000") for group, host in enumerate(hosts)}
     points = [
-        {"name": "before-migration-42", "at": 1797624354, "of": "db1", "nodes": nodes},
-        {"name": "cistern-20261218T200000Z", "at": 1797624000, "of": "db1", "nodes": nodes},
+        RestorePoint("before-migration-42", 1797624354, "db1", nodes),
+        RestorePoint("cistern-20261218T200000Z", 1797624000, "db1", nodes),
     ]
-    backup = {"label": "20261218-150524F", "at": 1797606324, "timeline": 1, "lsn": "0/4000000", "bytes": 1}
-    return citus_restore.format_restore_points({"points": points, "backups": {host: [backup] for host in hosts}})
+    backup = BaseBackup("20261218-150524F", "full", 1797606324, 1, "0/4000000", 1)
+    return citus_restore.format_restore_points(citus_restore.Repository(points, {host: [backup] for host in hosts}))
 
 
 def requested_restart():
@@ -168,9 +170,8 @@ def redis_removal_steps():
 
 
 def citus_restore_steps():
-    node, plan = {"version": "17", "cluster": "citus"}, {"point": "before-migration-42", "label": "20261218-150524F"}
-    phases = ("fetch", "close", "replace", "verify", "finish")
-    return printed(steps=[describe_phase(phase, node, plan) for phase in phases])
+    plan = RestorePlan("before-migration-42", "20261218-150524F")
+    return printed(steps=[str(step(plan, cluster="17/citus")) for step in select_step_types(plan).values()])
 
 
 def citus_rebalance_steps():
