@@ -64,7 +64,7 @@ def render_settings():
 def build_baseline_rows(module, clients):
     """Return the baseline as table rows, with one column for each of MACHINES."""
     columns = [
-        module.compute_default_settings(machine, {"nodes": nodes, "clients": clients})
+        module.compute_default_settings(module.Machine(**machine, version=(0, 0)), nodes, clients)
         for machine, nodes in MACHINES.values()
     ]
     return [(f"`{name}`", *(format_code(column[name]) for column in columns)) for name in columns[0]]

@@ -42,7 +42,7 @@ options:
           secret_content: {description: Content that contains a secret. It is masked in all output., type: str}
           absent: {description: Whether to remove the file., type: bool, default: false}
           needs_restart: {description: Whether a change requires a restart., type: bool, default: false}
-          needs_daemon_reload: {description: Whether a change requires only a daemon-reload., type: bool, default: false}
+          needs_daemon_reload: {description: Whether a change needs a daemon-reload., type: bool, default: false}
           unless_container: {description: Whether to omit the file in a container., type: bool, default: false}
       tls: {description: The paths and names of the certificate and the trusted CAs., type: dict, required: true}
       confirm: {description: Members outside the inventory to remove., type: list, elements: str, default: []}

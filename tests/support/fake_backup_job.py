@@ -1,14 +1,17 @@
 """A Citus backup job with a fake repository and a fake database connection."""
 
 import contextlib
-import types
 
-from ansible_collections.cistern.core.plugins.module_utils.backup.citus import job as jobs
+from ansible_collections.cistern.core.plugins.module_utils.backup.citus import job
+from ansible_collections.cistern.core.plugins.module_utils.backup.citus.spec import CitusJobConfig
+from ansible_collections.cistern.core.plugins.module_utils.host import records
+from fake_session import FakeSession
 
 NODES = [
     {"host": f"db{number}", "address": f"10.0.0.{number}", "port": 5432, "stanza": f"db{number}"} for number in (1, 2)
 ]
 DEFAULT_JOB_SETTINGS = {
+    "host": "db1",
     "deployment": "chat",
     "stanza": "db1",
     "config": "/etc/x.conf",
@@ -22,15 +25,16 @@ DEFAULT_JOB_SETTINGS = {
     "differential": "daily",
     "restore_point": "hourly",
     "verify": "weekly",
+    "keep": {"full": 4},
     "pause_workers": False,
     "metrics": "",
 }
 
 
-class Job(jobs.Job):
-    """Uses the real code for state files, locks and requests. database() yields a stub connection."""
+class Job(job.Job):
+    """Uses the real code for state files, locks and requests. database() yields `session`."""
 
-    def __init__(self, directory, repository, operation="full", **overrides):
+    def __init__(self, directory, repository, operation="full", session=None, **overrides):
         (directory / "state").mkdir(exist_ok=True)
         settings = {
             **DEFAULT_JOB_SETTINGS,
@@ -38,9 +42,9 @@ class Job(jobs.Job):
             "data_dir": str(directory / "data"),
             **overrides,
         }
-        super().__init__(settings, str(directory), str(directory / "state"))
-        self.pgbackrest, self.operation = repository, operation
+        super().__init__(records.load(CitusJobConfig, settings), str(directory), str(directory / "state"))
+        self.pgbackrest, self.operation, self.session = repository, operation, session or FakeSession()
 
     @contextlib.contextmanager
     def database(self):
-        yield types.SimpleNamespace(close=lambda: None, autocommit=True)
+        yield self.session

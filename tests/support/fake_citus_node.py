@@ -2,15 +2,24 @@
 
 import os
 import pwd
-import types
+from dataclasses import replace
 from pathlib import Path
 
 from ansible_collections.cistern.core.plugins.module_utils.citus import client
-from ansible_collections.cistern.core.plugins.module_utils.citus.restore import apply, journal
-from ansible_collections.cistern.core.plugins.module_utils.host import fs
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal, node
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.points import FetchResult
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.spec import (
+    HbaFiles,
+    RestoreNode,
+    RestorePlan,
+    RestoreSpec,
+)
+from ansible_collections.cistern.core.plugins.module_utils.host import files, fs, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
+from fake_session import FakeSession
 
 PLAN = {"label": "20261128-110000F", "bytes": 9, "timeline": 1, "group": 1, "addresses": {}, "stanza": "db2"}
-HBA = {"open": "open", "closed": "closed"}
+HBA = HbaFiles(*(files.File("/pg_hba.conf", "postgres", "postgres", "0640", text) for text in ("open", "closed")))
 
 
 class Killed(BaseException):
@@ -47,35 +56,27 @@ class Node:
         (self.data / "moment").write_text("now", "utf-8")
         (self.data / "login").write_text("chat_app_b", "utf-8")
         self.hba, self.active, self.requests, self.fails, self.stamps = "open", True, [], {}, 0
-        self.params = {
-            "node": {
-                "version": "15",
-                "cluster": "citus",
-                "data_dir": f"{self.data}/",
-                "port": 5432,
-                "database": "chat",
-                "roles": ["chat_app", "chat_app_b"],
-            },
-            "hba": HBA,
-            "password": "secret",
-        }
+        server = RestoreNode("15", "citus", f"{self.data}/", 5432, "chat", ["chat_app", "chat_app_b"])
+        self.spec = RestoreSpec("observe", server, "cistern-citus-backup-citus", str(self.state), HBA, "secret")
 
     def act(self, monkeypatch, rename=fs.rename, write=fs.write_text):
         """Patch the restore code to operate on this node."""
-        account, connection = pwd.getpwuid(os.getuid()), types.SimpleNamespace(close=lambda: None)
+        account = pwd.getpwuid(os.getuid())
         for target, name, replacement in (
-            (apply.systemd, "run_systemctl", self.steps.each(self.stop)),
-            (apply.systemd, "read_unit_state", lambda _unit: {"active": "active" if self.active else "inactive"}),
-            (apply.unit_start, "start_or_restart_unit", self.steps.each(self.start)),
-            (apply.files, "write_managed_file", self.steps.each(self.write_hba)),
-            (apply.citus_roles, "set_password", self.steps.each(self.give)),
+            (systemd, "run_systemctl", self.steps.each(self.stop)),
+            (
+                systemd,
+                "read_unit_state",
+                lambda _unit: systemd.UnitState(active="active" if self.active else "inactive"),
+            ),
+            (systemd, "start_or_restart_unit", self.steps.each(self.start)),
+            (files, "write_managed_file", self.steps.each(self.write_hba)),
+            (node, "set_password", self.steps.each(self.give)),
             (fs, "rename", self.steps.each(rename)),
             (fs, "write_text", self.steps.each(write)),
             (fs.pwd, "getpwnam", lambda _name: account),
-            (client, "connect_to_local_server", lambda _where: connection),
-            (client, "fetch_value", lambda *_words: False),
-            (client, "execute_statement", lambda *_words: None),
-            (apply, "_format_current_timestamp", self.stamp),
+            (client, "connect", lambda _where: FakeSession()),
+            (node, "format_timestamp_suffix", self.stamp),
         ):
             monkeypatch.setattr(target, name, replacement)
 
@@ -87,7 +88,8 @@ class Node:
         assert self.active
         (self.data / "login").write_text(role, "utf-8")
 
-    def write_hba(self, hba):
+    def write_hba(self, file):
+        hba = file.content
         assert hba == "closed" or (self.data / "login").read_text("utf-8") == "chat_app_b", "clients cannot log in"
         self.hba = hba
 
@@ -101,31 +103,27 @@ class Node:
             raise self.fails["start"]
         self.active = True
 
-    def run_backup_operation(self, operation, request):
+    def run_backup_operation(self, operation, _result_type, request):
         """Record a backup job and simulate its result."""
         self.steps.take()
         self.requests.append((operation, request))
         if operation in self.fails:
             raise self.fails[operation]
         if operation == "fetch":
-            (Path(request["folder"]) / "moment").write_text(request["point"], "utf-8")
-        return {"tables": {"messages": 7}}
+            (Path(request.directory) / "moment").write_text(request.point, "utf-8")
+        return FetchResult(Finding("RESTORE_FETCH", "done"), {"messages": 7})
 
     def restore(self, point="noon", **plan):
         """Return a new Restore, as the module creates one for each phase."""
-        return apply.Restore(self.params["node"], self, {"point": point, **PLAN, "role": self.role(), **plan}, HBA)
+        return node.Restore(replace(self.spec, plan=RestorePlan(point, **PLAN, role=self.role(), **plan)), self)
 
     def role(self):
         """Return the application's current role, or "" during a restore, when the data may name an older one."""
-        return (
-            (self.data / "login").read_text("utf-8")
-            if journal.are_client_connections_allowed(journal.read_journal(self.state))
-            else ""
-        )
+        return (self.data / "login").read_text("utf-8") if journal.read_journal(self.state).admits_clients else ""
 
     def go(self, *phases, point="noon", **plan):
         for phase in phases or ("fetch", "close", "replace", "finish"):
-            getattr(self.restore(point, **plan), phase)(*{"fetch": [{}], "finish": ["secret"]}.get(phase, []))
+            getattr(self.restore(point, **plan), "replace_data" if phase == "replace" else phase)()
 
     def kill(self, steps, *phases, **plan):
         """Run the phases and raise Killed before step number `steps`. Return whether that step was reached."""

@@ -16,6 +16,7 @@ import psycopg
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import settings
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import read_installed_version
 from ansible_collections.cistern.core.plugins.plugin_utils.citus.check import Request, validate
+from citus_servers import build_spec
 from local_host import PLUGINS, run_module
 from local_postgres import LocalPostgres, find_system_bin_dir, make_directory
 from waiting import wait_for
@@ -57,17 +58,10 @@ class CitusNode(LocalPostgres):
     def __init__(self, name, bin_dir, template=None):
         super().__init__(bin_dir=bin_dir, host_auth="trust", template=template)
         self.name, self.endpoint = name, (self.address, self.port)
-        cluster = {
-            "version": read_installed_version(self.major),
-            "nodes": 4,
-            "clients": 20,
-            "address": self.address,
-            "addresses": [self.address],
-            "port": self.port,
-            "archive_command": "",
-            "tls": dict.fromkeys(("ca", "certificate", "key"), ""),
-        }
-        self._settings = settings.compute_settings({"memory_mb": 256, "cores": 1}, cluster) | {
+        tls = dict.fromkeys(("ca", "certificate", "key"), "")
+        spec = build_spec(nodes=4, clients=20, address=self.address, addresses=[self.address], port=self.port, tls=tls)
+        machine = settings.Machine(256, 1, read_installed_version(self.major))
+        self._settings = settings.compute_settings(spec, machine) | {
             "ssl": "off",
             "citus.node_conninfo": "sslmode=disable",
             "shared_buffers": "16MB",

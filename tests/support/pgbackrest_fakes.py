@@ -1,5 +1,7 @@
 """A fake pgBackRest repository, with the `info --output=json` format of version 2.45."""
 
+from ansible_collections.cistern.core.plugins.module_utils.backup.pgbackrest import parse_stanza
+
 NOON = 1795867200  # 2026-11-28 12:00 UTC
 
 
@@ -36,7 +38,7 @@ class Repository:
     def info(self):
         if "info" in self.fails:
             raise self.fails["info"]
-        return {each["name"]: each for each in self.found}
+        return {each["name"]: parse_stanza(each) for each in self.found}
 
     def call(self, command, *options, **_more):
         self.calls.append((command, *options))

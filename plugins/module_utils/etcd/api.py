@@ -27,9 +27,24 @@ class ApiError(RuntimeError):
     """The member is unreachable or rejected the request."""
 
 
+class Rejected(ApiError):
+    """The member responded with an error."""
+
+
 @dataclass(frozen=True)
 class _Health:
     health: str = ""
+
+
+@dataclass(frozen=True)
+class _AlarmList:
+    alarms: list[object] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class _Alarm:
+    alarm: str
+    memberID: str = ""
 
 
 @dataclass(frozen=True)
@@ -65,7 +80,7 @@ def send_request(tls: Certificate, url: str, path: str, body: object = None, sec
             return json.loads(text)
     except (OSError, ValueError, http.client.HTTPException) as error:
         raise ApiError(Finding("ETCD_REQUEST_FAILED", f"{url}{path}: {error}")) from error
-    raise ApiError(Finding("ETCD_REQUEST_FAILED", f"{url}{path} returned {status}: {text[:300]}"))
+    raise Rejected(Finding("ETCD_REQUEST_FAILED", f"{url}{path} returned {status}: {text[:300]}"))
 
 
 def _load(record_type: type[T], response: object) -> T:
@@ -75,12 +90,22 @@ def _load(record_type: type[T], response: object) -> T:
         raise ApiError(Finding("ETCD_REQUEST_FAILED", f"etcd returned an unexpected response: {error}")) from error
 
 
-def is_healthy(tls: Certificate, url: str) -> bool:
-    """Whether the member at `url` is part of a quorum and has no alarm."""
+def _read_alarms(tls: Certificate, url: str) -> list[_Alarm] | None:
+    """Return the cluster's alarms, or None unless the member at `url` is part of a quorum."""
     try:
-        return _load(_Health, send_request(tls, url, "/health")).health == "true"
+        with contextlib.suppress(Rejected):
+            if _load(_Health, send_request(tls, url, "/health")).health == "true":
+                return []
+        # An alarm fails /health on every member. Alarms are read through Raft, so an answer proves the quorum.
+        response = _load(_AlarmList, send_request(tls, url, "/v3/maintenance/alarm", {"action": "GET"}))
+        return [_load(_Alarm, each) for each in response.alarms] or None
     except ApiError:
-        return False
+        return None
+
+
+def is_healthy(tls: Certificate, url: str) -> bool:
+    """Whether the member at `url` is part of a quorum."""
+    return _read_alarms(tls, url) is not None
 
 
 def list_members(tls: Certificate, peers: Sequence[Peer]) -> list[Member]:
@@ -89,16 +114,18 @@ def list_members(tls: Certificate, peers: Sequence[Peer]) -> list[Member]:
 
     urls = {peer.peer_url: peer.client_url for peer in peers}
     with ThreadPoolExecutor(len(urls)) as pool:
-        health = dict(zip(urls.values(), pool.map(lambda url: is_healthy(tls, url), urls.values())))
+        answers = dict(zip(urls.values(), pool.map(lambda url: _read_alarms(tls, url), urls.values())))
     listed: list[_ListedMember] = []
-    for url in [url for url in health if health[url]]:
+    for url in [url for url in answers if answers[url] is not None]:
         with contextlib.suppress(ApiError):
             listed = listed or _read_member_list(tls, url)
-    members = []
+    alarms = {alarm for answer in answers.values() for alarm in answer or ()}
+    ids, members = {each.ID for each in listed}, []
     for each in listed:
         url = urls.get(each.peerURLs[0]) or "".join(each.clientURLs[:1])
-        is_up = health[url] if url in health else bool(url) and is_healthy(tls, url)
-        members.append(Member(each.ID, each.name or f"{int(each.ID):x}", each.peerURLs[0], url, is_up))
+        is_up = answers[url] is not None if url in answers else bool(url) and is_healthy(tls, url)
+        raised = sorted({alarm.alarm for alarm in alarms if alarm.memberID == each.ID or alarm.memberID not in ids})
+        members.append(Member(each.ID, each.name or f"{int(each.ID):x}", each.peerURLs[0], url, is_up, raised))
     return members
 
 

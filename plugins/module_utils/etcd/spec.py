@@ -13,7 +13,7 @@ from ..host.records import OPAQUE
 
 PACKAGE, USER, UNIT = "etcd-server", "etcd", "cistern-etcd.service"
 UNIT_FILE = f"/etc/systemd/system/{UNIT}"
-DATA_DIR = "/var/lib/cistern-etcd"
+DATA_DIR, TLS_DIR = "/var/lib/cistern-etcd", "/etc/ssl/cistern-etcd"
 # Exists only during a member's first start, so that a member that loses its data cannot create a second cluster.
 FIRST_START_FILE = "/run/cistern-etcd.env"
 

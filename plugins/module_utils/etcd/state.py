@@ -21,7 +21,7 @@ class Member:
     client_url: str
     # Whether it is part of a quorum. An alarm does not change this.
     is_healthy: bool
-    # The alarms that it has raised, such as NOSPACE. Any alarm makes the whole cluster reject writes.
+    # The alarms that it or a removed member has raised, such as NOSPACE. Any alarm blocks all writes.
     alarms: list[str] = field(default_factory=list)
 
 

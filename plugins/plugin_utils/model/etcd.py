@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from ...module_utils.citus.inspection.spec import EtcdDrift, NodeDrift
-from ...module_utils.etcd.spec import DATA_DIR, FIRST_START_FILE, UNIT_FILE, USER, EtcdSpec
+from ...module_utils.etcd.spec import DATA_DIR, FIRST_START_FILE, TLS_DIR, UNIT_FILE, USER, EtcdSpec
 from ...module_utils.host.certificate import OTHER_CA, Certificate
 from ...module_utils.host.endpoint import normalize_ip
 from ..citus import spec
@@ -21,7 +21,6 @@ from .base import Model, build_file_spec
 from .citus_certificates import Issuance
 from .signing import SigningRequest, read_signed_certificate
 
-TLS_DIR = "/etc/ssl/cistern-etcd"
 # pg_ident.conf does not map this name, so a member's certificate cannot log in to PostgreSQL.
 COMMON_NAME = "cistern-etcd"
 NEEDRESTART = (

@@ -1,10 +1,12 @@
 """Backups, restore points and verification of a Citus cluster with a local pgBackRest repository."""
 
 import contextlib
+import functools
 import json
 import multiprocessing
 import os
 from concurrent.futures import ProcessPoolExecutor
+from dataclasses import replace
 
 import marker_library
 import pytest
@@ -17,8 +19,12 @@ from ansible_collections.cistern.core.plugins.module_utils.backup.citus import (
     temporary_postgres,
     verify,
 )
+from ansible_collections.cistern.core.plugins.module_utils.backup.citus.spec import CitusJobConfig
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
+from ansible_collections.cistern.core.plugins.module_utils.citus.spec import SOCKET_DIR, Connection
+from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup, restore
+from citus_specs import build_node
 from local_citus import APPLICATION, DATABASE, LocalCitus, create_node_template
 from local_postgres import OS_USER
 from messages import Message, raises
@@ -31,9 +37,10 @@ def run_as_server_user(operation, settings, directory):
     if os.geteuid() == 0:
         os.setgid(OS_USER.pw_gid)
         os.setuid(OS_USER.pw_uid)
-    job.SOCKETS = directory
-    job.USER = temporary_postgres.USER = OS_USER.pw_name
-    current = job.Job(settings, directory, directory)
+    job.Connection = functools.partial(Connection, socket_dir=directory, user=OS_USER.pw_name)
+    temporary_postgres.Connection = functools.partial(Connection, user=OS_USER.pw_name)
+    temporary_postgres.SUPERUSER = OS_USER.pw_name
+    current = job.Job(records.load(CitusJobConfig, settings), directory, directory)
     current.operation = operation
     return OPERATIONS[operation].main(current)
 
@@ -41,6 +48,7 @@ def run_as_server_user(operation, settings, directory):
 def run_job(cluster, node, operation):
     """Run a backup job in a child process, and return its result or raise its exception."""
     settings = {
+        "host": node.name,
         "deployment": DATABASE,
         "stanza": node.name,
         "config": str(node.directory / "pgbackrest.conf"),
@@ -48,9 +56,10 @@ def run_job(cluster, node, operation):
         "binaries": str(node.bin_dir),
         "port": node.port,
         "coordinates": node is cluster.coordinator,
-        "coordinator": cluster.coordinator.inventory_entry(),
+        "coordinator": {"address": cluster.coordinator.address, "port": cluster.coordinator.port},
         "nodes": [{**each.inventory_entry(), "stanza": each.name} for each in cluster.nodes],
         "shown": str(repository_of(cluster)),
+        **dict.fromkeys(("full", "differential", "restore_point", "verify"), ""),
         "keep": KEEP,
         "pause_workers": False,
         "metrics": "",
@@ -75,9 +84,10 @@ def enable_archiving(cluster, node):
         "keep": KEEP,
         "options": {"compress-level": 1, "job-retry": 0, "spool-path": str(node.directory / "spool")},
     }
-    paths = {"data_dir": node.data_dir, "socket_dir": node.socket_dir, "lock_dir": node.directory / "locks"}
+    spec = replace(build_node(citus_backup=declared), host=node.name, data_dir=str(node.data_dir), port=node.port)
+    text = backup.render_pgbackrest_config(spec.backup, spec, backup.Paths(str(node.directory / "locks"), "", ""))
     config = node.directory / "pgbackrest.conf"
-    config.write_text(backup.render_pgbackrest_config(declared, {"stanza": node.name, "port": node.port, **paths}))
+    config.write_text(text.replace(SOCKET_DIR, str(node.socket_dir)))
     command = f"pgbackrest --config={config} --stanza={node.name} archive-push %p"
     node.configure({"archive_mode": "on", "archive_command": command})
     # pgBackRest requires template0, which create_node_template() drops.
@@ -102,11 +112,11 @@ def cluster():
 def test_backup_verification_replays_wal_exactly_up_to_the_restore_point(cluster):
     coordinator = cluster.coordinator
     coordinator.sql("CREATE TABLE events AS SELECT generate_series(1, 1234) AS id")
-    name = run_job(cluster, coordinator, "point")["name"]
+    name = run_job(cluster, coordinator, "point").name
     coordinator.sql("DELETE FROM events WHERE id > 1000")
     # This job switches to a new WAL segment and waits until the deletion is archived.
     run_job(cluster, coordinator, "stanza")
-    assert run_job(cluster, coordinator, "verify")["text"] == Message("BACKUP_VERIFY", name, 1234)
+    assert run_job(cluster, coordinator, "verify").message == Message("BACKUP_VERIFY", name, 1234)
     assert list(coordinator.directory.glob("*verify*")) == []
 
 
@@ -158,9 +168,9 @@ def test_backup_verification_keeps_reporting_a_corrupt_backup_until_the_next_bac
     with raises(BackupFailed, "BACKUP_REPOSITORY_CORRUPT"):
         run_job(cluster, worker, "verify")
 
-    label = run_job(cluster, worker, "full")["label"]
+    label = run_job(cluster, worker, "full").name
     run_job(cluster, cluster.coordinator, "point")
-    assert run_job(cluster, worker, "verify")["text"] == Message("BACKUP_VERIFY", label)
+    assert run_job(cluster, worker, "verify").message == Message("BACKUP_VERIFY", label)
 
 
 def test_retention_keeps_the_last_restore_point_before_a_table_was_emptied(cluster):
@@ -173,7 +183,10 @@ def test_retention_keeps_the_last_restore_point_before_a_table_was_emptied(clust
     emptied = create_point(cluster, name="emptied")
     run_job(cluster, worker, "differential")
     repository = run_job(cluster, coordinator, "list")
-    assert "good" in [each["name"] for each in restore.select_restore_points_with_backups(repository)]
-    assert [each["type"] for each in repository["backups"][worker.name]] == ["full", "full", "diff"]
-    assert emptied["warning"] == Message("BACKUP_SHRUNK", "good", f"cistern_confirm={DATABASE}")
-    assert not create_point(cluster, name="accepted", confirm=[DATABASE])["warning"]
+    assert "good" in [
+        line.split()[0]
+        for line in restore.format_restore_points(restore.Repository(repository.points, repository.backups))
+    ]
+    assert [each.type for each in repository.backups[worker.name]] == ["full", "full", "diff"]
+    assert emptied.warning == Message("BACKUP_SHRUNK", "good", f"cistern_confirm={DATABASE}")
+    assert not create_point(cluster, name="accepted", confirm=[DATABASE]).warning

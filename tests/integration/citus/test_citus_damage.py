@@ -1,8 +1,8 @@
 """Lost data and nodes with the wrong identity, as the modules on the coordinator see them."""
 
-import contextlib
-
-from ansible_collections.cistern.core.plugins.module_utils.citus import client, health
+from ansible_collections.cistern.core.plugins.module_utils.citus import client
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.node import find_restored_cluster_problems
+from ansible_collections.cistern.core.plugins.module_utils.citus.spec import Connection
 from local_citus import APPLICATION, DATABASE
 from local_host import ModuleFailed
 from messages import Message, raises
@@ -27,8 +27,8 @@ def test_health_check_reports_a_dropped_shard_or_wiped_worker_and_cluster_change
     shard = worker.value("SELECT max(shardid) FROM pg_dist_placement JOIN pg_dist_local_group USING (groupid)")
     table = worker.value(f"SELECT typrelid::regclass::text FROM pg_type WHERE typname ~ '^[a-z].*_{shard}$'")
     worker.sql(f"SET citus.enable_manual_changes_to_shards = on; DROP TABLE {table} CASCADE")
-    with contextlib.closing(client.connect_to_local_server(cluster.coordinator.module_params(DATABASE))) as connection:
-        assert health.find_missing_data(connection) == [Message("CITUS_SHARDS_MISSING", shard)]
+    with client.connect(Connection(**cluster.coordinator.module_params(DATABASE))) as session:
+        assert find_restored_cluster_problems(session) == [Message("CITUS_SHARDS_MISSING", shard)]
     assert_reported_and_refused(cluster, worker, "CITUS_SHARDS_MISSING", worker.name, shard, "citus_restore.yml")
     erase(worker)
     assert_reported_and_refused(cluster, worker, "CITUS_NODE_DATA_LOST", worker.name, 10, "citus_restore.yml")

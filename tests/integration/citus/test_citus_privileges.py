@@ -3,7 +3,9 @@
 import citus_packages
 import psycopg2
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.citus import catalog, roles
+from ansible_collections.cistern.core.plugins.module_utils.citus import catalog, scram
+from ansible_collections.cistern.core.plugins.module_utils.citus.inspection.drift import detect_catalog_drift
+from ansible_collections.cistern.core.plugins.module_utils.host import records
 from local_citus import APPLICATION, DATABASE
 from messages import extract_codes
 
@@ -15,23 +17,23 @@ LOCAL = {"options": "-c citus.enable_ddl_propagation=off"}
 
 def inspect(node, users=(READER, WRITER), extension="pg_trgm"):
     declared = {"owner": APPLICATION, "users": list(users), "extensions": [{"name": extension, "package": ""}]}
-    return catalog.detect_catalog_drift({**node.module_params(DATABASE), **declared})
+    return detect_catalog_drift(records.load(catalog.CatalogSpec, {**node.module_params(DATABASE), **declared}))
 
 
 def create_users(node):
-    changes = inspect(node)["changes"]
-    for name in changes["access_roles"]:
+    changes = inspect(node).changes
+    for name in changes.access_roles:
         node.sql(f'CREATE ROLE "{name}"', **LOCAL)
     for user in (READER, WRITER):
         create = f'CREATE USER {user["name"]} PASSWORD %s IN ROLE "{catalog.ACCESS_ROLES[user["access"]]}"'
-        node.sql(create, [roles.compute_scram_hash(PASSWORD)], **LOCAL)
+        node.sql(create, [scram.compute_scram_hash(PASSWORD)], **LOCAL)
     node.sql("CREATE EXTENSION pg_trgm", **LOCAL)
 
 
 def grant(cluster):
     for node in cluster.nodes:
         node.sql(";".join(catalog.build_grant_statements(APPLICATION)), **LOCAL)
-        assert not inspect(node)["differs"], node.name
+        assert not inspect(node).differs, node.name
 
 
 def assert_access(nodes, tables):
@@ -59,7 +61,7 @@ def test_database_users_can_access_existing_tables_and_tables_and_workers_added_
     cluster.sql("CREATE ROLE former LOGIN")
     for node in cluster.nodes:
         create_users(node)
-        assert inspect(node)["changes"]["grants"]
+        assert inspect(node).changes.grants
     grant(cluster)
     assert_access(cluster.nodes, ["messages", "countries"])
     remote = cluster.sql("SELECT result FROM run_command_on_workers('SELECT current_user')", user="reader")
@@ -77,10 +79,10 @@ def test_database_users_can_access_existing_tables_and_tables_and_workers_added_
     nodes = cluster.nodes if is_real else [cluster.coordinator]
     cluster.sql("""INSERT INTO "Later".events (body) VALUES ('new')""", user="writer")
     assert_access(nodes, tables)
-    assert [node.name for node in nodes if inspect(node)["differs"]] == []
+    assert [node.name for node in nodes if inspect(node).differs] == []
 
     for node in cluster.nodes:
-        assert inspect(node, [{**READER, "name": "former", "state": "absent"}])["changes"]["dropped"] == ["former"]
+        assert inspect(node, [{**READER, "name": "former", "state": "absent"}]).changes.dropped == ["former"]
         node.sql("DROP ROLE former", **LOCAL)
     create_users(cluster.start_worker())
     cluster.run("citus_node", rebalance=True)
@@ -90,13 +92,13 @@ def test_database_users_can_access_existing_tables_and_tables_and_workers_added_
 
     node = cluster.coordinator
     for change in ({"password": "another long password"}, {"access": "read_write"}):
-        assert inspect(node, [{**READER, **change}, WRITER])["changes"]["users"] == ["reader"]
+        assert inspect(node, [{**READER, **change}, WRITER]).changes.users == ["reader"]
     report = inspect(node, [READER])
-    assert not report["differs"] and extract_codes(report["notes"]) == ["CITUS_USER_UNDECLARED"]
-    assert extract_codes(inspect(node, extension="nowhere")["errors"]) == ["CITUS_EXTENSION_UNAVAILABLE"]
+    assert not report.differs and extract_codes(report.notes) == ["CITUS_USER_UNDECLARED"]
+    assert extract_codes(inspect(node, extension="nowhere").errors) == ["CITUS_EXTENSION_UNAVAILABLE"]
     node.sql('ALTER ROLE writer CREATEDB; REVOKE SELECT ON messages FROM "cistern-read-only"', **LOCAL)
-    changes = inspect(node)["changes"]
-    assert changes["users"] == ["writer"] and changes["grants"]
+    changes = inspect(node).changes
+    assert changes.users == ["writer"] and changes.grants
 
 
 def test_worker_can_join_after_all_database_users_were_removed_from_the_inventory(cluster):

@@ -1,6 +1,7 @@
 """The citus_table module against a running cluster."""
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables.drift import detect_table_drift
+from ansible_collections.cistern.core.plugins.module_utils.citus.inspection.drift import detect_table_drift
+from ansible_collections.cistern.core.plugins.module_utils.citus.tables.spec import TablesSpec
 from local_citus import APPLICATION, DATABASE, TABLES
 from local_host import ModuleFailed
 from messages import Message, extract_codes, raises
@@ -15,7 +16,7 @@ CREATE OPERATOR || (LEFTARG = name, RIGHTARG = name, FUNCTION = trap);
 
 
 def has_drift(cluster):
-    return detect_table_drift({**cluster.coordinator.module_params(DATABASE), "tables": TABLES})["differs"]
+    return detect_table_drift(TablesSpec(**cluster.coordinator.module_params(DATABASE), tables=TABLES)).differs
 
 
 def test_declared_tables_are_distributed_once_they_exist(empty_cluster):

@@ -3,13 +3,15 @@
 import contextlib
 import os
 import shutil
+from dataclasses import replace
 from types import SimpleNamespace
 
 import marker_library
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.citus.server import observe, validate
+from ansible_collections.cistern.core.plugins.module_utils.citus.server import spec, validate
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.settings import render_settings
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import ConfigRejected
+from citus_servers import build_server
 from local_postgres import LocalPostgres, run_as_os_user
 from messages import raises
 
@@ -28,13 +30,15 @@ def node(server, monkeypatch):
     conf = etc / server.major / "citus"
     run_as_os_user("mkdir", "-p", conf / "conf.d")
     (conf / "postgresql.conf").write_text("hba_file = '/dev/null'\nident_file = '/dev/null'\ninclude_dir = 'conf.d'\n")
-    monkeypatch.setattr(observe, "ETC", str(etc))
-    monkeypatch.setattr(validate, "USER", server.user)
+    monkeypatch.setattr(spec, "CONFIG_ROOT", str(etc))
+    monkeypatch.setattr(validate, "SUPERUSER", server.user)
 
     def check(settings):
         file = {"path": f"{conf}/conf.d/50-cistern.conf", "content": render_settings(settings)}
         want = {"version": server.major, "cluster": "citus", "data_dir": str(server.data_dir)}
-        return validate.validate_settings({**want, "conf": file, "settings": settings}, ["max_connections"])
+        return validate.validate_settings(
+            replace(build_server({**want, "conf": file})[0], settings=settings), ["max_connections"]
+        )
 
     yield SimpleNamespace(check=check, conf=conf, auto=auto, marker=marker, library=server.directory / "planted.so")
     shutil.rmtree(etc)

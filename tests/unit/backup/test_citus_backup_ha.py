@@ -1,6 +1,7 @@
 """Backup jobs on the members of a group with high availability."""
 
 import contextlib
+import json
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus import (
@@ -13,12 +14,17 @@ from ansible_collections.cistern.core.plugins.module_utils.backup.citus import (
     take,
     verify,
 )
+from ansible_collections.cistern.core.plugins.module_utils.backup.citus.job import JobState, Outcome
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.points import WalPosition
 from fake_backup_job import Job
+from fake_session import FakeSession
 from messages import raises
 from pgbackrest_fakes import Repository, make_backup, make_stanza
 
-GROUPS = [{"group": number, "stanza": f"chat-group{number}"} for number in (0, 1)]
+GROUPS = [
+    {"host": "db", "address": "db", "port": 5432, "group": number, "stanza": f"chat-group{number}"} for number in (0, 1)
+]
 
 
 def make_job(directory, repository=None, **settings):
@@ -32,10 +38,10 @@ def test_standby_skips_backup_jobs_and_deletes_the_results_it_recorded_while_it_
     outdated = [tmp_path / "backup.prom", tmp_path / "data" / retention.REQUIRED_POINTS]
     for path in (*outdated, tmp_path / "data/standby.signal"):
         path.touch()
-    job.update_state(run={"ok": False}, names=["used"])
-    assert operation.main(job)["is_skipped"] and job.pgbackrest.calls == []
+    job.update_state(lambda _state: JobState(backup=Outcome(False), reserved_names=["used"]))
+    assert operation.main(job).is_skipped and job.pgbackrest.calls == []
     assert not any(path.exists() for path in outdated)
-    assert (job.load_state()["run"], job.load_state()["names"]) == ({}, ["used"])
+    assert job.load_state() == JobState(reserved_names=["used"])
 
 
 def test_node_whose_postgresql_cannot_be_queried_skips_the_backup_and_keeps_its_metrics_file(tmp_path):
@@ -45,7 +51,7 @@ def test_node_whose_postgresql_cannot_be_queried_skips_the_backup_and_keeps_its_
     job = make_job(tmp_path, metrics=str(tmp_path / "backup.prom"))
     (tmp_path / "backup.prom").touch()
     job.database = refuse
-    assert take.main(job)["is_skipped"] and (tmp_path / "backup.prom").exists()
+    assert take.main(job).is_skipped and (tmp_path / "backup.prom").exists()
 
 
 @pytest.mark.parametrize(
@@ -56,36 +62,36 @@ def test_archiving_check_creates_a_missing_stanza_and_takes_a_backup_on_each_new
     tmp_path, monkeypatch, has_stanza, timeline, commands
 ):
     answers = {check.WAL_FILE_QUERY: f"{timeline:08X}0000000000000009"}
-    monkeypatch.setattr(check.client, "fetch_value", lambda _connection, query: answers.get(query, False))
-    monkeypatch.setattr(nodes, "hold_cluster_backup_lock", lambda _job: contextlib.nullcontext(""))
+    session = FakeSession(lambda query, _parameters: answers.get(query, False))
+    monkeypatch.setattr(nodes, "hold_cluster_backup_lock", lambda _job: contextlib.nullcontext())
     monkeypatch.setattr(retention, "_read_restore_points_to_keep", lambda _job: [])
-    job = make_job(tmp_path, operation="check")
-    job.pgbackrest.info = lambda: {"db1": make_stanza("db1", make_backup("20261128-120000F"))} if has_stanza else {}
+    job = make_job(tmp_path, operation="check", session=session)
+    job.pgbackrest.found = [make_stanza("db1", make_backup("20261128-120000F"))] if has_stanza else []
     check.main(job)
     assert [call[0] for call in job.pgbackrest.calls] == commands
 
 
 def test_promoted_coordinator_reports_the_restore_points_created_by_the_previous_coordinator(tmp_path):
     job = make_job(tmp_path)
-    backup = {**make_backup("20261128-120000F"), "annotation": {"point.noon": '{"at": 77}'}}
-    job.pgbackrest.info = lambda: {"db1": make_stanza("db1", backup)}
-    metrics.record_job_results(job, check={"ok": True})
-    assert job.load_state()["point"]["made"] == 77
+    backup = {**make_backup("20261128-120000F"), "annotation": {"point.noon": '{"at": 77, "nodes": {}}'}}
+    job.pgbackrest.found = [make_stanza("db1", backup)]
+    metrics.record_result(job, lambda state: state)
+    assert job.load_state().point_created_at == 77
 
 
 @pytest.mark.parametrize("later", ["00000002", "00000003"])
-def test_restore_point_records_each_citus_group_and_fails_if_a_failover_interrupts_its_creation(
-    tmp_path, monkeypatch, later
-):
+def test_restore_point_records_each_citus_group_and_fails_if_a_failover_interrupts_its_creation(tmp_path, later):
     timelines = iter(["00000002", later])
 
-    def query(_connection, command):
-        is_position = command == point.POSITION_QUERY
-        value = {"timeline": next(timelines), "lsn": "0/1", "history": ""} if is_position else ""
-        return {(f"10.9.9.{group}", 5432): (group, value) for group in (0, 1)}
+    def answer(_statement, parameters):
+        command, value = parameters[0] if parameters else "", ""
+        if point.POSITION_QUERY in command:
+            value = {"timeline": next(timelines), "lsn": "0/1", "history": ""}
+        elif point.SIZES_QUERY in command:
+            value = {"bytes": 0, "shards": 0}
+        reply = {"port": 5432, "success": True, "result": json.dumps(value)}
+        return [{"address": f"10.9.9.{group}", "group": group, **reply} for group in (0, 1)]
 
-    monkeypatch.setattr(nodes, "query_all_nodes", query)
-    monkeypatch.setattr(point.client, "execute_statement", lambda *_words: None)
     with raises(BackupFailed, "BACKUP_POINT_INTERRUPTED") if later != "00000002" else contextlib.nullcontext():
-        record = point.create_restore_point(make_job(tmp_path), None, "noon", 1)
-        assert record["nodes"] == {"0": ["chat-group0", 2, "0/1", []], "1": ["chat-group1", 2, "0/1", []]}
+        record = point.create_restore_point(make_job(tmp_path).config, FakeSession(answer), "noon", 1)
+        assert record.nodes == {"0": WalPosition("chat-group0", 2, "0/1"), "1": WalPosition("chat-group1", 2, "0/1")}

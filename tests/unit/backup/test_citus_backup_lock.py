@@ -6,6 +6,7 @@ import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus import nodes
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
 from fake_backup_job import Job
+from fake_session import Clock, FakeSession
 from messages import Message, raises
 from pgbackrest_fakes import Repository
 
@@ -13,17 +14,16 @@ from pgbackrest_fakes import Repository
 @pytest.fixture
 def coordinator(monkeypatch):
     """Return a fake coordinator. `answers` are the results of lock attempts; `reached` records connections."""
-    found = types.SimpleNamespace(answers=[True], reached=[], waited=[], closed=0)
+    found = types.SimpleNamespace(answers=[True], reached=[], clock=Clock(monkeypatch))
+    found.session = FakeSession(lambda *_query: found.answers.pop(0))
 
     def connect(_local, *where):
         found.reached.append(where)
         if not found.answers:
             raise nodes.client.Error("no route to host")
-        return types.SimpleNamespace(close=lambda: setattr(found, "closed", found.closed + 1))
+        return found.session
 
-    monkeypatch.setattr(nodes, "connect_to_node", connect)
-    monkeypatch.setattr(nodes.client, "fetch_value", lambda *_words: found.answers.pop(0))
-    monkeypatch.setattr(nodes.time, "sleep", found.waited.append)
+    monkeypatch.setattr(nodes.client, "connect_to_node", connect)
     return found
 
 
@@ -31,13 +31,13 @@ def test_worker_backup_waits_for_the_backup_lock_on_the_coordinator(tmp_path, co
     coordinator.answers = [False, False, True]
     with nodes.hold_cluster_backup_lock(Job(tmp_path, Repository("db2"), coordinates=False)) as note:
         # The lock is held while the connection is open.
-        assert (note, len(coordinator.waited), coordinator.closed) == ("", 2, 0)
-    assert coordinator.reached == [("10.0.0.1", 5432, "chat")] and coordinator.closed == 1
+        assert (note, coordinator.clock.sleeps, coordinator.session.is_closed) == (None, 2, False)
+    assert coordinator.reached == [("10.0.0.1", 5432, "chat")] and coordinator.session.is_closed
 
 
 def test_coordinator_takes_the_backup_lock_over_a_local_connection(tmp_path, coordinator):
-    with nodes.hold_cluster_backup_lock(Job(tmp_path, Repository("db1"))) as note:
-        assert note == "" and coordinator.reached == []
+    with nodes.hold_cluster_backup_lock(Job(tmp_path, Repository("db1"), session=coordinator.session)) as note:
+        assert note is None and coordinator.reached == []
 
 
 def test_backup_proceeds_if_coordinator_is_unreachable(tmp_path, coordinator):
@@ -49,7 +49,7 @@ def test_backup_proceeds_if_coordinator_is_unreachable(tmp_path, coordinator):
 def test_backup_error_is_not_reported_as_unreachable_coordinator(tmp_path, coordinator):
     with (
         pytest.raises(nodes.client.Error, match="in the backup"),
-        nodes.hold_cluster_backup_lock(Job(tmp_path, Repository("db1"))),
+        nodes.hold_cluster_backup_lock(Job(tmp_path, Repository("db1"), session=coordinator.session)),
     ):
         raise nodes.client.Error("in the backup")
 
@@ -58,14 +58,14 @@ def test_waiting_for_the_cluster_wide_backup_lock_times_out(tmp_path, coordinato
     monkeypatch.setattr(nodes, "BACKUP_LOCK_TIMEOUT_SECONDS", -1)
     coordinator.answers = [False]
     with raises(BackupFailed, "BACKUP_CLUSTER_LOCK_TIMEOUT"):
-        nodes.hold_cluster_backup_lock(Job(tmp_path, Repository("db1"))).__enter__()
+        nodes.hold_cluster_backup_lock(Job(tmp_path, Repository("db1"), session=coordinator.session)).__enter__()
 
 
-def test_error_of_a_query_on_all_nodes_names_the_unreachable_node(monkeypatch):
-    row = {"nodename": "10.0.0.2", "nodeport": 5432, "groupid": 1, "success": True, "result": '{"a": 1}'}
+def test_error_of_a_query_on_all_nodes_names_the_unreachable_node():
+    row = {"address": "10.0.0.2", "port": 5432, "group": 1, "success": True, "result": '{"a": 1}'}
     rows = [row]
-    monkeypatch.setattr(nodes.client, "fetch_rows", lambda *_words: rows)
-    assert nodes.query_all_nodes(None, "SELECT") == {("10.0.0.2", 5432): (1, {"a": 1})}
+    session = FakeSession(lambda *_query: rows)
+    assert nodes.query_all_nodes(session, dict[str, int], "SELECT") == {"10.0.0.2 5432": nodes.NodeValue(1, {"a": 1})}
     rows[0] = {**row, "success": False, "result": "connection\nrefused"}
     with raises(BackupFailed, "BACKUP_NODE_UNREACHABLE", "10.0.0.2 port 5432", "connection refused"):
-        nodes.query_all_nodes(None, "SELECT")
+        nodes.query_all_nodes(session, dict[str, int], "SELECT")

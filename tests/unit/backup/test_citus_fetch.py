@@ -10,12 +10,15 @@ from pathlib import Path
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus import fetch, nodes, temporary_postgres, verify
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed, Damaged, NotReachable
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.points import FetchRequest
+from ansible_collections.cistern.core.plugins.module_utils.host import records
 from fake_backup_job import Job
+from fake_session import FakeSession
 from messages import Message, raises
 from pgbackrest_fakes import NOON, Repository, make_backup, make_stanza
 
 FULL, LATER = make_backup("20261128-120000F"), make_backup("20261129-120000F", at=NOON + 86400, lsn="0/6000100")
-COUNTED = {"group": 1, "tables": {"messages": 7, "users": 2}, "missing": []}
+COUNTED = {"group": 1, "tables": {"messages": 7, "users": 2}, "missing_shards": []}
 POINT = '{"at":1795870000,"nodes":{"1":["db2",1,"%s",[]]}}'
 
 
@@ -35,8 +38,8 @@ def fake_server(monkeypatch):
         def __exit__(self, *_):
             pass
 
-        def count_rows_and_find_missing_shards(self):
-            return found.counted
+        def inspect_data(self):
+            return temporary_postgres.RestoredData(**found.counted)
 
         def reconfigure_restored_node(self, addresses):
             found.settled = addresses
@@ -45,15 +48,15 @@ def fake_server(monkeypatch):
     return found
 
 
-def request(tmp_path, **more):
+def request(tmp_path):
     (tmp_path / "restored").mkdir(exist_ok=True)
-    known = {"folder": str(tmp_path / "restored"), "tablespaces": "/x", "point": "noon", "timeline": 2, "group": 1}
-    return {**known, "label": FULL["label"], "addresses": {"1": ["10.0.0.2", 5432]}, **more}
+    known = {"directory": str(tmp_path / "restored"), "tablespaces": "/x", "point": "noon", "timeline": 2, "group": 1}
+    return FetchRequest(**known, label=FULL["label"], addresses={"1": ("10.0.0.2", 5432)})
 
 
 def test_pgbackrest_restore_targets_the_requested_restore_point(tmp_path, fake_server):
     repository = Repository("db2")
-    assert fetch.restore_and_verify(Job(tmp_path, repository), repository, request(tmp_path)) == COUNTED
+    assert fetch.restore_and_verify(Job(tmp_path, repository), repository, request(tmp_path)) == COUNTED["tables"]
     [(command, *options)] = repository.calls
     assert command == "restore" and sorted(options) == [
         f"--pg1-path={tmp_path}/restored",
@@ -64,21 +67,22 @@ def test_pgbackrest_restore_targets_the_requested_restore_point(tmp_path, fake_s
         "--target=noon",
         "--type=name",
     ]
-    assert fake_server.settled == {"1": ["10.0.0.2", 5432]}
+    assert fake_server.settled == {"1": ("10.0.0.2", 5432)}
 
 
 def test_fetching_a_citus_backup_reports_how_many_tables_and_rows_it_contains(tmp_path, fake_server, monkeypatch):
     job = Job(tmp_path, Repository("db2"))
-    (tmp_path / "state/request.json").write_text(json.dumps(request(tmp_path)), "utf-8")
-    monkeypatch.setattr(fetch, "open_repository", lambda job, _request: contextlib.nullcontext(job.pgbackrest))
-    assert fetch.main(job) == {"text": Message("RESTORE_FETCH", "noon", [2, 9]), **COUNTED}
+    (tmp_path / "state/request.json").write_text(json.dumps(records.dump(request(tmp_path))), "utf-8")
+    monkeypatch.setattr(fetch, "open_repository", lambda job, _source, _stanza: job.pgbackrest)
+    result = fetch.main(job)
+    assert (result.message, result.tables) == (Message("RESTORE_FETCH", "noon", [2, 9]), COUNTED["tables"])
 
 
 @pytest.mark.parametrize(
     ("counted", "why"),
     [
         ({"group": 2}, ("RESTORE_WRONG_NODE_GROUP", [2, 1])),
-        ({"missing": ["messages_102008", "messages_102009"]}, ("BACKUP_SHARDS_MISSING", 2, "messages_102008")),
+        ({"missing_shards": ["messages_102008", "messages_102009"]}, ("BACKUP_SHARDS_MISSING", 2, "messages_102008")),
     ],
 )
 def test_restore_rejects_a_backup_that_belongs_to_another_citus_node_or_lacks_shards(
@@ -120,7 +124,7 @@ def test_interrupted_restore_resumes_or_starts_over(tmp_path, fake_server, files
 def run_verify(tmp_path, fake_server, monkeypatch):
     """Return a function (points, backups, free, **fails) that verifies db2 and returns (message, restore call)."""
     (tmp_path / "data").mkdir()
-    monkeypatch.setattr(nodes, "hold_cluster_backup_lock", lambda _job: contextlib.nullcontext(""))
+    monkeypatch.setattr(nodes, "hold_cluster_backup_lock", lambda _job: contextlib.nullcontext())
 
     def run(points=(), backups=(FULL, LATER), free=1 << 40, **fails):
         monkeypatch.setattr(verify.fs, "read_free_bytes", lambda _path: free)
@@ -130,7 +134,7 @@ def run_verify(tmp_path, fake_server, monkeypatch):
         )
         run.job = Job(tmp_path, repository, "verify")
         try:
-            text = verify.main(run.job)["text"]
+            text = str(verify.main(run.job).message)
         finally:
             assert [path.name for path in tmp_path.iterdir() if "verify" in path.name] == []
         return text, repository.calls[0]
@@ -142,7 +146,7 @@ def test_backup_verification_restores_the_newest_backup_that_precedes_the_restor
     text, words = run_verify([("noon", "0/4000000")])
     assert text == Message("BACKUP_VERIFY", "20261128-120000F", "noon", [2, 9])
     assert {"--target=noon", "--set=20261128-120000F", "--target-timeline=1"} <= set(words)
-    assert (run := run_verify.job.load_state()["verify"])["ok"] is True and run["verified"] == run["at"]
+    assert (state := run_verify.job.load_state()).verify.ok is True and state.verified_at == state.verify.at
 
 
 def test_verification_without_a_restore_point_recovers_to_the_end_of_the_backup(run_verify):
@@ -166,7 +170,7 @@ def test_unreachable_repository_is_not_reported_as_corruption(run_verify, error,
     with pytest.raises(type(error)):
         run_verify(restore=error)
     facts = run_verify.job.load_state()
-    assert (facts["verify"].get("ok", True), facts["reachable"]) == (is_ok, not is_ok)
+    assert (facts.verify.ok, facts.reachable) == (is_ok, not is_ok)
 
 
 # -- The temporary server
@@ -188,7 +192,7 @@ def test_unreachable_repository_is_not_reported_as_corruption(run_verify, error,
 )
 def test_reports_why_the_temporary_postgresql_server_exited(tmp_path, log, why):
     (tmp_path / "log").write_text(log, "utf-8")
-    assert temporary_postgres._format_server_exit_error(tmp_path / "log") == why
+    assert temporary_postgres._describe_server_exit(tmp_path / "log") == why
 
 
 def test_temporary_postgresql_server_uses_the_limits_recorded_in_pg_control(monkeypatch):
@@ -205,21 +209,15 @@ def test_temporary_postgresql_server_uses_the_limits_recorded_in_pg_control(monk
 
 
 def test_counts_shards_by_table_and_detects_missing_shards(monkeypatch, tmp_path):
-    shards = [{"id": number, "of": "messages", "here": number != 104} for number in (101, 102, 103, 104)]
+    shards = [{"id": number, "table": "messages", "is_local": number != 104} for number in (101, 102, 103, 104)]
     tables = [
-        {"name": "messages_101", "table": "messages_101", "counts": True},
+        {"name": "messages_101", "relname": "messages_101", "is_countable": True},
         # A columnar or partitioned shard exists but is not counted.
-        {"name": "messages_102", "table": "messages_102", "counts": False},
-        {"name": "notes_2026", "table": "notes_2026", "counts": True},
+        {"name": "messages_102", "relname": "messages_102", "is_countable": False},
+        {"name": "notes_2026", "relname": "notes_2026", "is_countable": True},
     ]
     rows = {temporary_postgres.SHARDS: shards, temporary_postgres.TABLES: tables}
-    monkeypatch.setattr(
-        temporary_postgres.client, "connect_to_local_server", lambda _where: types.SimpleNamespace(close=lambda: None)
-    )
-    monkeypatch.setattr(temporary_postgres.client, "fetch_rows", lambda _connection, query: rows[query])
-    monkeypatch.setattr(temporary_postgres.client, "fetch_value", lambda _connection, _query: 1)
-    monkeypatch.setattr(temporary_postgres, "_count_rows", lambda _connection, _table: 5)
-    found = temporary_postgres.TemporaryServer(
-        str(tmp_path), "/bin", str(tmp_path), "chat"
-    ).count_rows_and_find_missing_shards()
-    assert found == {"group": 1, "tables": {"messages": 5, "notes_2026": 5}, "missing": ["messages_103"]}
+    session = FakeSession(lambda query, _parameters: 5 if query.startswith("COPY") else rows.get(query, 1))
+    monkeypatch.setattr(temporary_postgres.client, "connect", lambda _where: session)
+    found = temporary_postgres.TemporaryServer(str(tmp_path), "/bin", str(tmp_path), "chat").inspect_data()
+    assert found == temporary_postgres.RestoredData(1, {"messages": 5, "notes_2026": 5}, ["messages_103"])

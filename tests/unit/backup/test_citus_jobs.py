@@ -4,6 +4,8 @@ import contextlib
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus import check, nodes, retention, stanza, take
+from ansible_collections.cistern.core.plugins.module_utils.backup.citus.job import JobState
+from ansible_collections.cistern.core.plugins.module_utils.backup.citus.spec import Retention
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import (
     BackupFailed,
     Damaged,
@@ -11,6 +13,11 @@ from ansible_collections.cistern.core.plugins.module_utils.backup.errors import 
     OtherCluster,
 )
 from ansible_collections.cistern.core.plugins.module_utils.backup.pgbackrest import LOCKED, Failure
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.points import (
+    BaseBackup,
+    RestorePoint,
+    WalPosition,
+)
 from fake_backup_job import Job
 from messages import Message, raises
 from pgbackrest_fakes import NOON, Repository, make_backup
@@ -29,7 +36,7 @@ def failure(code):
 @pytest.fixture(autouse=True)
 def free_backup_lock(monkeypatch):
     """Make the cluster's backup lock available immediately."""
-    monkeypatch.setattr(nodes, "hold_cluster_backup_lock", lambda _job: contextlib.nullcontext(""))
+    monkeypatch.setattr(nodes, "hold_cluster_backup_lock", lambda _job: contextlib.nullcontext())
     monkeypatch.setattr(retention, "_read_restore_points_to_keep", lambda _job: [])
 
 
@@ -42,7 +49,7 @@ def commands(job):
 
 def test_pgbackrest_setup_creates_the_stanza_and_checks_wal_archiving(tmp_path):
     job = Job(tmp_path, Repository("db1"))
-    assert stanza.main(job)["text"] == Message("BACKUP_WAL_ARCHIVING_OK", "s3:backups/chat", "db1")
+    assert stanza.main(job).message == Message("BACKUP_WAL_ARCHIVING_OK", "s3:backups/chat", "db1")
     assert commands(job) == ["stanza-create", "check"]
 
 
@@ -56,7 +63,7 @@ def test_pgbackrest_setup_creates_the_stanza_and_checks_wal_archiving(tmp_path):
     ],
 )
 def test_pgbackrest_stanza_setup_succeeds_while_a_restart_is_pending_or_a_backup_is_running(tmp_path, fails, text):
-    assert stanza.main(Job(tmp_path, Repository("db1", **fails)))["text"] == text
+    assert stanza.main(Job(tmp_path, Repository("db1", **fails))).message == text
 
 
 @pytest.mark.parametrize(
@@ -67,7 +74,7 @@ def test_failed_stanza_creation_is_recorded_in_the_job_state(tmp_path, fails):
     with pytest.raises(BackupFailed):
         stanza.main(job)
     facts = job.load_state()
-    assert (facts["check"]["ok"], facts["reachable"]) == (False, UNREACHABLE not in fails.values())
+    assert (facts.check.ok, facts.reachable) == (False, UNREACHABLE not in fails.values())
 
 
 def test_pgbackrest_stanza_of_another_cluster_is_rejected_unless_stanza_upgrade_is_requested(tmp_path):
@@ -84,13 +91,13 @@ def test_pgbackrest_stanza_of_another_cluster_is_rejected_unless_stanza_upgrade_
 # -- Backup
 
 
-@pytest.mark.parametrize(("operation", "kind"), [("full", "full"), ("differential", "diff"), ("check", "full")])
+@pytest.mark.parametrize(("operation", "kind"), [("full", "full"), ("differential", "diff")])
 def test_backup_job_runs_pgbackrest_and_records_success(tmp_path, operation, kind):
     job = Job(tmp_path, Repository("db1", stanza_of("db1", FULL)), operation)
     found = take.main(job)
     assert job.pgbackrest.calls[0] == ("backup", f"--type={kind}", "--no-expire-auto")
-    assert found["label"] == FULL["label"] and found["text"] == Message("BACKUP_CREATE", "db1", 22, "20261128-120000F")
-    assert job.load_state()["run"]["ok"] is True
+    assert found.name == FULL["label"] and found.message == Message("BACKUP_CREATE", "db1", 22, "20261128-120000F")
+    assert job.load_state().backup.ok is True
 
 
 def test_backup_result_warns_if_the_coordinator_was_unreachable(tmp_path, monkeypatch):
@@ -98,7 +105,7 @@ def test_backup_result_warns_if_the_coordinator_was_unreachable(tmp_path, monkey
         nodes, "hold_cluster_backup_lock", lambda _job: contextlib.nullcontext("the coordinator did not answer")
     )
     found = take.main(Job(tmp_path, Repository("db1", stanza_of("db1", FULL))))
-    assert found["text"] == Message("BACKUP_CREATE", "the coordinator did not answer")
+    assert found.message == Message("BACKUP_CREATE", "the coordinator did not answer")
 
 
 @pytest.mark.parametrize("error", [UNREACHABLE, BackupFailed("the repository is full")])
@@ -109,8 +116,8 @@ def test_failed_backup_keeps_the_record_of_the_last_successful_backup(tmp_path, 
     with pytest.raises(type(error)):
         take.main(job)
     facts = job.load_state()
-    assert (facts["run"]["ok"], facts["reachable"]) == (False, error is not UNREACHABLE) and "seconds" in facts["run"]
-    assert [each["label"] for each in facts["backups"]] == [FULL["label"]]
+    assert (facts.backup.ok, facts.reachable) == (False, error is not UNREACHABLE) and facts.backup_seconds is not None
+    assert [each.label for each in facts.backups] == [FULL["label"]]
 
 
 def test_new_backup_is_not_reported_under_the_label_of_an_older_backup_if_pgbackrest_info_fails(tmp_path):
@@ -118,14 +125,14 @@ def test_new_backup_is_not_reported_under_the_label_of_an_older_backup_if_pgback
     take.main(job)
     job.pgbackrest.fails["info"] = UNREACHABLE
     found = take.main(job)
-    assert found["label"] == "" and FULL["label"] not in found["text"]
+    assert found.name == "" and FULL["label"] not in str(found.message)
 
 
 def test_page_checksum_errors_fail_the_backup(tmp_path):
     job = Job(tmp_path, Repository("db1", stanza_of("db1", {**FULL, "error": True})))
     with raises(Damaged, "BACKUP_PAGE_CHECKSUM_ERRORS", "20261128-120000F"):
         take.main(job)
-    assert job.load_state()["run"]["ok"] is False
+    assert job.load_state().backup.ok is False
 
 
 # -- Hourly check
@@ -133,16 +140,17 @@ def test_page_checksum_errors_fail_the_backup(tmp_path):
 
 def test_successful_wal_archiving_check_is_recorded_in_the_job_state(tmp_path):
     job = Job(tmp_path, Repository("db1", stanza_of("db1", FULL)), "check")
-    job.update_state(reachable=False)
-    assert check.main(job)["text"] == Message("BACKUP_WAL_ARCHIVING_OK", "db1", "s3:backups/chat")
+    job.update_state(lambda _state: JobState(reachable=False))
+    assert check.main(job).message == Message("BACKUP_WAL_ARCHIVING_OK", "db1", "s3:backups/chat")
     facts = job.load_state()
-    assert commands(job) == ["check"] and (facts["check"]["ok"], facts["reachable"]) == (True, True)
+    assert commands(job) == ["check"] and (facts.check.ok, facts.reachable) == (True, True)
 
 
 def test_archiving_check_takes_a_full_backup_if_none_exists(tmp_path):
     job = Job(tmp_path, Repository("db1", stanza_of("db1", code=2)), "check")
     check.main(job)
     assert job.pgbackrest.calls == [("check",), ("backup", "--type=full", "--no-expire-auto")]
+    assert job.load_state().backup.at and job.load_state().backup.ok
 
 
 def test_wal_archiving_check_takes_no_full_backup_if_a_concurrent_job_just_took_one(tmp_path, monkeypatch):
@@ -164,13 +172,15 @@ def test_failed_wal_archiving_check_is_recorded_in_the_job_state(tmp_path, error
     with pytest.raises(BackupFailed):
         check.main(job)
     facts = job.load_state()
-    assert (facts["check"]["ok"], facts["reachable"]) == (False, error is not UNREACHABLE)
+    assert (facts.check.ok, facts.reachable) == (False, error is not UNREACHABLE)
 
 
 @pytest.mark.parametrize(("point_at", "full", "differential"), [(1, 3, 5), (2, 3, 4), (3, 2, 3), (5, 1, 2)])
 def test_retention_keeps_the_base_backup_that_a_retained_restore_point_needs(point_at, full, differential):
     kinds = ("full", "diff", "full", "full", "diff")
-    backups = [{"type": kind, "at": at, "timeline": 1, "lsn": f"0/{at}"} for at, kind in enumerate(kinds, 1)]
-    point = {"at": point_at, "nodes": {"0": ["db1", 1, f"0/{point_at}", []], "1": ["db2", 1, "0/1", []]}}
-    options = retention.build_retention_options({"full": 1, "differential": 2}, backups, [point], "db1")
+    backups = [BaseBackup(str(at), kind, at, 1, f"0/{at}", 9) for at, kind in enumerate(kinds, 1)]
+    point = RestorePoint(
+        "a", point_at, "db1", {"0": WalPosition("db1", 1, f"0/{point_at}"), "1": WalPosition("db2", 1, "0/1")}
+    )
+    options = retention.build_retention_options(Retention(1, 2), backups, [point], "db1")
     assert options == [f"--repo1-retention-full={full}", f"--repo1-retention-diff={differential}"]

@@ -2,9 +2,11 @@
 
 import re
 import sys
+from dataclasses import replace
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus import metrics
+from ansible_collections.cistern.core.plugins.module_utils.backup.citus.job import JobState, Outcome
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import NotReachable
 from fake_backup_job import Job
 from pgbackrest_fakes import NOON, Repository, make_backup, make_stanza
@@ -12,22 +14,28 @@ from promtool import check_metrics
 
 PERIODS = {"period_seconds": 86400.0, "verify_period_seconds": 604800.0, "restore_point_period_seconds": 3600.0}
 OLDER, NEWEST = make_backup("20261127-120000F", at=NOON - 86400, size=800), make_backup("20261128-120000F", size=900)
-FACTS = {
-    "backups": [OLDER, NEWEST],
-    "run": {"ok": True, "at": NOON - 9, "seconds": 2.5},
-    "check": {"ok": True, "at": NOON + 60},
-    "verify": {"ok": True, "at": NOON + 120, "verified": NOON + 120},
-    "point": {"ok": True, "at": NOON + 180, "made": NOON + 180},
-}
+FACTS = JobState(
+    backups=Repository("db1", make_stanza("db1", OLDER, NEWEST)).info()["db1"].backups,
+    backup=Outcome(True, NOON - 9),
+    backup_seconds=2.5,
+    check=Outcome(True, NOON + 60),
+    verify=Outcome(True, NOON + 120),
+    verified_at=NOON + 120,
+    point=Outcome(True, NOON + 180),
+    point_created_at=NOON + 180,
+)
 POINT_METRICS = {name for name in metrics.METRICS if name.startswith("restore_point_")}
 
 
 def collect_metrics(facts, coordinates=True, periods=PERIODS):
-    return {
-        name: value
-        for name, value in metrics.compute_metric_values(facts, periods, coordinates).items()
-        if value is not None
-    }
+    values = {**metrics.compute_metric_values(facts, coordinates), **periods}
+    return {name: value for name, value in values.items() if value is not None}
+
+
+def record(job, **changes):
+    """Record a job's result and return the label of the newest backup, or None if the repository is unreachable."""
+    state = metrics.record_result(job, lambda state: replace(state, **changes))
+    return state.backups[-1].label if state.reachable and state.backups else None
 
 
 def test_every_defined_backup_metric_is_exported():
@@ -60,7 +68,7 @@ def test_metrics_follow_prometheus_conventions():
 
 
 def test_omits_backup_metrics_without_a_backup():
-    found = collect_metrics({}, periods=dict.fromkeys(PERIODS))
+    found = collect_metrics(JobState(), periods=dict.fromkeys(PERIODS))
     assert (found["backups"], found["verified_timestamp_seconds"], found["restore_point_timestamp_seconds"]) == (
         0,
         0,
@@ -80,17 +88,17 @@ def test_only_coordinator_reports_restore_points():
 @pytest.mark.parametrize(
     ("change", "name", "value"),
     [
-        ({"run": {"ok": False}}, "run_success", 0),
-        ({"check": {"ok": False}}, "check_success", 0),
-        ({"verify": {"ok": False}}, "verify_success", 0),
-        ({"point": {"ok": False}}, "restore_point_success", 0),
+        ({"backup": Outcome(False)}, "run_success", 0),
+        ({"check": Outcome(False)}, "check_success", 0),
+        ({"verify": Outcome(False)}, "verify_success", 0),
+        ({"point": Outcome(False)}, "restore_point_success", 0),
         ({"reachable": False}, "repository_reachable", 0),
-        ({"backups": [NEWEST]}, "previous_bytes", None),
-        ({"backups": [NEWEST]}, "bytes", 900),
+        ({"backups": FACTS.backups[1:]}, "previous_bytes", None),
+        ({"backups": FACTS.backups[1:]}, "bytes", 900),
     ],
 )
 def test_backup_metrics_reflect_the_saved_job_state(change, name, value):
-    assert collect_metrics({**FACTS, **change}).get(name) == value
+    assert collect_metrics(replace(FACTS, **change)).get(name) == value
 
 
 def test_backup_saves_job_state_and_writes_metrics_file(tmp_path, monkeypatch):
@@ -99,13 +107,13 @@ def test_backup_saves_job_state_and_writes_metrics_file(tmp_path, monkeypatch):
     )
     file = tmp_path / "x.prom"
     job = Job(tmp_path, Repository("db1", make_stanza("db1", OLDER, NEWEST)), metrics=str(file))
-    assert metrics.record_job_results(job, run={"ok": True, "at": NOON, "reachable": True})["label"] == NEWEST["label"]
+    assert record(job, backup=Outcome(True, NOON), reachable=True) == NEWEST["label"]
     # The shorter of the two intervals is reported.
     assert 'cistern_citus_backup_period_seconds{deployment="citus"} 86400.0\n' in file.read_text("utf-8")
     assert file.stat().st_mode & 0o777 == 0o644
     # If the repository is unreachable, the last known backups and job results are reported.
     job.pgbackrest.fails["info"] = NotReachable("it is away")
-    assert metrics.record_job_results(job, check={"ok": False, "at": NOON + 9}) is None
+    assert record(job, check=Outcome(False, NOON + 9)) is None
     found = dict(re.findall(r'^cistern_citus_backup_(\w+)\{deployment="citus"\} (\S+)$', file.read_text("utf-8"), re.M))
     assert (found["backups"], found["run_success"], found["check_success"]) == ("2.0", "1.0", "0.0")
     assert found["repository_reachable"] == "0.0"
@@ -114,7 +122,7 @@ def test_backup_saves_job_state_and_writes_metrics_file(tmp_path, monkeypatch):
 def test_backup_succeeds_without_prometheus_client(tmp_path, monkeypatch, capsys):
     monkeypatch.setitem(sys.modules, "prometheus_client", None)
     job = Job(tmp_path, Repository("db1", make_stanza("db1", NEWEST)), metrics=str(tmp_path / "x.prom"))
-    assert metrics.record_job_results(job, run={"ok": True, "at": NOON})["label"] == NEWEST["label"]
+    assert record(job, backup=Outcome(True, NOON)) == NEWEST["label"]
     assert "[BACKUP_METRICS_NOT_WRITTEN]" in capsys.readouterr().err
 
 
@@ -122,16 +130,11 @@ def test_backup_interval_metric_is_omitted_for_a_disabled_schedule(tmp_path, mon
     monkeypatch.setattr(metrics, "compute_longest_schedule_interval", lambda calendar: 60.0 if calendar else 1 / 0)
     file = tmp_path / "x.prom"
     for verify, coordinates in (("weekly", True), ("", False)):
-        metrics.record_job_results(
-            Job(tmp_path, Repository("db1"), metrics=str(file), verify=verify, coordinates=coordinates)
-        )
+        record(Job(tmp_path, Repository("db1"), metrics=str(file), verify=verify, coordinates=coordinates))
         for name in ("verify_period_seconds", "restore_point_period_seconds"):
             assert (f"cistern_citus_backup_{name}{{" in file.read_text("utf-8")) is coordinates
 
 
 def test_accepts_output_of_older_pgbackrest_info_that_lacks_the_error_field(tmp_path):
     old = {name: value for name, value in NEWEST.items() if name != "error"}
-    assert (
-        metrics.record_job_results(Job(tmp_path, Repository("db1", make_stanza("db1", old))))["label"]
-        == NEWEST["label"]
-    )
+    assert record(Job(tmp_path, Repository("db1", make_stanza("db1", old)))) == NEWEST["label"]

@@ -1,14 +1,16 @@
 """Creating and recording cluster-wide restore points."""
 
+import contextlib
 import json
-import types
 from pathlib import Path
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus import nodes, point
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed, NotReachable
 from ansible_collections.cistern.core.plugins.module_utils.backup.pgbackrest import LOCKED, Failure
+from ansible_collections.cistern.core.plugins.module_utils.citus import client
 from fake_backup_job import Job
+from fake_session import Clock, FakeSession
 from messages import Message, extract_codes, raises
 from pgbackrest_fakes import Repository, make_backup, make_stanza
 
@@ -17,7 +19,7 @@ HISTORY = '1\t0/3000000\tno recovery target specified\n\n# a comment\n2\t0/50000
 FULL = make_backup("20261128-120000F")
 
 
-class Busy(point.client.Error):
+class Busy(client.Error):
     """Another session holds the lock."""
 
     pgcode = "55P03"
@@ -30,43 +32,52 @@ class Cluster:
         self.nodes = {(address, 5432): group for group, address in enumerate(addresses)}
         self.done, self.waits, self.busy = [], [], 0
 
-    def on_all(self, _connection, command):
-        if command == point.SIZES_QUERY:
-            return {where: (group, [8192, 1]) for where, group in self.nodes.items()}
-        name = {point.POSITION_QUERY: "look", point.SWITCH_WAL_QUERY: "switch", point.UNARCHIVED_QUERY: "wait"}[command]
-        self.done.append(name)
-        values = {
-            "look": lambda: {"timeline": "00000003", "lsn": "0/6000028", "history": HISTORY},
-            "switch": lambda: "000000030000000000000006",
-            "wait": lambda: waits,
-        }
-        waits = self.waits.pop(0) if name == "wait" and self.waits else ""
-        return {where: (group, values[name]()) for where, group in self.nodes.items()}
-
-    def run(self, connection, statement, parameters=None):
+    def answer(self, statement, parameters=None):
+        """Respond to a statement on the coordinator."""
+        if "run_command_on_all_nodes" in statement:
+            reply = {"success": True, "result": json.dumps(self._answer_on_all_nodes(parameters[0]))}
+            return [{"address": ip, "port": port, "group": group, **reply} for (ip, port), group in self.nodes.items()]
         if "citus_create_restore_point" in statement:
             self.done.append("try" if self.busy else f"create {parameters[0]}")
             self.busy -= 1
             if self.busy >= 0:
                 raise Busy
-        elif "LOCK TABLE" in statement:
-            self.done.append(f"lock {connection.address}")
+        return self.version if "extversion" in statement else f"{TWO} 5432"
 
+    def _answer_on_all_nodes(self, command):
+        if point.SIZES_QUERY in command:
+            return {"bytes": 8192, "shards": 1}
+        if point.POSITION_QUERY in command:
+            self.done.append("look")
+            return {"timeline": "00000003", "lsn": "0/6000028", "history": HISTORY}
+        if point.SWITCH_WAL_QUERY in command:
+            self.done.append("switch")
+            return "000000030000000000000006"
+        assert point.UNARCHIVED_QUERY in command
+        self.done.append("wait")
+        return self.waits.pop(0) if self.waits else ""
+
+    @contextlib.contextmanager
     def connect(self, _local, address, *_more):
-        return types.SimpleNamespace(address=address, close=lambda: self.done.append(f"release {address}"))
+        def answer(statement, _parameters):
+            if "LOCK TABLE" in statement:
+                assert session.statements[0] == "BEGIN"
+                self.done.append(f"lock {address}")
+
+        session = FakeSession(answer)
+        try:
+            yield session
+        finally:
+            self.done.append(f"release {address}")
 
 
 @pytest.fixture
 def cluster(monkeypatch, tmp_path):
     (tmp_path / "data").mkdir()
     found = Cluster(ONE, TWO)
-    workers = [{"nodename": TWO, "nodeport": 5432}]
-    monkeypatch.setattr(nodes, "query_all_nodes", found.on_all)
-    monkeypatch.setattr(nodes, "connect_to_node", found.connect)
-    monkeypatch.setattr(point.client, "execute_statement", found.run)
-    monkeypatch.setattr(point.client, "fetch_rows", lambda *_words: workers)
-    monkeypatch.setattr(point.client, "fetch_value", lambda *_words: found.version)
-    monkeypatch.setattr(point.time, "sleep", lambda _seconds: None)
+    monkeypatch.setattr(Job, "database", lambda _job: FakeSession(found.answer))
+    monkeypatch.setattr(client, "connect_to_node", found.connect)
+    Clock(monkeypatch)
     found.version = "13.2-1"
     return found
 
@@ -85,14 +96,14 @@ def read_annotations(job):
 def test_restore_point_records_timeline_and_lsn_of_each_node(tmp_path, cluster):
     job = Job(tmp_path, Repository("db1", make_stanza("db1", FULL, make_backup("20261128-180000D"))))
     write_request(job, name="noon")
-    assert point.main(job)["text"] == Message("BACKUP_CREATE_RESTORE_POINT", "noon", 2)
+    assert point.main(job).message == Message("BACKUP_CREATE_RESTORE_POINT", "noon", 2)
     # The LSN is read before the point is created.
     assert cluster.done == ["look", "create noon", "switch", "wait"]
     [record], labels = read_annotations(job)[0].values(), read_annotations(job)[1]
     history = [[1, "0/3000000"], [2, "0/5000000"]]
     assert record["nodes"] == {"0": ["db1", 3, "0/6000028", history], "1": ["db2", 3, "0/6000028", history]}
-    assert labels == ["--set=20261128-120000F"] and job.load_state()["points"] == {}
-    assert job.load_state()["point"]["ok"] is True
+    assert labels == ["--set=20261128-120000F"] and job.load_state().unlisted_points == []
+    assert job.load_state().point.ok is True
 
 
 def test_restore_point_waits_until_all_nodes_have_archived_wal(tmp_path, cluster, monkeypatch):
@@ -105,7 +116,7 @@ def test_restore_point_waits_until_all_nodes_have_archived_wal(tmp_path, cluster
     job = Job(tmp_path, Repository("db1", make_stanza("db1", FULL)))
     with raises(BackupFailed, "BACKUP_WAL_ARCHIVE_TIMEOUT", ONE, TWO):
         point.main(job)
-    assert job.load_state()["point"]["ok"] is False and read_annotations(job)[0] == {}
+    assert job.load_state().point.ok is False and read_annotations(job)[0] == {}
 
 
 def test_restore_point_is_refused_if_a_node_is_not_in_the_inventory(tmp_path, cluster):
@@ -120,13 +131,13 @@ def test_saving_a_restore_point_to_the_repository_is_deferred_while_a_backup_is_
     locked.code = LOCKED
     job = Job(tmp_path, Repository("db1", make_stanza("db1", FULL), annotate=locked))
     write_request(job, name="noon")
-    assert "BACKUP_POINT_LISTING_DEFERRED" in extract_codes(point.main(job)["text"])
-    assert list(job.load_state()["points"]) == ["noon"]
+    assert "BACKUP_POINT_LISTING_DEFERRED" in extract_codes(point.main(job).message)
+    assert [each.name for each in job.load_state().unlisted_points] == ["noon"]
     job.pgbackrest.fails, job.pgbackrest.calls = {}, []
     assert (
         point.record_restore_points_in_repository(job) is True
         and list(read_annotations(job)[0]) == ["noon"]
-        and job.load_state()["points"] == {}
+        and job.load_state().unlisted_points == []
     )
     # No points are pending.
     assert point.record_restore_points_in_repository(job) is True and len(job.pgbackrest.calls) == 1
@@ -135,8 +146,8 @@ def test_saving_a_restore_point_to_the_repository_is_deferred_while_a_backup_is_
 def test_saving_a_restore_point_to_the_repository_is_deferred_until_the_first_backup_exists(tmp_path, cluster):
     job = Job(tmp_path, Repository("db1"))
     assert (
-        "BACKUP_POINT_LISTING_DEFERRED" in extract_codes(point.main(job)["text"])
-        and len(job.load_state()["points"]) == 1
+        "BACKUP_POINT_LISTING_DEFERRED" in extract_codes(point.main(job).message)
+        and len(job.load_state().unlisted_points) == 1
     )
 
 
@@ -156,7 +167,10 @@ def test_rejects_invalid_restore_point_name(tmp_path, cluster, name):
 
 def test_rejects_duplicate_restore_point_name(tmp_path, cluster):
     """Recovery would stop at the first point with that name."""
-    job = Job(tmp_path, Repository("db1", make_stanza("db1", {**FULL, "annotation": {"point.noon": '{"at": 1}'}})))
+    job = Job(
+        tmp_path,
+        Repository("db1", make_stanza("db1", {**FULL, "annotation": {"point.noon": '{"at": 1, "nodes": {}}'}})),
+    )
     for name in ("noon", "x" * 63):
         cluster.done = []
         write_request(job, name=name)
@@ -203,7 +217,7 @@ def test_restore_point_lock_retries_stop_at_the_timeout(monkeypatch, cluster):
     monkeypatch.setattr(nodes, "LOCK_SECONDS", -1)
     cluster.busy = 9
     with pytest.raises(Busy):
-        nodes.retry_on_lock_timeout(lambda: cluster.run(None, "SELECT citus_create_restore_point"))
+        nodes.retry_on_lock_timeout(lambda: cluster.answer("SELECT citus_create_restore_point"))
     assert cluster.done == ["try"]
 
 

@@ -166,7 +166,7 @@ def test_pgbackrest_info_returns_backups_by_stanza(fake_pgbackrest):
     found = fake_pgbackrest(
         encode_info(make_stanza("db1", make_backup("20261128-120000F")), make_stanza("db2", code=2))
     ).info()
-    assert [each["label"] for each in found["db1"]["backup"]] == ["20261128-120000F"]
+    assert [each.label for each in found["db1"].backups] == ["20261128-120000F"]
     assert found["db2"]["backup"] == [] and fake_pgbackrest("[]\n").info() == fake_pgbackrest("").info() == {}
 
 

@@ -1,63 +1,68 @@
-"""Validation of the etcd members, the plans for the cluster and for one member, and etcd's health."""
+"""The plan for one etcd member, and etcd's health."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.etcd import plan
-from ansible_collections.cistern.core.plugins.module_utils.etcd.options import UNIT_FILE
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate
-from messages import extract_error_code
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import etcd
-from ansible_collections.cistern.core.plugins.plugin_utils.common import health
+from ansible_collections.cistern.core.plugins.module_utils.etcd import api, plan
+from ansible_collections.cistern.core.plugins.module_utils.etcd.health import evaluate_health
+from ansible_collections.cistern.core.plugins.module_utils.etcd.spec import UNIT_FILE, EtcdSpec, Peer
+from ansible_collections.cistern.core.plugins.module_utils.etcd.state import EtcdState, Member
+from ansible_collections.cistern.core.plugins.module_utils.etcd.steps import (
+    Bootstrap,
+    InstallCertificate,
+    Join,
+    RemoveMember,
+    Restart,
+    Start,
+    Stop,
+    WriteFile,
+)
+from ansible_collections.cistern.core.plugins.module_utils.host import certificate, records
+from messages import Message, extract_codes
 
 CA = "/ca.crt"
 
 
 def describe_members(numbers="123"):
-    return [etcd.describe_member(f"e{number}", f"192.0.2.{number}", {}) for number in numbers]
+    addresses = {f"e{number}": f"192.0.2.{number}" for number in numbers}
+    return [Peer(name, ip, 2379, 2380, f"https://{ip}:2379", f"https://{ip}:2380") for name, ip in addresses.items()]
 
 
 def list_members(numbers="123", down=""):
-    members = zip(numbers, describe_members(numbers))
-    return [{**member, "id": number, "is_healthy": number not in down} for number, member in members]
-
-
-def list_codes(messages):
-    return [extract_error_code(text) for text in messages]
-
-
+    peers = zip(numbers, describe_members(numbers))
+    return [Member(number, peer.name, peer.peer_url, peer.client_url, number not in down) for number, peer in peers]
 
 
 def build_states(want=None, unit=None, ca=None, **have):
-    files = [
-        {"path": path, "content": "x", "owner": "root", "group": "root", "mode": "0644"} for path in (CA, UNIT_FILE)
-    ]
-    found = {file["path"]: {**file, "text": "x", "mtime": 1} for file in files}
+    ownership = {"owner": "root", "group": "root", "mode": "0644"}
+    found = {path: {"kind": "file", "text": "x", "mtime": 1, **ownership} for path in (CA, UNIT_FILE)}
     found[CA].update(ca or {})
-    desired = {"name": "e1", "members": describe_members(), "files": files, "tls": {"ca": CA}}
-    service = {"pid": 7, "started": 5, "enabled": "enabled", "reload": False, "replaced": "", **(unit or {})}
-    return (
-        {**desired, "confirm": [], "empty": [], "new_cluster_id": "", **(want or {})},
-        {"unit": service, "files": found, "why": "", "has_data": True, "members": list_members(), **have},
-    )
+    spec = {
+        **{"name": "e1", "members": describe_members(), "bind": "192.0.2.1", "ports": [2379, 2380]},
+        "files": [{"path": path, "content": "x", **ownership} for path in found],
+        "tls": {"ca": CA, "certificate": "/member.crt", "key": "/member.key"},
+    }
+    service = {"pid": 7, "started": 5, "enabled": "enabled", **(unit or {})}
+    state = {"unit": service, "files": found, "renewal": None, "has_data": True, "members": list_members(), **have}
+    return records.load(EtcdSpec, {**spec, **(want or {})}), records.load(EtcdState, state)
 
 
 @pytest.mark.parametrize(
     ("changes", "steps"),
     [
         ({}, []),
-        ({"unit": {"pid": 0}}, ["prepare start"]),
-        ({"ca": {"text": "old"}}, ["prepare write", "restart restart"]),
-        ({"ca": {"mtime": 9}}, ["restart restart"]),
-        ({"why": certificate.EXPIRED}, ["prepare certificate"]),
-        ({"why": certificate.OTHER_CA}, ["certificate certificate"]),
-        ({"has_data": False, "want": {"empty": ["e1"]}}, ["prepare stop", "join join", "remove remove"]),
-        ({"has_data": False, "unit": {"pid": 0}, "want": {"new_cluster_id": "x"}}, ["bootstrap bootstrap"]),
+        ({"unit": {"pid": 0}}, [("prepare", Start)]),
+        ({"ca": {"text": "old"}}, [("prepare", WriteFile), ("restart", Restart)]),
+        ({"ca": {"mtime": 9}}, [("restart", Restart)]),
+        ({"renewal": certificate.EXPIRED}, [("prepare", InstallCertificate)]),
+        ({"renewal": certificate.OTHER_CA}, [("certificate", InstallCertificate)]),
+        ({"has_data": False, "want": {"empty": ["e1"]}}, [("prepare", Stop), ("join", Join), ("remove", RemoveMember)]),
+        ({"has_data": False, "unit": {"pid": 0}, "want": {"new_cluster_id": "x"}}, [("bootstrap", Bootstrap)]),
         ({"members": list_members("1234")}, []),
-        ({"members": list_members("1234"), "want": {"confirm": ["e4"]}}, ["remove remove"]),
+        ({"members": list_members("1234"), "want": {"confirm": ["e4"]}}, [("remove", RemoveMember)]),
         ({"want": {"confirm": ["e2"]}}, []),
     ],
 )
 def test_etcd_member_plan_has_the_expected_steps(changes, steps):
-    assert [f"{step.phase} {step.operation}" for step in plan.plan_member_changes(*build_states(**changes))] == steps
+    assert [(step.phase, type(step)) for step in plan.plan_member_changes(*build_states(**changes))] == steps
 
 
 @pytest.mark.parametrize(
@@ -68,18 +73,39 @@ def test_etcd_member_may_restart_only_if_the_cluster_keeps_its_quorum(numbers, d
 
 
 @pytest.mark.parametrize(
-    ("views", "codes", "fails"),
+    ("members", "codes", "is_critical"),
     [
-        ([list_members(), list_members()], [], False),
-        ([[], list_members(down="1")], ["ETCD_MEMBER_DOWN"], False),
-        ([list_members("1234")], ["ETCD_MEMBER_UNKNOWN"], False),
-        ([[], []], ["ETCD_NO_QUORUM"], True),
+        (list_members(), [], False),
+        (list_members(down="1"), ["ETCD_MEMBER_DOWN"], False),
+        (list_members("1234"), ["ETCD_MEMBER_UNKNOWN"], False),
+        ([], ["ETCD_NO_QUORUM"], True),
     ],
 )
-def test_etcd_health_problems_fail_the_run_only_if_quorum_is_lost(views, codes, fails):
-    hosts = {
-        f"e{index}": {"__observed": {"etcd": {"health": plan.find_health_problems(*build_states(members=view))}}}
-        for index, view in enumerate(views)
-    }
-    result = health.build_health_check_result(hosts, False)
-    assert (list_codes(result["health"]), result.get("failed", False)) == (codes, fails)
+def test_etcd_member_problems_are_critical_only_if_quorum_is_lost(members, codes, is_critical):
+    found = evaluate_health(describe_members(), members)
+    assert (extract_codes(found), any(finding.is_critical for finding in found)) == (codes, is_critical)
+
+
+@pytest.mark.parametrize(
+    ("alarms", "expected"),
+    [
+        ([{"memberID": "2", "alarm": "NOSPACE"}], Message("ETCD_NO_SPACE", "NOSPACE", ["compact", "defrag", "disarm"])),
+        # An alarm outlasts the member that raised it.
+        ([{"memberID": "9", "alarm": "NOSPACE"}], Message("ETCD_NO_SPACE")),
+        ([{"memberID": "2", "alarm": "CORRUPT"}], Message("ETCD_ALARM", "CORRUPT", "e2", "disarm")),
+        # The query for alarms needs a quorum.
+        (None, Message("ETCD_NO_QUORUM")),
+    ],
+)
+def test_etcd_alarm_is_not_reported_as_a_lost_quorum(monkeypatch, alarms, expected):
+    """With an alarm, /health fails on every member (checkHealth in etcd's etcdhttp package)."""
+    listed = [{"ID": each.id, "name": each.name, "peerURLs": [each.peer_url]} for each in list_members()]
+
+    def respond(_tls, _url, path, *_more):
+        if path == "/health" or alarms is None:
+            raise api.Rejected("503")
+        return {"/v3/maintenance/alarm": {"alarms": alarms}, "/v3/cluster/member/list": {"members": listed}}[path]
+
+    monkeypatch.setattr(api, "send_request", respond)
+    [finding] = evaluate_health(describe_members(), api.list_members(build_states()[0].tls, describe_members()))
+    assert finding == expected and finding.is_critical

@@ -1,19 +1,37 @@
 """Planning for a node under Patroni: the server's steps, their hazards, and the operations of citus_patroni."""
 
+from dataclasses import replace
+
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import api, apply, drift, observe
-from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.contract import Group
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.hazards import STEP_HAZARDS
+from ansible_collections.cistern.core.plugins.module_utils.citus.ha.observe import observe_member
+from ansible_collections.cistern.core.plugins.module_utils.citus.ha.plan import plan_operation
+from ansible_collections.cistern.core.plugins.module_utils.citus.ha.spec import OperationSpec
+from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import api
+from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.health import Group, evaluate_group_health
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import Server
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.patroni import Patroni
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import plan_server_changes
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.state import (
+    STANDBY_LIMITS,
+    would_restart_lower_limits,
+)
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.steps import (
+    CreateCluster,
+    CreateStandby,
+    Restart,
+    Start,
+    StartPatroni,
+    StorePatroniSettings,
+)
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import refuse_unconfirmed_risks
-from ansible_collections.cistern.core.plugins.modules import citus_patroni
+from citus_servers import OWNERSHIP, build_server
 from deep_merge import deep_merge
 from messages import extract_codes, raises
 
 CONFIG = "/etc/patroni/17-citus.yml"
 HEALTHY = Group(leader="a", members=["a", "b"], streaming=["b"], candidates=["b"], is_paused=False)
-STANDBY = {"running": {"standby": True}}
+STANDBY = {"running": {"is_standby": True}}
 UNMANAGED = {"patroni": {"is_managed": False, "is_running": False}}
 NO_DATA = {"exists": False, "running": None, "data": {"has_files": False}}
 NEW_HOST = {**UNMANAGED, **NO_DATA, "configured_data": None}
@@ -21,39 +39,28 @@ NEW_HOST = {**UNMANAGED, **NO_DATA, "configured_data": None}
 
 def make_state(want=None, have=None):
     """Return (want, have) for the converged primary `a`, with overrides."""
-    limits = dict.fromkeys(observe.STANDBY_LIMITS, "100")
-    settings = {"synchronous_mode": True, "postgresql": {"parameters": limits}}
-    attributes = {"owner": "root", "group": "root", "mode": "0644"}
-    files = [{"path": path, "content": "name: a", **attributes} for path in ("/50-cistern.conf", CONFIG)]
-    data = {"path": "/nonexistent", "has_files": True, "has_databases": True}
-    service = {"config": CONFIG, "settings": settings, "group": 1, "members": ["a", "b"]}
+    limits = dict.fromkeys(STANDBY_LIMITS, "100")
+    settings = {
+        **{"ttl": 30, "loop_wait": 5, "retry_timeout": 5, "ignore_slots": []},
+        **{"synchronous_mode": True, "synchronous_mode_strict": False, "failsafe_mode": True},
+        "postgresql": {"use_pg_rewind": True, "parameters": limits},
+    }
+    service = {"unit": "patroni@17-citus.service", "config": CONFIG, "scope": "chat", "group": 1, "port": 8008}
+    members = {"hosts": ["a", "b"], "members": ["a", "b"], "is_primary": True, "is_moving_shards": False}
     usual_want = {
         "host": "a",
-        "cluster": "citus",
-        "data_dir": data["path"],
-        "database": {"name": "chat"},
-        "confirm": [],
-        "conf": files[0],
-        "files": files[1:],
+        "files": [{"path": CONFIG, "content": "name: a", **OWNERSHIP}],
         "settings": limits,
-        "restart": True,
-        "patroni": {**service, "is_primary": True, "is_moving_shards": False},
+        "phase": "restart",
+        "patroni": {**service, **members, "settings": settings},
     }
-    rows = {name: {"setting": "100", "shown": "100", "pending_restart": False} for name in limits}
-    control = {"limits": dict.fromkeys(limits, 100)}
+    control = {"system_id": "7", "limits": dict.fromkeys(limits, 100)}
     usual_have = {
-        "exists": True,
-        "data": data,
-        "configured_data": data,
-        "files": {file["path"]: {**file, "kind": "file", "text": file["content"]} for file in files},
-        "tls": {"why": ""},
-        "running": {"standby": False, "settings": rows},
-        "unread": False,
-        "meant": {},
-        "versions": {},
+        "files": {CONFIG: {"kind": "file", "text": "name: a", **OWNERSHIP}},
+        "running": {"settings": {name: {"setting": "100", "shown": "100"} for name in limits}},
         "patroni": {"is_managed": True, "is_running": True, "settings": settings, "control": control},
     }
-    return deep_merge(usual_want, want or {}), deep_merge(usual_have, have or {})
+    return build_server(deep_merge(usual_want, want or {}), deep_merge(usual_have, have or {}))
 
 
 def set_max_connections(value):
@@ -66,27 +73,27 @@ PLANS = {
     "converged": ({}, {}, []),
     "former primary after a failover": ({}, STANDBY, []),
     "paused by the operator": ({}, {"patroni": {"settings": {"pause": True}}}, []),
-    "new primary": ({}, NEW_HOST, ["create cluster", "start"]),
-    "new standby": ({"patroni": {"is_primary": False}}, NEW_HOST, ["create configuration"]),
+    "new primary": ({}, NEW_HOST, [CreateCluster, Start]),
+    "new standby": ({"patroni": {"is_primary": False}}, NEW_HOST, [CreateStandby]),
     "member without data is never initialized": ({}, NO_DATA, []),
-    "stopped member": ({}, {"running": None, "patroni": {"is_running": False}}, ["start patroni"]),
-    "conversion leaves the restart to Patroni": ({}, {**UNMANAGED, "meant": {"max_connections": "200"}}, []),
-    "requested restart": ({"force": True}, {}, ["restart"]),
-    "higher limit on a primary": (set_max_connections(200), {}, ["store settings", "restart"]),
-    "higher limit on a standby": (set_max_connections(200), STANDBY, ["store settings", "restart"]),
-    "lower limit on a primary": (set_max_connections(50), {}, ["store settings", "restart"]),
-    "lower limit on a standby before its primary": (set_max_connections(50), STANDBY, ["store settings"]),
+    "stopped member": ({}, {"running": None, "patroni": {"is_running": False}}, [StartPatroni]),
+    "conversion leaves the restart to Patroni": ({}, {**UNMANAGED, "new_values": {"max_connections": "200"}}, []),
+    "requested restart": ({"force": True}, {}, [Restart]),
+    "higher limit on a primary": (set_max_connections(200), {}, [StorePatroniSettings, Restart]),
+    "higher limit on a standby": (set_max_connections(200), STANDBY, [StorePatroniSettings, Restart]),
+    "lower limit on a primary": (set_max_connections(50), {}, [StorePatroniSettings, Restart]),
+    "lower limit on a standby before its primary": (set_max_connections(50), STANDBY, [StorePatroniSettings]),
     "lower limit on a standby after its primary": (
         set_max_connections(50),
         {**STANDBY, **deep_merge(LOWERED_ON_PRIMARY, set_max_connections(50))},
-        ["restart"],
+        [Restart],
     ),
 }
 
 
 @pytest.mark.parametrize(("want", "have", "steps"), PLANS.values(), ids=PLANS)
 def test_plans_postgresql_changes_for_a_node_that_patroni_manages(want, have, steps):
-    assert [step["do"] for step in plan_server_changes(*make_state(want, have))] == steps
+    assert [type(step) for step in plan_server_changes(*make_state(want, have))] == steps
 
 
 @pytest.mark.parametrize(
@@ -105,21 +112,21 @@ def test_refuses_postgresql_changes_that_are_unsupported_with_patroni(want, have
 @pytest.mark.parametrize(
     ("step", "change", "code"),
     [
-        ("store settings", {"settings": {"synchronous_mode": False}}, "CITUS_SETTING_REDUCES_DURABILITY"),
-        ("restart", {"is_moving_shards": True}, "CITUS_SHARD_MOVE_RUNNING"),
+        (StorePatroniSettings(), {"settings": {"synchronous_mode": False}}, "CITUS_SETTING_REDUCES_DURABILITY"),
+        (Restart("15/citus", []), {"is_moving_shards": True}, "CITUS_SHARD_MOVE_RUNNING"),
     ],
 )
 def test_refuses_patroni_steps_that_could_lose_data(step, change, code):
-    assert refuse_unconfirmed_risks([{"do": step}], STEP_HAZARDS, *make_state()) == []
+    assert refuse_unconfirmed_risks([step], *make_state()) == []
     with raises(LosesData, code):
-        refuse_unconfirmed_risks([{"do": step}], STEP_HAZARDS, *make_state({"patroni": change}))
+        refuse_unconfirmed_risks([step], *make_state({"patroni": change}))
 
 
 @pytest.mark.parametrize(
     ("value", "have", "expected"), [(50, {}, True), (200, {}, False), (50, STANDBY, False), (50, UNMANAGED, False)]
 )
 def test_lowering_max_connections_is_detected_only_on_a_primary(value, have, expected):
-    assert drift.would_restart_lower_limits(*make_state(set_max_connections(value), have)) is expected
+    assert would_restart_lower_limits(*make_state(set_max_connections(value), have)) is expected
 
 
 @pytest.mark.parametrize(
@@ -130,11 +137,11 @@ def test_primary_restarts_without_a_switchover_if_max_connections_is_lowered_or_
     monkeypatch, want, expected
 ):
     paths = []
-    monkeypatch.setattr(api, "read_group", lambda _want: HEALTHY)
-    monkeypatch.setattr(api, "send_request", lambda _want, _method, path, *_more: paths.append(path))
+    monkeypatch.setattr(api.Api, "read_group", lambda *_args: HEALTHY)
+    monkeypatch.setattr(api.Api, "send_request", lambda _api, _method, path, *_more: paths.append(path))
     for name in ("wait_for", "_wait_until_standbys_have_replayed"):
-        monkeypatch.setattr(apply, name, lambda *_args: None)
-    apply.restart_member(*make_state(want))
+        monkeypatch.setattr(Patroni, name, lambda *_args: None)
+    Patroni(Server(*make_state(want))).restart_server()
     assert paths == [expected]
 
 
@@ -168,9 +175,11 @@ def test_primary_restarts_without_a_switchover_if_max_connections_is_lowered_or_
     ],
 )
 def test_each_patroni_operation_has_the_expected_steps_or_refusal(monkeypatch, operation, want, have, group, codes):
-    monkeypatch.setattr(api, "read_group", lambda _want: HEALTHY._replace(**group))
+    monkeypatch.setattr(api.Api, "read_group", lambda *_args: replace(HEALTHY, **group))
+    patroni = Patroni(Server(*make_state(want, have)))
+    spec = OperationSpec(patroni.node, operation)
     try:
-        texts = [text for text, _apply in citus_patroni.PLANNERS[operation](*make_state(want, have), "")]
+        texts = plan_operation(spec, patroni.spec, observe_member(spec, patroni))
     except Refused as refusal:
         texts = refusal.args
     assert extract_codes(texts) == codes
@@ -192,4 +201,4 @@ def test_only_synchronous_standbys_can_be_promoted_in_synchronous_mode(is_synchr
     ],
 )
 def test_health_check_warns_if_a_citus_group_has_reduced_redundancy(group, codes):
-    assert extract_codes(observe.evaluate_group_health(HEALTHY._replace(**group), 1, ["a", "b"])) == codes
+    assert extract_codes(evaluate_group_health(replace(HEALTHY, **group), 1, ["a", "b"])) == codes

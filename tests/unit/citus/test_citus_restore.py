@@ -1,9 +1,11 @@
 """The phases of a restore on one node, including recovery from an interruption at any step."""
 
 import shutil
+from dataclasses import replace
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.points import StanzaRequest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from fake_citus_node import PLAN, Node
 from messages import Message, raises
@@ -33,7 +35,8 @@ def test_downloading_a_backup_for_a_restore_does_not_interrupt_clients(node):
     node.go("fetch")
     assert node.serves() and node.has() == ("now", ["noon"])
     [(operation, request)] = node.requests
-    assert operation == "fetch" and {**request, **PLAN} == request and request["source"] == {}
+    assert operation == "fetch" and request.source == {}
+    assert all(getattr(request, name) == value for name, value in PLAN.items() if name != "bytes")
 
 
 def test_restore_swaps_the_data_directory_and_then_allows_clients_to_connect_again(node):
@@ -44,13 +47,13 @@ def test_restore_swaps_the_data_directory_and_then_allows_clients_to_connect_aga
     node.go("finish")
     assert node.serves() and node.has() == ("noon", ["now"])
     # Backups resume with the restored data.
-    assert node.requests[-1] == ("stanza", {"upgrade": True})
+    assert node.requests[-1] == ("stanza", StanzaRequest(upgrade=True))
 
 
 def test_rerun_completes_restore_interrupted_at_any_step(make_node):
     steps = 1
     while (node := make_node()).kill(steps):
-        if node.restore().journal.get("state") != "done":  # Otherwise, citus.yml does the remaining work.
+        if node.restore().journal.state != "done":  # Otherwise, citus.yml does the remaining work.
             node.go()
         assert node.serves() and node.has() == ("noon", ["now"]), steps
         steps += 1
@@ -133,7 +136,7 @@ def test_undoing_a_restore_is_refused_if_the_data_from_just_before_that_restore_
     """The other nodes would return to a different point in time."""
     node.go(point="noon")
     node.go(point="evening")
-    shutil.rmtree(node.restore().journal["former"])
+    shutil.rmtree(node.restore().journal.former)
     assert node.has() == ("evening", ["now"])
     with raises(Refused, "RESTORE_PREVIOUS_DATA_MISSING"):
         node.go(point=FORMER)
@@ -154,10 +157,12 @@ def test_restore_discards_data_fetched_for_another_restore_point(node, point):
 def test_restore_allows_clients_to_connect_again_even_if_backups_cannot_resume(node):
     node.go("fetch", "close", "replace")
     node.fails["stanza"] = Refused("the repository does not answer")
-    [where, why] = node.restore().finish("secret")
+    restore = node.restore()
+    restore.finish()
+    [where, why] = restore.notes
     assert where == Message("RESTORE_PREVIOUS_DATA_KEPT", "/citus.before-")
     assert why == Message("RESTORE_BACKUPS_NOT_RESUMED", "the repository does not answer")
-    assert node.serves() and node.restore().journal["state"] == "done"
+    assert node.serves() and node.restore().journal.state == "done"
 
 
 @pytest.mark.parametrize("field", ["incoming", "tablespaces", "former"])
@@ -167,8 +172,16 @@ def test_refuses_a_journal_that_names_another_directory(make_node, tmp_path, fie
     node = make_node()
     (tmp_path / "marker").mkdir()
     node.go("fetch")
-    forged = {**journal.read_journal(node.state), field: path.format(root=tmp_path, data=node.data)}
+    forged = replace(journal.read_journal(node.state), **{field: path.format(root=tmp_path, data=node.data)})
     journal.write_journal(node.state, forged)
     with raises(Refused, "RESTORE_JOURNAL_INVALID"):
         node.go("roll_back")
     assert (tmp_path / "marker").is_dir()
+
+
+@pytest.mark.parametrize("content", ["{", '{"state": "lost"}', '{"incoming": ["/"]}', '{"state": "closed"}'])
+def test_refuses_a_malformed_journal(node, content):
+    (node.state / journal.NAME).write_text(content)
+    with raises(Refused, "RESTORE_JOURNAL_INVALID"):
+        node.go("roll_back")
+    assert node.active and node.has() == ("now", [])

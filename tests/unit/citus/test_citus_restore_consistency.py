@@ -1,24 +1,30 @@
 """Two nodes never serve different points in time, regardless of interruptions and failures."""
 
 import shutil
+from dataclasses import replace
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore import apply, journal
-from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
-from ansible_collections.cistern.core.plugins.modules import citus_restore
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.node import Restore
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.points import (
+    BaseBackup,
+    RestorePoint,
+    WalPosition,
+)
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import restore
 from fake_citus_node import Killed, Node, Steps
+from fake_session import Clock
 from pgbackrest_fakes import NOON
 
 HOSTS = ("db1", "db2")
-POINTS = [
-    {"name": name, "at": at, "of": "db1", "nodes": {"0": ["db1", 1, "0/9000000", []], "1": ["db2", 1, "0/9000000", []]}}
-    for name, at in (("evening", NOON + 21600), ("noon", NOON))
-]
-BACKUP = {"label": "20261128-110000F", "at": NOON - 3600, "timeline": 1, "lsn": "0/2000000", "bytes": 9}
-FOUND = {"points": POINTS, "backups": dict.fromkeys(HOSTS, [BACKUP])}
-WHERE = [
-    {"host": host, "address": host, "port": 5432, "is_coordinator": host == "db1", "stanza": host} for host in HOSTS
+POSITIONS = {str(group): WalPosition(host, 1, "0/9000000") for group, host in enumerate(HOSTS)}
+POINTS = [RestorePoint("evening", NOON + 21600, "db1", POSITIONS), RestorePoint("noon", NOON, "db1", POSITIONS)]
+BACKUP = BaseBackup("20261128-110000F", "full", NOON - 3600, 1, "0/2000000", 9)
+REPOSITORY = restore.Repository(POINTS, dict.fromkeys(HOSTS, [BACKUP]))
+TARGETS = [
+    restore.Target(host=host, address=host, port=5432, is_coordinator=host == "db1", stanza=host) for host in HOSTS
 ]
 
 
@@ -28,15 +34,16 @@ class Cluster:
     def __init__(self, directory, monkeypatch):
         shutil.rmtree(directory, ignore_errors=True)
         self.steps, self._monkeypatch, self.lacks = Steps(), monkeypatch, []
-        monkeypatch.setattr(apply.Restore, "verify_restored_cluster", lambda _restore: self.lacks)
+        monkeypatch.setattr(Restore, "_try_to_verify", lambda _restore: self.lacks)
+        Clock(monkeypatch)
         self.nodes = {host: Node(directory / host, self.steps) for host in HOSTS}
 
     def play(self, to):
         """Run all phases and return the problems."""
         journals = {host: journal.read_journal(node.state) for host, node in self.nodes.items()}
-        plan = restore.plan_cluster_restore(to, FOUND, WHERE, journals)
+        plan = restore.plan_cluster_restore(restore.Request(to, TARGETS, database="chat"), REPOSITORY, journals, {})
         role = next(filter(None, [node.role() for node in self.nodes.values()]), "")
-        assert plan["errors"] == []
+        assert plan.errors == []
         problems, ended = [], []
         for phase in ("fetch", "close", "replace", "verify", "finish"):
             so_far = list(problems)
@@ -44,13 +51,11 @@ class Cluster:
             for host in hosts if phase == "finish" or not so_far else ():
                 node = self.nodes[host]
                 node.act(self._monkeypatch)
-                wanted = {**plan["nodes"][host], "role": role}
-                params = {**node.params, "phase": phase, "plan": wanted, "source": {}, "problems": so_far}
+                spec = replace(node.spec, phase=phase, plan=replace(plan.nodes[host], role=role), problems=so_far)
                 try:
-                    _steps, _notes, problem = citus_restore.run_restore_phase(params, node)
-                    problems += [f"{host}: {problem}"] if problem else []
-                except (Refused, RuntimeError, Failed) as error:
-                    (ended if phase == "finish" else problems).append(f"{host}: {error}")
+                    problems += [f"{host}: {problem}" for problem in apply.run_phase(spec, node, False).problems]
+                except apply.FAILURES as error:
+                    ended.append(f"{host}: {error}")
         return problems + ended
 
     def kill(self, steps, to):
@@ -88,7 +93,7 @@ def test_restore_failure_on_one_node_keeps_nodes_consistent(make_cluster, fails,
     cluster = make_cluster()
     cluster.nodes["db2"].fails = {fails: error}
     found = cluster.play("noon")
-    assert found[0] == f"db2: {error}"
+    assert found[0] == f"db2: [RESTORE_FAILED] {error}"
     cluster.nodes["db2"].fails = {}
     if fails == "start":  # Its previous data could not be started either.
         cluster.play("noon")
@@ -109,7 +114,7 @@ def test_failure_during_a_resumed_restore_keeps_nodes_consistent(make_cluster, w
     steps = 1
     while (cluster := make_cluster()).kill(steps, "noon"):
         cluster.nodes["db2"].fails = {"start": RuntimeError("it ended")} if what == "start" else {}
-        cluster.lacks = ["nodes do not reach each other"] if what == "verify" else []
+        cluster.lacks = [Finding("RESTORE_NODES_DISCONNECTED", "db2")] if what == "verify" else []
         cluster.play("latest")
         assert len(cluster.moments()) < 2, steps
         cluster.nodes["db2"].fails, cluster.lacks = {}, []

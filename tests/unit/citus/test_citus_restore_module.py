@@ -3,110 +3,122 @@
 import types
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.citus.restore.describe import PHASES
+from ansible_collections.cistern.core.plugins.module_utils.backup.citus.spec import CitusBackupResult, PointRequest
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore import apply
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.journal import Journal
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.points import Listing, ListRequest
+from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
-from ansible_collections.cistern.core.plugins.modules import citus_backup, citus_restore
+from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
+from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner
+from fake_citus_node import HBA
+from local_host import ModuleFailed, run_module
 from messages import Message
 
-NODE = {"version": "15", "cluster": "citus", "data_dir": "/srv/citus", "port": 5432, "database": "chat"}
+NODE = {
+    "version": "15",
+    "cluster": "citus",
+    "data_dir": "/srv/citus",
+    "port": 5432,
+    "database": "chat",
+    "roles": ["a", "b"],
+}
 PLAN = {"point": "noon", "label": "20261128-110000F"}
 UNIT = "cistern-citus-backup-citus"
 
 
-class Ended(Exception):
-    """Raised in place of exit_json or fail_json, with the module's result."""
-
-
-def fake_exit(failed):
-    def end(**result):
-        raise Ended({"failed": failed, **result})
-
-    return end
+DONE = Finding("BACKUP_CREATE", "done")
 
 
 @pytest.fixture
-def module(monkeypatch, tmp_path):
+def module(tmp_path):
     """Return a function (module, check, **options) that runs a module and returns its result."""
 
     def run(which, check=False, **options):
-        given = {"node": NODE, "unit": UNIT, "state": str(tmp_path), "plan": PLAN, **options}
-        params = {name: given.get(name, spec.get("default")) for name, spec in which.SPEC.items()}
-        fake = types.SimpleNamespace(
-            params=params, check_mode=check, exit_json=fake_exit(False), fail_json=fake_exit(True)
-        )
-        monkeypatch.setattr(which, "AnsibleModule", lambda **_: fake)
-        monkeypatch.setattr(which.os, "umask", lambda _mask: None)
-        with pytest.raises(Ended) as ended:
-            which.main()
-        return ended.value.args[0]
+        restore = {"node": NODE, "plan": PLAN, "hba": records.dump(HBA)} if which == "citus_restore" else {}
+        try:
+            return {
+                "failed": False,
+                **run_module(which, {"unit": UNIT, "state": str(tmp_path), **restore, **options}, check),
+            }
+        except ModuleFailed as failure:
+            return failure.result
 
     return run
 
 
 @pytest.fixture
 def programs(monkeypatch):
-    """Fake the backup jobs. `requests` records the calls, and `answer` is returned or raised."""
-    found = types.SimpleNamespace(requests=[], answer={"points": [], "backups": {}, "text": "done"})
+    """Fake the backup jobs. `requests` records the calls, and `error` is raised if it is set."""
+    found = types.SimpleNamespace(requests=[], error=None)
 
-    def run(_self, operation, request=None):
+    def run(_self, operation, result_type, request=None):
         found.requests.append((operation, request))
-        if isinstance(found.answer, Exception):
-            raise found.answer
-        return found.answer
+        if found.error:
+            raise found.error
+        return Listing(DONE, [], {}) if result_type is Listing else CitusBackupResult(DONE, None)
 
-    for which in (citus_backup, citus_restore):
-        monkeypatch.setattr(which.BackupJobRunner, "run_backup_operation", run)
+    monkeypatch.setattr(BackupJobRunner, "run_backup_operation", run)
     return found
 
 
 @pytest.fixture
 def phases(monkeypatch):
-    """Fake Restore. `taken` records the phases, `fails` is {phase: exception}, and verification finds `problems`."""
-    found = types.SimpleNamespace(taken=[], fails={}, problems=[], note="")
+    """Fake Restore. `taken` records the phases, `fails` is {phase: exception}, and each reports `problems`, `notes`."""
+    found = types.SimpleNamespace(taken=[], fails={}, problems=[], notes=[])
 
     class Restore:
-        def __init__(self, node, _programs, plan, _hba):
-            assert (node, plan["point"]) == (NODE, "noon")
+        def __init__(self, spec, _programs):
+            assert (records.dump(spec.node), spec.plan.point) == (NODE, "noon")
+            found.spec, self.problems, self.notes = spec, found.problems, found.notes
 
-        def __getattr__(self, phase):
-            def take(*words):
-                found.taken.append((phase, *words))
+        def __getattr__(self, method):
+            def take():
+                found.taken.append(phase := method.removesuffix("_data"))
                 if phase in found.fails:
                     raise found.fails[phase]
-                return {"verify_restored_cluster": found.problems, "finish": found.note}.get(phase)
 
             return take
 
-    monkeypatch.setattr(citus_restore, "Restore", Restore)
+    monkeypatch.setattr(apply, "Restore", Restore)
     return found
 
 
 def test_restore_module_lists_restore_points_in_check_mode_too(module, programs):
     source = {"conf": "geheim"}
     for check in (False, True):
-        found = module(citus_restore, check, phase="observe", source=source)
-        assert (found["failed"], found["changed"], found["journal"], found["points"]) == (False, False, {}, [])
-    assert programs.requests == [("list", {"source": source})] * 2
+        found = module("citus_restore", check, phase="observe", source=source)
+        assert (found["failed"], found["changed"], found["journal"], found["points"]) == (
+            False,
+            False,
+            records.dump(Journal()),
+            [],
+        )
+    assert programs.requests == [("list", ListRequest(source))] * 2
 
 
 def test_restore_module_returns_saved_progress_even_if_the_repository_is_unreachable(module, programs):
-    programs.answer = Refused("the repository does not answer")
-    found = module(citus_restore, phase="observe")
-    assert (found["repository_error"], found["points"]) == ("the repository does not answer", []) and "journal" in found
+    programs.error = Refused("the repository does not answer")
+    found = module("citus_restore", phase="observe")
+    assert (found["repository_error"], found["points"]) == (Message("BACKUP_FAILED", programs.error), [])
+    assert "journal" in found
 
 
 def test_restore_module_runs_only_the_requested_phase(module, phases):
     for phase in ("fetch", "close", "replace", "finish"):
-        found = module(citus_restore, phase=phase, source={"conf": "x"}, password="secret")
-        assert (found["changed"], found["problem"], len(found["steps"])) == (True, "", 1)
-    assert phases.taken == [("fetch", {"conf": "x"}), ("close",), ("replace",), ("finish", "secret")]
+        found = module("citus_restore", phase=phase, source={"conf": "geheim"}, password="secret")
+        assert (found["changed"], found["problems"], len(found["steps"])) == (True, [], 1)
+    assert phases.taken == ["fetch", "close", "replace", "finish"]
+    assert (phases.spec.source, phases.spec.password) == ({"conf": "geheim"}, "secret")
 
 
 def test_restore_in_check_mode_reports_same_steps_without_running_them(module, phases):
     for phase in ("fetch", "close", "replace", "verify", "finish"):
-        reported = module(citus_restore, True, phase=phase)
+        reported = module("citus_restore", True, phase=phase)
         taken, phases.taken = phases.taken, []
-        assert reported["steps"] == module(citus_restore, phase=phase)["steps"] and reported["changed"] and taken == []
+        assert (
+            reported["steps"] == module("citus_restore", phase=phase)["steps"] and reported["changed"] and taken == []
+        )
         phases.taken = []
 
 
@@ -132,40 +144,44 @@ def test_restore_in_check_mode_reports_same_steps_without_running_them(module, p
     ],
 )
 def test_restore_module_reports_its_steps_for_downloading_blocking_clients_and_replacing_data(module, plan, steps):
-    assert [module(citus_restore, True, phase=phase, plan=plan)["steps"] for phase in PHASES[1:4]] == [
-        [s] for s in steps
-    ]
+    assert [
+        module("citus_restore", True, phase=phase, plan=plan)["steps"] for phase in ("fetch", "close", "replace")
+    ] == [[s] for s in steps]
 
 
 @pytest.mark.parametrize("phase", ["fetch", "close", "replace"])
 def test_restore_module_returns_errors_as_results_instead_of_failing_until_the_final_phase(module, phases, phase):
     phases.fails[phase] = Refused("no room")
-    found = module(citus_restore, phase=phase)
-    assert (found["failed"], found["changed"], found["problem"]) == (False, True, Message("RESTORE_FAILED", "no room"))
+    found = module("citus_restore", phase=phase)
+    assert (found["failed"], found["changed"], found["problems"]) == (
+        False,
+        True,
+        [Message("RESTORE_FAILED", "no room")],
+    )
 
 
 def test_restore_module_returns_all_verification_problems(module, phases):
-    phases.problems = ["db2 does not answer", "db3 does not answer"]
-    assert module(citus_restore, phase="verify")["problem"] == "db2 does not answer; db3 does not answer"
+    phases.problems = [Finding("CITUS_NODE_UNREACHABLE", host) for host in ("db2", "db3")]
+    assert module("citus_restore", phase="verify")["problems"] == records.dump(phases.problems)
 
 
 def test_final_restore_phase_rolls_back_if_any_node_had_a_problem(module, phases):
-    found = module(citus_restore, phase="finish", problems=["db2: no room"])
-    assert phases.taken == [("roll_back",)] and found["steps"] == [Message("RESTORE_ROLL_BACK")]
-    assert module(citus_restore, True, phase="finish", problems=["db2: no room"])["changed"] is False
+    found = module("citus_restore", phase="finish", problems=["db2: no room"])
+    assert phases.taken == ["roll_back"] and found["steps"] == [Message("RESTORE_ROLL_BACK")]
+    assert module("citus_restore", True, phase="finish", problems=["db2: no room"])["changed"] is False
 
 
 def test_node_does_not_roll_back_a_restore_once_other_nodes_serve_the_restored_data(module, phases):
     """Those nodes would have the restored data, and this node the previous data."""
-    found = module(citus_restore, phase="finish", problems=["db2: no room"], plan={**PLAN, "admits_clients": True})
+    found = module("citus_restore", phase="finish", problems=["db2: no room"], plan={**PLAN, "admits_clients": True})
     assert phases.taken == [] and found["failed"]
-    assert found["msg"] == Message("RESTORE_FAILED", "db2: no room", "RESTORE_ROLLBACK_REFUSED", "RESTORE_INCOMPLETE")
+    assert found["msg"] == Message("RESTORE_ROLLBACK_REFUSED", "db2: no room", "RESTORE_INCOMPLETE")
 
 
 def test_error_in_the_final_restore_phase_fails_the_module(module, phases):
     for problems, phase in (([], "finish"), (["db2: no room"], "roll_back")):
         phases.fails = {phase: Failed("the server does not answer")}
-        found = module(citus_restore, phase="finish", problems=problems)
+        found = module("citus_restore", phase="finish", problems=problems)
         assert (
             found["msg"] == Message("RESTORE_FAILED", "the server does not answer", "RESTORE_INCOMPLETE")
             and found["failed"]
@@ -173,8 +189,8 @@ def test_error_in_the_final_restore_phase_fails_the_module(module, phases):
 
 
 def test_failure_to_resume_backups_does_not_fail_the_restore(module, phases):
-    phases.note = ["backups could not be resumed"]
-    assert module(citus_restore, phase="finish")["notes"] == phases.note
+    phases.notes = [Finding("RESTORE_BACKUPS_NOT_RESUMED", "backups could not be resumed")]
+    assert module("citus_restore", phase="finish")["notes"] == [Message("RESTORE_BACKUPS_NOT_RESUMED")]
 
 
 # -- Manual backups
@@ -183,22 +199,22 @@ def test_failure_to_resume_backups_does_not_fail_the_restore(module, phases):
 @pytest.mark.parametrize(
     ("options", "request_of_it"),
     [
-        ({"operation": "full"}, {}),
-        ({"operation": "differential", "name": ""}, {}),
-        ({"operation": "point", "name": "noon"}, {"name": "noon"}),
+        ({"operation": "full"}, None),
+        ({"operation": "differential", "name": ""}, None),
+        ({"operation": "point", "name": "noon"}, PointRequest("noon")),
     ],
 )
 def test_backup_module_starts_requested_job(module, programs, options, request_of_it):
-    assert module(citus_backup, **options)["steps"] == ["done"]
+    assert module("citus_backup", **options)["steps"] == [str(DONE)]
     assert programs.requests == [(options["operation"], request_of_it)]
 
 
 def test_citus_backup_takes_no_backup_in_check_mode(module, programs):
-    found = module(citus_backup, True, operation="point")
+    found = module("citus_backup", True, operation="point")
     assert (found["changed"], found["steps"], programs.requests) == (True, [Message("BACKUP_CREATE_RESTORE_POINT")], [])
 
 
 def test_error_of_a_failed_backup_suggests_a_journalctl_command(module, programs):
-    programs.answer = Refused("the repository is full")
-    found = module(citus_backup, operation="full")
-    assert found["failed"] and found["msg"] == Message("BACKUP_FAILED", programs.answer, f"journalctl -u '{UNIT}@*'")
+    programs.error = Refused("the repository is full")
+    found = module("citus_backup", operation="full")
+    assert found["failed"] and found["msg"] == Message("BACKUP_FAILED", programs.error, f"journalctl -u '{UNIT}@*'")

@@ -1,56 +1,55 @@
 """Verifying a restored cluster: node connections, prepared transactions and shards."""
 
-import itertools
 import types
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.citus import client
-from ansible_collections.cistern.core.plugins.module_utils.citus.restore import apply
+from ansible_collections.cistern.core.plugins.module_utils.citus import client, cluster, membership
+from ansible_collections.cistern.core.plugins.module_utils.citus.state import Topology
+from ansible_collections.cistern.core.plugins.module_utils.host.safety import Risk
+from fake_citus_node import Node
+from fake_session import Clock, FakeSession
 from messages import Message
-
-NODE = {"version": "15", "cluster": "citus", "data_dir": "/srv/citus", "port": 5432, "database": "chat"}
 
 
 @pytest.fixture
-def cluster(monkeypatch, tmp_path):
-    """Return a healthy fake cluster with verify_restored_cluster(). Each item added to its lists causes one failure."""
-    found = types.SimpleNamespace(refused=[], prepared=[], errors=[], missing=[], ran=[])
-    clock = itertools.count()
+def restored(monkeypatch, tmp_path):
+    """Return a healthy fake cluster with verify(). Each item added to its lists causes one failure."""
+    found = types.SimpleNamespace(refused=[], prepared=[], errors=[], missing=[])
 
-    def rows(_connection, _query, _parameters):
-        return found.prepared.pop() if found.prepared else []
-
-    def run(_connection, statement):
-        found.ran.append(statement)
-        if found.errors:
+    def answer(statement, _parameters):
+        if "recover_prepared_transactions" in statement and found.errors:
             raise client.Error(found.errors.pop())
+        return found.prepared.pop() if "run_command_on_all_nodes" in statement and found.prepared else []
 
-    monkeypatch.setattr(client, "connect_to_local_server", lambda _where: types.SimpleNamespace(close=lambda: None))
-    monkeypatch.setattr(client, "fetch_rows", rows)
-    monkeypatch.setattr(client, "execute_statement", run)
-    monkeypatch.setattr(
-        apply.citus_health, "find_failed_connections", lambda *_words: found.refused.pop() if found.refused else []
-    )
-    monkeypatch.setattr(apply.citus_health, "find_missing_data", lambda _: found.missing.pop() if found.missing else [])
-    monkeypatch.setattr(apply.time, "sleep", lambda _seconds: None)
-    monkeypatch.setattr(apply.time, "monotonic", lambda: next(clock))
-    found.verify_restored_cluster = apply.Restore(
-        NODE, types.SimpleNamespace(state=str(tmp_path)), {"point": "noon"}, {}
-    ).verify_restored_cluster
+    def verify():
+        restore = node.restore()
+        restore.verify()
+        return restore.problems
+
+    node, found.session, found.verify = Node(tmp_path), FakeSession(answer), verify
+    Clock(monkeypatch)
+    monkeypatch.setattr(client, "connect", lambda _where: found.session)
+    monkeypatch.setattr(cluster, "find_failed_connections", lambda *_: found.refused.pop() if found.refused else [])
+    monkeypatch.setattr(cluster, "read_topology", lambda _session: Topology())
+    monkeypatch.setattr(membership, "find_damage", lambda *_: found.missing.pop() if found.missing else {})
     return found
 
 
-def test_restore_verification_resolves_prepared_transactions(cluster):
-    assert cluster.verify_restored_cluster() == []
-    assert cluster.ran[0].endswith("recover_prepared_transactions()")
+def test_restore_verification_resolves_prepared_transactions(restored):
+    assert restored.verify() == []
+    assert restored.session.statements[0].endswith("recover_prepared_transactions()")
 
 
 PROBLEMS = [
-    ("missing", ["[CITUS_SHARDS_MISSING] w1 lacks a shard"], Message("CITUS_SHARDS_MISSING", "w1")),
+    (
+        "missing",
+        {"w1": Risk("CITUS_SHARDS_MISSING", "w1 lacks a shard", "Restore.")},
+        Message("CITUS_SHARDS_MISSING", "w1"),
+    ),
     ("refused", ["10.0.0.2 to 10.0.0.1"], Message("RESTORE_NODES_DISCONNECTED", "10.0.0.2 to 10.0.0.1")),
     (
         "prepared",
-        [{"nodename": "10.0.0.2", "result": "1"}],
+        [{"address": "10.0.0.2", "port": 5432, "success": True, "result": "1"}],
         Message("RESTORE_PREPARED_TRANSACTIONS_REMAIN", "10.0.0.2", 1),
     ),
     (
@@ -62,8 +61,8 @@ PROBLEMS = [
 
 
 @pytest.mark.parametrize(("what", "found", "why"), PROBLEMS)
-def test_restore_verification_retries_and_reports_only_persistent_problems(cluster, what, found, why):
-    getattr(cluster, what).extend([found] * 5)
-    assert cluster.verify_restored_cluster() == []
-    getattr(cluster, what).extend([found] * 999)
-    assert cluster.verify_restored_cluster() == [why]
+def test_restore_verification_retries_and_reports_only_persistent_problems(restored, what, found, why):
+    getattr(restored, what).extend([found] * 5)
+    assert restored.verify() == []
+    getattr(restored, what).extend([found] * 999)
+    assert restored.verify() == [why]

@@ -1,16 +1,30 @@
 """Determining the active application role, and rotating the password between the two roles."""
 
-import types
-
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.citus import roles as citus_roles
-from ansible_collections.cistern.core.plugins.modules import citus_password
+from ansible_collections.cistern.core.plugins.module_utils.citus import client, scram
+from ansible_collections.cistern.core.plugins.module_utils.citus.password import apply
+from ansible_collections.cistern.core.plugins.module_utils.citus.password.observe import Role
+from ansible_collections.cistern.core.plugins.module_utils.citus.password.plan import (
+    determine_rotation,
+    plan_password_changes,
+)
+from ansible_collections.cistern.core.plugins.module_utils.citus.password.spec import (
+    PasswordSpec,
+    Rotation,
+    derive_role_names,
+)
+from ansible_collections.cistern.core.plugins.module_utils.citus.password.steps import (
+    AllowLogin,
+    CreateRole,
+    RemovePassword,
+    SetPassword,
+)
+from fake_session import Clock, FakeSession
 from messages import Message
 
 ROLES = ["chat_app", "chat_app_b"]
-NONE, OLD, NEW = (
-    {"login": True, "has": has, "fits": fits} for has, fits in ((False, False), (True, False), (True, True))
-)
+NONE, OLD, NEW = Role(True, False, False), Role(True, True, False), Role(True, True, True)
+NO_LOGIN = Role(False, False, False)
 
 
 def have(*states):
@@ -19,7 +33,7 @@ def have(*states):
 
 @pytest.mark.parametrize("role", ["chat_app", "a" * 62, "a" * 63])
 def test_alternate_role_name_fits_the_postgresql_identifier_limit(role):
-    first, second = citus_roles.derive_role_names(role)
+    first, second = derive_role_names(role)
     assert first == role != second and len(second) <= 63
 
 
@@ -41,19 +55,15 @@ def test_alternate_role_name_fits_the_postgresql_identifier_limit(role):
         ([OLD, OLD], "chat_app", "", False),
         ([NONE], "chat_app", "chat_app", False),
         # Nodes connect as the first role, so it always needs LOGIN.
-        ([{**NONE, "login": False}, NEW], "chat_app_b", "chat_app_b", False),
+        ([NO_LOGIN, NEW], "chat_app_b", "chat_app_b", False),
     ],
 )
 def test_active_application_login_role_is_determined_from_the_stored_password_hashes(states, name, following, whole):
-    assert citus_roles.determine_password_rotation_state(ROLES, have(*states)) == {
-        "name": name,
-        "next": following,
-        "whole": whole,
-    }
+    assert determine_rotation(ROLES, have(*states)) == Rotation(name, following, whole)
 
 
 def test_password_rotation_state_is_none_before_the_application_login_roles_exist():
-    assert citus_roles.determine_password_rotation_state(ROLES, {}) is None
+    assert determine_rotation(ROLES, {}) is None
 
 
 GIVE_A, GIVE_B = (Message("CITUS_PASSWORD_SET", name) for name in ROLES)
@@ -73,13 +83,11 @@ CREATE_A, CREATE_B = (Message("CITUS_ROLE_CREATE", name) for name in ROLES)
         ([OLD, NEW], "chat_app_b", True, [TAKE_A]),
         ([NONE, OLD], "chat_app", False, [GIVE_A]),
         ([NEW, OLD], "chat_app", True, [TAKE_B]),
-        ([{**NONE, "login": False}, NEW], "chat_app_b", True, [Message("CITUS_ROLE_ALLOW_LOGIN", "chat_app")]),
+        ([NO_LOGIN, NEW], "chat_app_b", True, [Message("CITUS_ROLE_ALLOW_LOGIN", "chat_app")]),
     ],
 )
 def test_password_change_sets_the_new_password_and_revokes_the_old_one_only_on_request(states, role, alone, steps):
-    assert [
-        citus_roles.describe_step(step) for step in citus_roles.plan_password_changes(ROLES, have(*states), role, alone)
-    ] == steps
+    assert plan_password_changes(ROLES, have(*states), role, alone) == steps
 
 
 def test_matches_password_against_scram_hash():
@@ -87,11 +95,11 @@ def test_matches_password_against_scram_hash():
         "SCRAM-SHA-256$4096:W22ZaJ0SNY7soEsUEjb6gQ==$WG5d8oPm3OtcPnkdi4Uo7BkeZkBFzpcXkuLmtbsT4qY="
         ":wfPLwcE6nTWhTAmQ7tl2KeoiWGPlZqQxSrmfPwDl2dU="
     )
-    assert citus_roles.password_matches_scram_hash("pencil", kept)
-    assert not citus_roles.password_matches_scram_hash("pencils", kept) and not citus_roles.password_matches_scram_hash(
+    assert scram.password_matches_scram_hash("pencil", kept)
+    assert not scram.password_matches_scram_hash("pencils", kept) and not scram.password_matches_scram_hash(
         "pencil", None
     )
-    assert not citus_roles.password_matches_scram_hash("pencil", "md5" + 32 * "0")
+    assert not scram.password_matches_scram_hash("pencil", "md5" + 32 * "0")
 
 
 @pytest.mark.parametrize(
@@ -106,14 +114,11 @@ def test_matches_password_against_scram_hash():
 )
 def test_restore_sets_the_current_application_password_on_restored_roles(monkeypatch, states, role, steps):
     taken = []
-    monkeypatch.setattr(citus_roles, "read_role_login_state", lambda *_words: have(*states))
-    monkeypatch.setattr(citus_roles, "apply_role_change", lambda _connection, step, *_words: taken.append(step))
-    citus_roles.set_password(None, ROLES, role, "secret")
-    assert [citus_roles.describe_step(step) for step in taken] == steps
-
-
-class Ended(Exception):
-    """Raised in place of exit_json."""
+    monkeypatch.setattr(apply, "read_roles", lambda *_words: have(*states))
+    for step_type in (AllowLogin, CreateRole, RemovePassword, SetPassword):
+        monkeypatch.setattr(step_type, "apply", lambda step, _login: taken.append(step))
+    apply.set_password(FakeSession(), ROLES, role, "secret")
+    assert taken == steps
 
 
 @pytest.mark.parametrize(
@@ -127,24 +132,9 @@ class Ended(Exception):
     ],
 )
 def test_old_password_is_revoked_early_only_if_all_applications_were_restarted(monkeypatch, restarted, leaves, seconds):
-    clock = [0]
-    times = types.SimpleNamespace(
-        monotonic=lambda: clock[0], sleep=lambda spent: clock.__setitem__(0, clock[0] + spent)
-    )
-    monkeypatch.setattr(citus_password, "time", times)
-    monkeypatch.setattr(citus_password.citus_sql, "connect_to_local_server", lambda _params: "connection")
-    monkeypatch.setattr(
-        citus_password.citus_roles,
-        "list_client_sessions",
-        lambda *_of: ["chat_app from 10.0.0.9"] if clock[0] < leaves else [],
-    )
-
-    def exit_json(**_found):
-        raise Ended
-
-    params = {"roles": ROLES, "role": ROLES[1], "nodes": [], "grace_seconds": 60, "restarted": restarted}
-    with pytest.raises(Ended):
-        citus_password.wait_for_old_role_to_be_unused(
-            types.SimpleNamespace(params=params, check_mode=False, exit_json=exit_json)
-        )
-    assert seconds <= clock[0] <= seconds + 1
+    clock = Clock(monkeypatch)
+    session = FakeSession(lambda *_query: [{"text": "chat_app from 10.0.0.9"}] if clock.now < leaves else [])
+    monkeypatch.setattr(client, "connect", lambda _where: session)
+    options = {"roles": ROLES, "role": ROLES[1], "grace_seconds": 60, "restarted": restarted}
+    remaining = apply.wait_until_old_role_is_unused(PasswordSpec(database="chat", port=5432, password="x", **options))
+    assert seconds <= clock.now <= seconds + 1 and bool(remaining) == (leaves > 60)

@@ -1,18 +1,27 @@
 """Computing, overriding and rendering a node's PostgreSQL settings."""
 
 import re
+from dataclasses import replace
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import settings as citus_settings
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.settings import Machine
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import settings as citus_inventory
+from citus_servers import build_spec
 
-MACHINE = {"memory_mb": 4096, "cores": 2}
-TLS = {"ca": "/tls/ca.crt", "certificate": "/tls/node.crt", "key": "/tls/node.key"}
+MACHINE = Machine(4096, 2, (15, 20))
 
 
-def cluster(**change):
-    usual = {"version": (15, 20), "nodes": 3, "clients": 100, "address": "10.0.0.1", "port": 5432, "tls": TLS}
-    return {**usual, "addresses": ["127.0.0.1", "10.0.0.1"], "archive_command": "", **change}
+def compute_defaults(nodes=3, clients=100, **machine):
+    return citus_settings.compute_default_settings(replace(MACHINE, **machine), nodes, clients)
+
+
+def compute_mandatory(version=MACHINE.version, **spec):
+    return citus_settings.compute_mandatory_settings(build_spec(**spec), replace(MACHINE, version=version))
+
+
+def compute_all(layers=(), **spec):
+    return citus_settings.compute_settings(replace(build_spec(**spec), layers=list(layers)), MACHINE)
 
 
 def megabytes(text):
@@ -25,7 +34,7 @@ def megabytes(text):
 @pytest.mark.parametrize("clients", [1, 100, 1000])
 @pytest.mark.parametrize("nodes", range(1, 61))
 def test_max_connections_covers_clients_plus_the_connections_from_all_citus_nodes(nodes, clients):
-    found = citus_settings.compute_connection_limits(cluster(nodes=nodes, clients=clients))
+    found = citus_settings.compute_connection_limits(nodes, clients)
     pools, reserved = nodes * found["citus.max_shared_pool_size"], found["superuser_reserved_connections"]
     assert found["max_connections"] >= pools + clients + reserved
     assert found["citus.max_client_connections"] == clients
@@ -40,21 +49,19 @@ def test_max_connections_covers_clients_plus_the_connections_from_all_citus_node
     [(3, 100, 100, 910), (3, 10, 20, 180), (16, 100, 62, 1102), (60, 100, 20, 1390)],
 )
 def test_connection_pool_sizes_decrease_as_the_number_of_nodes_grows(nodes, clients, pool, most):
-    found = citus_settings.compute_connection_limits(cluster(nodes=nodes, clients=clients))
+    found = citus_settings.compute_connection_limits(nodes, clients)
     assert (found["citus.max_shared_pool_size"], found["max_connections"]) == (pool, most)
 
 
 def test_work_mem_is_larger_when_there_are_fewer_clients():
     """work_mem assumes that one in four connections sorts at a time."""
-    few = citus_settings.compute_default_settings({"memory_mb": 1024, "cores": 2}, cluster(nodes=1, clients=1))
+    few = compute_defaults(memory_mb=1024, cores=2, nodes=1, clients=1)
     assert (few["max_connections"], few["work_mem"]) == (171, "6MB")
 
 
 @pytest.mark.parametrize(("nodes", "more"), [(1, 8), (9, 16), (17, 32)])
 def test_default_postgresql_settings_change_only_when_the_node_count_exceeds_8_16_or_32(nodes, more):
-    few, many, next_one = (
-        citus_settings.compute_default_settings(MACHINE, cluster(nodes=each)) for each in (nodes, more, more + 1)
-    )
+    few, many, next_one = (compute_defaults(nodes=each) for each in (nodes, more, more + 1))
     assert few == many != next_one
 
 
@@ -64,7 +71,7 @@ def test_default_postgresql_settings_change_only_when_the_node_count_exceeds_8_1
 @pytest.mark.parametrize("memory", [256, 1024, 4096, 65536, 262144])
 @pytest.mark.parametrize("nodes", [1, 3, 60])
 def test_memory_settings_fit_in_host_memory(memory, nodes):
-    found = citus_settings.compute_default_settings({"memory_mb": memory, "cores": 2}, cluster(nodes=nodes))
+    found = compute_defaults(memory_mb=memory, cores=2, nodes=nodes)
     shared, once = megabytes(found["shared_buffers"]), megabytes(found["maintenance_work_mem"])
     # Memory used if one in four connections sorts at a time.
     sorting = megabytes(found["work_mem"]) * found["max_connections"] // 4
@@ -89,7 +96,7 @@ def test_memory_settings_fit_in_host_memory(memory, nodes):
     ],
 )
 def test_memory_settings_scale_with_host_memory(memory, sizes):
-    found = citus_settings.compute_default_settings({"memory_mb": memory, "cores": 2}, cluster())
+    found = compute_defaults(memory_mb=memory, cores=2)
     names = ("shared_buffers", "effective_cache_size", "maintenance_work_mem", "work_mem")
     assert tuple(megabytes(found[name]) for name in names) == sizes
 
@@ -100,7 +107,7 @@ def test_memory_settings_scale_with_host_memory(memory, sizes):
 @pytest.mark.parametrize("cores", [1, 2, 16, 128])
 @pytest.mark.parametrize("nodes", [1, 3, 60])
 def test_worker_processes_suffice_for_parallel_queries_and_shard_moves(cores, nodes):
-    found = citus_settings.compute_default_settings({"memory_mb": 4096, "cores": cores}, cluster(nodes=nodes))
+    found = compute_defaults(memory_mb=4096, cores=cores, nodes=nodes)
     moves = found["citus.max_background_task_executors"]
     assert 1 <= found["max_parallel_workers_per_gather"] <= found["max_parallel_workers"]
     assert (
@@ -125,7 +132,7 @@ def test_worker_processes_suffice_for_parallel_queries_and_shard_moves(cores, no
     ],
 )
 def test_worker_process_settings_scale_with_cores_and_nodes(cores, nodes, queries, of_one, processes, slots):
-    found = citus_settings.compute_default_settings({"memory_mb": 4096, "cores": cores}, cluster(nodes=nodes))
+    found = compute_defaults(memory_mb=4096, cores=cores, nodes=nodes)
     assert (found["max_parallel_workers"], found["max_parallel_workers_per_gather"]) == (queries, of_one)
     assert (found["max_worker_processes"], found["max_logical_replication_workers"]) == (processes, 12)
     assert found["max_replication_slots"] == found["max_wal_senders"] == slots
@@ -133,7 +140,7 @@ def test_worker_process_settings_scale_with_cores_and_nodes(cores, nodes, querie
 
 
 def test_renders_all_settings_for_a_host_with_4_gb_of_memory_and_2_cores():
-    found = citus_settings.compute_settings(MACHINE, cluster())
+    found = compute_all()
     assert citus_settings.render_settings(found).splitlines() == [
         "checkpoint_completion_target = 0.9",
         "citus.local_hostname = '10.0.0.1'",
@@ -199,12 +206,12 @@ def test_renders_all_settings_for_a_host_with_4_gb_of_memory_and_2_cores():
     ],
 )
 def test_output_plugin_libraries_setting_is_used_only_if_postgresql_supports_it(version, has):
-    found = citus_settings.compute_mandatory_settings(cluster(version=version))
+    found = compute_mandatory(version=version)
     assert found.get("output_plugin_libraries") == ("pgoutput, test_decoding, citus" if has else None)
 
 
 def test_postgresql_listen_and_node_connection_settings_use_the_node_address_and_certificate():
-    found = citus_settings.compute_mandatory_settings(cluster(port=6432))
+    found = compute_mandatory(port=6432)
     assert found["port"] == 6432 and found["listen_addresses"] == "127.0.0.1, 10.0.0.1"
     assert found["citus.local_hostname"] == "10.0.0.1"
     assert found["citus.node_conninfo"] == (
@@ -213,17 +220,14 @@ def test_postgresql_listen_and_node_connection_settings_use_the_node_address_and
 
 
 def test_enables_archiving_only_with_archive_command():
-    assert not {"archive_mode", "archive_command"} & set(citus_settings.compute_mandatory_settings(cluster()))
-    found = citus_settings.compute_mandatory_settings(cluster(archive_command="pgbackrest archive-push %p"))
+    assert not {"archive_mode", "archive_command"} & set(compute_mandatory())
+    found = compute_mandatory(archive_command="pgbackrest archive-push %p")
     assert (found["archive_mode"], found["archive_command"]) == (True, "pgbackrest archive-push %p")
     assert {"archive_mode", "archive_command"} <= set(citus_inventory.ARCHIVE_SETTINGS)
 
 
 def test_inventory_may_override_default_settings_but_not_those_controlled_by_the_role():
-    computed, baseline = (
-        citus_settings.compute_mandatory_settings(cluster()),
-        citus_settings.compute_default_settings(MACHINE, cluster()),
-    )
+    computed, baseline = (compute_mandatory(), compute_defaults())
     assert set(computed) <= set(citus_inventory.MANAGED_SETTINGS)
     assert not set(baseline) & set(citus_inventory.MANAGED_SETTINGS)
     of_citus = {name for name in {*baseline, *citus_inventory.MANAGED_SETTINGS} if "." in name}
@@ -241,32 +245,26 @@ def test_inventory_config_variables_override_defaults_in_order_of_precedence():
         {"work_mem": "2MB", "max_wal_size": "2GB"},
         {"work_mem": "3MB", "search_path": ["chat", "public"]},
     ]
-    found = citus_settings.merge_inventory_settings_over_defaults(MACHINE, cluster(), layers)
+    found = compute_all(layers)
     assert (found["work_mem"], found["max_wal_size"], found["log_temp_files"]) == ("3MB", "2GB", 0)
     assert found["search_path"] == ["chat", "public"]
     assert found["random_page_cost"] == 1.1
 
 
 def test_setting_removed_with_null_can_be_set_again_by_a_higher_precedence_variable():
-    assert "log_temp_files" not in citus_settings.merge_inventory_settings_over_defaults(
-        MACHINE, cluster(), [{"log_temp_files": None}]
-    )
-    found = citus_settings.merge_inventory_settings_over_defaults(
-        MACHINE, cluster(), [{"log_temp_files": None}, {"log_temp_files": "1MB"}]
-    )
+    assert "log_temp_files" not in compute_all([{"log_temp_files": None}])
+    found = compute_all([{"log_temp_files": None}, {"log_temp_files": "1MB"}])
     assert found["log_temp_files"] == "1MB"
 
 
 def test_inventory_config_variables_cannot_override_settings_controlled_by_the_role():
-    found = citus_settings.merge_inventory_settings_over_defaults(
-        MACHINE, cluster(), [{"port": 1, "wal_level": None, "ssl": False}]
-    )
+    found = compute_all([{"port": 1, "wal_level": None, "ssl": False}])
     assert (found["port"], found["wal_level"], found["ssl"]) == (5432, "logical", True)
 
 
 def test_merging_config_variables_does_not_modify_the_inputs():
     layer = {"work_mem": "1MB", "log_temp_files": None}
-    citus_settings.merge_inventory_settings_over_defaults(MACHINE, cluster(), [layer])
+    compute_all([layer])
     assert layer == {"work_mem": "1MB", "log_temp_files": None}
 
 
@@ -314,14 +312,12 @@ def test_postgresql_conf_has_one_setting_per_line_sorted_by_name():
 
 
 def test_generated_postgresql_conf_contains_the_port_as_an_unquoted_number():
-    """find_current_port() parses this line to reach a server whose port is changing."""
-    lines = citus_settings.render_settings(
-        citus_settings.merge_inventory_settings_over_defaults(MACHINE, cluster(port=6432), [])
-    ).splitlines()
+    """Server.connect() parses this line to reach a server whose port is changing."""
+    lines = citus_settings.render_settings(compute_all(port=6432)).splitlines()
     assert "port = 6432" in lines
 
 
 def test_default_settings_log_slow_queries_and_lock_waits():
-    found = citus_settings.compute_default_settings(MACHINE, cluster(nodes=3))
+    found = compute_defaults(nodes=3)
     assert found["log_checkpoints"] is found["log_lock_waits"] is True
     assert all(found[name] not in (-1, "0", 0) for name in found if name.startswith("log_"))

@@ -5,8 +5,9 @@ import hashlib
 import hmac
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.citus.roles import password_matches_scram_hash
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import find_current_port
+from ansible_collections.cistern.core.plugins.module_utils.citus.scram import password_matches_scram_hash
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import Server
+from citus_servers import CONF, build_server
 
 PASSWORD = r'throw-away#1\of$molecule {für} "dich"'
 # The hash that PostgreSQL 15.18 created for it.
@@ -76,5 +77,5 @@ def test_malformed_or_non_scram_hash_never_matches(kept):
 def test_current_postgresql_port_comes_from_the_pid_file_or_config(tmp_path, pid_file, conf, port):
     if pid_file:
         (tmp_path / "postmaster.pid").write_text(pid_file, encoding="utf-8")
-    want = {"data_dir": str(tmp_path), "conf": {"path": "/c"}, "port": 5432}
-    assert find_current_port(want, {"files": {"/c": conf and {"text": conf}}}) == port
+    server = Server(*build_server({"data_dir": str(tmp_path)}, {"files": {CONF: conf and {"text": conf}}}))
+    assert server._find_current_port() == port

@@ -9,13 +9,18 @@ import copy
 
 import pytest
 import yaml
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables.observe import _parse_table
+from ansible_collections.cistern.core.plugins.module_utils.citus.tables.observe import (
+    TableRow,
+    TablesState,
+    parse_table,
+)
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.plan import (
     collect_table_warnings,
-    describe_step,
     plan_table_distribution,
 )
-from ansible_collections.cistern.core.plugins.module_utils.citus.tables.validate import qualify_table_name
+from ansible_collections.cistern.core.plugins.module_utils.citus.tables.spec import parse_tables, qualify_table_name
+from ansible_collections.cistern.core.plugins.module_utils.citus.tables.steps import DistributeTable
+from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from case_files import Cases
 from messages import parse_expected_messages
@@ -51,15 +56,6 @@ KEYS = [
     ["messages", ["conversation_id"], "conversations", ["conversation_id"]],
 ]
 LOCAL = {"type": "local", "column": None, "colocation": None, "shards": 0}
-TABLE = {
-    "kind": "table",
-    "type": "distributed",
-    "managed": False,
-    "bytes": 0,
-    "identified": True,
-    "partition_of": None,
-    "column": None,
-}
 
 
 def load_case(case):
@@ -73,11 +69,11 @@ def load_case(case):
     for oid, (name, table) in enumerate(have.items()):
         if table:
             unique = [
-                {"name": f"{name}_pkey", "primary": place == 0, "columns": columns}
+                {"oid": oid, "name": f"{name}_pkey", "primary": place == 0, "columns": columns}
                 for place, columns in enumerate(table.get("unique", []))
             ]
             found = {
-                **TABLE,
+                "type": "distributed",
                 "oid": oid,
                 "quoted": qualify_table_name(name),
                 **table,
@@ -89,13 +85,14 @@ def load_case(case):
             "name": f"{one}_{to}_fkey",
             "table": qualify_table_name(one),
             "columns": columns,
-            "to": qualify_table_name(to),
-            "to_columns": to_columns,
+            "referenced_table": qualify_table_name(to),
+            "referenced_columns": to_columns,
         }
         for one, columns, to, to_columns in [*KEYS, *case.get("keys", [])]
         if qualify_table_name(one) in tables and qualify_table_name(to) in tables
     ]
-    return {name: table for name, table in want.items() if table is not None}, {"tables": tables, "keys": keys}
+    state = records.load(TablesState, {"tables": tables, "keys": keys})
+    return {name: table for name, table in want.items() if table is not None}, state
 
 
 def test_at_least_35_yaml_test_cases_for_table_distribution_are_loaded():
@@ -109,18 +106,18 @@ def test_table_distribution_plan_has_the_expected_steps_or_refusals(path):
     untouched = copy.deepcopy((want, have))
     if "refused" in case:
         with pytest.raises(Refused) as found:
-            plan_table_distribution(want, have)
+            plan_table_distribution(parse_tables(want), have)
         assert list(found.value.args) == parse_expected_messages(case["refused"])
     else:
-        steps = plan_table_distribution(want, have)
-        assert [describe_step(step) for step in steps] == parse_expected_messages(case["steps"])
+        steps = plan_table_distribution(parse_tables(want), have)
+        assert steps == parse_expected_messages(case["steps"])
         for step, (_code, values) in zip(steps, case["steps"]):
-            if step["do"] == "distribute":
-                placement = [(step["beside"] or "").removeprefix("public."), step["shards"]]
+            if isinstance(step, DistributeTable):
+                placement = [(step.colocated_table or "").removeprefix("public."), step.shard_count]
                 assert list(filter(None, placement)) == values[2:]
         for name, value in case.get("settings", {}).items():
-            assert [step["settings"][f"citus.{name}"] for step in steps] == value
-        assert collect_table_warnings(want, have) == parse_expected_messages(case.get("notes"))
+            assert [step.settings[f"citus.{name}"] for step in steps] == value
+        assert collect_table_warnings(parse_tables(want), have) == parse_expected_messages(case.get("notes"))
     assert (want, have) == untouched
 
 
@@ -131,8 +128,9 @@ def test_tables_are_colocated_with_the_first_table_of_their_colocation_group():
         "want": {"devices": {"column": "device_id"}, "others": {"column": "device_id", "colocate_with": "devices"}},
         "have": {name: {"columns": {"device_id": "text"}} for name in ("devices", "others")},
     }
-    steps = [step for step in plan_table_distribution(*load_case(case)) if step["do"] == "distribute"]
-    assert [(step["table"], step["with"], step["shards"], step["column"]) for step in steps] == [
+    want, have = load_case(case)
+    steps = [step for step in plan_table_distribution(parse_tables(want), have) if isinstance(step, DistributeTable)]
+    assert [(step.table, step.colocate_with, step.shard_count, step.column) for step in steps] == [
         ("public.users", "none", 8, "user_id"),
         ("public.unread", "public.users", None, "user_id"),
         ("public.conversations", "none", 16, "conversation_id"),
@@ -144,8 +142,7 @@ def test_tables_are_colocated_with_the_first_table_of_their_colocation_group():
 
 
 def row(method=None, model=None, colocation=None):
-    kept = dict.fromkeys(("oid", "quoted", "bytes", "identified", "partition_of", "column", "shards"))
-    return {**kept, "relkind": "r", "partmethod": method, "repmodel": model, "colocation": colocation}
+    return TableRow("public.a", 1, "public.a", "r", True, partmethod=method, repmodel=model, colocation=colocation)
 
 
 @pytest.mark.parametrize(
@@ -159,5 +156,5 @@ def row(method=None, model=None, colocation=None):
     ],
 )
 def test_citus_table_type_is_derived_from_its_catalog_row(of_citus, kind, managed):
-    table = _parse_table(row(*of_citus))
-    assert (table["type"], table["managed"]) == (kind, managed)
+    table = parse_table(row(*of_citus))
+    assert (table.type, table.is_managed_local) == (kind, managed)

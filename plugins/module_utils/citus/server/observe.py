@@ -63,9 +63,7 @@ class Server:
 def inspect_server(request: ServerSpec, may_rotate: bool) -> Server:
     """Compute a node's desired settings and read its state. Without `may_rotate`, `tls.rotate` is ignored."""
     version = read_installed_version(request.version)
-    # Before the installation, assume the newest minor release.
-    machine = settings.Machine(read_memory_mb(), len(os.sched_getaffinity(0)), version or (int(request.version), 99))
-    spec = _add_sandbox(add_settings(request, machine))
+    spec = _add_sandbox(add_settings(request, read_memory_mb(), len(os.sched_getaffinity(0)), version))
     spec = replace(spec, tls=replace(spec.tls, rotate=spec.tls.rotate and may_rotate))
     state = _observe_server(spec, version)
     on_disk = state.files[spec.conf.path]
@@ -75,8 +73,10 @@ def inspect_server(request: ServerSpec, may_rotate: bool) -> Server:
     return Server(spec, state)
 
 
-def add_settings(request: ServerSpec, machine: settings.Machine) -> DesiredServer:
+def add_settings(request: ServerSpec, memory_mb: int, cores: int, version: tuple[int, int] | None) -> DesiredServer:
     """Return the request with the settings for this machine, which follow the header in `conf`."""
+    # Before the installation, assume the newest minor release.
+    machine = settings.Machine(memory_mb, cores, version or (int(request.version), 99))
     values = settings.compute_settings(request, machine)
     conf = request.conf.with_text((request.conf.text or "") + settings.render_settings(values))
     return replace(DesiredServer(**vars(request)), conf=conf, settings=values)

@@ -78,15 +78,17 @@ def supports_output_plugin_libraries(version: tuple[int, int]) -> bool:
     return minor >= PLUGIN_LIST_SINCE[major] if major in PLUGIN_LIST_SINCE else major > max(PLUGIN_LIST_SINCE)
 
 
-def compute_default_settings(spec: ServerSpec, machine: Machine) -> dict[str, object]:
+def compute_default_settings(
+    machine: Machine, nodes: int, clients: int, has_patroni: bool = False
+) -> dict[str, object]:
     """Return Cistern's default PostgreSQL settings for a Citus node, which the inventory may override."""
-    limits = compute_connection_limits(spec.nodes, spec.clients)
+    limits = compute_connection_limits(nodes, clients)
     return {
         "shared_preload_libraries": "citus",
         **_compute_memory_settings(machine.memory_mb, limits["max_connections"]),
         **limits,
-        **_compute_background_worker_settings(machine.cores, spec.nodes),
-        **({**compute_patroni_parameters(spec.nodes, spec.clients, []), **FAILOVER_SETTINGS} if spec.patroni else {}),
+        **_compute_background_worker_settings(machine.cores, nodes),
+        **({**compute_patroni_parameters(nodes, clients, []), **FAILOVER_SETTINGS} if has_patroni else {}),
         "checkpoint_completion_target": 0.9,
         "max_wal_size": "4GB",
         "min_wal_size": "512MB",
@@ -186,7 +188,7 @@ def compute_settings(spec: ServerSpec, machine: Machine) -> dict[str, object]:
 
     None removes a setting. The settings of compute_mandatory_settings() cannot be overridden.
     """
-    found = compute_default_settings(spec, machine)
+    found = compute_default_settings(machine, spec.nodes, spec.clients, bool(spec.patroni))
     for layer in spec.layers:
         found.update(layer)
     found.update(compute_mandatory_settings(spec, machine))

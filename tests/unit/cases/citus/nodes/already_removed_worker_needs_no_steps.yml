@@ -1,3 +1,3 @@
 want: {nodes: {w3: {state: absent}}}
-have: {nodes: {w3: null}, shards: {w3: null}, answers: {w3: null}}
+have: {nodes: {w3: null}, shards: {w3: null}, probes: {w3: null}}
 steps: []

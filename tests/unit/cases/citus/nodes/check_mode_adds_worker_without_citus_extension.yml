@@ -1,6 +1,6 @@
 # Check mode does not create the database of a new host.
-want: {check: true}
-have: {nodes: {w3: null}, shards: {w3: null}, answers: {w3: {extension: null}}}
+check_mode: true
+have: {nodes: {w3: null}, shards: {w3: null}, probes: {w3: {extension: null}}}
 steps:
   - [CITUS_NODE_ADD, w3]
 notes:

@@ -1,2 +1,2 @@
-have: {uneven: 4}
+have: {moves: [{tables: [users], bytes: 0, source: w1, target: w3}]}
 steps: []

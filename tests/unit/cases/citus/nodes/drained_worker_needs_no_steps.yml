@@ -1,3 +1,3 @@
 want: {nodes: {w3: {shards: false}}}
-have: {nodes: {w3: {takes: false}}, shards: {w3: {count: 0, bytes: 0}}}
+have: {nodes: {w3: {should_have_shards: false}}, shards: {w3: {count: 0, bytes: 0}}}
 steps: []

@@ -1,7 +1,7 @@
 have:
   nodes: {w3: null}
   shards: {w3: null, w2: {count: 0, bytes: 0}}
-  answers: {w2: {ok: false, message: timed out, extension: null, wal_level: null}}
+  probes: {w2: {reachable: false, error: timed out, extension: null, wal_level: null}}
 refused:
   - [CITUS_NODE_UNREACHABLE, w2, timed out]
 notes:

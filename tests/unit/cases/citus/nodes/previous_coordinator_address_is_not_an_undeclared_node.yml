@@ -1,6 +1,6 @@
 # The previous address stays in the node list until the new one is set.
 have:
-  nodes: {c: null, 10.0.0.9 5432: {group: 0, active: true, synced: true, takes: false}}
+  nodes: {c: null, 10.0.0.9 5432: {group: 0, active: true, synced: true, should_have_shards: false}}
   shards: {c: null, 10.0.0.9 5432: {count: 0, bytes: 0}}
   job: {id: 7, state: running}
 steps:

@@ -1,5 +1,5 @@
 want: {rebalance: true}
-have: {uneven: 4}
+have: {moves: [{tables: [users], bytes: 0, source: w1, target: w3}]}
 steps:
   - CITUS_REBALANCE_START
   - CITUS_MOVE_WAIT

@@ -3,7 +3,7 @@ want: {nodes: {w3: null}}
 have:
   nodes: {w2: null}
   shards: {w2: null}
-  answers: {w3: {ok: false, message: timed out, extension: null, wal_level: null}}
+  probes: {w3: {reachable: false, error: timed out, extension: null, wal_level: null}}
 refused:
   - [CITUS_NODE_UNREACHABLE, 10.0.0.13 5432, timed out]
 notes:

@@ -1,4 +1,4 @@
 want: {nodes: {w3: {state: absent}}}
-have: {bare: [logs]}
+have: {tables_without_replica_identity: [logs]}
 refused:
   - [CITUS_REPLICA_IDENTITY_MISSING, logs, shard_transfer_mode, block_writes, ALTER TABLE logs REPLICA IDENTITY FULL]

@@ -1,4 +1,4 @@
 want: {nodes: {w3: {state: absent}}}
-have: {answers: {w2: {wal_level: replica}}}
+have: {probes: {w2: {wal_level: replica}}}
 refused:
   - [CITUS_WAL_LEVEL_NOT_LOGICAL, w2, wal_level, replica, shard_transfer_mode, block_writes]

@@ -1,4 +1,4 @@
-have: {nodes: {w3: null}, shards: {w3: null}, answers: {w3: {extension: null}}}
+have: {nodes: {w3: null}, shards: {w3: null}, probes: {w3: {extension: null}}}
 refused:
   - [CITUS_EXTENSION_MISSING, w3, CREATE EXTENSION citus]
 notes:

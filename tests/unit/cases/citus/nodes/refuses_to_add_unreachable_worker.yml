@@ -1,4 +1,4 @@
-have: {nodes: {w3: null}, shards: {w3: null}, answers: {w3: {ok: false, message: connection refused, extension: null}}}
+have: {nodes: {w3: null}, shards: {w3: null}, probes: {w3: {reachable: false, error: connection refused, extension: null}}}
 refused:
   - [CITUS_NODE_UNREACHABLE, w3, connection refused]
 notes:

@@ -3,7 +3,7 @@ want: {nodes: {w2: {state: absent}}}
 have:
   nodes: {w3: null}
   shards: {w3: null, w2: {count: 0}}
-  answers: {w2: {ok: false, message: connection refused, extension: null, wal_level: null}}
+  probes: {w2: {reachable: false, error: connection refused, extension: null, wal_level: null}}
 steps:
   - [CITUS_NODE_REMOVE_UNREACHABLE, w2]
   - [CITUS_NODE_ADD, w3]

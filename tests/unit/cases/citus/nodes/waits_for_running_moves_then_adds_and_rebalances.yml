@@ -1,5 +1,5 @@
 want: {rebalance: true}
-have: {nodes: {w3: null}, shards: {w3: null}, job: {id: 7, state: running}, uneven: 4}
+have: {nodes: {w3: null}, shards: {w3: null}, job: {id: 7, state: running}, moves: [{tables: [users], bytes: 0, source: w1, target: w3}]}
 steps:
   - CITUS_MOVE_WAIT
   - [CITUS_NODE_ADD, w3]

@@ -1,7 +1,7 @@
 have:
   moves:
-    - {tables: [users], bytes: 20480, from: w1, to: w3}
-    - {tables: [messages, conversations], bytes: 41943040, from: w2, to: w3}
+    - {tables: [users], bytes: 20480, source: w1, target: w3}
+    - {tables: [messages, conversations], bytes: 41943040, source: w2, target: w3}
 steps:
   - CITUS_REBALANCE_START
   - [CITUS_SHARD_MOVE, [users, 20 kB, w1, w3]]

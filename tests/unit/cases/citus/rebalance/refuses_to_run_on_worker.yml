@@ -1,3 +1,3 @@
-have: {group: 2}
+have: {local: {group: 2}}
 refused:
   - [CITUS_NOT_COORDINATOR, 2]

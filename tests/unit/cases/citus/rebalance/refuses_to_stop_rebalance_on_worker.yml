@@ -1,4 +1,4 @@
 want: {stop: true}
-have: {group: 1, job: {id: 7, state: running}}
+have: {local: {group: 1}, job: {id: 7, state: running}}
 refused:
   - [CITUS_NOT_COORDINATOR, 1]

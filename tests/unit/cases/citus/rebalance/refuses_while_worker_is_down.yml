@@ -1,3 +1,3 @@
-have: {answers: {w2: {ok: false, message: connection refused}}}
+have: {probes: {w2: {reachable: false, error: connection refused}}}
 refused:
   - [CITUS_NODE_UNREACHABLE, w2, connection refused]

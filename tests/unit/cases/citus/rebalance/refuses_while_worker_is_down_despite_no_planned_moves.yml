@@ -1,4 +1,4 @@
 # The moves cannot be computed without all workers.
-have: {answers: {w1: {ok: false, message: timed out}}}
+have: {probes: {w1: {reachable: false, error: timed out}}}
 refused:
   - [CITUS_NODE_UNREACHABLE, w1, timed out]

@@ -1,3 +1,3 @@
-have: {moves: [{tables: [users], bytes: 0, from: w1, to: w3}], answers: {w1: {wal_level: replica}}}
+have: {moves: [{tables: [users], bytes: 0, source: w1, target: w3}], probes: {w1: {wal_level: replica}}}
 refused:
   - [CITUS_WAL_LEVEL_NOT_LOGICAL, w1, wal_level, replica, shard_transfer_mode, block_writes]

@@ -5,7 +5,7 @@ have:
   running: null
   versions: {}
   unit: {active: inactive}
-  tls: {trusts: false, why: '[TLS_CERT_MISSING] details'}
+  tls: {is_bundle_current: false, renewal: {code: TLS_CERT_MISSING, problem: details}}
   files:
     /etc/ssl/cistern-citus/ca.crt: null
     /etc/postgresql/15/citus/pg_hba.conf: null

@@ -1,7 +1,7 @@
-want: {settings: {max_connections: 200}, conf: {content: y}, restart: true}
+want: {settings: {max_connections: 200}, conf: {content: y}, phase: restart}
 have:
-  meant: {max_connections: '200'}
-  tls: {why: '[TLS_CERT_EXPIRED] details'}
+  new_values: {max_connections: '200'}
+  tls: {renewal: {code: TLS_CERT_EXPIRED, problem: details}}
   files: {/etc/postgresql/15/citus/pg_hba.conf: null}
   versions: {postgresql: ['15.19', '15.20']}
 steps:

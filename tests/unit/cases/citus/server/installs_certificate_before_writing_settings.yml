@@ -1,5 +1,5 @@
 want: {settings: {work_mem: 8MB}, conf: {content: y}}
-have: {tls: {why: '[TLS_CERT_MISSING] details'}}
+have: {tls: {renewal: {code: TLS_CERT_MISSING, problem: details}}}
 steps:
   - [TLS_INSTALL_CERTIFICATE, TLS_CERT_MISSING, details]
   - [FILE_WRITE, /etc/postgresql/15/citus/conf.d/50-cistern.conf]

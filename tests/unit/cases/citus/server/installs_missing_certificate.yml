@@ -1,4 +1,4 @@
-have: {tls: {why: '[TLS_CERT_MISSING] details'}}
+have: {tls: {renewal: {code: TLS_CERT_MISSING, problem: details}}}
 steps:
   - [TLS_INSTALL_CERTIFICATE, TLS_CERT_MISSING, details]
   - [CITUS_RELOAD_CONFIG, 15/citus]

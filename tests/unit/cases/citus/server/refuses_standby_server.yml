@@ -1,4 +1,4 @@
 want: {conf: {content: y}}
-have: {running: {standby: true}}
+have: {running: {is_standby: true}}
 refused:
   - [CITUS_SERVER_IS_STANDBY, citus]

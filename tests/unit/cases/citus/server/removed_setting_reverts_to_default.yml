@@ -1,6 +1,6 @@
 want: {conf: {content: y}}
 have:
-  meant: {max_locks_per_transaction: '64'}
+  new_values: {max_locks_per_transaction: '64'}
   running:
     settings:
       max_locks_per_transaction:

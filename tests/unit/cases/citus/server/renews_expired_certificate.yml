@@ -1,4 +1,4 @@
-have: {tls: {why: '[TLS_CERT_EXPIRED] details'}}
+have: {tls: {renewal: {code: TLS_CERT_EXPIRED, problem: details}}}
 steps:
   - [TLS_INSTALL_CERTIFICATE, TLS_CERT_EXPIRED, details]
   - [CITUS_RELOAD_CONFIG, 15/citus]

@@ -1,4 +1,4 @@
-have: {tls: {why: '[TLS_CERT_EXPIRING] details'}}
+have: {tls: {renewal: {code: TLS_CERT_EXPIRING, problem: details}}}
 steps:
   - [TLS_INSTALL_CERTIFICATE, TLS_CERT_EXPIRING, details]
   - [CITUS_RELOAD_CONFIG, 15/citus]

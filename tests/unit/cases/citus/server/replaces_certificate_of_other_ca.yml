@@ -1,4 +1,4 @@
-have: {tls: {why: '[TLS_CERT_OTHER_CA] details'}}
+have: {tls: {renewal: {code: TLS_CERT_OTHER_CA, problem: details}}}
 steps:
   - [TLS_INSTALL_CERTIFICATE, TLS_CERT_OTHER_CA, details]
   - [CITUS_RELOAD_CONFIG, 15/citus]

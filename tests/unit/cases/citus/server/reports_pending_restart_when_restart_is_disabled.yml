@@ -1,5 +1,5 @@
 want: {settings: {max_connections: 200}, conf: {content: y}}
-have: {meant: {max_connections: '200'}}
+have: {new_values: {max_connections: '200'}}
 steps:
   - [FILE_WRITE, /etc/postgresql/15/citus/conf.d/50-cistern.conf]
   - [CITUS_RELOAD_CONFIG, 15/citus]

@@ -1,5 +1,5 @@
 # postgresql.conf was edited manually. Any restart would apply the change.
-want: {restart: true}
+want: {phase: restart}
 have: {running: {settings: {max_files_per_process: {setting: '1000', shown: '1000', pending_restart: true,
                                                     sourcefile: /etc/postgresql/15/citus/postgresql.conf}}}}
 steps:

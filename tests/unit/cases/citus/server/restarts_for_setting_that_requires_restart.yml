@@ -1,5 +1,5 @@
-want: {settings: {max_connections: 200}, conf: {content: y}, restart: true}
-have: {meant: {max_connections: '200'}}
+want: {settings: {max_connections: 200}, conf: {content: y}, phase: restart}
+have: {new_values: {max_connections: '200'}}
 steps:
   - [FILE_WRITE, /etc/postgresql/15/citus/conf.d/50-cistern.conf]
   - [CITUS_RELOAD_CONFIG, 15/citus]
