@@ -39,7 +39,7 @@ PURE = [
     "plugins/module_utils/host/claims/unit_conflicts.py",
     *(f"{HOST}/redis/{name}.py" for name in ("configuration", "info", "topology", "sentinel/conf")),
     *(f"{HOST}/redis/{name}.py" for name in ("restarts", "instance/access", "instance/*_risks", "sentinel/logins")),
-    *(f"{HOST}/citus/{name}.py" for name in ("server/settings", "tables/keys")),
+    *(f"{HOST}/citus/{name}.py" for name in ("server/settings", "tables/keys", "tables/spec")),
     *(f"{HOST}/cache/{name}.py" for name in ("key_patterns", "inspect/key_stats")),
     *(f"{HOST}/host/{name}.py" for name in ("endpoint", "secrets")),
     f"{HOST}/backup/citus/base_backup.py",

@@ -5,32 +5,12 @@
   line: return self.names[(found.lastindex or 1) - 1] if found else None
   mutation: 1 -> 2
   reason: Every family is a regex group, so lastindex is always set and the fallback is unused. Tests cover the subtraction.
-- file: plugins/module_utils/citus/nodes/plan.py
-  line: '"local": {"name": "", "ok": True, "message": "", "extension": "", "wal_level": "logical"},'
-  mutation: True -> False
-  reason: Only shard moves use the loopback connection, and a new cluster has no shards to move.
-- file: plugins/module_utils/citus/nodes/plan.py
-  line: '"uneven": 0,'
-  mutation: 0 -> 1
-  reason: A new cluster has no shards, so it is never rebalanced.
-- file: plugins/module_utils/citus/nodes/plan.py
-  line: 'nodes[endpoint_of(node)] = {"group": None, "active": True, "synced": True, "takes": node["shards"]}'
-  mutation: True -> False
-  reason: The diff does not show `synced`. A test covers `active`.
-- file: plugins/module_utils/citus/nodes/plan.py
-  line: 'nodes[endpoint_of(want["coordinator"])] = {"group": 0, "active": True, "synced": True, "takes": takes}'
-  mutation: True -> False
-  reason: The diff does not show `synced`. A test covers `active`.
-- file: plugins/module_utils/citus/nodes/plan.py
-  line: return []
-  mutation: return None
-  reason: Callers only test the result for truth. Test cases cover the other identical lines.
 - file: plugins/module_utils/citus/server/settings.py
-  line: '"work_mem": _size(min(64, max(4, total // 4 // max(1, clients // 4)))),'
+  line: '"work_mem": _format_megabytes(min(64, max(4, total // 4 // max(1, clients // 4)))),'
   mutation: 1 -> 2
   reason: A node allows at least 171 connections, so the lower bound is never used.
 - file: plugins/module_utils/citus/server/settings.py
-  line: LEAST_POOL, MOST_INTERNAL = 20, 1000
+  line: MIN_POOL_SIZE, MAX_INTERNAL_CONNECTIONS = 20, 1000
   mutation: 1000 -> 1001
   reason: Integer division by 8, 16, 32 and so on gives the same result for both values.
 - file: plugins/module_utils/citus/server/settings.py
@@ -38,7 +18,7 @@
   mutation: '> -> >='
   reason: The largest version is in the mapping, so it never reaches this comparison.
 - file: plugins/module_utils/citus/tables/plan.py
-  line: 'if same and head != groups[name]["head"] and other > name:'
+  line: 'if other and same and head != groups[name].head and other > name:'
   mutation: '> -> >='
   reason: The first table of another group is never the table itself.
 - file: plugins/module_utils/host/claims/unit_conflicts.py

@@ -167,7 +167,7 @@ def test_pgbackrest_info_returns_backups_by_stanza(fake_pgbackrest):
         encode_info(make_stanza("db1", make_backup("20261128-120000F")), make_stanza("db2", code=2))
     ).info()
     assert [each.label for each in found["db1"].backups] == ["20261128-120000F"]
-    assert found["db2"]["backup"] == [] and fake_pgbackrest("[]\n").info() == fake_pgbackrest("").info() == {}
+    assert found["db2"].backups == [] and fake_pgbackrest("[]\n").info() == fake_pgbackrest("").info() == {}
 
 
 def test_wrong_repository_password_is_detected_even_if_pgbackrest_prints_invalid_json(fake_pgbackrest):

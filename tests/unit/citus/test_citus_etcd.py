@@ -16,6 +16,7 @@ from ansible_collections.cistern.core.plugins.module_utils.etcd.steps import (
     WriteFile,
 )
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate, records
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor import verdict
 from messages import Message, extract_codes
 
 CA = "/ca.crt"
@@ -36,7 +37,10 @@ def build_states(want=None, unit=None, ca=None, **have):
     found = {path: {"kind": "file", "text": "x", "mtime": 1, **ownership} for path in (CA, UNIT_FILE)}
     found[CA].update(ca or {})
     spec = {
-        **{"name": "e1", "members": describe_members(), "bind": "192.0.2.1", "ports": [2379, 2380]},
+        "name": "e1",
+        "members": describe_members(),
+        "bind": "192.0.2.1",
+        "ports": [2379, 2380],
         "files": [{"path": path, "content": "x", **ownership} for path in found],
         "tls": {"ca": CA, "certificate": "/member.crt", "key": "/member.key"},
     }
@@ -73,17 +77,19 @@ def test_etcd_member_may_restart_only_if_the_cluster_keeps_its_quorum(numbers, d
 
 
 @pytest.mark.parametrize(
-    ("members", "codes", "is_critical"),
+    ("views", "codes", "fails"),
     [
-        (list_members(), [], False),
-        (list_members(down="1"), ["ETCD_MEMBER_DOWN"], False),
-        (list_members("1234"), ["ETCD_MEMBER_UNKNOWN"], False),
-        ([], ["ETCD_NO_QUORUM"], True),
+        ([list_members(), list_members()], [], False),
+        ([[], list_members(down="1")], ["ETCD_MEMBER_DOWN"], False),
+        ([list_members("1234")], ["ETCD_MEMBER_UNKNOWN"], False),
+        ([[], []], ["ETCD_NO_QUORUM"], True),
     ],
 )
-def test_etcd_member_problems_are_critical_only_if_quorum_is_lost(members, codes, is_critical):
-    found = evaluate_health(describe_members(), members)
-    assert (extract_codes(found), any(finding.is_critical for finding in found)) == (codes, is_critical)
+def test_etcd_member_problems_fail_the_run_only_if_quorum_is_lost(views, codes, fails):
+    result = verdict.decide(
+        [verdict.HostHealth(etcd=evaluate_health(describe_members(), view)) for view in views], False
+    )
+    assert (extract_codes(result.findings), bool(result.failures)) == (codes, fails)
 
 
 @pytest.mark.parametrize(

@@ -41,8 +41,13 @@ def make_state(want=None, have=None):
     """Return (want, have) for the converged primary `a`, with overrides."""
     limits = dict.fromkeys(STANDBY_LIMITS, "100")
     settings = {
-        **{"ttl": 30, "loop_wait": 5, "retry_timeout": 5, "ignore_slots": []},
-        **{"synchronous_mode": True, "synchronous_mode_strict": False, "failsafe_mode": True},
+        "ttl": 30,
+        "loop_wait": 5,
+        "retry_timeout": 5,
+        "ignore_slots": [],
+        "synchronous_mode": True,
+        "synchronous_mode_strict": False,
+        "failsafe_mode": True,
         "postgresql": {"use_pg_rewind": True, "parameters": limits},
     }
     service = {"unit": "patroni@17-citus.service", "config": CONFIG, "scope": "chat", "group": 1, "port": 8008}
