@@ -53,8 +53,8 @@ added:
   - Cache key families with warming, invalidation and usage reports, a generated ``.env`` file for applications, and an example chat application.
   - >-
     The ``app_env`` role installs ``python3-dotenv``, ``python3-redis`` and, with Citus, ``python3-psycopg2`` for the doctor, unless
-    ``app_env_doctor_libraries`` is false. The doctor reports a missing library as ``redis-py-missing``, ``env-not-inspected`` or
-    ``env-database-not-inspected``.
+    ``app_env_doctor_libraries`` is false. The doctor reports a missing library as ``REDIS_PY_MISSING``, ``ENV_NOT_INSPECTED`` or
+    ``ENV_DATABASE_NOT_INSPECTED``.
 fixed:
   - A certificate and its key are replaced without a disk flush between them, during which new connections between Citus nodes could fail.
   - The doctor no longer reports a missing Redis host in the ``.env`` file of a project that has only Citus.

@@ -15,6 +15,8 @@ def get_code(path):
 
 def select_baseline(path):
     """Return the function that makes the healthy state which a case file modifies."""
-    if re.match(r"etcd-|citus-(no-|multiple-|standby-|patroni-|etcd-|failover-|node-(data|foreign|address)|coord)", path.name):
+    if re.match(
+        r"etcd-|citus-(no-|multiple-|standby-|patroni-|etcd-|failover-|node-(data|foreign|address)|coord)", path.name
+    ):
         return make_healthy_citus_groups
     return make_healthy_cluster if path.name.startswith("cluster-") else make_healthy_deployment

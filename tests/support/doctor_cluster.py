@@ -25,7 +25,9 @@ def make_node_entry(host):
 
 
 def make_instance(host):
-    have = make_redis_state("redis2" if host in PRIMARY_OF else "redis1") | make_server_state(host, PORTS[host], "server")
+    have = make_redis_state("redis2" if host in PRIMARY_OF else "redis1") | make_server_state(
+        host, PORTS[host], "server"
+    )
     for info in (have["info"], have["later"]):
         if host in PRIMARY_OF:
             info.update(master_host=ADDRESSES[PRIMARY_OF[host]], master_port=PORTS[PRIMARY_OF[host]])

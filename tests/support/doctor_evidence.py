@@ -298,7 +298,7 @@ def _convert_info(state):
 def _check_redis(deployment, servers):
     state = AvailabilityState()
     for node in deployment.nodes:
-        own = records.load(RedisState, _convert_info(servers[node.host]["redis"]))
+        own = records.load(RedisState, _convert_info(servers[node.host].get("redis", {"unit": {}})))
         if not (own.responds and own.later):
             state.nodes[node.endpoint] = topology.NodeState.unreachable("no response")
             continue
@@ -308,10 +308,10 @@ def _check_redis(deployment, servers):
         if own.node:
             state.cluster[node.endpoint] = own.node
     for node in deployment.sentinels:
-        own = records.load(SentinelState, servers[node.host]["sentinel"])
+        own = records.load(SentinelState, servers[node.host].get("sentinel", {"unit": {}}))
         seen = topology.SentinelState(own.responds, "" if own.responds else "no response")
         if own.responds and (monitor := own.monitors.get(deployment.monitor_name)):
-            error = "" if monitor.has_quorum else monitor.quorum_reply
+            error = "" if monitor.has_quorum else monitor.quorum_reply or "NOQUORUM"
             seen = topology.SentinelState(True, "", monitor.primary, monitor.flags, list(monitor.replicas), error)
         state.sentinels[node.endpoint] = seen
     down = {endpoint: each.error for endpoint, each in (state.nodes | state.sentinels).items() if not each.is_reachable}
@@ -323,7 +323,9 @@ def _check_citus(cluster, nodes):
         {endpoint: records.load(kind, {"group": 0, **each}, ignore_unknown=True) for endpoint, each in nodes.items()}
         for kind in (NodeState, Probe)
     )
-    return evaluate_health(Topology(states, probes), {f"{each.address} {each.port}": each.host for each in cluster.nodes})
+    return evaluate_health(
+        Topology(states, probes), {f"{each.address} {each.port}": each.host for each in cluster.nodes}
+    )
 
 
 def _check_etcd(cluster, members):
@@ -383,4 +385,3 @@ def override_replica_info(**info):
 
 def override_redis_evidence(**redis):
     return {"redis1": {"redis": redis}}
-

@@ -10,18 +10,22 @@ import subprocess
 from unittest import mock
 
 import doctor_evidence
-import local_role
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor import checks, expected, report
+from ansible_collections.cistern.core.plugins.module_utils.doctor.machine import MachineState
+from ansible_collections.cistern.core.plugins.module_utils.host import records
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor import checks, report, variables
+from ansible_collections.cistern.core.plugins.plugin_utils.model.doctor import Doctor
 from doctor_run import RELAXED_THRESHOLDS, DoctorReport
 from local_services import find_program
 
 OVERRIDES = {
-    "module_utils.doctor.machine.collect_machine_state": doctor_evidence.make_machine_state,
+    "module_utils.doctor.machine.collect_machine_state": lambda directories: records.load(
+        MachineState, doctor_evidence.make_machine_state(directories)
+    ),
     "module_utils.doctor.redis.SAMPLE_SECONDS": 0,
     "module_utils.doctor.service.query_redis_updates": dict,
 }
-# CPU usage is meaningless without a sampling interval.
-THRESHOLDS = {**doctor_evidence.LIMITS, **RELAXED_THRESHOLDS, "cpu_ratio": float("inf")}
+# CPU usage and clock differences are meaningless without a sampling interval and a controller.
+LIMITS = variables.load_limits({**RELAXED_THRESHOLDS, "cpu_ratio": float("inf"), "clock_skew_seconds": float("inf")})
 
 
 def diagnose_deployment(deployment, app=None, hidden=()):
@@ -29,30 +33,25 @@ def diagnose_deployment(deployment, app=None, hidden=()):
 
     `app` is doctor_probe's option of that name; it is probed on the first host.
     """
-    declared, hosts, evidence = deployment.describe(), {}, {}
-    uses_tls = expected.tls.has_tls_between_servers(declared["tls"])
-    sentinel_hosts = [sentinel.host for sentinel in deployment.sentinels]
+    registers = {name: {"__redis_check": deployment.check_result()} for name in deployment.hostvars}
+    inventory, first = deployment.build_inventory(registers), deployment.instances[0]
     for instance in deployment.instances:
-        host = instance.host
-        variables = local_role.resolve_host_variables("doctor", host.name, {host.name: instance.hostvars})
-        parts = {"redis": expected.describe_expected_redis_instance(variables, uses_tls)}
-        if host in sentinel_hosts:
-            parts["sentinel"] = expected.describe_expected_sentinel(variables, uses_tls)
-        if app and not hosts:
-            parts["app"] = app
-        with mock.patch.dict(host.overrides, OVERRIDES):
-            evidence[host.name] = host.run("doctor_probe", parts)["evidence"]
-        options = expected.build_redis_cli_options(declared, "redis", instance.username is None)
-        parts["redis"].update(deployment=deployment.name, mode=declared["mode"], options=options)
-        hosts[host.name] = {**host.relocate(parts), "machine": f"{host.address} 22"}
-    want = {"inventory": "-i inventory.yml", "deployments": {deployment.name: declared}, "sentinels": {}, "cluster": {}}
-    findings = checks.collect_findings({**want, "hosts": hosts, "limits": THRESHOLDS}, evidence)
-    output, document = (
-        "\n".join(report.format_report(findings, evidence)),
-        report.build_json_report(findings, evidence, ""),
-    )
+        options = records.dump(Doctor(inventory[instance.name]).describe_probe())
+        with mock.patch.dict(instance.host.overrides, OVERRIDES):
+            result = instance.host.run("doctor_probe", options | ({"app": app} if instance is first else {}))
+        registers[instance.name]["__doctor_probe_result"] = result
+    case = Doctor(inventory[first.name]).build_diagnosis("-i inventory.yml", LIMITS)
+    for instance in deployment.instances:
+        # The suggested commands run on this machine, so they need the relocated paths.
+        spec = case.get_instance(instance.name)
+        vars(spec).update({name: instance.host.relocate(getattr(spec, name)) for name in ("data_dir", "log_file")})
+    findings = checks.collect_findings(case)
+    output = "\n".join(report.format_report(findings, case.evidence))
+    document = records.dump(report.build_json_report(findings, case.evidence, ""))
     secrets = {*hidden, *(server.password for server in deployment.instances + deployment.sentinels)}
-    assert [secret for secret in secrets if secret in output + json.dumps([document, evidence])] == []
+    assert [
+        secret for secret in secrets if secret in output + json.dumps([document, records.dump(case.evidence)])
+    ] == []
     return DoctorReport(None, output, document)
 
 

@@ -125,7 +125,7 @@ def settings_changed_by_hand():
 
 
 def doctor_findings():
-    refusal = {"login": "refused", "role": "", "words": "WRONGPASS invalid username-password pair or user is disabled."}
+    refusal = {"login": "refused", "role": "", "reply": "WRONGPASS invalid username-password pair or user is disabled."}
     app = {"differs": ["REDIS_PASSWORD"], "redis": {"192.0.2.11 6379": refusal}}
     return printed(report=doctor_report.format_report(*evaluate_changes({"have": {"watch1": {"app": app}}})))
 

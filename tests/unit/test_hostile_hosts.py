@@ -10,7 +10,6 @@ import shlex
 import sys
 from pathlib import Path
 
-import doctor_cluster
 import doctor_evidence
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
@@ -23,7 +22,8 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.check import b
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import checks
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import report as doctor_report
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import adoption_files
-from case_files import Cases
+from doctor_cases import CASES as DOCTOR_CASES
+from doctor_cases import select_baseline
 from hostile_text import MARKER, TEXT, assert_printable, evaluate_yaml, remove_quoted_text
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
@@ -35,7 +35,6 @@ import test_cache_report  # noqa: E402 - requires the path above
 import test_redis_adoption  # noqa: E402 - see above
 
 SETTINGS = settings(max_examples=40, deadline=None, derandomize=True, database=None)
-DOCTOR_CASES = Cases("doctor/findings", "fires", "quiet")
 # The controller may fail on a reply of the wrong shape. It then prints no remedy.
 MALFORMED = (ValueError, TypeError, KeyError, IndexError, AttributeError)
 
@@ -127,26 +126,24 @@ def test_adoption_refuses_paths_and_addresses_that_could_change_the_files_of_roo
 @functools.cache
 def load_doctor_case(path):
     """Return (want, evidence) of the case that triggers a finding."""
-    healthy = doctor_evidence.make_healthy_deployment
-    if path.stem.startswith("cluster-"):
-        healthy = doctor_cluster.make_healthy_cluster
-    elif re.match(r"citus-(no-|multiple-|standby-|patroni-|etcd-)", path.stem):
-        healthy = doctor_evidence.make_healthy_citus_groups
-    case = DOCTOR_CASES.read(path)["fires"]
-    return [
-        doctor_evidence.apply_overrides(*each) for each in zip(healthy(), (case.get("want", {}), case.get("have", {})))
-    ]
+    return doctor_evidence.apply_case(DOCTOR_CASES.read(path)["fires"], select_baseline(path))
+
+
+def format_findings(want, evidence):
+    case = doctor_evidence.build_diagnosis(want, evidence)
+    findings = checks.collect_findings(case)
+    return findings, doctor_report.format_report(findings, case.evidence)
 
 
 def diagnose(path, old, new):
     """Return the findings of a case in which the hosts report `new` instead of `old`, after checking their output."""
     want, evidence = load_doctor_case(path)
     evidence = {host: replace_scalar(state, old, new) for host, state in evidence.items()}
-    findings = []
+    findings, lines = [], []
     with contextlib.suppress(*MALFORMED):
-        findings = checks.collect_findings(want, evidence)
-    print_report(doctor_report.format_report(findings, evidence))
-    for fix in (each.fix for each in findings):
+        findings, lines = format_findings(want, evidence)
+    print_report(lines)
+    for fix in (each.remedy for each in findings):
         # Ansible evaluates the templates in its arguments, even if they are quoted.
         assert MARKER not in (fix if fix.startswith("ansible") else remove_quoted_text(fix)), (old, fix)
         words = shlex.split(fix)
@@ -157,7 +154,7 @@ def diagnose(path, old, new):
 @DOCTOR_CASES.each
 def test_doctor_quotes_every_reported_value_in_its_fixes(path):
     want, evidence = load_doctor_case(path)
-    words = {word for each in checks.collect_findings(want, evidence) for word in re.findall(r"[\w.]+", each.fix)}
+    words = {word for each in format_findings(want, evidence)[0] for word in re.findall(r"[\w.]+", each.remedy)}
     for old in list_scalars(list(evidence.values())):
         if (own := re.findall(r"[\w.]+", str(old))) and words >= {*own}:
             for new in (f"{old}$({MARKER})", f"-{MARKER};{old}"):
@@ -168,7 +165,7 @@ def test_doctor_quotes_every_reported_value_in_its_fixes(path):
 @given(st.sampled_from(DOCTOR_CASES.paths), TEXT, st.data())
 def test_doctor_prints_reported_text_as_text(path, text, data):
     want, evidence = load_doctor_case(path)
-    shown = "\n".join(doctor_report.format_report(checks.collect_findings(want, evidence), evidence))
+    shown = "\n".join(format_findings(want, evidence)[1])
     old = data.draw(st.sampled_from([each for each in list_scalars(evidence) if str(each) in shown]))
     diagnose(path, old, f"{old}{text};{MARKER}")
 

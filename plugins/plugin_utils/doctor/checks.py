@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
+import dataclasses
 from collections.abc import Iterator
 
 from ...module_utils.host.findings import Finding, Severity
-from ...module_utils.redis import health
 from .diagnosis import Cause, Diagnosis, DoctorFinding, Problem, load_definitions
 from .findings import (
     access,
@@ -62,10 +62,8 @@ def _list_problems(case: Diagnosis) -> list[Problem]:
     """Return the problems that the hosts found with a run's health checks, and that their own state adds."""
     found = [*_list_redis_problems(case), *_list_cluster_problems(case)]
     known = {(each.finding.code, each.host) for each in found}
-    local = [*_list_write_problems(case), *replication.list_problems(case), *database.list_problems(case)]
-    return found + [
-        each for each in [*local, *citus_ha.list_problems(case)] if (each.finding.code, each.host) not in known
-    ]
+    local = [each for module in (persistence, replication, database, citus_ha) for each in module.list_problems(case)]
+    return found + [each for each in local if (each.finding.code, each.host) not in known]
 
 
 def _list_redis_problems(case: Diagnosis) -> Iterator[Problem]:
@@ -91,19 +89,12 @@ def _select_best(views: dict[str, list[Finding]]) -> dict[str, list[Finding]]:
     return dict(sorted(views.items(), key=lambda each: rank_view(each[1]))[:1])
 
 
-def _list_write_problems(case: Diagnosis) -> Iterator[Problem]:
-    """A run applies these rules only to a deployment's one primary. The doctor also covers the other instances."""
-    for host, instance, state in case.iter_instances():
-        for each in health.check_writes(host, state.later, state.config) if state.later else ():
-            if state.later.is_primary:
-                yield Problem(each, host, case.find_deployment(instance))
-            elif each.code == "REDIS_OUT_OF_MEMORY":
-                yield Problem(each.as_warning(), host, case.find_deployment(instance))
-
-
 def _explain(case: Diagnosis, problem: Problem) -> DoctorFinding:
     """An explanation can add to a finding, but can neither drop it nor change its severity."""
     explain = EXPLANATIONS.get(problem.finding.code)
     playbook = "redis" if problem.deployment else "citus"
     cause = (explain and explain(case, problem)) or Cause({}, case.format_playbook_command(playbook, "--check"))
-    return case.adopt_finding(problem.finding, cause.host or problem.host, cause.evidence, cause.fix)
+    finding = problem.finding
+    if problem.deployment and "host" not in finding.values:
+        finding = dataclasses.replace(finding, problem=f"deployment {problem.deployment.name}: {finding.problem}")
+    return case.adopt_finding(finding, cause.host or problem.host, cause.evidence, cause.fix)

@@ -28,15 +28,15 @@ def probe(*servers, password=PASSWORD):
 def test_doctor_finds_the_primary_among_the_hosts_of_a_database_url(servers):
     primary, standby = servers
     result = probe(UNREACHABLE, "[::1]:1", standby, primary)
-    assert (result["endpoint"], result["login"]) == (f"{primary.address} {primary.port}", "accepted")
+    assert (result.endpoint, result.login) == (f"{primary.address} {primary.port}", "accepted")
 
 
 def test_doctor_reports_a_wrong_database_password_even_if_another_coordinator_host_is_unreachable(servers):
-    assert probe(UNREACHABLE, servers[0], password="wrong")["login"] == "refused"
+    assert probe(UNREACHABLE, servers[0], password="wrong").login == "refused"
 
 
 def test_doctor_reports_a_failed_database_connection_if_only_a_standby_responds(servers):
-    assert probe(servers[1], UNREACHABLE)["connects"] is False
+    assert probe(servers[1], UNREACHABLE).connects is False
 
 
 def test_cache_warming_connects_to_the_primary_even_if_a_standby_is_listed_first(servers):

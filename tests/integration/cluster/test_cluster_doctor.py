@@ -12,7 +12,7 @@ EXPECTED = "CLUSTER_BUS_OPEN"
 def cluster_findings(cluster):
     findings = diagnose_deployment(cluster.deployment).document["findings"]
     return {
-        (item["id"], item["host"]) for item in findings if item["id"].startswith("cluster-") and item["id"] != EXPECTED
+        (item["id"], item["host"]) for item in findings if item["id"].startswith("CLUSTER_") and item["id"] != EXPECTED
     }
 
 
@@ -37,7 +37,7 @@ def test_doctor_reports_a_primary_without_a_replica(cluster):
     replica.service.kill()
     try:
         assert cluster_findings(cluster) == {("CLUSTER_REPLICAS_MISSING", primary.name)}
-        assert not cluster.deployment.health().get("failed") and not diagnose_deployment(cluster.deployment).critical
+        assert not cluster.deployment.health().failures and not diagnose_deployment(cluster.deployment).critical
     finally:
         replica.service.start()
 
@@ -52,6 +52,6 @@ def test_health_check_and_doctor_report_a_stopped_shard_as_critical(cluster):
     finally:
         for node in shard:
             node.service.start()
-    assert verdict["failed"] and verdict["health"] == [Message("CLUSTER_SLOTS_UNCOVERED", primary.name)]
+    assert verdict.failures == [Message("CLUSTER_SLOTS_UNCOVERED", primary.name)]
     assert "CLUSTER_SLOTS_UNCOVERED" in {name for name, _host in found.critical}
     assert ("REDIS_STOPPED", primary.name) in found.critical

@@ -5,10 +5,10 @@ import time
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.doctor import postgres
+from ansible_collections.cistern.core.plugins.module_utils.host import records
 from certificates import Authority
 from doctor_evidence import evaluate_changes
 from local_postgres import OS_USER, LocalPostgres
-from messages import Message
 
 
 @pytest.fixture(scope="module")
@@ -41,8 +41,8 @@ def test_doctor_reports_postgresql_login_and_certificate_problems(server, passwo
     observed = postgres.probe_postgres_url(
         f"postgresql://app:{password}@{server.address}:{server.port}/postgres?{options}"
     )
-    evidence = {"app": {"database": observed}, "machine": {"clock": {"now": time.time()}}}
-    assert {each.id for each in evaluate_changes({"have": {"watch1": evidence}})[0]} == findings
+    evidence = {"app": {"database": records.dump(observed)}, "machine": {"clock": {"now": time.time()}}}
+    assert {each.code for each in evaluate_changes({"have": {"watch1": evidence}})[0]} == findings
     assert password not in str(observed)
 
 
@@ -52,7 +52,7 @@ def test_doctor_reports_that_openssl_is_not_installed(server, monkeypatch):
     observed = postgres.probe_postgres_url(
         f"postgresql://app:correct%2Fpassword@{server.address}:{server.port}/postgres?{options}"
     )
-    assert (observed["login"], observed["missing_package"]) == ("accepted", "openssl")
+    assert (observed.login, observed.missing_package) == ("accepted", "openssl")
 
 
 def test_doctor_reports_postgresql_server_without_tls():
@@ -60,4 +60,4 @@ def test_doctor_reports_postgresql_server_without_tls():
         observed = postgres.probe_postgres_url(
             f"postgresql://app:x@{server.address}:{server.port}/postgres?sslmode=require"
         )
-    assert observed["login"] == "refused" and observed["why"] == Message("DOCTOR_DATABASE_NO_TLS")
+    assert (observed.login, observed.error) == ("refused", postgres.NO_TLS)

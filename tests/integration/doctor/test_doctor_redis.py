@@ -116,3 +116,21 @@ def test_doctor_reports_lost_sentinel_quorum(deployment):
             sentinel.service.start()
     assert found.critical == {("SENTINEL_NO_QUORUM", survivor.name)}, found.output
     assert found.of("warning") == {("SENTINEL_FAILED", sentinel.name) for sentinel in killed}
+
+
+def test_doctor_reports_open_and_inconsistent_acl_users_and_denied_requests(deployment):
+    replica = deployment.instances[1]
+    replica.call("ACL", "SETUSER", "intruder", "on", "nopass", "+ping")
+    try:
+        with pytest.raises(redis.exceptions.NoPermissionError):
+            replica.client(username="intruder", password="any").flushall()
+        # A password in place of the user name must not be reported.
+        with pytest.raises((redis.AuthenticationError, redis.ResponseError)):
+            replica.client(username=WRONG_PASSWORD, password="any").ping()
+        found = diagnose_deployment(deployment, hidden=[WRONG_PASSWORD])
+    finally:
+        replica.call("ACL", "DELUSER", "intruder")
+        replica.call("ACL", "LOG", "RESET")
+    assert {("ACL_USER_NOPASS", replica.name), ("ACL_USER_INCONSISTENT", replica.name)} <= found.of("warning")
+    assert {host for name, host in found.of("note") if name == "ACL_REQUESTS_DENIED"} == {replica.name}
+    assert "flushall by intruder" in found.output

@@ -48,7 +48,8 @@ def read_kept_files(server):
 
 
 @pytest.mark.parametrize(
-    ("limit", "policy", "finding"), [("5mb", "noeviction", "REDIS_OUT_OF_MEMORY"), (0, "allkeys-lru", "MEMORY_UNLIMITED")]
+    ("limit", "policy", "finding"),
+    [("5mb", "noeviction", "REDIS_OUT_OF_MEMORY"), (0, "allkeys-lru", "MEMORY_UNLIMITED")],
 )
 def test_maxmemory_suggested_by_the_doctor_exceeds_the_memory_in_use(network, limit, policy, finding):
     deployment, server = create(network, config={"save": []})
@@ -59,9 +60,7 @@ def test_maxmemory_suggested_by_the_doctor_exceeds_the_memory_in_use(network, li
     run_suggested_command(diagnose_deployment(deployment).get_fix(finding, server.name), server)
 
     assert server.call("SET", "new", 1) and server.call("DBSIZE") == 502
-    assert not [
-        each for each in diagnose_deployment(deployment).document["findings"] if each["id"].startswith("memory-")
-    ]
+    assert not [each for each in diagnose_deployment(deployment).document["findings"] if "MEMORY" in each["id"]]
     # The guard accepts the same value in the inventory.
     deployment.variables["redis_config"] |= server.call("CONFIG GET", "maxmemory*")
     deployment.validate()
@@ -86,7 +85,9 @@ def test_corrupt_aof_is_truncated_only_after_confirmation(network):
     deployment, server = create(network, config=AOF)
     original = corrupt(server, "appendonlydir/*.incr.aof")
     found = diagnose_deployment(deployment)
-    assert found.critical == {("REDIS_DATA_CORRUPT", server.name)}, found.output
+    assert found.critical == {("REDIS_DATA_CORRUPT", server.name), ("REDIS_PRIMARY_UNAVAILABLE", server.name)}, (
+        found.output
+    )
     command = found.get_fix("REDIS_DATA_CORRUPT", server.name)
 
     assert run_suggested_command(command, server, answer="n", check=False).returncode != 0
@@ -95,7 +96,10 @@ def test_corrupt_aof_is_truncated_only_after_confirmation(network):
     run_suggested_command(command, server, answer="y")
     assert 0 < server.call("DBSIZE") < 500 and original in read_kept_files(server)
     server.service.stop()
-    assert diagnose_deployment(deployment).critical == {("REDIS_STOPPED", server.name)}
+    assert diagnose_deployment(deployment).critical == {
+        ("REDIS_STOPPED", server.name),
+        ("REDIS_PRIMARY_UNAVAILABLE", server.name),
+    }
 
 
 def test_doctor_fix_leaves_a_corrupt_snapshot_in_place_if_it_is_the_only_copy_of_the_data(network):

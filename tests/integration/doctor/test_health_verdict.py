@@ -4,9 +4,8 @@ import contextlib
 
 import pytest
 import redis
-from messages import extract_error_code
-from ansible_collections.cistern.core.plugins.plugin_utils.common import health
-from ansible_collections.cistern.core.plugins.plugin_utils.common.severity import PROBLEMS
+from ansible_collections.cistern.core.plugins.module_utils.host import records
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor import verdict
 from local_deployment import Deployment
 from local_doctor import diagnose_deployment
 from waiting import wait_for
@@ -86,19 +85,20 @@ def fill(server):
             client.set(f"message:{number}", "x" * 10000)
 
 
-def assert_critical(deployment, code):
-    verdict, found = deployment.health(), diagnose_deployment(deployment)
-    assert verdict.get("failed") and [extract_error_code(text) for text in verdict["health"]] == [code], verdict
-    assert found.critical and {name for name, _host in found.critical} <= set(PROBLEMS[code].findings), found.output
+def assert_critical(deployment, code, *causes):
+    failures, found = deployment.health().failures, diagnose_deployment(deployment)
+    assert [each.code for each in failures] == [code], failures
+    assert {name for name, _host in found.critical} == {code, *causes}, found.output
 
 
-def assert_warning(deployment, code, server):
-    """The run's warnings come from the observation of each host."""
-    observed = {each.name: {"__observed": {"instance": each.observe()}} for each in deployment.instances}
-    assert code in map(extract_error_code, health.build_health_check_result(observed, strict=False)["warnings"])
+def assert_warning(deployment, code, server, cause=None):
+    """The run's warnings come from the observation of each host. The doctor may report their `cause` instead."""
+    observed = {each.name: {"__observed": {"instance": records.dump(each.observe())}} for each in deployment.instances}
+    hosts = verdict.read_host_health(deployment.build_inventory(observed).results, observed)
+    assert code in [each.code for each in verdict.decide(hosts).warnings]
     found = diagnose_deployment(deployment)
-    assert not deployment.health().get("failed") and not found.critical, found.output
-    assert found.of("warning") & {(name, server.name) for name in PROBLEMS[code].findings}, found.output
+    assert not deployment.health().failures and not found.critical, found.output
+    assert (cause or code, server.name) in found.of("warning"), found.output
 
 
 def assert_writes_fail(server, error):
@@ -111,7 +111,7 @@ def test_full_lru_cache_is_healthy(deployment):
     with configured(primary, {"maxmemory": "8mb", "maxmemory-policy": "allkeys-lru"}):
         fill(primary)
         assert primary.call("INFO", "stats")["evicted_keys"] > 0
-        assert deployment.health()["health"] == [] and not diagnose_deployment(deployment).critical
+        assert deployment.health().findings == [] and not diagnose_deployment(deployment).critical
 
 
 @pytest.mark.parametrize("policy", ["noeviction", "volatile-lru"])
@@ -130,7 +130,7 @@ def test_too_few_replicas_for_min_replicas_to_write_is_critical_unless_min_repli
         assert_critical(deployment, "REDIS_TOO_FEW_REPLICAS")
         with configured(primary, {"min-replicas-max-lag": 0}):
             assert primary.call("SET", "new", 1)
-            assert deployment.health()["health"] == [] and not diagnose_deployment(deployment).critical
+            assert deployment.health().findings == [] and not diagnose_deployment(deployment).critical
 
 
 def test_failed_save_is_critical_only_if_it_blocks_writes(deployment, monkeypatch):
@@ -147,12 +147,12 @@ def test_failed_save_is_critical_only_if_it_blocks_writes(deployment, monkeypatc
 
 def test_lost_replica_is_only_a_health_warning(deployment):
     with stopped(deployment.instances[1]):
-        assert_warning(deployment, "REDIS_REPLICA_UNREACHABLE", deployment.instances[1])
+        assert_warning(deployment, "REDIS_REPLICA_UNREACHABLE", deployment.instances[1], "REDIS_STOPPED")
 
 
 def test_health_check_reports_lost_quorum_as_critical_as_soon_as_two_of_three_sentinels_stop(deployment):
     with stopped(deployment.sentinels[2]):
-        assert not deployment.health().get("failed") and not diagnose_deployment(deployment).critical
+        assert not deployment.health().failures and not diagnose_deployment(deployment).critical
         with stopped(deployment.sentinels[1]):
             assert_critical(deployment, "SENTINEL_NO_QUORUM")
 
@@ -160,4 +160,4 @@ def test_health_check_reports_lost_quorum_as_critical_as_soon_as_two_of_three_se
 def test_lost_primary_is_a_critical_health_problem(network):
     deployment = Deployment(network, 2, redis_mode="replication").converge()
     deployment.instances[0].service.stop()
-    assert_critical(deployment, "REDIS_PRIMARY_UNAVAILABLE")
+    assert_critical(deployment, "REDIS_PRIMARY_UNAVAILABLE", "REDIS_STOPPED")

@@ -38,7 +38,7 @@ def test_modules_fail_without_redis_py_whether_the_server_runs_or_not(instance):
 def test_doctor_reports_only_that_redis_py_is_missing(deployment):
     with without_redis_py():
         findings = diagnose_deployment(deployment).document["findings"]
-    assert [finding["id"] for finding in findings] == ["redis-py-missing"] * 3
+    assert [finding["id"] for finding in findings] == ["REDIS_PY_MISSING"] * 3
 
 
 @pytest.mark.parametrize("mode", ["standalone", "sentinel", "cluster"])

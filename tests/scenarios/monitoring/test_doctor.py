@@ -153,7 +153,7 @@ def test_doctor_reports_failed_unit_and_full_disk(diagnose, replicas, cleanup):
     failed.run("systemctl restart redis-server || true")
 
     found = diagnose()
-    assert {("REDIS_FAILED", failed.name), ("REDIS_DISK_ERROR", full.name)} <= found.of("warning")
+    assert {("REDIS_FAILED", failed.name), ("REDIS_PERSISTENCE_FAILED", full.name)} <= found.of("warning")
     assert found.critical == {("REDIS_CONF_BROKEN", failed.name), ("DISK_FULL", full.name)}
     # diagnose() has verified that the password on this line is masked.
     assert "requirepass" in found.output
@@ -172,5 +172,6 @@ def test_doctor_reports_partitioned_replica_and_frozen_host(diagnose, primary, r
     cleanup.callback(faults.unfreeze_host, frozen)
     found = diagnose(doctor_timeout=20)
     finding = {"unreachable": "HOST_UNREACHABLE", "failed": "HOST_NOT_INSPECTED"}[found.document["hosts"][frozen.name]]
-    assert found.code == 2 and ("REDIS_REPLICA_LINK_DOWN", isolated.name) in found.of("warning")
-    assert found.critical == {(finding, frozen.name)}, found.output
+    assert found.code == 2
+    assert {("REDIS_REPLICA_LINK_DOWN", isolated.name), ("REDIS_PORT_BLOCKED", isolated.name)} <= found.of("warning")
+    assert found.critical == {(finding, frozen.name), ("CITUS_NODE_UNREACHABLE", frozen.name)}, found.output

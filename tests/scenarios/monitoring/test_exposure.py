@@ -61,7 +61,7 @@ def test_exposed_exporters_are_reported_until_the_firewall_protects_them(playboo
         run = playbook.run(variables, name="monitoring")
         assert (Message("MONITORING_EXPORTER_EXPOSED", server.name, 9121) in run.messages) == is_reachable()
         found = doctor_run.run_doctor(playbook, inventory, tmp_path / "doctor.json")
-        assert (("exporter-exposed", server.name) in found.of("warning")) == is_reachable()
+        assert (("MONITORING_EXPORTER_EXPOSED", server.name) in found.of("warning")) == is_reachable()
         return found
 
     found = check_reports({})
@@ -69,7 +69,7 @@ def test_exposed_exporters_are_reported_until_the_firewall_protects_them(playboo
     if is_reachable():
         try:
             # The tests have connections to Redis from the controller.
-            command = f"{found.get_fix('exporter-exposed', server.name)} -e firewall_on_blocked_clients=drop"
+            command = f"{found.get_fix('MONITORING_EXPORTER_EXPOSED', server.name)} -e firewall_on_blocked_clients=drop"
             subprocess.run(command, shell=True, cwd=instances.ROOT, check=True)
             assert not is_reachable()
             check_reports({"cistern_firewall": True})

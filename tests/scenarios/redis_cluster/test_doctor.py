@@ -25,7 +25,7 @@ def diagnose(playbook, inventory, tmp_path):
 
 def cluster_findings(report):
     """Return {(id, host)}, ignoring the placement of primaries, which depends on earlier tests."""
-    findings = [finding for finding in report.document["findings"] if finding["id"].startswith("cluster-")]
+    findings = [finding for finding in report.document["findings"] if finding["id"].startswith("CLUSTER_")]
     return {(finding["id"], finding["host"]) for finding in findings if finding["id"] != "CLUSTER_MACHINE_MAJORITY"}
 
 

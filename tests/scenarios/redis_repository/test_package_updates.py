@@ -14,7 +14,7 @@ sed -i -E '/^Package: redis(-server|-sentinel|-tools)?$/,/^$/ {
     s/(redis-[a-z]+ \(= [^)]*)/\1~old/g
 }' /var/lib/dpkg/status
 """
-UPDATES = ("redis-upgrade-available", "redis-security-update-available")
+UPDATES = ("REDIS_UPGRADE_AVAILABLE", "REDIS_SECURITY_UPDATE_AVAILABLE")
 
 
 def run_on_controller(command):
@@ -28,7 +28,7 @@ def diagnose(playbook, inventory, tmp_path):
 
     def run():
         findings = doctor_run.run_doctor(playbook, inventory, tmp_path / "doctor.json").document["findings"]
-        return [each for each in findings if each["id"] in (*UPDATES, "redis-restart-pending")]
+        return [each for each in findings if each["id"] in (*UPDATES, "REDIS_RESTART_PENDING")]
 
     return run
 
@@ -62,7 +62,7 @@ def test_remedy_restarts_servers_whose_binary_an_update_replaced(diagnose, serve
     run_on_controller(installation)
     findings = diagnose()
     assert {(each["id"], each["host"]) for each in findings} == {
-        ("redis-restart-pending", each.name) for each in servers
+        ("REDIS_RESTART_PENDING", each.name) for each in servers
     }
     for finding in findings:
         run_on_controller(finding["fix"])

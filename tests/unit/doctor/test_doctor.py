@@ -42,9 +42,7 @@ def evaluate_case(path, part):
     return evaluate_changes(CASES.read(path)[part], select_baseline(path))
 
 
-@pytest.mark.parametrize(
-    "base", [make_healthy_deployment, make_healthy_cluster, make_healthy_citus_groups]
-)
+@pytest.mark.parametrize("base", [make_healthy_deployment, make_healthy_cluster, make_healthy_citus_groups])
 def test_doctor_has_no_findings_for_a_healthy_deployment(base):
     assert evaluate_changes({}, base)[0] == []
 
@@ -60,9 +58,7 @@ def test_each_fault_triggers_its_doctor_finding(path):
     assert sorted(f"{each.subject} {each.code}" for each in found) == sorted(case["fires"]["findings"])
     [finding] = [each for each in found if each.code == name][:1]
     assert finding.problem and finding.remedy
-    assert_finding(
-        finding, **{"severity": diagnosis.load_definitions()[name].severity, **case["fires"]["finding"]}
-    )
+    assert_finding(finding, **{"severity": diagnosis.load_definitions()[name].severity, **case["fires"]["finding"]})
     assert all(isinstance(value, (str, list)) for value in finding.evidence.values())
 
 
@@ -145,7 +141,7 @@ def test_doctor_report_is_grouped_by_severity_and_by_host():
         "CRITICAL",
         "  redis1 (cache)",
         "    id: It is so.",
-        "      why: gone",
+        "      error: gone",
         "      last lines:",
         "        one",
         "        two",

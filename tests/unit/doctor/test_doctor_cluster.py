@@ -3,7 +3,6 @@
 import pytest
 from doctor_cluster import HOSTS, PORTS, format_endpoint, make_healthy_cluster
 from doctor_evidence import STOPPED, assert_finding, evaluate_changes
-from messages import Message
 
 UNKNOWN_NODE = {
     "endpoint": "192.0.2.99 6379", "flags": ["master"], "primary_id": "", "epoch": 4, "connected": True, "slots": [],
@@ -40,7 +39,7 @@ def test_doctor_reports_uncovered_slots_when_a_shard_is_stopped():
     seen = diagnose(stopped("feed2", "feed4"))
     assert set(seen) == {"feed2 REDIS_STOPPED", "feed4 REDIS_STOPPED", "feed1 CLUSTER_SLOTS_UNCOVERED"}
     finding = seen["feed1 CLUSTER_SLOTS_UNCOVERED"]
-    assert_finding(finding, message=[5462, "5461-10922", "feed"], evidence=["feed2"], evidence_count=2)
+    assert_finding(finding, message=["feed", 5462, "5461-10922"], evidence=["feed2"], evidence_count=2)
     assert "cluster-require-full-coverage" not in str(finding.evidence)
 
 
@@ -54,8 +53,11 @@ def test_doctor_reports_unserved_slots_as_the_root_cause_and_omits_the_clusterdo
     assert not [name for name in seen if name.endswith("CLUSTER_STATE_FAIL")]
 
 
-def test_doctor_reports_only_stopped_services_if_the_whole_cluster_is_stopped():
-    assert set(diagnose(stopped(*HOSTS))) == {f"{host} REDIS_STOPPED" for host in HOSTS}
+def test_doctor_reports_the_stopped_services_and_uncovered_slots_if_the_whole_cluster_is_stopped():
+    assert set(diagnose(stopped(*HOSTS))) == {
+        "feed1 CLUSTER_SLOTS_UNCOVERED",
+        *(f"{host} REDIS_STOPPED" for host in HOSTS),
+    }
 
 
 def test_doctor_ignores_the_cluster_view_of_an_isolated_node():
@@ -66,21 +68,13 @@ def test_doctor_ignores_the_cluster_view_of_an_isolated_node():
     assert set(diagnose(have)) == {"feed1 CLUSTER_BUS_BLOCKED", "feed3 CLUSTER_STATE_FAIL"}
 
 
-def test_doctor_reports_duplicate_node_id():
-    finding = diagnose(node("feed5", id="id-feed4"))["feed4 CLUSTER_JOINING_NODE_HAS_KEYS"]
-    assert finding.problem == Message("CLUSTER_DUPLICATE_NODE_ID", "feed4", "feed5")
-
-
 @pytest.mark.parametrize(("address", "known"), [("feed6.example.com", True), ("192.0.2.23", False)])
 def test_unresponsive_node_with_dns_name_is_not_reported_as_unknown(address, known):
     """Its peers list it by IP address, which is not in the inventory."""
-    want, _evidence = make_healthy_cluster()
-    nodes = want["deployments"]["feed"]["nodes"]
-    nodes[5] = {**nodes[5], "address": address, "endpoint": f"{address} 6380"}
     have = stopped("feed6")
     for host in HOSTS[:5]:
         have[host]["redis"]["node"]["entries"]["id-feed6"] = {"endpoint": "192.0.2.99 6380", "flags": ["slave"]}
-    seen = diagnose(have, {"deployments": {"feed": {"nodes": nodes}}})
+    seen = diagnose(have, {"hosts": {"feed6": {"redis_address": address}}})
     assert ("feed1 CLUSTER_UNKNOWN_NODE" in seen) is not known
 
 
@@ -94,10 +88,8 @@ def test_doctor_reports_an_exposed_cluster_bus_if_redis_was_built_without_tls():
 
 
 def test_doctor_checks_the_loaded_firewall_rules_to_decide_if_the_cluster_bus_is_protected():
-    want = make_healthy_cluster()[0]["deployments"]["feed"]
-    guarded = {**want, "nodes": [{**each, "firewalled_ports": True} for each in want["nodes"]]}
     opened = config(tls_cluster="no")
-    assert "feed1 CLUSTER_BUS_OPEN" in diagnose(opened, {"deployments": {"feed": guarded}})
+    assert "feed1 CLUSTER_BUS_OPEN" in diagnose(opened, {"hosts": {host: {"cistern_firewall": True} for host in HOSTS}})
     for host in opened:
         opened[host]["machine"] = {"firewalled_ports": [6379, 16379, 16380]}
     assert diagnose(opened) == {}

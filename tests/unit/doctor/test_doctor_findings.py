@@ -47,6 +47,10 @@ def monitors(hosts, **states):
     return {host: {"sentinel": {"monitors": {"cache": states}}} for host in hosts}
 
 
+def without_instances(have):
+    return {host: {"redis": "gone", **have.get(host, {})} for host in HOSTS}
+
+
 def kernel(container, **state):
     state = {{"overcommit": "vm.overcommit_memory", "pages": "transparent_hugepage"}[k]: v for k, v in state.items()}
     return {"redis1": {"machine": {"container": container, "kernel": state}}}
@@ -84,7 +88,11 @@ def kernel(container, **state):
         (
             {
                 "redis1": {
-                    "redis": {"responds": False, "error": "timed out", "endpoints": {"127.0.0.1 6379": CONNECTION_REFUSED}}
+                    "redis": {
+                        "responds": False,
+                        "error": "timed out",
+                        "endpoints": {"127.0.0.1 6379": CONNECTION_REFUSED},
+                    }
                 }
             },
             "REDIS_HANGS",
@@ -286,7 +294,7 @@ def kernel(container, **state):
         *(
             (
                 {"redis1": {"redis": {"later": {"rdb_last_bgsave_status": "err"}, "config": config}}},
-                "REDIS_DISK_ERROR",
+                "REDIS_PERSISTENCE_FAILED",
                 {
                     "evidence": [["rdb_last_bgsave_status", "err"], ["rdb_changes_since_last_save", 3]],
                     "evidence_count": 2,
@@ -298,7 +306,7 @@ def kernel(container, **state):
         (
             {"redis1": {"redis": {"later": {"min_slaves_good_slaves": 1}, "config": {"min-replicas-to-write": "2"}}}},
             "REDIS_TOO_FEW_REPLICAS",
-            {"evidence": [["min-replicas-to-write", 2], 1]},
+            {"message": [1, "min-replicas-to-write", 2]},
         ),
         (override_redis_evidence(config={"min-replicas-to-write": "2"}), "REDIS_TOO_FEW_REPLICAS", None),
         (
@@ -345,12 +353,16 @@ def kernel(container, **state):
             {"evidence": ["REDIS_PASSWORD"], "evidence_count": 1},
         ),
         (
-            sentinels_of_app({"login": "refused", "reply": "WRONGPASS", "primary": ""}, {"primary": ""}, {"primary": ""}),
+            sentinels_of_app(
+                {"login": "refused", "reply": "WRONGPASS", "primary": ""}, {"primary": ""}, {"primary": ""}
+            ),
             "ENV_SENTINEL_PASSWORD_REFUSED",
             {"evidence": ["192.0.2.11:26379", "WRONGPASS"]},
         ),
         (
-            sentinels_of_app({"login": "refused", "reply": "WRONGPASS", "primary": ""}, {"primary": ""}, {"primary": ""}),
+            sentinels_of_app(
+                {"login": "refused", "reply": "WRONGPASS", "primary": ""}, {"primary": ""}, {"primary": ""}
+            ),
             "ENV_SENTINEL_MASTER",
             None,
         ),
@@ -423,7 +435,11 @@ def kernel(container, **state):
         ),
         # Database
         ({"db1": {"citus": {"metadata": None}}}, "CITUS_NODE_UNREACHABLE", {"host": "db1"}),
-        ({"db1": {"citus": {"nodes": None}}}, "CITUS_NODE_UNREACHABLE", {"host": "db1"}),
+        (
+            {"db1": {"citus": {"health": [{"code": "CITUS_NODE_UNREACHABLE", "problem": "timeout"}]}}},
+            "CITUS_NODE_UNREACHABLE",
+            {"host": "db1"},
+        ),
         ({"db1": {"citus": {"metadata": None, "unit": {"active": "inactive"}}}}, "CITUS_NODE_UNREACHABLE", None),
         (
             {"db1": {"citus": {"data": {"is_initialized": False}, "unit": {"active": "inactive"}}}},
@@ -467,16 +483,58 @@ def kernel(container, **state):
             "SENTINEL_NO_QUORUM",
             {"host": "redis1", "evidence": [[0, 3], list(HOSTS)], "evidence_count": 3},
         ),
-        # The state of Sentinels outside --limit is unknown.
+        # The instances also query the Sentinels outside --limit.
         (
             {"redis1": "gone", **{host: {"sentinel": UNRESPONSIVE_SENTINEL} for host in HOSTS[1:]}},
             "SENTINEL_NO_QUORUM",
-            None,
+            {"host": "redis2", "evidence": [[0, 2]]},
         ),
         (
-            {"redis1": "gone", **monitors(HOSTS[1:], has_quorum=False)},
+            {"redis1": "gone", "redis2": "gone", **monitors(HOSTS[2:], has_quorum=False)},
+            "SENTINEL_ISOLATED",
+            {"host": "redis3"},
+        ),
+        # With only Sentinels in the play, a run fails if one of them has no quorum.
+        (
+            without_instances(monitors(HOSTS[1:], has_quorum=False)),
             "SENTINEL_NO_QUORUM",
-            {"host": "redis2", "evidence": [[2, 2]]},
+            {"host": "redis2", "evidence": [[3, 3]]},
+        ),
+        (
+            without_instances({host: {"sentinel": UNRESPONSIVE_SENTINEL} for host in HOSTS[1:]}),
+            "SENTINEL_NO_QUORUM",
+            {"host": "redis1"},
+        ),
+        (without_instances({}), "SENTINEL_NO_QUORUM", None),
+        (
+            without_instances(monitors(HOSTS[2:], primary="192.0.2.12 6379")),
+            "SENTINEL_NO_PRIMARY",
+            {"evidence": [["redis3", "redis2"]]},
+        ),
+        (
+            without_instances(monitors(HOSTS, primary="192.0.2.99 6379")),
+            "SENTINEL_NO_PRIMARY",
+            {"evidence": ["192.0.2.99 6379"]},
+        ),
+        (without_instances({}), "SENTINEL_NO_PRIMARY", None),
+        (monitors(HOSTS, flags=["master", "s_down"]), "SENTINEL_NO_PRIMARY", {"evidence": ["redis1"]}),
+        # Firewalls
+        (
+            {host: {"redis": {"deployment": {"unreachable": {"192.0.2.11 6379": "timed out"}}}} for host in HOSTS[1:]},
+            "REDIS_PORT_BLOCKED",
+            {"host": "redis1", "severity": "critical"},
+        ),
+        ({"redis2": {"redis": STOPPED}}, "REDIS_PORT_BLOCKED", None),
+        # The failed write of a replica blocks no client.
+        (
+            override_replica_info(aof_enabled=1, aof_last_write_status="err"),
+            "REDIS_PERSISTENCE_FAILED",
+            {"host": "redis2"},
+        ),
+        (
+            override_replica_info(maxmemory=1000, maxmemory_policy="noeviction"),
+            "REDIS_OUT_OF_MEMORY",
+            {"severity": "warning"},
         ),
         (monitors(HOSTS, flags=["master", "s_down"]), "SENTINEL_PRIMARY_UNREACHABLE", {"evidence": ["s_down"]}),
         (

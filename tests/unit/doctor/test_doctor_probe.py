@@ -9,14 +9,13 @@ import types
 import dotenv
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.doctor import application as doctor_app
-from ansible_collections.cistern.core.plugins.module_utils.doctor import dotenv as doctor_dotenv
 from ansible_collections.cistern.core.plugins.module_utils.doctor import machine as doctor_machine
 from ansible_collections.cistern.core.plugins.module_utils.doctor import postgres as doctor_postgres
 from ansible_collections.cistern.core.plugins.module_utils.doctor import redis_queries
+from ansible_collections.cistern.core.plugins.module_utils.doctor.spec import EnvFile
 from ansible_collections.cistern.core.plugins.module_utils.host import logs
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
 from env_values import VALUES
-from messages import Message
 
 # -- .env
 
@@ -26,7 +25,7 @@ def read_by_dotenv(text):
 
 
 def test_doctor_parses_env_files_written_by_the_role():
-    read, wrong = doctor_dotenv.parse_env_file("\n".join(["# a comment", *env.format_lines(VALUES), ""]))
+    read, wrong = doctor_app.parse_env_file("\n".join(["# a comment", *env.format_lines(VALUES), ""]))
     assert wrong == []
     assert {key: read[key] for key in VALUES} == {key: env.format_value(value) for key, value in VALUES.items()}
 
@@ -44,23 +43,21 @@ def test_doctor_parses_env_files_written_by_the_role():
     ],
 )
 def test_doctor_parses_hand_written_env_files_like_python_dotenv(text):
-    assert doctor_dotenv.parse_env_file(text) == (read_by_dotenv(text), [])
+    assert doctor_app.parse_env_file(text) == (read_by_dotenv(text), [])
 
 
 @pytest.mark.parametrize(
     ("text", "wrong"), [("A=1\nnonsense\nB=2", [2]), ("A='open\nB=2", [1]), ("\n\nA='x' y\n", [3])]
 )
 def test_doctor_reports_the_line_numbers_of_invalid_lines_in_an_env_file(text, wrong):
-    assert doctor_dotenv.parse_env_file(text)[1] == wrong
+    assert doctor_app.parse_env_file(text)[1] == wrong
 
 
 def test_doctor_checks_only_the_env_file_permissions_if_python_dotenv_is_missing(tmp_path, monkeypatch):
-    monkeypatch.setattr(doctor_dotenv, "dotenv", None)
+    monkeypatch.setattr(doctor_app, "dotenv", None)
     (tmp_path / ".env").touch(0o600)
-    result = doctor_app.check_env_file_and_connections(
-        {"path": tmp_path / ".env", "values": {"REDIS_URL": "redis://h"}, "secrets": {}}
-    )
-    assert result == {"exists": True, "mode": "0600", "missing_package": "python3-dotenv"}
+    result = doctor_app.check_env_file_and_connections(EnvFile(tmp_path / ".env", {"REDIS_URL": "redis://h"}, {}))
+    assert result == doctor_app.AppState(exists=True, mode="0600", missing_package="python3-dotenv")
 
 
 def test_strips_credentials_from_urls():
@@ -80,15 +77,15 @@ def test_strips_credentials_from_urls():
     ],
 )
 def test_doctor_accepts_a_database_url_with_either_login_role_used_in_password_rotation(url, same):
-    assert doctor_app._has_expected_env_value("DATABASE_URL", url, "postgresql://chat_app:x%20y@db1:5432/chat") is same
-    assert not doctor_app._has_expected_env_value("REDIS_PASSWORD", "//a_b:", "//a:")
+    assert doctor_app._has_expected_value("DATABASE_URL", url, "postgresql://chat_app:x%20y@db1:5432/chat") is same
+    assert not doctor_app._has_expected_value("REDIS_PASSWORD", "//a_b:", "//a:")
 
 
-@pytest.mark.parametrize(("text", "kind"), [("CACHE_ENABLED=true\n", None), ("REDIS_URL=redis://\n", "none")])
+@pytest.mark.parametrize(("text", "kind"), [("CACHE_ENABLED=true\n", ""), ("REDIS_URL=redis://\n", "none")])
 def test_doctor_requires_a_redis_host_only_if_the_env_file_has_a_redis_url(tmp_path, text, kind):
     (tmp_path / ".env").write_text(text)
-    result = doctor_app.check_env_file_and_connections({"path": tmp_path / ".env", "values": {}, "secrets": {}})
-    assert result.get("kind") == kind
+    result = doctor_app.check_env_file_and_connections(EnvFile(tmp_path / ".env", {}, {}))
+    assert result.kind == kind
 
 
 # -- replies
@@ -126,7 +123,7 @@ def answering(*replies, wait=0):
 )
 def test_doctor_classifies_redis_replies_to_auth(replies, says):
     with redis_queries.Connection(*answering(*replies)) as connection:
-        assert redis_queries.try_login(connection, "secret")[0] == says
+        assert redis_queries.try_login(connection, "secret").login == says
 
 
 def test_doctor_probe_times_out_on_an_incomplete_redis_reply():
@@ -149,18 +146,18 @@ def listener():
 @pytest.mark.parametrize("password", ["se%cret", "se@cret", "se/cret"])
 def test_invalid_database_url_does_not_leak_the_password(password, listener):
     result = doctor_postgres.probe_postgres_url(f"postgresql://me:{password}@{listener}/chat")
-    assert result["why"] == Message("DOCTOR_DATABASE_URL_INVALID") and "cret" not in str(result)
+    assert result.error == doctor_postgres.INVALID_URL and "cret" not in str(result)
 
 
 def test_doctor_checks_only_the_tcp_connection_without_psycopg2(listener, monkeypatch):
     monkeypatch.setattr(doctor_postgres, "psycopg2", None)
     result = doctor_postgres.probe_postgres_url(f"postgresql://me:secret@{listener}/chat")
-    assert (result["connects"], result["login"], result["missing_package"]) == (True, "", "python3-psycopg2")
+    assert (result.connects, result.login, result.missing_package) == (True, "", "python3-psycopg2")
 
 
 def test_doctor_reports_unreachable_database():
     result = doctor_postgres.probe_postgres_url("postgresql://me:secret@127.0.0.1:1/chat")
-    assert not result["connects"] and result["why"] == "Connection refused" and "secret" not in str(result)
+    assert not result.connects and result.error == "Connection refused" and "secret" not in str(result)
 
 
 # -- logs and the machine
@@ -184,9 +181,9 @@ def test_doctor_masks_secrets_in_logs(line, shown):
 
 def test_doctor_collects_memory_disk_and_clock_state_of_the_host():
     state = doctor_machine.collect_machine_state(["/", "/of/nothing"])
-    assert state["memory"]["total"] > 0 and state["disks"]["/"]["total"] > 0
-    assert state["disks"]["/"]["exists"] and not state["disks"]["/of/nothing"]["exists"]
-    assert state["clock"]["synchronized"] in (True, False, None)
+    assert state.memory.total > 0 and state.disks["/"].total > 0
+    assert state.disks["/"].exists and not state.disks["/of/nothing"].exists
+    assert state.clock.synchronized in (True, False, None)
 
 
 def test_doctor_checks_directory_write_permission(tmp_path):
@@ -198,15 +195,26 @@ def test_doctor_checks_directory_write_permission(tmp_path):
 
 
 def test_doctor_accepts_a_replica_in_the_startup_node_list_of_a_cluster_client(monkeypatch):
-    monkeypatch.setattr(
-        doctor_app, "_probe_redis_server", lambda end, *_who: {"connects": True, "role": "slave", "end": end}
-    )
-    found = doctor_app._probe_redis({"REDIS_CLUSTER_NODES": "192.0.2.1:6379,[2001:db8::1]:6380", "REDIS_PASSWORD": "x"})
-    assert found["redis"]["2001:db8::1 6380"] == {"connects": True, "role": "", "end": ("2001:db8::1", 6380)}
-    assert list(found["redis"]) == ["192.0.2.1 6379", "2001:db8::1 6380"]
+    def probe(endpoint, *_login):
+        return doctor_app.ClientAttempt(True, role="slave", reply=repr(doctor_app._parse_endpoint(endpoint)))
+
+    monkeypatch.setattr(doctor_app, "_probe_server", probe)
+    values = {"REDIS_CLUSTER_NODES": "192.0.2.1:6379,[2001:db8::1]:6380", "REDIS_PASSWORD": "x"}
+    found = doctor_app._probe_redis(doctor_app.AppState(True), values).redis
+    assert found["2001:db8::1 6380"] == doctor_app.ClientAttempt(True, reply="('2001:db8::1', 6380)")
+    assert list(found) == ["192.0.2.1 6379", "2001:db8::1 6380"]
 
 
-def test_doctor_reads_the_replication_role_from_info_if_the_role_command_is_denied():
-    answers = {"INFO": "# Replication\r\nrole:slave\r\nmaster_host:192.0.2.1\r\n"}
-    assert doctor_app._query_role(types.SimpleNamespace(call_or_none=lambda name, *_more: answers.get(name))) == "slave"
-    assert doctor_app._query_role(types.SimpleNamespace(call_or_none=lambda *_words: None)) == ""
+@pytest.mark.parametrize(("replies", "role"), [({"INFO": "# Replication\r\nrole:slave\r\n"}, "slave"), ({}, "")])
+def test_doctor_reads_the_replication_role_from_info_if_the_role_command_is_denied(replies, role):
+    client = types.SimpleNamespace(call_or_none=lambda name, *_more: replies.get(name))
+    assert doctor_app._add_role(client, doctor_app.ClientAttempt(True)).role == role
+
+
+@pytest.mark.parametrize(
+    ("ufw_conf", "active"), [("ENABLED=yes\n", ["ufw", "nftables"]), ("ENABLED=no\n", ["nftables"])]
+)
+def test_doctor_counts_ufw_as_active_only_if_it_is_enabled(monkeypatch, ufw_conf, active):
+    monkeypatch.setattr(doctor_machine, "read_command_output", lambda *_: "active\ninactive\nactive\ninactive\n")
+    monkeypatch.setattr(doctor_machine.fs, "read_text_or_empty", lambda _path: ufw_conf)
+    assert doctor_machine.list_active_firewalls() == active

@@ -1,24 +1,25 @@
 """Findings that depend on the desired state: Redis mode, shared machines and --limit."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor import checks as doctor_judgement
-from deep_merge import deep_merge
-from doctor_evidence import DISK, HOSTS, PLAY, STOPPED, assert_finding, evaluate_changes, make_healthy_deployment
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor import checks
+from doctor_evidence import DISK, HOSTS, PLAY, STOPPED, apply_case, assert_finding, build_diagnosis, evaluate_changes
+from redis_specs import USUAL
 
 REPLICA = {
     "role": "slave", "master_host": "192.0.2.12", "master_port": 6379, "master_link_status": "up", "slave0": "gone",
-    "slave1": "gone",
+    "slave1": "gone", "slave_repl_offset": 5000,
 }  # fmt: skip
 PRIMARY = {"role": "master", "min_slaves_good_slaves": 1}
 PRIMARY_WITH_REPLICA = {**PRIMARY, "connected_slaves": 1}
 BAD_KERNEL_SETTINGS = {"kernel": {"vm.overcommit_memory": "0", "transparent_hugepage": "always"}}
 CONVERGE = f"{PLAY}/redis.yml --limit redis1,redis2,redis3"
-ONE_MACHINE = {"hosts": {host: {"machine": "192.0.2.11 22"} for host in HOSTS[:2]}}
+ONE_MACHINE = {"hosts": {"redis2": {"ansible_host": "192.0.2.11"}}, "groups": {"redis_sentinel": HOSTS}}
+SENTINEL_ON_WATCH1 = {"hosts": {"watch1": USUAL}, "groups": {"redis_sentinel": [*HOSTS, "watch1"]}}
+REDIS_ON_WATCH1 = {"hosts": {"watch1": {**USUAL, "redis_deployment": "other"}}, "groups": {"redis": [*HOSTS, "watch1"]}}
 
 
 def with_mode(mode, **deployment):
-    hosts = {host: {"redis": {"mode": mode}} for host in HOSTS}
-    return {"deployments": {"cache": {"mode": mode, **deployment}}, "hosts": hosts}
+    return {"hosts": {host: {"redis_mode": mode} for host in HOSTS}, "deployments": {"cache": deployment}}
 
 
 @pytest.mark.parametrize(
@@ -30,22 +31,19 @@ def with_mode(mode, **deployment):
             "REDIS_RESTART_PENDING",
             ("redis1", f"{PLAY}/redis.yml -e redis_restart_policy=rolling --limit redis1"),
         ),
-        (with_mode("standalone"), {"redis1": {"redis": {"later": REPLICA}}}, "REDIS_PRIMARY_UNAVAILABLE", None),
+        # A standalone instance that has become a replica rejects writes.
+        (with_mode("standalone"), {"redis2": "gone", "redis3": "gone"}, "REDIS_PRIMARY_UNAVAILABLE", None),
+        (
+            with_mode("standalone"),
+            {"redis1": {"redis": {"later": REPLICA}}, "redis2": "gone", "redis3": "gone"},
+            "REDIS_PRIMARY_UNAVAILABLE",
+            ("redis1", f"{PLAY}/redis.yml --limit redis1"),
+        ),
         # A Sentinel-only host never forks.
+        (SENTINEL_ON_WATCH1, {"watch1": {"machine": BAD_KERNEL_SETTINGS}}, "KERNEL_OVERCOMMIT", None),
+        (SENTINEL_ON_WATCH1, {"watch1": {"machine": BAD_KERNEL_SETTINGS}}, "KERNEL_HUGEPAGES", None),
         (
-            {"hosts": {"watch1": {"sentinel": {}}}},
-            {"watch1": {"machine": BAD_KERNEL_SETTINGS}},
-            "KERNEL_OVERCOMMIT",
-            None,
-        ),
-        (
-            {"hosts": {"watch1": {"sentinel": {}}}},
-            {"watch1": {"machine": BAD_KERNEL_SETTINGS}},
-            "KERNEL_HUGEPAGES",
-            None,
-        ),
-        (
-            {"hosts": {"watch1": {"redis": {"deployment": "other"}}}},
+            REDIS_ON_WATCH1,
             {"watch1": {"machine": BAD_KERNEL_SETTINGS}},
             "KERNEL_OVERCOMMIT",
             ("watch1", f"{PLAY}/redis.yml --limit watch1"),
@@ -89,7 +87,14 @@ def with_mode(mode, **deployment):
             "REDIS_PRIMARY_UNAVAILABLE",
             ("redis1", CONVERGE),
         ),
-        ({}, {"redis1": {"redis": {"later": REPLICA}}, "redis3": "gone"}, "REDIS_PRIMARY_UNAVAILABLE", None),
+        # The other hosts query an instance that --limit excludes.
+        (
+            {},
+            {"redis1": {"redis": {"later": REPLICA}}, "redis3": "gone"},
+            "REDIS_PRIMARY_UNAVAILABLE",
+            ("redis1", CONVERGE),
+        ),
+        ({}, {"redis1": "gone"}, "REDIS_PRIMARY_UNAVAILABLE", None),
         ({}, dict.fromkeys(HOSTS, "gone"), "REDIS_PRIMARY_UNAVAILABLE", None),
         # Split brain is reported on the primary without replicas, or on the second if both have replicas.
         (
@@ -115,7 +120,7 @@ def with_mode(mode, **deployment):
         ),
         # The coordinator is not in the inventory.
         (
-            {"cluster": {"coordinator": "gone"}},
+            {"groups": {"citus": []}},
             {"watch1": {"app": {"database": {"connects": False, "error": "timed out"}}}},
             "ENV_DATABASE_UNREACHABLE",
             ("watch1", "nc -vz 192.0.2.15 5432"),
@@ -135,9 +140,8 @@ def test_doctor_findings_depend_on_the_declared_topology(want, have, name, expec
 
 @pytest.mark.parametrize("mode", ["replication", "sentinel"])
 def test_deployment_without_sentinels_has_no_sentinel_findings(mode):
-    change = {"mode": mode, "sentinels": []}
-    found = evaluate_changes({"want": {"deployments": {"cache": change}}})[0]
-    assert [each.code for each in found if each.code.startswith("sentinel-")] == []
+    found = evaluate_changes({"want": with_mode(mode, sentinels=[])})[0]
+    assert [each.code for each in found if each.code.startswith("SENTINEL_")] == []
 
 
 def test_doctor_detects_clock_skew_with_only_two_hosts():
@@ -150,11 +154,12 @@ def test_doctor_detects_clock_skew_with_only_two_hosts():
 
 
 def test_doctor_reports_a_full_disk_once_per_directory_and_machine():
-    want, evidence = make_healthy_deployment()
-    want["hosts"]["db1"]["machine"] = want["hosts"]["redis1"]["machine"]
-    for host, directories in (("redis1", ["/srv"]), ("db1", ["/srv", "/var/lib/postgresql"])):
-        evidence[host]["machine"]["disks"] = {directory: {**DISK, "free": 0} for directory in directories}
-    found = [each for each in doctor_judgement.collect_findings(want, evidence) if each.code == "DISK_FULL"]
+    have = {
+        host: {"machine": {"disks": {directory: {**DISK, "free": 0} for directory in directories}}}
+        for host, directories in (("redis1", ["/srv"]), ("db1", ["/srv", "/var/lib/postgresql"]))
+    }
+    want = {"hosts": {"db1": {"ansible_host": "192.0.2.11", "citus_address": "192.0.2.15"}}}
+    found = [each for each in evaluate_changes({"want": want, "have": have})[0] if each.code == "DISK_FULL"]
     assert len(found) == 2
     assert_finding(found[0], host="redis1", evidence=["/srv"])
     assert_finding(found[1], host="db1", evidence=["/var/lib/postgresql"])
@@ -167,13 +172,12 @@ def test_doctor_reports_a_full_disk_once_per_directory_and_machine():
         ({"machine": {"kernel": {"vm.overcommit_memory": "0"}}}, "KERNEL_OVERCOMMIT"),
     ],
 )
-@pytest.mark.parametrize("part", ["app", "sentinel"])
-def test_doctor_checks_memory_and_kernel_settings_if_redis_shares_a_machine_with_another_service(part, have, found):
-    want, evidence = make_healthy_deployment()
-    evidence["redis1"] = deep_merge(evidence["redis1"], have)
-    machine = evidence["redis1"]["machine"]
-    want["hosts"] = {"first": {"machine": want["hosts"]["redis1"]["machine"], part: {}}, **want["hosts"]}
-    evidence = {"first": {"machine": machine}, **evidence}
-    assert [f"{each.subject} {each.code}" for each in doctor_judgement.collect_findings(want, evidence)] == [
+@pytest.mark.parametrize("group", ["app", "redis_sentinel"])
+def test_doctor_checks_memory_and_kernel_settings_if_redis_shares_a_machine_with_another_service(group, have, found):
+    want, evidence = apply_case({"have": {"redis1": have}})
+    want["hosts"]["first"] = {**USUAL, "ansible_host": "192.0.2.11"}
+    want["groups"][group] = ["first"]
+    case = build_diagnosis(want, {"first": {"machine": evidence["redis1"]["machine"]}, **evidence})
+    assert [f"{each.subject} {each.code}" for each in checks.collect_findings(case) if "SENTINEL" not in each.code] == [
         f"redis1 {found}"
     ]

@@ -6,7 +6,7 @@ NEW_SERIES = {"version": "5:7.0.15-1", "offered": "6:8.0.3-1", "security": False
 
 
 def test_upgrade_to_another_series_uses_the_pin_of_the_inventory():
-    want = {"hosts": {"redis2": {"redis": {"pin": "8.0.3"}}}}
+    want = {"hosts": {"redis2": {"redis_version": "8.0.3"}}}
     [finding], _evidence = evaluate_changes(
         {"want": want, "have": {"redis2": {"redis": {"updates": {"redis-server": NEW_SERIES}}}}}
     )

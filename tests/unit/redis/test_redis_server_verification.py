@@ -116,4 +116,4 @@ def test_running_background_job_picks_up_a_renewed_client_certificate(server, tm
 def test_doctor_verifies_postgresql_certificates_like_a_verify_full_client(server, authority, found):
     server.shows(authority, "127.0.0.1")
     url = f"postgresql://chat:{PASSWORD}@127.0.0.1:{server.port}/chat?sslmode=verify-full&sslrootcert={server.ca}"
-    assert postgres.probe_postgres_url(url)["tls"] == found
+    assert postgres.probe_postgres_url(url).tls == found

@@ -20,6 +20,7 @@ from ..diagnosis import (
     list_members,
     quote_shell_argument,
 )
+from ..verdict import select_best_view
 from .replication import collect_info_by_host
 
 MIN_SENTINELS = 3
@@ -78,10 +79,12 @@ def _check_deployment(case: Diagnosis, deployment: Deployment) -> Iterator[Docto
             yield case.make_finding(
                 "SENTINEL_NOT_MONITORING", host, f"The Sentinel does not monitor {name}.", {}, reprovision
             )
-    if any(state.deployment for host in deployment.instance_hosts if (state := case.get_evidence(host).redis)):
-        yield from _check_isolation(case, deployment, monitors)
-    else:
+    instances = [case.get_evidence(host).redis for host in deployment.instance_hosts]
+    views = [state.deployment.health for state in instances if state and state.deployment]
+    if not views:
         yield from _check_without_instances(case, deployment, monitors)
+    elif all(each.code != "SENTINEL_NO_QUORUM" for each in select_best_view(views)):
+        yield from _check_isolation(case, deployment, monitors)
     yield from _check_primary_flags(case, deployment, _select_trusted(monitors))
     for host, monitor in _select_trusted(monitors).items():
         yield from _check_discovered_members(case, host, monitor, deployment)
@@ -120,7 +123,7 @@ def _list_failing_over(monitors: dict[str, Monitor]) -> list[str]:
 
 def _check_isolation(case: Diagnosis, deployment: Deployment, monitors: dict[str, Monitor]) -> Iterator[DoctorFinding]:
     isolated = {host: each for host, each in monitors.items() if not each.has_quorum}
-    for host, monitor in isolated.items() if len(isolated) < len(monitors) else ():
+    for host, monitor in isolated.items():
         causes, port_test = _describe_missing_peers(case, deployment, host, monitor)
         text = f"This Sentinel of {deployment.monitor_name} cannot reach enough of its peers. "
         text += "They have a quorum without it."

@@ -11,7 +11,7 @@ fires:
   findings:
     - feed1 CLUSTER_SLOTS_UNCOVERED
   finding:
-    message: [1, 5461, feed]
+    message: [feed, 1, 5461]
     fix: ansible-playbook -i inventories/staging playbooks/redis.yml
 quiet:
   have:

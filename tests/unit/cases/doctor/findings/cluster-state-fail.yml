@@ -7,7 +7,7 @@ fires:
   findings:
     - feed3 CLUSTER_STATE_FAIL
   finding:
-    message: [feed3, feed, CLUSTERDOWN]
+    message: [feed3, CLUSTERDOWN]
     evidence: [[feed1, feed2, feed4, feed5, feed6]]
     fix: redis-cli cluster info
 quiet:

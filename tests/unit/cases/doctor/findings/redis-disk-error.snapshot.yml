@@ -9,7 +9,8 @@ fires:
   findings:
     - redis1 REDIS_DISK_ERROR
   finding:
-    evidence: [[rdb_last_bgsave_status, err], [rdb_changes_since_last_save, 3], MISCONF]
+    message: [MISCONF]
+    evidence: [[rdb_last_bgsave_status, err], [rdb_changes_since_last_save, 3]]
     fix: tail --lines 20 /var/log/redis/redis-server.log; df --human-readable /var/lib/redis; redis-cli bgsave
 quiet:
   have:

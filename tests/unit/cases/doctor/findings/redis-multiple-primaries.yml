@@ -19,7 +19,7 @@ fires:
   findings:
     - redis2 REDIS_MULTIPLE_PRIMARIES
   finding:
-    message: [cache, 2, redis1, redis2]
+    message: [cache, redis1, redis2]
     evidence: [[redis1, primary], [redis2, primary], [redis3, replica]]
     fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3
 quiet:

@@ -48,3 +48,4 @@ quiet:
   findings:
     - redis1 REDIS_STOPPED
     - redis1 REDIS_PRIMARY_UNAVAILABLE
+    - redis1 SENTINEL_NO_PRIMARY

@@ -11,7 +11,8 @@ fires:
   findings:
     - redis3 REDIS_REPLICA_LOADING
   finding:
-    message: [redis1]
+    message: [redis3]
+    evidence: [192.0.2.11 6379]
     fix: tail --lines 30 /var/log/redis/redis-server.log
 quiet:
   have:

@@ -9,8 +9,7 @@ fires:
   findings:
     - redis1 REDIS_TOO_FEW_REPLICAS
   finding:
-    message: [NOREPLICAS]
-    evidence: [[min-replicas-to-write, 1], 0]
+    message: [redis1, 0, min-replicas-to-write, 1]
     fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3
 quiet:
   have:

@@ -9,6 +9,7 @@ fires:
               - failover_in_progress
   findings:
     - redis1 SENTINEL_FAILOVER_IN_PROGRESS
+    - redis1 SENTINEL_NO_PRIMARY
   finding:
     message: [cache]
     fix: redis-cli -p 26379 sentinel master cache

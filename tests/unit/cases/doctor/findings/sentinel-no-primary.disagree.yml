@@ -11,7 +11,7 @@ fires:
     message: [cache]
     evidence: [[redis1, redis1], [redis2, redis1], [redis3, redis2]]
     fix: redis-cli -p 26379 sentinel get-master-addr-by-name cache
-# A failover is in progress.
+# The Sentinel that disagrees has no quorum.
 quiet:
   have:
     redis3:
@@ -19,8 +19,7 @@ quiet:
         monitors:
           cache:
             primary: 192.0.2.12 6379
-            flags:
-              - master
-              - failover_in_progress
+            has_quorum: false
+            quorum_reply: NOQUORUM 1 usable Sentinels.
   findings:
-    - redis3 SENTINEL_FAILOVER_IN_PROGRESS
+    - redis3 SENTINEL_ISOLATED
