@@ -13,6 +13,7 @@ from generator.changelog import render_changelog
 from generator.codes import render_codes
 from generator.dashboards import render_dashboards
 from generator.directives import render_directives
+from generator.doctor import render_findings
 from generator.modules import render_filters, render_modules
 from generator.settings import render_settings
 from generator.sources import ROOT
@@ -27,7 +28,7 @@ def render_pages():
         "citus.md": render_variables("citus") + render_settings(),
         "cache.md": render_variables("cache") + render_default_policy(),
         "app-env.md": render_variables("app_env") + render_default_keys(),
-        "doctor.md": render_variables("doctor"),
+        "doctor.md": render_variables("doctor") + render_findings(),
         "monitoring.md": render_variables("monitoring"),
         "etcd.md": render_variables("etcd"),
         "firewall.md": render_variables("firewall"),

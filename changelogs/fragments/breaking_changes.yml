@@ -131,11 +131,28 @@ changed:
     by`` -> ``restrict to``, ``were served by`` -> ``last owner``, ``where`` -> ``run the fix on``, ``why`` -> ``error``, ``without`` ->
     ``without a TTL``, ``knows`` -> ``members`` or ``discovered``.
   - >-
+    **Breaking:** The doctor's findings have the same codes as other messages. An ID is now in upper case with underscores, such as
+    ``REDIS_STOPPED`` for ``redis-stopped``, except for: ``replication-no-primary`` -> ``REDIS_PRIMARY_UNAVAILABLE``;
+    ``replication-two-primaries`` -> ``REDIS_MULTIPLE_PRIMARIES``; ``memory-full`` -> ``REDIS_OUT_OF_MEMORY``; ``aof-rewrite-failed`` ->
+    ``REDIS_PERSISTENCE_FAILED``; ``replication-min-replicas`` -> ``REDIS_TOO_FEW_REPLICAS``; ``sentinel-disagree``,
+    ``sentinel-wrong-primary``, ``sentinel-unknown-primary`` -> ``SENTINEL_NO_PRIMARY``; ``sentinel-primary-down`` ->
+    ``SENTINEL_PRIMARY_UNREACHABLE``; ``sentinel-cut-off`` -> ``SENTINEL_ISOLATED``; ``sentinel-replica-down`` ->
+    ``SENTINEL_REPLICA_UNREACHABLE``; ``sentinel-sentinel-down`` -> ``SENTINEL_PEER_UNREACHABLE``; ``sentinel-failover`` ->
+    ``SENTINEL_FAILOVER_IN_PROGRESS``; ``replication-wrong-primary`` -> ``REDIS_REPLICA_DETACHED``; ``replication-link-down`` ->
+    ``REDIS_REPLICA_LINK_DOWN``; ``replication-syncing`` -> ``REDIS_REPLICA_LOADING``; ``replication-lag`` -> ``REDIS_REPLICA_LAGGING``;
+    ``cluster-slots-unserved`` -> ``CLUSTER_SLOTS_UNCOVERED``; ``cluster-down`` -> ``CLUSTER_STATE_FAIL``; ``citus-read-only`` ->
+    ``CITUS_NODE_READ_ONLY``; ``citus-metadata-stale`` -> ``CITUS_METADATA_NOT_SYNCED``; ``citus-no-failover-candidate``,
+    ``citus-patroni-paused`` -> ``CITUS_FAILOVER_UNAVAILABLE``; ``redis-open`` -> ``REDIS_AUTH_DISABLED``; ``sentinel-open`` ->
+    ``SENTINEL_AUTH_DISABLED``; ``exporter-exposed`` -> ``MONITORING_EXPORTER_EXPOSED``; ``save-failed``, ``aof-failed`` ->
+    ``REDIS_DISK_ERROR`` if a primary rejects writes, otherwise ``REDIS_PERSISTENCE_FAILED``. ``cluster-foreign``, ``citus-node-mismatch``
+    and ``citus-shards-missing`` are reported with the code of the specific problem.
+  - >-
+    **Breaking:** The ACL audit (``redis_audit``) is removed. The doctor reports users without a password, users that differ between
+    instances, and denied requests.
+  - >-
     **Breaking:** The cache report's JSON has schema 2: ``by`` -> ``method``, ``cpu_share`` -> ``cpu_ratio``, ``do`` -> ``actions``,
-    ``taken`` -> ``time``, ``tenths`` -> ``ttl_histogram``, ``walked`` -> ``scan``, ``why`` -> ``reason``. Renamed keys in the audit's JSON
-    and in the results of ``redis_audit``: ``differ`` -> ``inconsistent_users``, ``loses`` -> ``would_deny``, ``on`` -> ``enabled``,
-    ``open`` -> ``nopass``, ``proposed`` -> ``suggested_rules``, ``refused`` -> ``denied``, ``seen`` -> ``last_seen``, ``shared`` ->
-    ``shared_commands``, ``silent`` -> ``unresponsive``, ``what`` -> ``object``. In the example application: ``away`` ->
+    ``taken`` -> ``time``, ``tenths`` -> ``ttl_histogram``, ``walked`` -> ``scan``, ``why`` -> ``reason``.
+    In the example application: ``away`` ->
     ``unavailable_reason``, ``what`` -> ``msg``, ``where`` -> ``loc``.
   - >-
     **Breaking:** Renamed module options and phases. ``apt_candidates``: ``like`` -> ``suggest_prefix``; ``cache_pages``: ``told`` ->

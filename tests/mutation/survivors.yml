@@ -77,36 +77,32 @@
   line: return "".join(piece for pair in zip(literals, [*values, ""], strict=True) for piece in pair)
   mutation: True -> False
   reason: A split always yields one more literal than names, so the lengths are equal.
-- file: plugins/plugin_utils/doctor/findings/application.py
-  line: 'slow = {end: each["ms"] for end, each in ends.items() if each.get("ms", 0) >= case.limits["connect_ms"]}'
-  mutation: 0 -> 1
-  reason: For an endpoint without a measurement, both fallbacks are below the limit.
 - file: plugins/plugin_utils/doctor/findings/database.py
-  line: left = (database.get("ends") or 0) - case.reported(host, "machine")["clock"]["now"]
+  line: left = (database.expires or 0) - _get_time(case, host)
   mutation: 0 -> 1
   reason: Without an expiry time, both fallbacks are decades in the past.
 - file: plugins/plugin_utils/doctor/findings/performance.py
-  line: mean = state["info"]["total_net_output_bytes"] / commands if commands else 0
+  line: mean = state.info.get_int("total_net_output_bytes") / commands if commands else 0
   mutation: 0 -> 1
   reason: The mean is unused if there were no commands.
 - file: plugins/plugin_utils/doctor/findings/persistence.py
-  line: 'if info.get("latest_fork_usec", 0) > case.limits["fork_ms"] * 1000:'
+  line: 'if (microseconds := state.later.get_int("latest_fork_usec", 0)) > case.limits.fork_ms * 1000:'
   mutation: 0 -> 1
   reason: Both fallbacks are far below the fork time limit.
 - file: plugins/plugin_utils/doctor/findings/replication.py
-  line: behind = found.get(whom, {}).get("master_repl_offset", 0) - info.get("slave_repl_offset", 0)
+  line: behind = (primary or Info()).get_int("master_repl_offset", 0) - info.get_int("slave_repl_offset", 0)
   mutation: 0 -> 1
   reason: One byte is negligible compared with the replication lag limit.
 - file: plugins/plugin_utils/doctor/findings/replication.py
-  line: down = info.get("master_link_down_since_seconds", -1)
+  line: seconds = state.later.get_int("master_link_down_since_seconds", -1)
   mutation: 1 -> 2
   reason: Any negative value means unknown.
 - file: plugins/plugin_utils/doctor/variables.py
-  line: 'if integer(seconds, 1) < 1:'
+  line: 'if validation.parse_integer_or_default(seconds, 1) < 1:'
   mutation: 1 -> 2
   reason: Type validation reports non-numeric values. A test covers the limit.
 - file: plugins/plugin_utils/doctor/variables.py
-  line: seconds = host.values.get("doctor_timeout", 1)
+  line: seconds = declared.values.get("doctor_timeout", 1)
   mutation: 1 -> 2
   reason: Both defaults are valid.
 - file: plugins/plugin_utils/host/claims.py

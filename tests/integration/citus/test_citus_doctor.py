@@ -1,40 +1,38 @@
 """The doctor, the run's health check and the exporter's query detect the same faults of Citus nodes."""
 
-import os
+import functools
 from unittest import mock
 
 import yaml
-from ansible_collections.cistern.core.plugins.module_utils.citus import health
+from ansible_collections.cistern.core.plugins.module_utils.citus.spec import Connection, Node
 from ansible_collections.cistern.core.plugins.module_utils.doctor import citus as probe
-from messages import extract_error_code
-from ansible_collections.cistern.core.plugins.plugin_utils.common.severity import PROBLEMS
+from ansible_collections.cistern.core.plugins.module_utils.doctor.spec import CitusServer
+from ansible_collections.cistern.core.plugins.module_utils.host import records
 from doctor_evidence import ROOT, evaluate_changes
 from local_citus import DATABASE
+from local_host import run_module
 
 EXPORTER_QUERIES = yaml.safe_load((ROOT / "roles/monitoring/files/etc/cistern/postgres-exporter-citus.yml").read_text())
 
 
 def diagnose(cluster):
     """Return the findings for the coordinator's view of the nodes."""
-    coordinator = cluster.coordinator
-    with mock.patch.dict(os.environ, PGHOST=str(coordinator.socket_dir), PGUSER=coordinator.user):
-        view = probe.run_json_query({"port": coordinator.port, "database": DATABASE}, probe.NODES_QUERY)
-    nodes = [{**node.inventory_entry(), "state": "present"} for node in cluster.nodes]
-    want = {"cluster": {"database": DATABASE, "nodes": nodes}}
-    return evaluate_changes({"want": want, "have": {"db1": {"citus": {"nodes": view}}}})[0]
+    coordinator, nodes = cluster.coordinator, [Node(**node.inventory_entry()) for node in cluster.nodes]
+    server = CitusServer("", "", [], coordinator.port, [], DATABASE, "", [], nodes=nodes)
+    local = functools.partial(Connection, socket_dir=str(coordinator.socket_dir), user=coordinator.user)
+    with mock.patch.object(probe, "Connection", local):
+        health = records.dump(probe.check_cluster(server))
+    return evaluate_changes({"have": {"db1": {"citus": {"health": health}}}})[0]
 
 
 def assert_reported(cluster, code):
-    nodes = [node.inventory_entry() for node in cluster.nodes]
-    assert list(
-        map(
-            extract_error_code,
-            health.find_cluster_health_problems({**cluster.coordinator.module_params(DATABASE), "nodes": nodes}),
-        )
-    ) == [code]
-    [finding] = diagnose(cluster)
-    assert finding.id in PROBLEMS[code].findings and finding.severity == PROBLEMS[code].severity
-    assert cluster.workers[0].name in finding.message
+    options = {
+        **cluster.coordinator.module_params(DATABASE),
+        "nodes": [node.inventory_entry() for node in cluster.nodes],
+    }
+    [problem], [finding] = run_module("citus_health", {**options, "timeout": 0})["health"], diagnose(cluster)
+    assert (problem["code"], problem["severity"]) == (finding.code, finding.severity) == (code, "critical")
+    assert cluster.workers[0].name in finding.problem
 
 
 def test_doctor_reports_a_worker_that_is_inactive_or_read_only_or_stopped(empty_cluster):

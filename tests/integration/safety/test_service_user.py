@@ -12,6 +12,7 @@ from urllib.parse import quote
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import worker
 from ansible_collections.cistern.core.plugins.module_utils.doctor import application
+from ansible_collections.cistern.core.plugins.module_utils.doctor.spec import EnvFile
 from ansible_collections.cistern.core.plugins.module_utils.host import systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.files import File
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl, configuration, data_files, flavors
@@ -185,6 +186,6 @@ def test_doctor_connects_with_the_permissions_of_the_user_who_can_write_the_env_
         f"DATABASE_URL=postgresql://chat@{instance.address}:{instance.port}/chat?passfile={passwords}&sslmode=disable\n"
     )
     os.chown(env, ATTACKER.pw_uid, ATTACKER.pw_gid)
-    found = application.check_env_file_and_connections({"path": str(env), "values": {}, "secrets": {}})
-    assert [each["login"] for each in found["redis"].values()] == ["accepted"] and found["database"]["connects"]
+    found = application.check_env_file_and_connections(EnvFile(str(env), {}, {}))
+    assert [each.login for each in found.redis.values()] == ["accepted"] and found.database.connects
     assert passwords.stat().st_atime == 1

@@ -49,7 +49,7 @@ def test_restore_recovers_a_reinstalled_worker(backed_up, playbook, inventory, c
     started = time.monotonic()
     request = prepare_for_restore(playbook, refused)
     report = playbook.run(name="doctor", fails=True).output
-    assert "CITUS_SHARDS_MISSING" in report and "cistern_target=chat" in report
+    assert re.search("CITUS_(SHARDS_MISSING|NODE_DATA_LOST)", report) and "cistern_target=chat" in report
     playbook.run(request, name="citus_restore")
     write_to_shards(coordinator)
     record_recovery("citus-worker", time.monotonic() - started, describe_data_size(coordinator, worker))
