@@ -105,17 +105,40 @@ class PgBackRest:
     def info(self) -> dict[str, Stanza]:
         """Run `pgbackrest info` and return the backups and WAL archives of each stanza."""
         # pgBackRest copies undecryptable bytes into its JSON without escaping them.
-        stanzas = json.loads(
-            self.call("info", "--output=json", seconds=QUERY_TIMEOUT_SECONDS, stanza=False) or "[]", strict=False
-        )
-        found = {each["name"]: each for each in stanzas}
-        broken = {name: each for name, each in found.items() if each["status"]["code"] > NO_BACKUP}
+        output = self.call("info", "--output=json", seconds=QUERY_TIMEOUT_SECONDS, stanza=False)
+        entries = records.load(list[object], json.loads(output or "[]", strict=False))
+        headers = [records.load(_StanzaHeader, entry, ignore_unknown=True) for entry in entries]
+        broken = {header.name: header for header in headers if _parse_status(header).code > NO_BACKUP}
         # If other stanzas are readable, an unreadable one belongs to another cluster or is being created.
-        if self.stanza in broken or (broken and len(broken) == len(found)):
-            each = broken.get(self.stanza) or next(iter(broken.values()))
-            texts = [repo["status"]["message"] for repo in each["repo"] if repo["status"]["code"]]
-            raise classify_error("; ".join(texts) or each["status"]["message"], "info", each["status"]["code"])
-        return {name: parse_stanza(each) for name, each in found.items() if name not in broken}
+        if self.stanza in broken or (broken and len(broken) == len(headers)):
+            header = broken.get(self.stanza) or next(iter(broken.values()))
+            repositories = [_parse_status(records.load(_HasStatus, each, ignore_unknown=True)) for each in header.repo]
+            status, texts = _parse_status(header), [each.message for each in repositories if each.code]
+            raise classify_error("; ".join(texts) or status.message, "info", status.code)
+        return {
+            header.name: parse_stanza(entry) for header, entry in zip(headers, entries) if header.name not in broken
+        }
+
+
+@dataclass(frozen=True)
+class _Status:
+    code: int
+    message: str = ""
+
+
+@dataclass(frozen=True)
+class _HasStatus:
+    status: object
+
+
+@dataclass(frozen=True)
+class _StanzaHeader(_HasStatus):
+    name: str
+    repo: list[object] = field(default_factory=list)
+
+
+def _parse_status(entry: _HasStatus) -> _Status:
+    return records.load(_Status, entry.status, ignore_unknown=True)
 
 
 def parse_stanza(entry: object) -> Stanza:

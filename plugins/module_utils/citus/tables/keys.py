@@ -56,24 +56,19 @@ def _check_distribution_columns(
 ) -> Iterator[Finding]:
     current = state.tables[name]
     if table.column is None or table.column not in current.columns:
-        yield (
-            Finding(
-                "CITUS_COLUMN_NOT_FOUND",
-                f"{strip_public_schema(name)} has no column {table.column}; its columns are "
-                f"{', '.join(current.columns)}",
-            )
+        yield Finding(
+            "CITUS_COLUMN_NOT_FOUND",
+            f"{strip_public_schema(name)} has no column {table.column}; its columns are {', '.join(current.columns)}",
         )
         return
     for key in current.unique:
         if table.column not in key.columns:
             kind = "primary key" if key.primary else "unique index"
-            yield (
-                Finding(
-                    "CITUS_KEY_LACKS_DISTRIBUTION_COLUMN",
-                    f"the {kind} {key.name} of {strip_public_schema(name)} "
-                    f"({', '.join(key.columns)}) lacks the distribution column; change its columns to "
-                    f"({', '.join([table.column, *key.columns])})",
-                )
+            yield Finding(
+                "CITUS_KEY_LACKS_DISTRIBUTION_COLUMN",
+                f"the {kind} {key.name} of {strip_public_schema(name)} "
+                f"({', '.join(key.columns)}) lacks the distribution column; change its columns to "
+                f"({', '.join([table.column, *key.columns])})",
             )
     for other, group in groups.items():
         other_table = state.tables.get(other)
@@ -84,13 +79,11 @@ def _check_distribution_columns(
         column = str(tables[other].column)
         kinds = current.columns[table.column], other_table.columns.get(column)
         if kinds[1] and kinds[0] != kinds[1]:
-            yield (
-                Finding(
-                    "CITUS_COLOCATION_TYPE_MISMATCH",
-                    f"{strip_public_schema(name)} cannot be colocated with "
-                    f"{strip_public_schema(other)}: {table.column} is {kinds[0]} and {column} is {kinds[1]}, but the "
-                    "distribution columns must have the same type",
-                )
+            yield Finding(
+                "CITUS_COLOCATION_TYPE_MISMATCH",
+                f"{strip_public_schema(name)} cannot be colocated with "
+                f"{strip_public_schema(other)}: {table.column} is {kinds[0]} and {column} is {kinds[1]}, but the "
+                "distribution columns must have the same type",
             )
             return
 
@@ -119,44 +112,34 @@ def _check_foreign_key(
         if any(groups[name].default for name in (one, other) if name in groups):
             return
         if one in groups and other in groups and groups[one].head != groups[other].head:
-            yield (
-                Finding(
-                    "CITUS_FK_NOT_COLOCATED",
-                    f"table {link}, but the two tables are not colocated; set colocate_with: "
-                    f"{strip_public_schema(other)}, or drop the foreign key",
-                )
+            yield Finding(
+                "CITUS_FK_NOT_COLOCATED",
+                f"table {link}, but the two tables are not colocated; set colocate_with: "
+                f"{strip_public_schema(other)}, or drop the foreign key",
             )
         elif not _foreign_key_joins_distribution_columns(key, tables, state):
-            yield (
-                Finding(
-                    "CITUS_FK_LACKS_DISTRIBUTION_COLUMN",
-                    f"table {link}, but this foreign key does not link the "
-                    "distribution columns of the two tables; add both columns to the foreign key",
-                )
+            yield Finding(
+                "CITUS_FK_LACKS_DISTRIBUTION_COLUMN",
+                f"table {link}, but this foreign key does not link the "
+                "distribution columns of the two tables; add both columns to the foreign key",
             )
     elif kinds[0] == "distributed" and kinds[1] == "local":
-        yield (
-            Finding(
-                "CITUS_FK_DISTRIBUTED_TO_LOCAL",
-                f"table {link}, but a distributed table cannot reference a local table; "
-                "declare the local table with `type: reference` in citus_tables, or drop the foreign key",
-            )
+        yield Finding(
+            "CITUS_FK_DISTRIBUTED_TO_LOCAL",
+            f"table {link}, but a distributed table cannot reference a local table; "
+            "declare the local table with `type: reference` in citus_tables, or drop the foreign key",
         )
     elif kinds[1] == "distributed":
-        yield (
-            Finding(
-                "CITUS_FK_TO_DISTRIBUTED",
-                f"table {link}, but a {kinds[0]} table cannot reference a distributed table; "
-                "distribute both tables, or drop the foreign key",
-            )
+        yield Finding(
+            "CITUS_FK_TO_DISTRIBUTED",
+            f"table {link}, but a {kinds[0]} table cannot reference a distributed table; "
+            "distribute both tables, or drop the foreign key",
         )
     elif kinds == ("reference", "local"):
-        yield (
-            Finding(
-                "CITUS_FK_REFERENCE_TO_LOCAL",
-                f"table {link}, but a reference table cannot have a foreign key to a local "
-                "table; declare the local table with `type: reference` in citus_tables, or drop the foreign key",
-            )
+        yield Finding(
+            "CITUS_FK_REFERENCE_TO_LOCAL",
+            f"table {link}, but a reference table cannot have a foreign key to a local "
+            "table; declare the local table with `type: reference` in citus_tables, or drop the foreign key",
         )
     elif (
         kinds == ("local", "reference")
@@ -164,12 +147,10 @@ def _check_foreign_key(
         and _find_tables_linked_by_foreign_keys(other, state)
         & {name for name, table in pending.items() if table.type == "distributed"}
     ):
-        yield (
-            Finding(
-                "CITUS_FK_LOCAL_TO_REFERENCE",
-                f"the local table {link}. This foreign key prevents distributing the "
-                "related tables; drop the foreign key, rerun the playbook, and add the key back",
-            )
+        yield Finding(
+            "CITUS_FK_LOCAL_TO_REFERENCE",
+            f"the local table {link}. This foreign key prevents distributing the "
+            "related tables; drop the foreign key, rerun the playbook, and add the key back",
         )
 
 
@@ -197,13 +178,11 @@ def _check_citus_managed_local_table(name: str, state: TablesState) -> Iterator[
     Citus starts to manage a local table when a foreign key links it to a reference table.
     """
     if state.tables[name].is_managed_local and _find_tables_linked_by_foreign_keys(name, state) != {name}:
-        yield (
-            Finding(
-                "CITUS_TABLE_IS_MANAGED_LOCAL",
-                f"{strip_public_schema(name)} is a local table that Citus added to its "
-                "metadata because of a foreign key; to undo that, run SELECT "
-                f"undistribute_table({quote_regclass(name, state)}, cascade_via_foreign_keys := true), then rerun",
-            )
+        yield Finding(
+            "CITUS_TABLE_IS_MANAGED_LOCAL",
+            f"{strip_public_schema(name)} is a local table that Citus added to its "
+            "metadata because of a foreign key; to undo that, run SELECT "
+            f"undistribute_table({quote_regclass(name, state)}, cascade_via_foreign_keys := true), then rerun",
         )
 
 

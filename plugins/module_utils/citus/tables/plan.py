@@ -77,9 +77,8 @@ def _resolve_colocation(
             raise Refused(
                 Finding(
                     "CITUS_COLOCATION_TARGET_NOT_DISTRIBUTED",
-                    f"{where} is {to}, a "
-                    f"{tables[qualify_table_name(to)].type} table; only "
-                    "distributed tables can be colocated",
+                    f"{where} is {to}, a {tables[qualify_table_name(to)].type} table; only distributed tables can be "
+                    "colocated",
                 )
             )
         if qualify_table_name(to) in seen:
@@ -102,9 +101,8 @@ def _reject_misspelled_colocate_with(head: str, members: list[str], distributed:
         raise Refused(
             Finding(
                 "CITUS_COLOCATION_TARGET_UNKNOWN",
-                f"citus_tables.{strip_public_schema(members[0])}.colocate_with is "
-                f"{head}, which is "
-                f"not a table; did you mean {near}?",
+                f"citus_tables.{strip_public_schema(members[0])}.colocate_with is {head}, which is not a table; did "
+                f"you mean {near}?",
             )
         )
 
@@ -127,12 +125,10 @@ def _find_differences_from_inventory(
     """Yield each difference between a table and the inventory that needs a manual fix, with the SQL for it."""
     current = state.tables[name]
     if current.partition_of:
-        yield (
-            Finding(
-                "CITUS_TABLE_IS_PARTITION",
-                f"{strip_public_schema(name)} is a partition; declare its parent table "
-                f"{strip_public_schema(current.partition_of)} instead",
-            )
+        yield Finding(
+            "CITUS_TABLE_IS_PARTITION",
+            f"{strip_public_schema(name)} is a partition; declare its parent table "
+            f"{strip_public_schema(current.partition_of)} instead",
         )
         return
     if not current.is_table:
@@ -146,12 +142,10 @@ def _find_differences_from_inventory(
         again = "" if table.type == "local" else ", then rerun"
         kind = {"distributed": f"distributed by {current.column}"}.get(current.type, f"a {current.type} table")
         undo = f"SELECT undistribute_table({quote_regclass(name, state)})"
-        yield (
-            Finding(
-                "CITUS_TABLE_TYPE_MISMATCH",
-                f"table {strip_public_schema(name)} is {kind}, but is declared as "
-                f"{table.type} in citus_tables; to make it a local table, run {undo}{again}",
-            )
+        yield Finding(
+            "CITUS_TABLE_TYPE_MISMATCH",
+            f"table {strip_public_schema(name)} is {kind}, but is declared as "
+            f"{table.type} in citus_tables; to make it a local table, run {undo}{again}",
         )
         return
     if table.type == "distributed":
@@ -163,36 +157,30 @@ def _find_differences_in_distribution(
 ) -> Iterator[Finding]:
     current = state.tables[name]
     if current.column != table.column:
-        yield (
-            Finding(
-                "CITUS_DISTRIBUTION_COLUMN_MISMATCH",
-                f"{strip_public_schema(name)} is distributed by {current.column}, "
-                f"but citus_tables declares the column {table.column}; to redistribute the table, run SELECT "
-                f"alter_distributed_table({quote_regclass(name, state)}, distribution_column := "
-                f"{quote_literal(table.column or '')})",
-            )
+        yield Finding(
+            "CITUS_DISTRIBUTION_COLUMN_MISMATCH",
+            f"{strip_public_schema(name)} is distributed by {current.column}, "
+            f"but citus_tables declares the column {table.column}; to redistribute the table, run SELECT "
+            f"alter_distributed_table({quote_regclass(name, state)}, distribution_column := "
+            f"{quote_literal(table.column or '')})",
         )
     group = groups[name]
     first = _find_distributed_table_in_colocation_group(group.head, groups, state) or name
     if name == first and group.shards and current.shards != group.shards:
-        yield (
-            Finding(
-                "CITUS_SHARD_COUNT_MISMATCH",
-                f"{strip_public_schema(name)} has {current.shards} shards, but "
-                f"citus_tables declares {group.shards}; to change the shard count, run SELECT "
-                f"alter_distributed_table({quote_regclass(name, state)}, shard_count := {group.shards}, "
-                "cascade_to_colocated := true)",
-            )
+        yield Finding(
+            "CITUS_SHARD_COUNT_MISMATCH",
+            f"{strip_public_schema(name)} has {current.shards} shards, but "
+            f"citus_tables declares {group.shards}; to change the shard count, run SELECT "
+            f"alter_distributed_table({quote_regclass(name, state)}, shard_count := {group.shards}, "
+            "cascade_to_colocated := true)",
         )
     if name != first and state.tables[first].colocation != current.colocation:
-        yield (
-            Finding(
-                "CITUS_TABLE_NOT_COLOCATED",
-                f"{strip_public_schema(name)} is not colocated with {strip_public_schema(first)}, although "
-                "citus_tables declares them as colocated; to colocate them, run SELECT "
-                f"alter_distributed_table({quote_regclass(name, state)}, colocate_with := "
-                f"{quote_regclass(first, state)})",
-            )
+        yield Finding(
+            "CITUS_TABLE_NOT_COLOCATED",
+            f"{strip_public_schema(name)} is not colocated with {strip_public_schema(first)}, although "
+            "citus_tables declares them as colocated; to colocate them, run SELECT "
+            f"alter_distributed_table({quote_regclass(name, state)}, colocate_with := "
+            f"{quote_regclass(first, state)})",
         )
     elif name == first and not group.default:
         yield from _find_unwanted_colocation(name, groups, state)
@@ -204,13 +192,11 @@ def _find_unwanted_colocation(name: str, groups: Mapping[str, Group], state: Tab
         other = _find_distributed_table_in_colocation_group(head, groups, state)
         same = other and state.tables[other].colocation == state.tables[name].colocation
         if other and same and head != groups[name].head and other > name:
-            yield (
-                Finding(
-                    "CITUS_COLOCATION_UNWANTED",
-                    f"{strip_public_schema(other)} is colocated with {strip_public_schema(name)}, but citus_tables "
-                    "puts them in different colocation groups; to separate them, run SELECT "
-                    f"alter_distributed_table({quote_regclass(other, state)}, colocate_with := 'none')",
-                )
+            yield Finding(
+                "CITUS_COLOCATION_UNWANTED",
+                f"{strip_public_schema(other)} is colocated with {strip_public_schema(name)}, but citus_tables "
+                "puts them in different colocation groups; to separate them, run SELECT "
+                f"alter_distributed_table({quote_regclass(other, state)}, colocate_with := 'none')",
             )
 
 
