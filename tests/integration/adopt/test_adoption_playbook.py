@@ -101,7 +101,8 @@ def test_requires_a_vault_password(adopt):
 
 
 def test_reports_the_error_of_a_host_and_writes_nothing(adopt, vault, tmp_path):
-    code, output = adopt(*vault, old2={"failed": True, "msg": "[ADOPT_LOGIN_FAILED] wrong password"})
+    error = {"code": "ADOPT_LOGIN_FAILED", "problem": "wrong password"}
+    code, output = adopt(*vault, old2={"failed": True, "msg": "[ADOPT_LOGIN_FAILED] wrong password", "error": error})
     assert code and Message("ADOPT_LOGIN_FAILED", "old2") in extract_messages(output), output
     assert not (tmp_path / "new").exists()
 

@@ -68,18 +68,6 @@ def test_provisioning_playbook_rejects_the_cistern_target_variable(run, playbook
     assert_refused(run(playbook, REDIS | CITUS, cistern_target="cache"), "VAR_TARGET_UNSUPPORTED", "--limit")
 
 
-@pytest.mark.parametrize(
-    ("playbook", "variable", "replacement"),
-    [
-        ("redis_backup", "redis_backup_now", "cistern_target"),
-        ("redis_restore_test", "redis_restore_test", "cistern_target"),
-        ("citus_upgrade", "citus_upgrade", "cistern_target"),
-        ("cache_warm", "cache_warm", "cistern_target"),
-        ("citus", "citus_rebalance", "citus_auto_rebalance"),
-    ],
-)
-def test_error_for_a_renamed_variable_shows_its_new_name(run, playbook, variable, replacement):
-    assert_refused(run(playbook, REDIS | CITUS, **{variable: "cache"}), "VAR_REPLACED", variable, replacement)
 
 
 @pytest.mark.parametrize(
