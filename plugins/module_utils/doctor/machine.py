@@ -117,7 +117,7 @@ def _is_clock_synchronized() -> bool | None:
             return None
     except (OSError, AttributeError):
         return None
-    return not ctypes.cast(timex, ctypes.POINTER(ctypes.c_int))[5 * ctypes.sizeof(ctypes.c_long) // 4] & STA_UNSYNC
+    return not ctypes.c_int.from_buffer(timex, 5 * ctypes.sizeof(ctypes.c_long)).value & STA_UNSYNC
 
 
 def list_firewalled_ports() -> list[int]:

@@ -56,14 +56,7 @@ REPLICATION_COMMANDS = (*REPLICATION_LINK_COMMANDS, "failover", "replicaof")
 CLUSTER_COMMANDS = (*REPLICATION_LINK_COMMANDS, "asking", "cluster", "migrate", "restore-asking")
 SENTINEL_COMMANDS = ("exec", "hello", "multi", "publish", "script", "slaveof", "subscribe")
 
-# Commands that applications do not use.
-ADMINISTRATION_COMMANDS = (
-    *("acl", "auth", "bgsave", "failover", "latency", "migrate", "module", "psync", "replconf", "replicaof"),
-    *("restore-asking", "slaveof", "slowlog", "sync"),
-)
-# ACL rules that are safe for every client: they neither access keys nor change the server. Cluster clients also need
-# the commands that discover the slot map.
-CLIENT_RULES = "+@connection +@transaction -@dangerous"
+# ACL rules for the commands that cluster clients need to discover the slot map.
 CLUSTER_CLIENT_RULES = "+readonly +asking +command +cluster|slots +cluster|shards +cluster|nodes"
 
 

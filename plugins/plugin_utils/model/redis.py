@@ -260,7 +260,6 @@ SPECS: dict[str, Callable[[HostVariables], object]] = {
     "certificates": _bind(RedisInstance, RedisInstance.plan_instance_certificates),
     "rollout": _bind(RedisInstance, RedisInstance.plan_reconfiguration_and_restart),
     "restart": _bind(RedisInstance, RedisInstance.plan_rolling_restart),
-    "application_rules": lambda variables: RedisInstance(variables).application_rules,
     "sentinel": _bind(Sentinel, Sentinel.describe_desired_sentinel_state),
     "sentinel_observation": build_sentinel_inspection_options,
     "sentinel_packages": _bind(Sentinel, Sentinel.plan_sentinel_packages),
