@@ -95,7 +95,7 @@ def test_entry_points_used_by_playbooks_are_documented():
 def test_action_plugin_reads_exactly_the_options_that_its_documentation_lists(name):
     source = (ROOT / f"plugins/action/{name}.py").read_text(encoding="utf-8")
     taken = set(re.findall(r"\bargs(?:\.get\(|\[)\"(\w+)\"", source))
-    assert set(ansible_doc("module")[name]["doc"]["options"]) == taken
+    assert set(ansible_doc("module")[name]["doc"].get("options", {})) == taken
 
 
 # -- Filters
