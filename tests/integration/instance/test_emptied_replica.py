@@ -3,8 +3,10 @@
 from unittest import mock
 
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.failover import fail_over_to_best_replica
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Deployment
 from local_host import ModuleFailed
 from local_redis import PASSWORD, start_cluster, start_replica, start_server
 from messages import raises
@@ -24,7 +26,7 @@ def start_pair_with_emptied_replica(network, mode):
     wait_for(lambda: replica.call("DBSIZE") == KEYS, 60)
     replica.call("CONFIG", "SET", "replica-read-only", "no")
     replica.call("FLUSHALL")
-    nodes = [{**node.member, "machine": node.name} for node in (primary, replica)]
+    nodes = [node.member for node in (primary, replica)]
     deployment = {"name": "cache", "mode": mode, "initial": primary.endpoint, "nodes": nodes, "sentinels": []}
     return primary, replica, deployment
 
@@ -55,7 +57,7 @@ def test_switchover_is_refused_until_the_replica_has_copied_the_data_again(netwo
 def test_rolling_restart_of_a_cluster_does_not_promote_the_replica(network):
     primary, _replica, deployment = start_pair_with_emptied_replica(network, "cluster")
     with primary.host.activated(), raises(Failed, "CLUSTER_NO_FAILOVER_CANDIDATE"):
-        fail_over_to_best_replica({**deployment, "me": primary.endpoint}, [PASSWORD])
+        fail_over_to_best_replica(records.load(Deployment, {**deployment, "me": primary.endpoint}), [PASSWORD])
     assert primary.is_primary()
 
 
