@@ -7,7 +7,7 @@ import exposure
 import pytest
 import redis
 import sentinels as suite
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.directives import parse_size
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.conf_syntax import parse_size
 
 # The minimum Redis version of baseline directives. The role omits them on older servers.
 MINIMUM_VERSIONS = {"cluster-ping-interval": (7, 2)}
