@@ -135,6 +135,9 @@ def test_root_follows_no_link_of_a_service_user(playbook, groups, name):
         limit = limit if code == 0 else None
         if play == "redis_remove" and code == 0:
             playbook.run(name="redis")
+    if play == "citus_restore":
+        # A refusal may have interrupted the last restore.
+        run_undisturbed()
 
 
 def test_postgresql_tools_follow_no_link_when_a_cluster_is_deleted_and_created(playbook, groups):

@@ -66,7 +66,10 @@ def _read_setting(client: Client, name: str) -> str:
 def _connect_with_old_or_new_password(spec: RotationSpec, text: str) -> Client:
     """`text` is the content of redis.conf."""
     ports = [int(configuration.get_directive_value(text, name, "0")) for name in ("port", "tls-port")]
-    passwords = [configuration.get_directive_value(text, name, "") for name in ("requirepass", "masterauth")]
+    passwords = [
+        configuration.get_directive_value(text, "requirepass", ""),
+        configuration.get_directive_value(text, "masterauth", ""),
+    ]
     return connection.connect_to_server(
         spec.addresses[:1], [port for port in [*ports, spec.port] if port], [spec.password, *passwords]
     )
