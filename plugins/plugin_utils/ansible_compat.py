@@ -114,6 +114,7 @@ class TaskVariableSource:
 
     def __init__(self, templar: Templar, task_vars: Variables) -> None:
         self.current, self._templar = task_vars, templar
+        self._compiled: dict[tuple[object, ...], object] = {}
         self._manager = task_vars["hostvars"]._variable_manager
         context = TaskContext.current(optional=True)
         self._task = context.task if context else None
@@ -178,5 +179,14 @@ class TaskVariableSource:
     def create_template_evaluator(self, variables: Variables) -> Callable[[object], Any]:
         """Return a function that evaluates the templates in a value and decrypts vault strings."""
         engine = self._templar.copy_with_new_env(available_variables=variables)._engine
+        if hasattr(engine, "_compile_template"):
+            engine._compile_template = functools.partial(self._compile_once, engine._compile_template)
         # Inside a lookup, Templar.template() would return lazy containers and defer errors.
         return functools.partial(engine.template, mode=TemplateMode.ALWAYS_FINALIZE)
+
+    def _compile_once(self, compile_template: Callable[[str, Any], object], template: str, options: Any) -> object:
+        """Share compiled templates between hosts. Ansible would compile each default of a role again for every host."""
+        key = (str(template), options.escape_backslashes, options.overrides)
+        if key not in self._compiled:
+            self._compiled[key] = compile_template(template, options)
+        return self._compiled[key]
