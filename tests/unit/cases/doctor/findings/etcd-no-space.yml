@@ -5,6 +5,8 @@ fires:
     db3: *view
   findings: [db1 ETCD_NO_SPACE]
   finding:
+    message: [db1, NOSPACE]
+    evidence: [[compact, defrag, disarm]]
     fix: journalctl --unit cistern-etcd.service --lines 30
 quiet:
   have:
