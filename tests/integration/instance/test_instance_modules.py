@@ -133,7 +133,7 @@ def test_keys_of_packaged_modules_are_counted_in_data_files(packaged):
     packaged.service.stop()
     with packaged.host.activated():
         found = data_files.inspect_rdb_and_aof_files({"dir": str(packaged.data_directory)}, count_keys=True)
-    assert (found["exact"], found["keys"]) == (True, 1)
+    assert (found.exact, found.keys) == (True, 1)
 
 
 def test_start_guard_names_the_packaged_modules_in_its_recovery_command(packaged):

@@ -128,7 +128,7 @@ def count_kept_keys(server, reason):
     for copy in server.data_directory.glob(f"cistern-kept-{reason}-*"):
         settings = {"dir": str(copy), "appendonly": "yes" if any(copy.glob("appendonly*")) else "no"}
         with server.host.activated():
-            counts.append(data_files.inspect_rdb_and_aof_files(settings, count_keys=True)["keys"])
+            counts.append(data_files.inspect_rdb_and_aof_files(settings, count_keys=True).keys)
     return max(counts, default=0)
 
 

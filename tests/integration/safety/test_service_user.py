@@ -155,7 +155,7 @@ def test_does_not_report_a_file_of_root_as_the_log_of_a_failed_start(network, mo
         raise RuntimeError("failed")
 
     monkeypatch.setattr(systemd, "run_systemctl", fail)
-    with pytest.raises(RuntimeError, match="^failed$"):
+    with pytest.raises(RuntimeError, match=r"^\[UNIT_SYSTEMCTL_FAILED\] failed$"):
         systemd.start_or_restart_unit("start", "redis-server.service", str(log), ATTACKER.pw_name)
 
 

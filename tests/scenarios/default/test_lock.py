@@ -3,6 +3,7 @@
 import json
 import os
 
+from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.plugin_utils.common import locking
 from messages import Message
 from waiting import wait_for
@@ -16,7 +17,7 @@ def test_deployment_locked_by_another_run_is_not_changed(all_instances, playbook
     wait_for(lambda: instance.host.check_output("ls %s", LOCK) == "")
     now = float(instance.host.check_output("python3 -c 'import time; print(time.monotonic())'"))
     lease = {"holder": locking.build_lock_holder_record(os.getpid(), "other.yml"), "renewed": now, "duration": 600}
-    instance.host.check_output("echo %s > %s/other.json", json.dumps(lease), LOCK)
+    instance.host.check_output("echo %s > %s/other.json", json.dumps(records.dump(lease)), LOCK)
     pid = instance.pid()
     try:
         assert playbook.run().changed == 0
