@@ -45,6 +45,7 @@ def test_failure_is_reported_without_the_password(directory):
 
 def test_timeout_removes_the_backup(directory, monkeypatch):
     monkeypatch.setattr(server, "LOAD_SECONDS", 0)
+    monkeypatch.setattr(server.TemporaryServer, "_is_loaded", lambda _self: False)
     with raises(Failed, "RESTORE_TEMPORARY_SERVER_TIMEOUT"):
         server.TemporaryServer(str(directory), ("", "")).__enter__()
     assert not directory.exists()

@@ -72,7 +72,7 @@ def test_verification_result_is_recorded_only_on_the_instance_that_takes_the_bac
 )
 def test_backup_is_recorded_as_corrupt_only_for_damaged_data_and_not_for_io_errors(run, error, is_verdict, reachable):
     found, verdict, reached = run(True, error)
-    assert isinstance(found, BackupFailed) and str(found) == str(error) and reached is reachable
+    assert isinstance(found, BackupFailed) and str(found).endswith(str(error)) and reached is reachable
     assert (verdict is not None) == is_verdict
     assert not verdict or (verdict.ok, verdict.error) == (False, str(error))
 

@@ -25,7 +25,7 @@ def main(job: Job) -> SaveResult:
                 keys += manifest.keys
                 take.delete_local_copy(job)
         except (OSError, redis.RedisError) as error:
-            raise BackupFailed(str(error)) from error
+            raise BackupFailed(Finding.from_error("BACKUP_FAILED", error)) from error
         finally:
             take.delete_local_copy(job)
         metrics.record_job_results(job)

@@ -33,7 +33,7 @@ def main(job: Job) -> SaveResult:
             manifest = take.build_manifest(job, client, copy)
             name = take.upload_snapshot(job, manifest, [KEPT])[:8]
         except (OSError, redis.RedisError) as error:
-            raise BackupFailed(str(error)) from error
+            raise BackupFailed(Finding.from_error("BACKUP_FAILED", error)) from error
         finally:
             take.delete_local_copy(job)
         metrics.record_job_results(job)

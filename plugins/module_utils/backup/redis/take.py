@@ -60,7 +60,9 @@ def main(job: Job) -> TakeResult:
         except (BackupFailed, OSError, redis.RedisError) as error:
             reachable = not isinstance(error, NotReachable)
             metrics.record_job_results(job, replace(run, ok=False, at=start, reachable=reachable))
-            raise error if isinstance(error, BackupFailed) else BackupFailed(str(error)) from error
+            if isinstance(error, BackupFailed):
+                raise
+            raise BackupFailed(Finding.from_error("BACKUP_FAILED", error)) from error
         finally:
             delete_local_copy(job)
         run = replace(run, ok=True, at=start, seconds=time.time() - start, took=source.is_selected, reachable=True)

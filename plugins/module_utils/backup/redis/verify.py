@@ -44,7 +44,9 @@ def main(job: Job) -> TakeResult:
             # Only corruption counts as a failed verification. Other errors show in the age of the last success.
             failure = Verification(ok=False, at=start, error=str(error)) if isinstance(error, Damaged) else None
             metrics.record_job_results(job, replace(run, reachable=not isinstance(error, NotReachable)), failure)
-            raise error if isinstance(error, BackupFailed) else BackupFailed(str(error)) from error
+            if isinstance(error, BackupFailed):
+                raise
+            raise BackupFailed(Finding.from_error("BACKUP_FAILED", error)) from error
         finally:
             fs.rmtree(job.path("verify"), ignore_errors=True)
         success = Verification(ok=True, at=start, seconds=time.time() - start) if source.is_selected else None
