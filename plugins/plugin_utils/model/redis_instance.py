@@ -44,6 +44,8 @@ class CertificateTasks:
     """The input of tasks/certificates.yml. A request is None unless its certificate must be issued."""
 
     is_needed: bool = False
+    # Why a certificate must be issued, for messages, or "".
+    reason: str = ""
     authority: NamedAuthority | None = None
     trust_files: list[File] = field(default_factory=list)
     server: SigningRequest | None = None
@@ -261,6 +263,7 @@ class RedisHost(Model):
         return CertificateTasks(
             # A server that does not respond may be rejecting connections because it trusts the wrong CAs.
             is_needed=bool(state.renewal or client or not state.is_bundle_current),
+            reason=str(state.renewal or (client and state.client_renewal) or ""),
             authority=authority,
             trust_files=[
                 file

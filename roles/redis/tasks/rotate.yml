@@ -10,11 +10,11 @@
 # playbooks/redis.yml would issue the certificate, but would also remove the old passwords.
 - name: Fail if a Sentinel needs a new TLS certificate before the password rotation
   ansible.builtin.assert:
-    that: __redis_sentinel_certificates.reason ~ __redis_sentinel_certificates.client_reason == ''
+    that: __redis_sentinel_certificates.reason == ''
     fail_msg: >-
       [REDIS_ROTATION_CERTIFICATE_PENDING]
       The Sentinel of {{ inventory_hostname }} needs a certificate, because
-      {{ __redis_sentinel_certificates.reason or __redis_sentinel_certificates.client_reason }}. Restore the previous passwords, run
+      {{ __redis_sentinel_certificates.reason }}. Restore the previous passwords, run
       playbooks/redis.yml, and then change them. Nothing was changed.
     quiet: true
   when: inventory_hostname in __redis_check.sentinels

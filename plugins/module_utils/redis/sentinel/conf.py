@@ -239,9 +239,7 @@ def update_config(text: str, content: str, deployments: Sequence[MonitoredDeploy
     Write the result only while Sentinel is stopped, or Sentinel overwrites it.
     """
     names = {each.name: each.settings for each in deployments}
-    current_endpoints = topology.map_other_endpoints(
-        [server for each in deployments for server in each.members]
-    )
+    current_endpoints = topology.map_other_endpoints([server for each in deployments for server in each.members])
     managed = {name for name, _args, _line in _parse_lines(content) if name != "user"} | {*TLS}
     kept, present, servers = [], [], set()
     for name, args, line in _parse_lines(text):
