@@ -18,14 +18,21 @@ from ansible_collections.cistern.core.plugins.callback.steps import CallbackModu
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import describe as warming
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm.spec import Report
 from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance import plan as citus_rebalance
-from ansible_collections.cistern.core.plugins.module_utils.citus.restore.points import BaseBackup, RestorePoint, WalPosition
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.points import (
+    BaseBackup,
+    RestorePoint,
+    WalPosition,
+)
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.spec import RestorePlan
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.steps import select_step_types
+from ansible_collections.cistern.core.plugins.module_utils.host.systemd import UnitState
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import describe_step
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import plan_instance_changes
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal import plan
+from ansible_collections.cistern.core.plugins.module_utils.redis.removal.spec import RemovalSpec, RemovalState
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore import plan as redis_restore
-from ansible_collections.cistern.core.plugins.module_utils.redis.switchover import plan as switchover
+from ansible_collections.cistern.core.plugins.module_utils.redis.switchover import steps as switchover
+from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Node
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import restore as citus_restore
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
@@ -147,9 +154,10 @@ def requested_restart():
 
 
 def switchover_steps():
-    actions = ("pause", "catch up", "fail over", "follow", "resume", "wait_in_sync")
-    step, hosts = {"endpoint": "old", "of": "new", "among": ["new"]}, {"old": "cache1", "new": "cache2"}
-    return printed(steps=[switchover.describe_step({**step, "do": action}, hosts) for action in actions])
+    old, new = Node("cache1", "192.0.2.1", 6379), Node("cache2", "192.0.2.2", 6379)
+    steps = [switchover.PauseWrites(old), switchover.WaitForOffset([new]), switchover.StartFailover(old, [new])]
+    steps += [switchover.AttachReplica(old, new), switchover.ResumeWrites(old), switchover.WaitForSync()]
+    return printed(steps=map(str, steps))
 
 
 def redis_restore_steps():
@@ -159,14 +167,9 @@ def redis_restore_steps():
 
 
 def redis_removal_steps():
-    want = {"unit": "redis", "conf": "redis.conf", "files": ["cistern.conf"], "data": False, "deployment": {}}
-    have = {
-        **dict.fromkeys(("decision", "state", "stored", "primary")),
-        **{name: [] for name in ("data", "serves", "membership")},
-        "unit": {"active": "active", "enabled": "enabled"},
-        "files": ["redis.conf", "cistern.conf"],
-    }
-    return printed(steps=map(plan.describe_step, plan.plan_server_removal(want, have)))
+    spec = RemovalSpec("redis", "redis.conf", files=["cistern.conf"])
+    state = RemovalState(UnitState(active="active", enabled="enabled"), ["redis.conf", "cistern.conf"])
+    return printed(steps=map(str, plan.plan_server_removal(spec, state)))
 
 
 def citus_restore_steps():
