@@ -28,7 +28,7 @@ def test_modules_fail_without_redis_py_whether_the_server_runs_or_not(instance):
     for _state in ("running", "stopped"):
         with without_redis_py():
             with raises(ModuleFailed, CODE) as caught:
-                instance.host.run("observe", {"instance": instance.arguments()})
+                instance.host.run("redis_observe", {"instance": instance.arguments()})
             assert caught.value.result["needs_redis_py"]
             with raises(ModuleFailed, CODE):
                 instance.configure()
