@@ -198,8 +198,12 @@ def test_only_the_wait_helper_sleeps_in_a_loop():
         for loop in ast.walk(parse(path))
         if isinstance(loop, ast.While) and "time.sleep(" in ast.unparse(loop)
     }
-    # The migration sleeps to limit its load, not to wait.
-    assert found == {"module_utils/host/wait.py", "module_utils/redis/cluster/migrate.py"}
+    # The migration and the key scan sleep to limit their load, not to wait.
+    assert found == {
+        "module_utils/host/wait.py",
+        "module_utils/redis/cluster/migrate.py",
+        "module_utils/cache/inspect/key_scan.py",
+    }
 
 
 @pytest.mark.parametrize("path", sorted(PLUGINS.glob("module_utils/**/plan.py")), ids=lambda path: path.parent.name)
