@@ -7,7 +7,9 @@ import shutil
 import subprocess
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.etcd import api, health
+from ansible_collections.cistern.core.plugins.module_utils.doctor import citus
+from ansible_collections.cistern.core.plugins.module_utils.doctor.spec import EtcdServer
+from ansible_collections.cistern.core.plugins.module_utils.etcd import api, health, observe
 from ansible_collections.cistern.core.plugins.module_utils.etcd.spec import Peer
 from ansible_collections.cistern.core.plugins.module_utils.host.certificate import Certificate
 from certificates import Authority
@@ -89,6 +91,15 @@ def test_full_database_is_reported_with_a_remedy_that_allows_writes_again(etcd):
     etcd.run_remedy(finding)
     etcd.write()
     assert etcd.find_problems() == []
+
+
+def test_doctor_finds_the_same_alarm_as_a_run(etcd, monkeypatch):
+    monkeypatch.setattr(observe, "has_data", lambda: True)
+    server = EtcdServer(etcd.peers, etcd.tls)
+    assert citus.collect_etcd_state(server).health == []
+    member = api.list_members(etcd.tls, etcd.peers)[0]
+    etcd.post("/v3/maintenance/alarm", {"action": "ACTIVATE", "memberID": member.id, "alarm": "NOSPACE"})
+    assert citus.collect_etcd_state(server).health == etcd.find_problems() == [Message("ETCD_NO_SPACE")]
 
 
 def test_other_alarm_is_reported_with_its_member_and_does_not_hide_a_lost_quorum(etcd):
