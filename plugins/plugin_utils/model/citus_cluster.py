@@ -8,8 +8,8 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from ...module_utils.citus import spec as module_spec
-from ...module_utils.citus.nodes.spec import NodesSpec, Worker
 from ...module_utils.citus.inspection.spec import NodeDrift
+from ...module_utils.citus.nodes.spec import NodesSpec, Worker
 from ...module_utils.citus.password.spec import Rotation
 from ...module_utils.citus.server.spec import ServerResult
 from ...module_utils.host.facts import Facts

@@ -68,8 +68,6 @@ def test_provisioning_playbook_rejects_the_cistern_target_variable(run, playbook
     assert_refused(run(playbook, REDIS | CITUS, cistern_target="cache"), "VAR_TARGET_UNSUPPORTED", "--limit")
 
 
-
-
 @pytest.mark.parametrize(
     ("playbook", "code"),
     [

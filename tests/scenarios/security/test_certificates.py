@@ -13,8 +13,7 @@ import instances
 import pytest
 import redis
 from ansible_collections.cistern.core.plugins.module_utils.host.certificate import EXPIRED, OTHER_CA, ROTATION_REQUESTED
-from messages import strip_error_code
-from messages import Message
+from messages import Message, strip_error_code
 from tls_fallback import TlsFallbackClient, build_connection_options
 from waiting import wait_for
 
