@@ -18,7 +18,7 @@ changed:
     **Breaking:** Every operation takes its target from ``cistern_target``. It replaces ``cache_invalidate``, ``cache_report``,
     ``cache_warm``, ``citus_backup_now``, ``citus_remove``, ``citus_restore``, ``citus_rotate``, ``citus_upgrade``, ``monitoring_remove``,
     ``redis_backup_now``, ``redis_failover``, ``redis_rebalance``, ``redis_remove``, ``redis_restart``, ``redis_restore``,
-    ``redis_restore_test`` and ``redis_rotate``, which fail with ``VAR_REPLACED``. Provisioning rejects it with ``VAR_TARGET_UNSUPPORTED``;
+    ``redis_restore_test`` and ``redis_rotate``. Provisioning rejects it with ``VAR_TARGET_UNSUPPORTED``;
     use ``--limit``. The modules ``redis_check`` and ``citus_check`` no longer have the option ``names``.
   - >-
     **Breaking:** Renamed variables: ``event`` -> ``cache_event``, ``family`` -> ``cache_family``, ``flush=<deployment>`` ->
@@ -28,8 +28,8 @@ changed:
     **Breaking:** A copy that a run keeps because the data files do not match ``appendonly`` is named ``cistern-kept-missing-aof-*`` or
     ``cistern-kept-unexpected-aof-*`` instead of ``cistern-kept-confirmed-*``.
   - >-
-    **Breaking:** ``redis_ca_dir`` and ``citus_ca_dir`` default to ``.cistern-pki/`` in the inventory directory. An existing CA in ``pki/``
-    stays in use, with a warning that explains how to move it.
+    **Breaking:** ``redis_ca_dir`` and ``citus_ca_dir`` default to ``.cistern-pki/`` in the inventory directory. Move an existing CA there from
+    ``pki/``, or set these variables.
   - >-
     **Breaking:** A run fails if it leaves a deployment without a writable primary, a Sentinel quorum, full slot coverage or all its shards.
     A playbook also fails if the inventory has none of its groups. A failure on one Citus node stops the role on all nodes.
@@ -62,7 +62,7 @@ changed:
     host, regardless of tags, and restarts nothing. Until then, check mode fails on that host with ``REDIS_NOT_INSPECTED``, other operations
     fail with ``HOST_PYTHON_LIBRARY_MISSING``, and the start guard blocks a start that it cannot verify.
   - >-
-    **Breaking:** Renamed variables, whose old names fail with ``VAR_REPLACED``: ``cache_metrics_every`` -> ``cache_metrics_interval``,
+    **Breaking:** Renamed variables: ``cache_metrics_every`` -> ``cache_metrics_interval``,
     ``cache_report_seconds`` -> ``cache_report_sample_seconds``, ``cache_warm_memory`` -> ``cache_warm_maxmemory_ratio``,
     ``cache_warm_query_seconds`` -> ``cache_warm_query_timeout``, ``cache_warm_seconds`` -> ``cache_warm_timeout``, ``citus_backup_point``
     -> ``citus_backup_restore_point``, ``citus_client_connections`` -> ``citus_max_client_connections``, ``citus_clients`` ->
@@ -79,8 +79,7 @@ changed:
     **Breaking:** ``doctor_timeout`` replaces ``doctor_seconds``, ``redis_tls_clients: mtls`` replaces ``both``, ``previous_password``
     replaces ``former_password`` in ``redis_users``, and ``citus_restore_to=previous`` replaces ``former``. Select an existing restore point
     named ``previous`` by its time. Renamed keys of ``doctor_thresholds``: ``*_share`` -> ``*_ratio``, ``clock_seconds`` ->
-    ``clock_skew_seconds``, ``replica_behind_mb`` -> ``replica_lag_mb``, ``replica_silent_seconds`` -> ``replica_last_contact_seconds``. The
-    old names and values fail with ``VAR_REPLACED``.
+    ``clock_skew_seconds``, ``replica_behind_mb`` -> ``replica_lag_mb``, ``replica_silent_seconds`` -> ``replica_last_contact_seconds``.
   - >-
     **Breaking:** Renamed playbooks: ``cache_check`` -> ``cache_validate``, ``citus_check`` -> ``citus_validate``, ``monitoring_check`` ->
     ``monitoring_validate``, ``redis_check`` -> ``redis_validate``, ``redis_drill`` -> ``redis_restore_test``. The inventory group
@@ -175,6 +174,10 @@ changed:
     ``performed``, ``transfer.moment`` -> ``transfer.recovery_time``, ``way_back`` -> ``rollback_backup``, ``why`` -> ``reason``;
     ``redis_sentinel``: ``former`` -> ``has_old_password``; ``systemd_units``: ``unseen`` -> ``versions_unknown_reason``.
   - >-
+    **Breaking:** Modules return ``health`` and ``errors`` as records with a ``code`` instead of strings, and their results contain every
+    key, with ``null`` for a missing value. ``redis_observe`` and ``citus_observe`` take over the Redis and Citus options of the module
+    ``observe``. ``citus_check`` no longer has the options ``confirm``, ``rotating`` and ``upgrading``.
+  - >-
     The first run after an upgrade restarts the exporters, Prometheus and Alertmanager once. It also triggers ``app_env_restart`` once,
     because the comments in the ``.env`` file are reworded.
   - >-
@@ -184,5 +187,8 @@ changed:
     Backup, cache and certificate metrics are written with ``python3-prometheus-client``, which the roles install on
     monitored hosts.
 removed:
+  - >-
+    **Breaking:** The hints for variables of earlier development versions, and the codes ``VAR_REPLACED``, ``TLS_CA_DIR_DEPRECATED`` and
+    ``REDIS_AUDIT_FAILED``. The doctor reports ``DOCTOR_DATABASE_NO_TLS`` and ``DOCTOR_DATABASE_URL_INVALID`` as text without these codes.
   - "**Breaking:** The playbook ``health.yml``. The roles and playbooks end with the health check."
   - "**Breaking:** All filters except ``redis_lines``, ``alternative_name`` and ``default_ca_dir``."

@@ -10,7 +10,8 @@ from generator.sources import ROOT
 CODE = re.compile(r"(?<![\w\])])\[([A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+)\](?! if )")
 # The first argument of a finding or risk, and the code of a step.
 CODE_FIELD = re.compile(
-    r'(?:(?:Finding|Risk|from_error|finding)\(\s*|\bcode(?:, hazard)? = \(?\s*)"([A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+)"'
+    r"(?:(?:Finding|Risk|from_error|finding)\(\s*|\bcode(?:, \w+)* = \(?\s*)"
+    r"""["']([A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+)["']"""
 )
 HEADER = """# Message codes
 

@@ -1,7 +1,8 @@
 """Read documentation sources from the repository without running Ansible. Paths are relative to ROOT."""
 
 import ast
-import importlib.util
+import importlib
+import sys
 from pathlib import Path
 
 import yaml
@@ -32,16 +33,15 @@ def read_documentation(path):
     spec = yaml.safe_load(read_constants(path)["DOCUMENTATION"])
     for name in spec.pop("extends_documentation_fragment", []):
         file, _dot, part = name.removeprefix("cistern.core.").partition(".")
-        fragment = import_file(f"plugins/doc_fragments/{file}.py").ModuleDocFragment
+        fragment = import_plugin(f"doc_fragments.{file}").ModuleDocFragment
         options = spec.setdefault("options", {})
         for option, facts in yaml.safe_load(getattr(fragment, part.upper() or "DOCUMENTATION"))["options"].items():
             options[option] = {**facts, **options.get(option, {})}
     return spec
 
 
-def import_file(path):
-    """Import a Python file by path. The file must not import Ansible."""
-    spec = importlib.util.spec_from_file_location(Path(path).stem, ROOT / path)
-    module = importlib.util.module_from_spec(spec)
-    spec.loader.exec_module(module)
-    return module
+def import_plugin(name):
+    """Import a module below plugins/ by its dotted name. It must not import Ansible."""
+    if (collections := str(ROOT / "collections")) not in sys.path:
+        sys.path.append(collections)
+    return importlib.import_module(f"ansible_collections.cistern.core.plugins.{name}")

@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: default_ca_dir
   short_description: The default CA directory on the controller
   description:
-    - Returns a path below C(.cistern-pki) in the inventory directory, or the previous default below C(pki) if that contains files.
+    - Returns a path below C(.cistern-pki) in the inventory directory.
   author: Cistern (@cistern)
   version_added: 0.1.0
   positional: names

@@ -13,8 +13,6 @@ description:
     returned as absent.
 author: Cistern (@cistern)
 version_added: 0.1.0
-extends_documentation_fragment:
-  - cistern.core.confirm
 options:
   machines:
     description: Whether to also validate the inventory against the observed state of the hosts.
@@ -24,14 +22,6 @@ options:
     description: Name of the variable that holds the registered result of M(cistern.core.observe).
     type: str
     default: __citus_observed
-  rotating:
-    description: Whether the password is being rotated, which requires every node to hold its data.
-    type: bool
-    default: false
-  upgrading:
-    description: Whether this is an upgrade, in which installed versions may differ from the inventory.
-    type: bool
-    default: false
 """
 EXAMPLES = r"""
 - name: Validate the Citus inventory

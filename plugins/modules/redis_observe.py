@@ -24,9 +24,8 @@ options:
   probe: {description: Whether to check the availability of the whole Redis deployment., type: bool, default: false}
 """
 EXAMPLES = r"""
-- name: Inspect the host and its Redis instance
-  cistern.core.observe:
-    requests: "{{ query('cistern.core.spec', 'redis.observation') }}"
+- name: Gather the facts of a Redis host
+  cistern.core.redis_observe:
 """
 RETURN = r"""
 facts: {description: "The host's operating system, memory, packages and files.", type: dict, returned: success}

@@ -125,25 +125,10 @@ class Generator:
         """Return a value that the schema allows for this directive."""
         spec, pick = self.known[name], self.random.choice
         kind = spec.type
-        low, high = spec.min, spec.max
         if kind == "bool":
             return pick([True, False, "yes", "no", "YES"])
-        if kind in ("int", "long"):
-            if name in ("port", "tls-port"):
-                return 0 if name == "tls-port" else self.random.randint(20000, 32000)
-            if name == "databases":
-                return self.random.randint(1, 200)
-            top = high or (2**31 - 1 if kind == "int" else 2**63 - 1)
-            number = pick([low, top, self.random.randint(low, top), self.random.randint(low, min(top, low + 1000))])
-            return pick([number, str(number)])
-        if kind == "octal":
-            return pick(["700", "0770", "777", "0", 600])
-        if kind in ("memory", "memory_or_percent"):
-            if kind == "memory_or_percent" and self.random.random() < 0.4:
-                return pick(["0%", "5%", "100%"])
-            units = ("mb", "GB", "m", "g") if low > 1000 else SIZES
-            number = self.random.randint(max(low, 1), 2**40)
-            return pick([f"{self.random.randint(2, 2000)}{pick(units)}", max(low, 64), number])
+        if kind in ("int", "long", "octal", "memory", "memory_or_percent"):
+            return self._number(name)
         if kind in ("enum", "words"):
             words = spec.values
             subset = self.random.sample(words, self.random.randint(0, len(words)))
@@ -160,6 +145,26 @@ class Generator:
             return pick(SPECIAL_STRINGS)
         value = pick(GOOD[kind])
         return value.replace("@", "".join(self.random.choices(WORD, k=8))) if isinstance(value, str) else value
+
+    def _number(self, name: str) -> object:
+        """Return a valid value of a directive that takes a number or a size."""
+        spec, pick = self.known[name], self.random.choice
+        kind, low, high = spec.type, spec.min, spec.max
+        if kind in ("int", "long"):
+            if name in ("port", "tls-port"):
+                return 0 if name == "tls-port" else self.random.randint(20000, 32000)
+            if name == "databases":
+                return self.random.randint(1, 200)
+            top = high or (2**31 - 1 if kind == "int" else 2**63 - 1)
+            number = pick([low, top, self.random.randint(low, top), self.random.randint(low, min(top, low + 1000))])
+            return pick([number, str(number)])
+        if kind == "octal":
+            return pick(["700", "0770", "777", "0", 600])
+        if kind == "memory_or_percent" and self.random.random() < 0.4:
+            return pick(["0%", "5%", "100%"])
+        units = ("mb", "GB", "m", "g") if low > 1000 else SIZES
+        number = self.random.randint(max(low, 1), 2**40)
+        return pick([f"{self.random.randint(2, 2000)}{pick(units)}", max(low, 64), number])
 
     def user(self, rules: list[str]) -> str:
         """Return a `user` line with a random subset of `rules`."""

@@ -1,5 +1,6 @@
 """Every plugin and role is documented in ansible-doc, and filter examples return the documented result."""
 
+import dataclasses
 import importlib
 import inspect
 import json
@@ -95,6 +96,10 @@ def test_entry_points_used_by_playbooks_are_documented():
 def test_action_plugin_reads_exactly_the_options_that_its_documentation_lists(name):
     source = (ROOT / f"plugins/action/{name}.py").read_text(encoding="utf-8")
     taken = set(re.findall(r"\bargs(?:\.get\(|\[)\"(\w+)\"", source))
+    # An action may load its arguments into a record, and then replace the fields that are not options.
+    if loaded := re.search(r"records\.load\((\w+), (?:self\._task\.)?args\)", source):
+        record = getattr(importlib.import_module(f"ansible_collections.cistern.core.plugins.action.{name}"), loaded[1])
+        taken |= {field.name for field in dataclasses.fields(record) if f" {field.name}=" not in source}
     assert set(ansible_doc("module")[name]["doc"].get("options", {})) == taken
 
 

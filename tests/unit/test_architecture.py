@@ -217,8 +217,8 @@ def test_planners_do_no_io(path):
 
 def test_secret_directives_in_the_schema_match_the_list_in_the_secrets_module():
     schema = redis_schema.load_directives()
-    names = {name for name, spec in schema.items() if spec.get("secret")}
-    aliases = {name for name, spec in schema.items() if spec.get("alias") in names}
+    names = {name for name, spec in schema.items() if spec.secret}
+    aliases = {name for name, spec in schema.items() if spec.alias in names}
     assert names | aliases == set(secrets.REDIS)
 
 

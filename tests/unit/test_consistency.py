@@ -9,12 +9,13 @@ from pathlib import Path
 import citus_specs
 import jinja2
 import pytest
+import redis_specs
 import yaml
+from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory as citus_inventory
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.common.hostvars import OPT_INS
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives, inventory, variables
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import instance as redis_instance
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from generator.sources import read_documentation
 
@@ -90,17 +91,10 @@ def test_role_variable_is_defined_in_only_one_vars_file(role):
 
 
 def test_redis_defaults_pass_validation():
-    instance = redis_instance.Instance(
-        name="one",
-        machine=("one", 22),
-        origins={},
-        broken={},
-        baseline={},
-        values={**literal_defaults(REDIS), "redis_deployment": "cache", "redis_password": "sixteen letters."},
+    assert redis_specs.validate(redis_specs.build_spec({"one": literal_defaults(REDIS) | redis_specs.USUAL})) == (
+        [],
+        [],
     )
-    assert inventory.validate_inventory(
-        [instance], redis_schema.load_role_argument_spec(), redis_schema.load_directives()
-    ) == ([], [])
 
 
 def test_citus_defaults_pass_validation():
@@ -114,7 +108,7 @@ def test_citus_defaults_pass_validation():
 
 def test_default_and_role_controlled_redis_directives_are_in_the_schema():
     derived, schema = role_files.load_vars("redis"), redis_schema.load_directives()
-    assert set(derived["__redis_baseline"]) | set(variables.MANAGED_DIRECTIVES) <= set(schema)
+    assert set(derived["__redis_baseline"]) | set(redis_schema.MANAGED_DIRECTIVES) <= set(schema)
     for version in directives.SUPPORTED_VERSIONS:
         assert directives.find_invalid_settings(derived["__redis_baseline"], schema, version) == []
 
@@ -223,18 +217,8 @@ def test_template_header_lists_the_variables_it_uses(path):
 
 
 @pytest.mark.parametrize("name", MODULES)
-def test_module_argument_spec_matches_its_documentation(name, monkeypatch):
-    module = importlib.import_module(f"ansible_collections.cistern.core.plugins.modules.{name}")
-    accepted = {}
-
-    def caught(argument_spec, **_):
-        accepted.update(argument_spec)
-        raise SystemExit
-
-    monkeypatch.setattr(module, "AnsibleModule", caught)
-    with pytest.raises(SystemExit):
-        module.main()
-    documented = documentation_of(name)
+def test_module_argument_spec_matches_its_documentation(name):
+    accepted, documented = records.build_argument_spec(module_named(name).OPTIONS), documentation_of(name)
     assert documented["module"] == name
     elsewhere = [name for name, each in documented["options"].items() if "M(cistern.core" in str(each["description"])]
     accepted = {name: {**each, "options": {}} if name in elsewhere else each for name, each in accepted.items()}
@@ -249,28 +233,36 @@ def option_facts(options):
     }
 
 
+UNITS = dict.fromkeys(("cache", "backup", "node_backup", "pgbouncer", "exporters"), "systemd_units")
 PARTS = {
-    "instance": "redis_config",
-    "sentinel": "redis_sentinel",
-    "node": "citus_server",
-    "cluster": "citus_node",
-    "tables": "citus_table",
-    "cache": "systemd_units",
-    "backup": "systemd_units",
-    "node_backup": "systemd_units",
-    "pgbouncer": "systemd_units",
-    "exporters": "systemd_units",
+    "observe": UNITS,
+    "redis_observe": {**UNITS, "instance": "redis_config", "sentinel": "redis_sentinel"},
+    "citus_observe": {**UNITS, "node": "citus_server", "cluster": "citus_node", "tables": "citus_table"},
 }
 
 
-def test_options_of_the_observe_module_match_those_of_the_modules_that_apply_the_changes():
-    """Each part of the observe module is documented by the module that applies that part."""
-    module = module_named("observe")
-    for part, other in PARTS.items():
-        assert f"M(cistern.core.{other})" in documentation_of("observe")["options"][part]["description"]
-        options = documentation_of(other)["options"]
-        accepted = option_facts(module.SPEC[part]["options"])
-        assert accepted.items() <= option_facts(options).items()
+@pytest.mark.parametrize("name", PARTS)
+def test_options_of_an_observe_module_match_those_of_the_modules_that_apply_the_changes(name):
+    """Each part of an observe module is documented by the module that applies that part."""
+    accepted = records.build_argument_spec(module_named(name).OPTIONS)
+    for part, other in PARTS[name].items():
+        assert f"M(cistern.core.{other})" in documentation_of(name)["options"][part]["description"]
+        assert (
+            option_facts(accepted[part]["options"]).items() <= option_facts(documentation_of(other)["options"]).items()
+        )
+
+
+@pytest.mark.parametrize("name", MODULES)
+def test_module_options_do_not_repeat_the_default_of_a_role_variable(name):
+    """The copies would diverge. An option corresponds to the variables whose names end in its name."""
+    defaults = {key: option.get("default") for options in OPTIONS.values() for key, option in options.items()}
+    repeated = [
+        (option, variable)
+        for option, facts in flatten_options(records.build_argument_spec(module_named(name).OPTIONS))
+        for variable, default in defaults.items()
+        if default and variable.endswith(f"_{option}") and facts.get("default") == default
+    ]
+    assert repeated == []
 
 
 def documentation_of(name):

@@ -17,7 +17,7 @@ import yaml
 from ansible_collections.cistern.core.plugins.callback.steps import CallbackModule
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm import describe as warming
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm.spec import Report
-from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance import plan as citus_rebalance
+from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance.steps import MoveShard, StartRebalance
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.points import (
     BaseBackup,
     RestorePoint,
@@ -25,19 +25,21 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.restore.points 
 )
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.spec import RestorePlan
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.steps import select_step_types
+from ansible_collections.cistern.core.plugins.module_utils.citus.shard_moves import WaitForMoves
+from ansible_collections.cistern.core.plugins.module_utils.citus.state import Move
 from ansible_collections.cistern.core.plugins.module_utils.host.systemd import UnitState
-from ansible_collections.cistern.core.plugins.module_utils.redis.instance.describe import describe_step
+from ansible_collections.cistern.core.plugins.module_utils.redis.backups import Backup
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.plan import plan_instance_changes
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal import plan
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.spec import RemovalSpec, RemovalState
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore import plan as redis_restore
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore import steps as redis_restore
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover import steps as switchover
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Node
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import restore as citus_restore
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import report as doctor_report
-from converged_instance import make_converged_instance
+from converged_instance import load_instance, make_converged_instance
 from deep_merge import deep_merge
 from doctor_evidence import evaluate_changes
 from messages import extract_codes
@@ -121,9 +123,9 @@ def printed(**result):
     return "".join(f"{line}\n" for line in lines)
 
 
-def steps(**have):
-    want, found = make_converged_instance()
-    return [describe_step(step) for step in plan_instance_changes(want, deep_merge(found, have))]
+def steps(**changes):
+    spec, state = make_converged_instance()
+    return [str(step) for step in plan_instance_changes(*load_instance(spec, deep_merge(state, changes)))]
 
 
 def settings_changed_by_hand():
@@ -149,8 +151,8 @@ def restore_points():
 
 
 def requested_restart():
-    want, have = make_converged_instance()
-    return printed(steps=map(describe_step, plan_instance_changes({**want, "force_restart": True}, have)))
+    spec, state = make_converged_instance()
+    return printed(steps=map(str, plan_instance_changes(*load_instance({**spec, "force_restart": True}, state))))
 
 
 def switchover_steps():
@@ -161,9 +163,11 @@ def switchover_steps():
 
 
 def redis_restore_steps():
-    actions = ("fetch", "close", "save", "load", "follow", "compare", "open")
-    want = {"deployment": {"me": "cache1"}, "snapshot": {"id": "1"}, "include_patterns": [], "exclude_patterns": []}
-    return printed(steps=[redis_restore.describe_step({"do": action}, want, {}, {}) for action in actions])
+    backup, host = Backup("1", "1", 0), "cache1"
+    steps = [redis_restore.FetchBackup(backup, host), redis_restore.BlockWrites(host, 0)]
+    steps += [redis_restore.SaveCurrentData(host), redis_restore.LoadBackup(backup, host)]
+    steps += [redis_restore.WaitForDisk(host), redis_restore.CompareData([host]), redis_restore.AllowWrites(host, 0)]
+    return printed(steps=map(str, steps))
 
 
 def redis_removal_steps():
@@ -178,8 +182,8 @@ def citus_restore_steps():
 
 
 def citus_rebalance_steps():
-    move = {"tables": ["users"], "bytes": 1 << 20, "from": "db2", "to": "db3"}
-    return printed(steps=[citus_rebalance.describe_step({**move, "do": do}, {}) for do in ("start", "move", "wait")])
+    move = MoveShard(Move(["users"], 1 << 20, "db2 5432", "db3 5432"), "db2", "db3")
+    return printed(steps=map(str, [StartRebalance("by_disk_size"), move, WaitForMoves()]))
 
 
 def warming_result():

@@ -13,6 +13,7 @@ from pathlib import Path
 import doctor_evidence
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import Risk
 from ansible_collections.cistern.core.plugins.module_utils.redis import data_files
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import report as cache_report
@@ -74,7 +75,8 @@ def test_adopted_inventory_contains_exactly_the_inspected_values(text):
     user = {"rules": ["on", text, "#hash"], "is_saved": True, "passwords": []}
     instance = {"settings": values, "defaults": {f"x{text}": ""}, "password": text, "users": {f"x{text}": user}}
     instance["lines"] = {"include": [[text]]}
-    other = {**test_redis_adoption.describe_host(1)["sentinel"]["monitors"]["main"], "runid": "other"}
+    other = test_redis_adoption.describe_host(1)["sentinel"]["monitors"]["main"]
+    other["options"]["runid"] = "other"
     adopted = test_redis_adoption.adopt(old1={"instance": instance, "sentinel": {"monitors": {f"x{text}": other}}})
     if re.search("[\ud800-\udfff]", text):
         with raises(Refused, "ADOPT_VALUE_UNSAFE"):
@@ -195,7 +197,7 @@ def test_cache_report_shows_reported_text_as_text(text):
 @SETTINGS
 @given(TEXT)
 def test_each_validation_error_is_one_line(text):
-    lines = build_failure_result([f"[HOST_PORT_IN_USE] {text}"])["msg"].split("\n")
+    lines = build_failure_result([Finding("HOST_PORT_IN_USE", text)])["msg"].split("\n")
     assert len(lines) == 2
     assert_printable(lines)
 
@@ -220,7 +222,7 @@ def test_output_of_every_module_is_escaped(path):
 @given(TEXT.filter(lambda text: not re.search("[\ud800-\udfff]", text)))
 @example("a ansible_host=b")
 def test_suggested_confirmation_sets_only_that_variable(text):
-    option, value = shlex.split(str(Risk("", "", text)).partition("rerun with ")[2])
+    option, value = shlex.split(str(Risk("", "", "", text).finding).partition("rerun with ")[2])
     assert option == "-e"
     if value.startswith("{"):
         assert {key: str(each) for key, each in evaluate_yaml(value).items()} == {"cistern_confirm": text}
@@ -232,7 +234,7 @@ def test_suggested_confirmation_sets_only_that_variable(text):
 @given(TEXT)
 def test_command_for_a_safety_copy_passes_each_setting_as_one_argument(text):
     name, directory = f"{text};{MARKER}", f"/data/{text};{MARKER}"
-    message = data_files.format_safety_copy_message({"dbfilename": name}, directory)
+    message = str(data_files.describe_safety_copy({"dbfilename": name}, directory))
     command = message.partition("To recover keys, run `")[2].rpartition("` as ")[0]
     assert MARKER not in remove_quoted_text(command)
     assert shlex.split(command)[3:9] == ["--unixsocket", f"{directory}/s", "--dir", directory, "--dbfilename", name]

@@ -331,7 +331,6 @@ argument_specs:
           - Directory on the controller that holds the cluster's CA, C(ca.crt) and C(ca.key). A CA is created if there is none; to use your own, put
             it there before the first run. Certificates in C(trusted/) are also trusted, and C(issued/) holds externally issued node certificates.
           - Everyone who runs this inventory needs access to it. Nobody else should have access.
-          - A CA at the previous default, C(pki/citus), remains in use.
         type: path
         default: .cistern-pki/citus in the inventory directory
       citus_ca_certificate:

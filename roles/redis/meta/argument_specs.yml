@@ -247,7 +247,6 @@ argument_specs:
             host certificates.
           - Make it accessible to all operators of this inventory and to no one else. Any holder of a certificate from this CA can
             impersonate a server of the deployment.
-          - A CA at the previous default, C(pki/redis/<deployment>), remains in use.
         type: path
         default: .cistern-pki/redis/ followed by redis_deployment, in the inventory directory
       redis_ca_certificate:

@@ -59,7 +59,7 @@ def test_variable_from_a_third_party_redis_role_is_rejected_with_the_name_to_use
 
 
 def test_migration_hints_for_third_party_role_variables_name_only_valid_redis_directives():
-    assert not variable_names.FOREIGN_VARIABLES.keys() & schema.load_role_argument_spec().keys()
+    assert not variable_names.FOREIGN_VARIABLES.keys() & role_files.load_role_argument_spec("redis").keys()
     for name in variable_names.FOREIGN_DIRECTIVES.values():
         found = str(
             [

@@ -18,16 +18,23 @@ def authority():
     return certificates.Authority.unknown()
 
 
+def describe_client(client_files, authority, ca="", **more):
+    pair = certificate.Pair(client_files["sslcert"], client_files["sslkey"])
+    return certificate.Certificate("", "", ca, authority=authority.pem(), days_left=30, client=pair, **more)
+
+
+def install(pair, text):
+    tls = certificate.Certificate(**pair, ca="", certificate_content=text)
+    certificate.install_certificate_and_key(tls, pwd.getpwuid(os.geteuid()).pw_name)
+
+
 def renewal_reason(client_files, authority, name="chat", **more):
-    pair = {"certificate": client_files["sslcert"], "key": client_files["sslkey"]}
-    return certificate.find_client_certificate_renewal_reason(
-        {"client": pair, "authority": authority.pem(), "days_left": 30, **more}, name
-    )
+    return certificate.find_client_certificate_renewal_reason(describe_client(client_files, authority, **more), name)
 
 
 def test_reports_why_a_client_certificate_needs_renewal(authority, tmp_path):
     client_files = authority.certificate_for(tmp_path / "good", "chat", until=90 * DAY)
-    assert renewal_reason(client_files, authority) == ""
+    assert renewal_reason(client_files, authority) is None
     assert renewal_reason(client_files, authority, rotate=True) == certificate.ROTATION_REQUESTED
     assert renewal_reason(client_files, authority, name="cart") == Message("TLS_CERT_WRONG_COMMON_NAME", "cart")
     assert renewal_reason(client_files, certificates.Authority.unknown()) == Message("TLS_CERT_OTHER_CA")
@@ -44,7 +51,7 @@ def test_certificate_and_key_are_replaced_together(authority, tmp_path):
     pair = {"certificate": current["sslcert"], "key": current["sslkey"]}
     text = Path(renewed["sslcert"]).read_text()
     Path(f"{pair['key']}.new").write_text(Path(renewed["sslkey"]).read_text())
-    certificate.install_certificate_and_key({**pair, "certificate_content": text}, pwd.getpwuid(os.geteuid()).pw_name)
+    install(pair, text)
     assert renewal_reason(current, authority, name="") == Message("TLS_CERT_EXPIRING", 30)
     assert Path(pair["certificate"]).read_text() == text and not (tmp_path / "has/client.key.new").exists()
 
@@ -56,7 +63,7 @@ def test_certificate_matches_its_key_whenever_the_installation_waits_for_the_dis
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     monkeypatch.setattr(os, "fsync", lambda _file: context.load_cert_chain(pair["certificate"], pair["key"]))
     text = Path(renewed["sslcert"]).read_text()
-    certificate.install_certificate_and_key({**pair, "certificate_content": text}, pwd.getpwuid(os.geteuid()).pw_name)
+    install(pair, text)
     assert Path(pair["key"]).read_text() == Path(renewed["sslkey"]).read_text()
 
 
@@ -64,19 +71,20 @@ def test_client_certificate_is_reissued_by_a_new_ca_only_after_the_servers_trust
     """Otherwise the servers would reject the new certificate, and the run could not connect to update them."""
     client_files = authority.certificate_for(tmp_path / "programs", "programs", until=90 * DAY)
     another, trusted = certificates.Authority.unknown(), tmp_path / "ca.crt"
-    pair = {"certificate": client_files["sslcert"], "key": client_files["sslkey"]}
-    tls = {"client": pair, "authority": another.pem(), "days_left": 30, "ca": str(trusted)}
+    tls = describe_client(client_files, another, str(trusted))
     trusted.write_text(authority.pem())
     assert (
         certificate.find_reason_to_renew_client_certificate_now(tls),
         certificate.detect_client_certificate_from_old_ca(tls),
-    ) == ("", "")
+    ) == (None, None)
     trusted.write_text(another.pem() + authority.pem())
     assert (
         certificate.find_reason_to_renew_client_certificate_now(tls),
         certificate.detect_client_certificate_from_old_ca(tls),
-    ) == ("", certificate.OTHER_CA)
+    ) == (None, certificate.OTHER_CA)
     assert (
-        certificate.find_reason_to_renew_client_certificate_now({**tls, "client": {**pair, "key": "none"}})
+        certificate.find_reason_to_renew_client_certificate_now(
+            describe_client({**client_files, "sslkey": "none"}, another, str(trusted))
+        )
         == certificate.CERTIFICATE_MISSING
     )
