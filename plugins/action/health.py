@@ -10,7 +10,7 @@ from ..plugin_utils.ansible_compat import TaskData, Variables
 from ..plugin_utils.common import hostvars
 from ..plugin_utils.common.action import ReportingAction
 from ..plugin_utils.doctor import verdict
-from ..plugin_utils.model import site, summary  # noqa: F401 - compiled once, before Ansible forks
+from ..plugin_utils.model import summary
 
 
 class ActionModule(ReportingAction):

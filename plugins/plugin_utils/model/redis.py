@@ -140,6 +140,17 @@ def list_required_deployment_locks(variables: HostVariables) -> list[LockHost]:
     return list_lock_hosts("redis", locked)
 
 
+def needs_preparation(variables: HostVariables) -> bool:
+    """Whether any task of tasks/prepare.yml may apply to this host."""
+    instance = RedisInstance(variables)
+    return (
+        bool(instance.plan.upgrades)
+        or instance.host in instance.selected.moved_primaries.values()
+        or instance.plan_instance_packages().is_needed
+        or instance.plan_instance_certificates().is_needed
+    )
+
+
 def describe_switchover(variables: HostVariables) -> Switchover:
     """This function does not validate the request. The redis_failover action plugin does."""
     host = RedisHost(variables)
@@ -256,6 +267,7 @@ SPECS: dict[str, Callable[[HostVariables], object]] = {
     "locks": list_required_deployment_locks,
     "server": _bind(RedisInstance, RedisInstance.build_connection_args),
     "instance": _bind(RedisInstance, RedisInstance.describe_desired_instance_state),
+    "needs_preparation": needs_preparation,
     "packages": _bind(RedisInstance, RedisInstance.plan_instance_packages),
     "certificates": _bind(RedisInstance, RedisInstance.plan_instance_certificates),
     "rollout": _bind(RedisInstance, RedisInstance.plan_reconfiguration_and_restart),

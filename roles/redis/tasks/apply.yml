@@ -13,6 +13,17 @@
   when: inventory_hostname in __redis_plan.selected.instances
   tags: [always]
 
+# redis_config has already checked a standalone instance. One host stays to report the result.
+- name: Skip standalone instances that need nothing else
+  ansible.builtin.meta: end_role
+  when:
+    - inventory_hostname in __redis_plan.selected.instances and __redis_configured.available | default(false)
+    - inventory_hostname not in __redis_plan.selected.sentinels and __redis_plan.upgrades == {}
+    - inventory_hostname != __redis_plan.selected.active | select('in', ansible_play_batch) | last
+    # Only an instance without backups has this key.
+    - not __redis_observed.needs_changes.backup_left | default(true)
+  tags: [always]
+
 - name: Install and configure Sentinel
   ansible.builtin.include_tasks: sentinel.yml
   when: inventory_hostname in __redis_plan.selected.sentinels and not __redis_sentinel_rollout.is_halted

@@ -1,14 +1,19 @@
 ---
 # Provisions a Redis instance with its Sentinel, backups and firewall rules, then checks the deployment's health.
 
+# This comes first because its action loads the role's Python code before Ansible forks the workers of later tasks.
+- name: Validate the variables
+  ansible.builtin.import_tasks: validate.yml
+  tags: [always]
+
 - name: Validate the firewall variables
   ansible.builtin.include_role: {name: firewall, tasks_from: validate, rolespec_validate: false, apply: {tags: [always]}}
   when: not __cistern_in_site | default(false) and lookup('cistern.core.spec', 'firewall.is_enabled')
   run_once: true
   tags: [always]
 
-- name: Validate the variables and inspect the hosts
-  ansible.builtin.import_tasks: observe.yml
+- name: Inspect the hosts and compare them with the variables
+  ansible.builtin.import_tasks: compare.yml
   tags: [always]
 
 # A skipped task costs a process per host, and a meta task costs none. One host stays to report the result.
