@@ -3,6 +3,8 @@
 python bench/profile_runs.py        prints a table, and updates it in docs/performance.md
 """
 
+import datetime
+import os
 import re
 import statistics
 from collections import Counter
@@ -35,11 +37,24 @@ def format_table(profiles):
     """`profiles` is {kind of run: the result of each round}."""
     names = dict.fromkeys(name for rounds in profiles.values() for each in rounds for name in each)
     rows = {name: [statistics.median(each[name] for each in rounds) for rounds in profiles.values()] for name in names}
-    long = dict(sorted(((name, row) for name, row in rows.items() if max(row) >= MIN_SECONDS), key=lambda x: -sum(x[1])))
-    long[OTHERS] = [sum(row[column] for name, row in rows.items() if name not in long) for column in range(len(profiles))]
+    long = dict(
+        sorted(((name, row) for name, row in rows.items() if max(row) >= MIN_SECONDS), key=lambda x: -sum(x[1]))
+    )
+    long[OTHERS] = [
+        sum(row[column] for name, row in rows.items() if name not in long) for column in range(len(profiles))
+    ]
     lines = [f"| Seconds | {' | '.join(report.CASES[case] for case in profiles)} |", "|---|" + "---:|" * len(profiles)]
-    lines += [f"| {name} | {' | '.join(f'{each:.1f}' if each else '-' for each in row)} |" for name, row in long.items()]
-    return "\n".join([*lines, "", report.describe_measurement(), ""])
+    lines += [
+        f"| {name} | {' | '.join(f'{each:.1f}' if each else '-' for each in row)} |" for name, row in long.items()
+    ]
+    return "\n".join(
+        [
+            *lines,
+            "",
+            f"Measured on {datetime.date.today()}, with {os.cpu_count()} cores for the controller and all hosts.",
+            "",
+        ]
+    )
 
 
 def main():
