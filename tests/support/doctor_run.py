@@ -37,7 +37,7 @@ def run_doctor(playbook, inventory, path, options=(), *, hidden=(), **extra_vars
         for group, role, prefix in (("redis", "redis", "redis_"), ("citus", "citus", "citus_"))
         for host_vars in read_host_vars(inventory, group, role, (prefix,)).values()
         for name, value in host_vars.items()
-        if name.endswith("_password")
+        if name.endswith("_password") and value
     }
     variables = {"doctor_json": str(path), "doctor_thresholds": RELAXED_THRESHOLDS, **extra_vars}
     path.unlink(missing_ok=True)
