@@ -31,7 +31,7 @@ options:
     description: "Seconds since clients received the new passwords, for V(wait)."
     type: float
     default: 0
-  grace_seconds: {description: Grace period in seconds., type: int, default: 300}
+  grace_seconds: {description: Grace period in seconds., type: int, default: 0}
   restarted: {description: "Whether every application was restarted, in V(wait).", type: bool, default: false}
 """
 EXAMPLES = r"""

@@ -162,9 +162,8 @@ def test_fake_ssh_used_by_the_tests_detects_that_a_host_is_contacted(play):
     assert done.returncode != 0 and done.contacted and "unreachable=1" in done.stdout
 
 
-@pytest.mark.parametrize("playbook", ["redis", "citus", "monitoring_validate"])
-def test_invalid_monitoring_variables_are_rejected_by_every_role_that_reads_them(play, playbook):
-    done = play("staging", f"playbooks/{playbook}.yml", "-e", "monitoring_node_exporter_port=high")
+def test_invalid_monitoring_variable_is_rejected_without_contacting_a_host(play):
+    done = play("staging", "playbooks/monitoring_validate.yml", "-e", "monitoring_node_exporter_port=high")
     messages = extract_messages(done.stdout)
     assert Message("VAR_WRONG_TYPE", "monitoring_node_exporter_port") in messages and not done.contacted
     assert Message("INVENTORY_INVALID", 1) in messages

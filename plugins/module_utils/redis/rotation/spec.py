@@ -24,7 +24,7 @@ class RotationSpec:
     users: list[User] = field(default_factory=list)
     phase: Phase = "accept"
     elapsed_seconds: float = 0
-    grace_seconds: int = 300
+    grace_seconds: int = 0
     restarted: bool = False
 
 
