@@ -190,5 +190,6 @@ removed:
   - >-
     **Breaking:** The hints for variables of earlier development versions, and the codes ``VAR_REPLACED``, ``TLS_CA_DIR_DEPRECATED`` and
     ``REDIS_AUDIT_FAILED``. The doctor reports ``DOCTOR_DATABASE_NO_TLS`` and ``DOCTOR_DATABASE_URL_INVALID`` as text without these codes.
+  - "**Breaking:** The role ``app_example`` and ``app.yml`` are not in the built collection. A checkout has the role in ``examples/roles/``."
   - "**Breaking:** The playbook ``health.yml``. The roles and playbooks end with the health check."
   - "**Breaking:** All filters except ``redis_lines``, ``alternative_name`` and ``default_ca_dir``."

@@ -33,12 +33,16 @@ RUN_TIMEOUT, TEST_CPU_SECONDS = 300, 30  # a test that uses more CPU time is ass
 MAX_SURVIVAL_RATIO = 0.05
 # Only code without side effects is mutated. The Molecule scenarios cover code that reads or changes hosts.
 HOST, CONTROLLER = "plugins/module_utils", "plugins/plugin_utils"
+DATA_SAFETY = [
+    *(f"{HOST}/{name}.py" for name in ("host/safety", "**/*risks", "citus/membership")),
+    *(f"{HOST}/redis/{name}.py" for name in ("data_sets", "start_guard/decision")),
+]
 PURE = [
     *(f"{HOST}/**/{name}.py" for name in ("plan", "describe", "replication")),
-    "plugins/module_utils/host/claims/conflicts.py",
-    "plugins/module_utils/host/claims/unit_conflicts.py",
+    *(f"{HOST}/host/claims/{name}.py" for name in ("conflicts", "overrides")),
+    *DATA_SAFETY,
     *(f"{HOST}/redis/{name}.py" for name in ("configuration", "info", "topology", "sentinel/conf")),
-    *(f"{HOST}/redis/{name}.py" for name in ("restarts", "instance/access", "instance/*_risks", "sentinel/logins")),
+    *(f"{HOST}/redis/{name}.py" for name in ("restarts", "instance/access", "sentinel/logins")),
     *(f"{HOST}/citus/{name}.py" for name in ("server/settings", "tables/keys", "tables/spec")),
     *(f"{HOST}/cache/{name}.py" for name in ("key_patterns", "inspect/key_stats")),
     *(f"{HOST}/host/{name}.py" for name in ("endpoint", "secrets")),

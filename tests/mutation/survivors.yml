@@ -21,18 +21,10 @@
   line: 'if other and same and head != groups[name].head and other > name:'
   mutation: '> -> >='
   reason: The first table of another group is never the table itself.
-- file: plugins/module_utils/host/claims/unit_conflicts.py
-  line: return ""
-  mutation: return None
-  reason: Callers only test the result for truth.
 - file: plugins/module_utils/host/endpoint.py
   line: 'tls: bool = False'
   mutation: False -> True
   reason: No code reads this default.
-- file: plugins/module_utils/host/spelling.py
-  line: found = difflib.get_close_matches(str(name), list(names), 1, alike)
-  mutation: 1 -> 2
-  reason: Only the first match is used.
 - file: plugins/module_utils/redis/configuration.py
   line: words = line.split(None, 1)
   mutation: 1 -> 2
@@ -49,10 +41,6 @@
   line: 'with ThreadPoolExecutor(max_workers=16) as pool:'
   mutation: 16 -> 17
   reason: The number of threads does not affect the result.
-- file: plugins/module_utils/units/plan.py
-  line: 'or _newer(reloads, have, max(is_now["since"], is_now.get("reloaded", 0)))'
-  mutation: 0 -> 1
-  reason: A running unit always started later than one second after the epoch.
 - file: plugins/plugin_utils/cache/advice.py
   line: buffers = facts.clients_memory or 0
   mutation: 0 -> 1
@@ -73,10 +61,6 @@
   line: width = 100 * family.bytes / (database.bytes or 1)
   mutation: 1 -> 2
   reason: If the total is 0 bytes, every part is 0 too.
-- file: plugins/plugin_utils/common/evaluation.py
-  line: return "".join(piece for pair in zip(literals, [*values, ""], strict=True) for piece in pair)
-  mutation: True -> False
-  reason: A split always yields one more literal than names, so the lengths are equal.
 - file: plugins/plugin_utils/doctor/findings/database.py
   line: left = (database.expires or 0) - _get_time(case, host)
   mutation: 0 -> 1
@@ -105,10 +89,6 @@
   line: seconds = declared.values.get("doctor_timeout", 1)
   mutation: 1 -> 2
   reason: Both defaults are valid.
-- file: plugins/plugin_utils/host/claims.py
-  line: '"port": integer(values["tls-port"], 0),'
-  mutation: 0 -> 1
-  reason: The previous line has already excluded non-numeric ports.
 - file: plugins/plugin_utils/host/names.py
   line: return False
   mutation: return None
@@ -117,22 +97,6 @@
   line: 'if series < (8, 0) or threads == 1 or 3 * threads <= clients + 64:'
   mutation: 1 -> 2
   reason: The minimum maxclients is enough for both one and two threads.
-- file: plugins/plugin_utils/redis/rules.py
-  line: port = _number(config, "tls-port") if tls else _number(config, "port", 6379)
-  mutation: 6379 -> 6380
-  reason: The port is only compared with 55535.
-- file: plugins/plugin_utils/redis/rules.py
-  line: threads, clients = _number(config, "io-threads", 1), _number(config, "maxclients", 10000)
-  mutation: 1 -> 2
-  reason: The minimum maxclients is enough for both one and two threads.
-- file: plugins/plugin_utils/redis/rules.py
-  line: threads, clients = _number(config, "io-threads", 1), _number(config, "maxclients", 10000)
-  mutation: 10000 -> 10001
-  reason: The maximum number of threads needs only 320 clients.
-- file: plugins/plugin_utils/redis/values.py
-  line: 'seconds, changes = (_number(one, {"type": "int", "min": low}) for one, low in zip(line, (1, 0), strict=True))'
-  mutation: True -> False
-  reason: Lines without exactly two arguments have already been rejected.
 - file: plugins/plugin_utils/cache/data/baseline.yml
   line: 'jitter: 10'
   mutation: 10 -> 11
