@@ -11,7 +11,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(ROOT / "collections"))
 
-from ansible_collections.cistern.core.plugins.module_utils.host.claims import observe  # noqa: E402 - needs sys.path
+from ansible_collections.cistern.core.plugins.module_utils.host.claims import observe, spec  # noqa: E402
 
 CPU_LIMIT_SECONDS = 0.2
 REJECTION_LIMIT_SECONDS = 3
@@ -32,17 +32,15 @@ def is_rejection_fast(playbook: str, variable: str) -> bool:
 
 def main():
     with socket.create_server(("127.0.0.1", 0)) as listener:
-        resources = {
-            "ours": [],
-            "ports": [{"port": listener.getsockname()[1]}],
-            "directories": [{"path": "/var/lib/redis"}],
-            "units": [{"unit": "redis-server.service"}],
-            "binds": [{"addresses": ["127.0.0.1"]}],
-            "clusters": [],
-            "names": [],
-        }
+        claims = spec.Claims(
+            "localhost",
+            ports=[spec.PortClaim("Redis", "redis_port", listener.getsockname()[1], ["127.0.0.1"])],
+            directories=[spec.DirectoryClaim("Redis", "redis_data_dir", "/var/lib/redis")],
+            units=[spec.UnitClaim("Redis", "redis-server.service", "redis-server")],
+            binds=[spec.BindClaim("Redis", "redis_bind", ["127.0.0.1"])],
+        )
         started = time.process_time()
-        observe.inspect_required_host_resources(resources)
+        observe.observe_usage(claims)
         seconds = time.process_time() - started
     print(f"Preflight check: {seconds:.3f} s of CPU (limit: {CPU_LIMIT_SECONDS} s)")
     rejections = [

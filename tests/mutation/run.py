@@ -33,14 +33,23 @@ RUN_TIMEOUT, TEST_CPU_SECONDS = 300, 30  # a test that uses more CPU time is ass
 MAX_SURVIVAL_RATIO = 0.05
 # Only code without side effects is mutated. The Molecule scenarios cover code that reads or changes hosts.
 HOST, CONTROLLER = "plugins/module_utils", "plugins/plugin_utils"
-DATA_SAFETY = [
-    *(f"{HOST}/{name}.py" for name in ("host/safety", "**/*risks", "citus/membership")),
-    *(f"{HOST}/redis/{name}.py" for name in ("data_sets", "start_guard/decision")),
+# The code that decides whether a change endangers data.
+SAFETY = [
+    f"{HOST}/host/safety.py",
+    *(f"{HOST}/**/{name}.py" for name in ("risks", "*_risks")),
+    *(f"{HOST}/redis/{name}.py" for name in ("data_sets", "start_guard/decision", "cluster/failover")),
+    *(f"{HOST}/redis/{name}/steps.py" for name in ("instance", "sentinel", "cluster", "switchover", "removal")),
+    f"{HOST}/redis/restore/**/steps.py",
+    *(f"{HOST}/citus/{name}/steps.py" for name in ("server", "nodes", "rebalance", "restore")),
+    f"{HOST}/citus/membership.py",
+    *(f"{CONTROLLER}/{name}.py" for name in ("citus/data_safety", "redis/start_risks")),
 ]
+# Of these files, which also change hosts, only the methods find_risks() are mutated.
+MIXED = {"steps.py", "failover.py"}
 PURE = [
+    *SAFETY,
     *(f"{HOST}/**/{name}.py" for name in ("plan", "describe", "replication")),
     *(f"{HOST}/host/claims/{name}.py" for name in ("conflicts", "overrides")),
-    *DATA_SAFETY,
     *(f"{HOST}/redis/{name}.py" for name in ("configuration", "info", "topology", "sentinel/conf")),
     *(f"{HOST}/redis/{name}.py" for name in ("restarts", "instance/access", "sentinel/logins")),
     *(f"{HOST}/citus/{name}.py" for name in ("server/settings", "tables/keys", "tables/spec")),
@@ -56,16 +65,26 @@ DATA = [f"{CONTROLLER}/**/data/*.yml", "roles/*/defaults/main.yml", "roles/*/var
 TEST_FILTER = "not (generated_reference or test_ansible_doc)"
 
 
-def sample_mutants(count, seed, only):
+def list_python_mutants(path, text):
+    """Return the mutants of a Python file, apart from those in a decorator such as @dataclass(frozen=True)."""
+    lines = text.splitlines()
+    mutants = [each for each in mutators.mutate_python(text) if not lines[each[0] - 1].lstrip().startswith("@")]
+    if path.name not in MIXED:
+        return mutants
+    methods = [node for node in ast.walk(ast.parse(text)) if getattr(node, "name", "") == "find_risks"]
+    return [each for each in mutants if any(node.lineno <= each[0] <= node.end_lineno for node in methods)]
+
+
+def sample_mutants(count, seed, only, patterns):
     """Return [(path, line number, description, mutated source)], sampled evenly across files regardless of size."""
     found = []
-    paths = [path for pattern in (*PURE, *DATA) for path in sorted(ROOT.glob(pattern)) if path.name not in NOT_PURE]
+    paths = [path for pattern in patterns for path in sorted(ROOT.glob(pattern)) if path.name not in NOT_PURE]
     for path in dict.fromkeys(paths):
         name = str(path.relative_to(ROOT))
         if only and not any(word in name for word in only):
             continue
         text = path.read_text(encoding="utf-8")
-        mutants = mutators.mutate_yaml(text) if path.suffix == ".yml" else mutators.mutate_python(text)
+        mutants = mutators.mutate_yaml(text) if path.suffix == ".yml" else list_python_mutants(path, text)
         random.Random(seed).shuffle(mutants)  # seed per file, so that editing one file does not affect the others
         found.append([(name, *each) for each in mutants])
     interleaved = [each[turn] for turn in range(max(map(len, found), default=0)) for each in found if turn < len(each)]
@@ -204,12 +223,13 @@ def main():
     parser.add_argument("--count", type=int, default=200)
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--only", nargs="*", default=[])
+    parser.add_argument("--safety", action="store_true", help="only the code that protects data")
     parser.add_argument("--skip", type=int, default=0, help="skip this many mutants")
     args = parser.parse_args()
     listed = yaml.safe_load((Path(__file__).parent / "survivors.yml").read_text(encoding="utf-8"))
     reasons = {(each["file"], each["line"], each["mutation"]): each["reason"] for each in listed}
     imports, survived, accepted, began = map_test_imports(), [], [], time.monotonic()
-    chosen = sample_mutants(args.count, args.seed, args.only)[args.skip :]
+    chosen = sample_mutants(args.count, args.seed, args.only, SAFETY if args.safety else [*PURE, *DATA])[args.skip :]
     tests_by_file = {name: select_tests(name, imports) for name, *_more in chosen}
     with tempfile.TemporaryDirectory(prefix="cistern-mutants-") as directory:
         copy = copy_repository(directory)
