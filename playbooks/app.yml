@@ -31,7 +31,7 @@
   any_errors_fatal: true
   tags: [app]
   tasks:
-    - name: Validate the example application's variables
+    - name: Validate the example application's variables  # noqa: role-name[path] - the role is not in the collection
       ansible.builtin.import_role:
         name: ../examples/roles/app_example
         tasks_from: validate
@@ -47,7 +47,7 @@
   any_errors_fatal: true
   tags: [app]
   tasks:
-    - name: Apply the example application role
+    - name: Apply the example application role  # noqa: role-name[path] - the role is not in the collection
       ansible.builtin.import_role:
         name: ../examples/roles/app_example
         rolespec_validate: false

@@ -43,7 +43,7 @@ def run_tasks(directory, tasks):
         "hosts": "redis",
         "gather_facts": False,
         "vars": {"__cistern_operation": "redis_upgrade", "cistern_target": "cache"},
-        "tasks": [validate, {"set_fact": {"__redis_observed": OBSERVED}}, load_task("observe", -1), *tasks],
+        "tasks": [validate, {"set_fact": {"__redis_observed": OBSERVED}}, load_task("compare", -1), *tasks],
     }
     (directory / "hosts.json").write_text(json.dumps({"redis": {"hosts": HOSTS, "vars": VARIABLES}}))
     (directory / "play.yml").write_text(yaml.dump([play]))
@@ -51,7 +51,7 @@ def run_tasks(directory, tasks):
 
 
 def test_upgrade_selects_and_backs_up_only_its_target(tmp_path):
-    backup = load_task("converge", 0)
+    backup = load_task("prepare", 0)
     backup["ansible.builtin.include_tasks"]["file"] = f"{ROOT}/roles/redis/tasks/backup_now.yml"
     show = {"debug": {"msg": "active={{ __redis_plan.selected.active | join(',') }};"}}
     output = run_tasks(tmp_path, [backup, show])
