@@ -47,8 +47,12 @@
   any_errors_fatal: true
   tags: [app]
   tasks:
+    # With `when` on the role, Ansible would still evaluate each task's `loop` and `delegate_to`.
+    - name: Skip hosts that do not run the example application
+      ansible.builtin.meta: end_host
+      when: not app_example | default(false) | bool
+
     - name: Apply the example application role  # noqa: role-name[path] - the role is not in the collection
       ansible.builtin.import_role:
         name: ../examples/roles/app_example
         rolespec_validate: false
-      when: app_example | default(false) | bool

@@ -11,12 +11,14 @@ import time
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 
-from ..host import exporters, facts, fs, kernel
+from ..host import exporters, facts, fs, kernel, systemd
 from ..host.logs import read_command_output
 
 KERNEL_SETTINGS = ("vm.overcommit_memory", "transparent_hugepage", "net.core.somaxconn")
 NTP_SERVICES = ("chrony", "chronyd", "systemd-timesyncd", "ntpsec", "ntp")
 FIREWALLS = ("ufw", "firewalld", "nftables", "cistern-firewall")
+# The jobs and exporters. The doctor inspects the servers separately.
+AUXILIARY_UNITS = ("cistern-cache-*", "cistern-*-backup*", "cistern-certificates.*", *exporters.UNITS)
 # From <sys/timex.h>: the clock is not synchronized.
 STA_UNSYNC = 0x40
 OOM_KILL_PATTERN = r"oom-kill|Out of memory: Killed|killed by the OOM killer"
@@ -68,6 +70,8 @@ class MachineState:
     firewalled_ports: list[int] = field(default_factory=list)
     # {unit: port} of the exporters that systemd's IP filter does not protect.
     unfiltered: dict[str, int] = field(default_factory=dict)
+    # {unit: its last journal lines}
+    failed_units: dict[str, str] = field(default_factory=dict)
 
 
 def collect_machine_state(directories: Iterable[str]) -> MachineState:
@@ -82,6 +86,7 @@ def collect_machine_state(directories: Iterable[str]) -> MachineState:
         firewalls=list_active_firewalls(),
         firewalled_ports=list_firewalled_ports(),
         unfiltered={each.unit: each.port for each in exporters.find_unfiltered()},
+        failed_units=systemd.read_failures(*AUXILIARY_UNITS),
     )
 
 

@@ -195,6 +195,15 @@ def read_journal_tail(unit: str) -> str:
     return logs.read_command_output(*command, seconds=QUERY_TIMEOUT_SECONDS).strip()
 
 
+def read_failures(*patterns: str) -> dict[str, str]:
+    """Return {unit: its last three journal lines} for the failed units that match any of these names or globs."""
+    if not patterns:
+        return {}
+    listed = _call_systemctl("list-units", "--failed", "--plain", "--no-legend", "--full", "--", *patterns).stdout
+    names = [line.split()[0] for line in listed.splitlines() if line.strip()]
+    return {name: " | ".join(read_journal_tail(name).splitlines()[-3:]) for name in names}
+
+
 def run_systemctl(
     operation: str, *units: str, seconds: float | None = JOB_TIMEOUT_SECONDS, notifies: bool = False
 ) -> None:

@@ -18,8 +18,6 @@ from ..host.findings import Finding, Severity
 from ..host.systemd import UnitState
 from .spec import BACKUP_SUFFIX, COMMAND_TIMEOUT_SECONDS, Unit, UnitsSpec
 
-JOURNAL_LINES = 3
-
 
 @dataclass(frozen=True)
 class UnitsState:
@@ -70,11 +68,9 @@ def find_failed_units(spec: UnitsSpec) -> list[Finding]:
     """Return a warning with the last journal lines for each failed unit, including the services that timers start."""
     names = [unit.name for unit in spec.units if not unit.absent]
     names += [name.removesuffix(".timer") + ".service" for name in names if name.endswith(".timer")]
-    failed = [name for name, state in systemd.read_unit_states(names).items() if state.active == "failed"]
-    journals = {name: " | ".join(systemd.read_journal_tail(name).splitlines()[-JOURNAL_LINES:]) for name in failed}
     return [
         Finding("UNIT_FAILED", f"{name} has failed; journal: {text}", severity=Severity.WARNING, values={"unit": name})
-        for name, text in journals.items()
+        for name, text in systemd.read_failures(*names).items()
     ]
 
 

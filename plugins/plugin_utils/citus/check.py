@@ -19,6 +19,7 @@ from ..common import certificates
 from ..common.check import find_hosts_that_skipped_role, list_excluded_hosts, require_removal_confirmation
 from ..common.hostvars import HostVariables
 from ..common.results import Register
+from ..common.validation import name_hosts
 from ..host import opt_in
 from ..host.claims import find_resource_problems
 from . import claims, data_safety, etcd, groups, high_availability, inventory, observation, spec, targets
@@ -252,7 +253,7 @@ class _Hosts:
         for host, report in self.reports.items():
             observed = self.observed[host]
             for error in [*report.errors, *(observed.catalog.errors if observed.catalog else ())]:
-                yield inventory.name_hosts(error, [host])
+                yield name_hosts(error, [host])
             if any(path.endswith(f"/{journal.CLOSED}") for path in observed.node_facts.files):
                 yield Finding(
                     "CITUS_RESTORE_IN_PROGRESS",

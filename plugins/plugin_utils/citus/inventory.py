@@ -6,7 +6,6 @@ Each error names the variable, its location, the problem and the remedy.
 from __future__ import annotations
 
 import collections
-import dataclasses
 import itertools
 from collections.abc import Iterator, Sequence
 
@@ -55,16 +54,9 @@ def validate_inventory(cluster: Cluster) -> list[Finding]:
     ]:
         found.setdefault(finding, []).extend(hosts)
     return [
-        finding if len(set(hosts)) == len(nodes) > 1 else name_hosts(finding, hosts) for finding, hosts in found.items()
+        finding if len(set(hosts)) == len(nodes) > 1 else validation.name_hosts(finding, hosts)
+        for finding, hosts in found.items()
     ]
-
-
-def name_hosts(finding: Finding, hosts: Sequence[str]) -> Finding:
-    """Return a finding whose text ends with the affected hosts in brackets."""
-    suffix = f" [{', '.join(dict.fromkeys(hosts))}]" if hosts else ""
-    if finding.remedy:
-        return dataclasses.replace(finding, remedy=finding.remedy + suffix)
-    return dataclasses.replace(finding, problem=finding.problem + suffix)
 
 
 def _validate_node(node: Node) -> Iterator[Finding]:

@@ -65,8 +65,9 @@ class Declared:
 
 
 def name_hosts(finding: Finding, hosts: Iterable[str]) -> Finding:
-    """Return a finding whose text ends with the affected hosts in brackets."""
-    suffix = f" [{', '.join(dict.fromkeys(hosts))}]"
+    """Return a finding whose text ends with the affected hosts in brackets, if there are any."""
+    names = ", ".join(dict.fromkeys(hosts))
+    suffix = f" [{names}]" if names else ""
     if finding.remedy:
         return dataclasses.replace(finding, remedy=finding.remedy + suffix)
     return dataclasses.replace(finding, problem=finding.problem + suffix)

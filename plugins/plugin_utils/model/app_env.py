@@ -24,6 +24,7 @@ from ..redis.deployments import Deployment, Deployments
 from ..redis.result import CheckResult
 from ..redis.spec import Host, Instance
 from .base import Model, build_file_spec
+from .signing import SigningRequest
 
 CERTIFICATE_DAYS = 397
 LONGEST_COMMON_NAME = 64
@@ -40,18 +41,6 @@ class Products:
 @dataclass(frozen=True)
 class LoopResult:
     results: list[object] = field(default_factory=list)
-
-
-@dataclass(frozen=True)
-class SigningRequest:
-    """The variable certificates_server of the role certificates."""
-
-    key: str
-    certificate: str
-    owner: str
-    names: list[str]
-    common_name: str
-    days: int
 
 
 @dataclass(frozen=True)

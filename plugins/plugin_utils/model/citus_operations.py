@@ -13,9 +13,9 @@ from ...module_utils.citus.restore.spec import HbaFiles, RestoreNode, RestorePla
 from ...module_utils.host.findings import Finding, format_all
 from ..app_env.delivery import check_env_files_are_deployed
 from ..citus import backup, restore, spec
-from ..citus.inventory import name_hosts
 from ..citus.spec import Backup, Retention
 from ..common.results import Register
+from ..common.validation import name_hosts
 from .citus_cluster import ClusterModel
 from .citus_server import ServerModel
 

@@ -1,12 +1,11 @@
 ---
 # A node was confirmed as lost and is now empty. It needs the backup services, and must not join the cluster.
 
+# No unit is started, because the repository rejects an empty node that has the name of the lost one.
 - name: Install the backup services
   cistern.core.systemd_units:
     service: "{{ __citus_backup_units }}"
-  register: __citus_restore_prepared
-  # The repository rejects an empty node that has the name of the lost one.
-  failed_when: __citus_restore_prepared is failed and '[BACKUP_STANZA_MISMATCH]' not in __citus_restore_prepared.msg
+    units: []
   when: __citus_node.is_backed_up
 
 - name: Fail because the cluster must be restored from a backup

@@ -151,8 +151,11 @@ def test_doctor_reports_failed_unit_and_full_disk(diagnose, replicas, cleanup):
     break_config_file(cleanup, failed)
     faults.kill_service(failed, stays_down=True)
     failed.run("systemctl restart redis-server || true")
+    full.run("systemd-run --wait --unit cistern-cache-test false || true")
+    cleanup.callback(full.run, "systemctl reset-failed cistern-cache-test")
 
     found = diagnose()
+    assert ("UNIT_FAILED", full.name) in found.of("warning")
     assert {("REDIS_FAILED", failed.name), ("REDIS_PERSISTENCE_FAILED", full.name)} <= found.of("warning")
     assert found.critical == {("REDIS_CONF_BROKEN", failed.name), ("DISK_FULL", full.name)}
     # diagnose() has verified that the password on this line is masked.

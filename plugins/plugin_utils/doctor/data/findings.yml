@@ -23,6 +23,7 @@ __doctor_findings:
     severity: warning
     topic: Hosts
     means: "any host can use the exporters, because neither systemd nor the firewall filters their ports"
+  UNIT_FAILED: {severity: warning, topic: Hosts, means: "a backup job, a cache job or an exporter has failed"}
   REDIS_PY_MISSING: {severity: critical, topic: Hosts, means: "Redis was not inspected because python3-redis is missing; a warning on an application host"}
   DISK_FULL: {severity: critical, topic: Hosts, means: a data or log file system is full}
   DISK_LOW: {severity: warning, topic: Hosts, means: a data or log file system is low on space}

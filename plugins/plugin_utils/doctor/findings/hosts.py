@@ -32,6 +32,9 @@ def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
         yield from _check_memory(case, host, machine)
         yield from _check_clock_synchronization(case, host, machine)
         yield from _check_exporters(case, host, machine)
+        for unit, journal in machine.failed_units.items():
+            fix = f"journalctl --no-pager --lines=50 --unit={quote_shell_argument(unit)}"
+            yield case.make_finding("UNIT_FAILED", host, f"{unit} has failed.", {"journal": journal}, fix)
     yield from _check_disks(case)
     yield from _check_clock_skew(case)
 
