@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 from collections.abc import Iterable
 
 from ..module_utils.host import facts, records
@@ -78,7 +79,7 @@ class ActionModule(ReportingAction):
         return result
 
     def _inspect(self, args: TaskData, task_vars: Variables) -> TaskData:
-        shared = {name: args[name] for name in records.build_argument_spec(HostRequest) if name in args}
+        shared = {each.name: args[each.name] for each in dataclasses.fields(HostRequest) if each.name in args}
         of_redis, of_citus = (product.build_options(self, task_vars, args) for product in (redis, citus))
         if not of_redis:
             module = "citus_observe" if of_citus else "observe"

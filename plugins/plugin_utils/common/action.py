@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import json
 import os
 import re
@@ -51,6 +52,8 @@ class Action(ActionBase):
     """
 
     def run(self, tmp: None = None, task_vars: Unchecked = None) -> TaskData:
+        # This worker is a fork of Ansible's main process. Each full garbage collection would copy the inherited heap.
+        gc.freeze()
         super().run(tmp, task_vars)
         return self.execute(dict(self._task.args), task_vars)
 
