@@ -25,7 +25,7 @@ options:
   days_left: {description: Minimum remaining validity in days., type: int, default: 30}
   rotate: {description: Whether to require renewal even if the certificate is valid., type: bool, default: false}
   content: {description: The new PEM certificate. Nothing is changed if it is empty., type: str, default: ''}
-  owner: {description: User and group that own both files., type: str, default: root}
+  owner: {description: User and group that own both files., type: str, required: true}
 """
 EXAMPLES = r"""
 - name: Check whether the application's client certificate needs renewal
@@ -34,6 +34,7 @@ EXAMPLES = r"""
     key: /etc/ssl/cistern-redis/cache/application.key
     authority: "{{ lookup('ansible.builtin.file', '/srv/pki/redis/cache/ca.crt') }}"
     common_name: chat
+    owner: chat
   register: found
 """
 RETURN = r"""
@@ -45,12 +46,12 @@ renewal_reason: {description: The reason for renewal. Empty if the certificate i
 class Options:
     certificate: FilePath
     key: Annotated[str, PATH, NOT_SECRET]
+    owner: str
     authority: str = ""
     common_name: str = ""
     days_left: int = 30
     rotate: bool = False
     content: str = ""
-    owner: str = "root"
 
 
 OPTIONS = Options

@@ -61,7 +61,7 @@ options:
   packaged_modules:
     description: Whether to add loadmodule lines to O(conf) for the Redis modules in the server's package.
     type: bool
-    default: true
+    required: true
   template_errors:
     description: Reasons why the controller refused a custom template. If there are any, the module fails with them.
     type: list
@@ -96,7 +96,7 @@ options:
     type: list
     elements: str
     default: []
-  default_user: {description: Whether the user C(default) is enabled., type: bool, default: true}
+  default_user: {description: Whether the user C(default) is enabled., type: bool, required: true}
   hosts_in_play: {description: "Hosts in the current run, for phase V(verify).", type: list, elements: str, default: []}
 """
 EXAMPLES = r"""

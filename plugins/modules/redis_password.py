@@ -25,7 +25,7 @@ options:
   port: {description: Port of the instance., type: int, required: true}
   password: {description: The new value of C(redis_password)., type: str, required: true}
   link_password: {description: "The new replication password. Defaults to O(password).", type: str}
-  default_user: {description: Whether C(default) may log in., type: bool, default: true}
+  default_user: {description: Whether C(default) may log in., type: bool, required: true}
   phase: {description: The rotation phase to run., type: str, choices: [accept, use, wait], default: accept}
   elapsed_seconds:
     description: "Seconds since clients received the new passwords, for V(wait)."
@@ -41,6 +41,7 @@ EXAMPLES = r"""
     addresses: [127.0.0.1]
     port: 6379
     password: "{{ redis_password }}"
+    default_user: true
 """
 RETURN = r"""
 steps: {description: "The steps that were applied, or would be in check mode.", type: list, returned: always}

@@ -46,6 +46,8 @@ def make_converged_instance():
         "addresses": ["10.0.0.2"],
         "port": 6379,
         "password": "secret",
+        "default_user": True,
+        "packaged_modules": True,
         "kernel": {"vm.overcommit_memory": 1},
         "phase": "restart",
         "immutable": {"6.0": ["databases", "dir", "dbfilename", "appendfilename", "appenddirname"]},

@@ -27,8 +27,8 @@ SHARED = sorted(path for path in ROOT.glob("templates/**/*") if path.is_file())
 TEMPLATES = sorted({path for role in ROLES for path in role.glob("templates/**/*") if path.is_file()} - {*INCLUDED})
 # HTML reports are rendered on the controller on demand; they are not managed files.
 FILES = [path for path in TEMPLATES if not path.name.endswith(".html.j2")]
-# Modules use the same values as these roles, which always pass the option.
-CONVENTIONAL_DEFAULTS = {"citus_node_state", "app_env_owner", "redis_default_user", "redis_packaged_modules"}
+# `state: present` is Ansible's convention for any module.
+CONVENTIONAL_DEFAULTS = {"citus_node_state"}
 OPTIONS = {role: role_files.load_role_argument_spec(role.name) for role in ROLES}
 # The wording that an argument spec uses for a variable from outside the role.
 WORDS = {"inventory_dir": "inventory(?:_dir)?"}

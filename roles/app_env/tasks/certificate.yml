@@ -5,6 +5,7 @@
   cistern.core.client_certificate:
     certificate: "{{ __app_env_client.server.certificate }}"
     key: "{{ __app_env_client.server.key }}"
+    owner: "{{ __app_env_client.server.owner }}"
     common_name: "{{ __app_env_client.server.common_name }}"
     authority: "{{ __app_env_client.issuer }}"
     rotate: "{{ __app_env_client.rotate }}"

@@ -48,7 +48,7 @@ def rotate(tmp_path, monkeypatch):
     conf = tmp_path / "redis.conf"
     conf.write_text(f"# {configuration.HEADER_MARKER}\nport 0\ntls-port 7379\nrequirepass former\nmasterauth links\n")
     spec = RotationSpec(
-        str(conf), ["10.0.0.1", "10.0.0.2"], 6379, "the new one", users=[CHAT, EXPORTER], grace_seconds=60
+        str(conf), ["10.0.0.1", "10.0.0.2"], 6379, "the new one", True, users=[CHAT, EXPORTER], grace_seconds=60
     )
 
     def run(server, **options):

@@ -27,6 +27,9 @@ class InstanceSpec:
     addresses: list[str]
     port: int
     password: Secret
+    # Whether the user `default` is enabled.
+    default_user: bool
+    packaged_modules: bool
     confirm: list[str] = field(default_factory=list)
     files: list[File] = field(default_factory=list)
     kernel: dict[str, int | str] = field(default_factory=dict)
@@ -38,7 +41,6 @@ class InstanceSpec:
     since: dict[str, str] = field(default_factory=dict)
     # Lines of `conf` that included files may override.
     baseline: list[str] = field(default_factory=list)
-    packaged_modules: bool = True
     # The reasons why redis_conf_template was refused.
     template_errors: list[Annotated[Finding, OPAQUE]] = field(default_factory=list)
     users: list[User] = field(default_factory=list)
@@ -50,8 +52,6 @@ class InstanceSpec:
     bus_port: int = 0
     # None without TLS.
     certificate: Annotated[Certificate, OPAQUE] | None = None
-    # Whether the user `default` is enabled.
-    default_user: bool = True
     sentinel_passwords: list[Secret] = field(default_factory=list)
     phase: Phase = "change"
     force_restart: bool = False

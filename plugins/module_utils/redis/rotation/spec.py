@@ -19,8 +19,8 @@ class RotationSpec:
     addresses: list[str]
     port: int
     password: Secret
+    default_user: bool
     link_password: Secret | None = None
-    default_user: bool = True
     users: list[User] = field(default_factory=list)
     phase: Phase = "accept"
     elapsed_seconds: float = 0
