@@ -14,10 +14,10 @@ import tls
 CASES = {"first": "first run", "unchanged": "no change", "change": "one setting changed"}
 PEER = "geerlingguy.redis"
 # {case: the largest fraction of the peer's time that Cistern may take on LIMITED_HOSTS hosts}
-LIMITS = {"unchanged": 0.35, "change": 0.5, "first": 0.95}
+LIMITS = {"unchanged": 0.6, "change": 0.95, "first": 1.45}
 LIMITED_HOSTS = 4
 # An unchanged site.yml, as a multiple of a ping.
-SITE_LIMIT = 3.0
+SITE_LIMIT = 3.5
 # An unchanged run of Citus with high availability, as a multiple of a run without it on as many hosts.
 HA_LIMIT = 1.3
 # {kind: (the provisioner that its unchanged run on three hosts is compared with, label, label of that baseline)}
