@@ -107,7 +107,7 @@ def test_app_playbook_leaves_out_hosts_that_do_not_enable_the_example(tmp_path):
     # Their variables are not validated, so no task of the role may evaluate them.
     unreachable = {"ansible_host": "127.0.9.1", "ansible_port": 1}
     hosts = {"other": {"ansible_host": "127.0.9.2"}, "app1": {**VALID, **unreachable}}
-    redis = {"hosts": {"cache1": {"redis_password": "long-enough-for-the-check"}}}
+    redis = {"hosts": {"cache1": {"redis_password": "long-enough-for-the-check", "redis_bind": ["cache1"]}}}
     citus = {"hosts": {"db1": {"citus_password": "long-enough-for-the-check"}}}
     output = play(tmp_path, {"redis": redis, "citus": citus, "app": {"hosts": hosts}}, "playbooks/app.yml")
     assert "[app1]: UNREACHABLE" in output and "[other]: FAILED" not in output, output
