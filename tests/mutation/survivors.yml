@@ -101,3 +101,18 @@
   line: 'jitter: 10'
   mutation: 10 -> 11
   reason: The exact jitter is arbitrary. The cache warming tests check that jitter is applied.
+- file: plugins/module_utils/redis/restore/risks.py
+  line: >-
+    when = " at the requested time" if spec.backup.moment else ""
+  mutation: negate condition
+  reason: It changes only the wording of the refusal.
+- file: plugins/module_utils/redis/cluster/steps.py
+  line: >-
+    f"Node {self.node_id[:8]} ({self.node}), the primary for {format_ranges(self.slots)} of {spec.name}, "
+  mutation: 8 -> 9
+  reason: It changes only how much of a node ID the refusal shows.
+- file: plugins/module_utils/citus/membership.py
+  line: >-
+    f"{member.host} lacks {len(missing)} of its {len(expected)} shards, including {', '.join(missing[:5])}. "
+  mutation: 5 -> 6
+  reason: It changes only how many shards the refusal lists as examples.

@@ -17,7 +17,6 @@ from ..citus.password.spec import derive_role_names
 from ..host import fs
 from ..host.claims import processes
 from ..redis.connection import ErrorReply, LibraryMissing, import_redis
-from ..redis.info import Info
 from . import postgres, redis_queries
 from .postgres import DatabaseAttempt
 from .service import Attempt
@@ -226,7 +225,7 @@ def _probe_server(
 
 
 def _add_role(client: redis_queries.Connection, attempt: ClientAttempt) -> ClientAttempt:
-    """The role stays unknown if the user may run neither ROLE nor INFO."""
-    reply = client.call_or_none("ROLE")
-    role = reply[0] if reply else Info.parse(client.call_or_none("INFO", "replication") or "").get_text("role", "")
-    return dataclasses.replace(attempt, role=role)
+    """Every user may run HELLO, whereas ROLE or INFO would add a denial to the ACL log (Redis 6.2 and later)."""
+    reply = client.call_or_none("HELLO", 2) or []
+    role = dict(zip(reply[::2], reply[1::2])).get("role", "")
+    return dataclasses.replace(attempt, role="slave" if role == "replica" else role)

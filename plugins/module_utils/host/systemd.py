@@ -196,12 +196,13 @@ def read_journal_tail(unit: str) -> str:
 
 
 def read_failures(*patterns: str) -> dict[str, str]:
-    """Return {unit: its last three journal lines} for the failed units that match any of these names or globs."""
+    """Return {unit: its last journal lines} for the failed units that match any of these names or globs."""
     if not patterns:
         return {}
     listed = _call_systemctl("list-units", "--failed", "--plain", "--no-legend", "--full", "--", *patterns).stdout
     names = [line.split()[0] for line in listed.splitlines() if line.strip()]
-    return {name: " | ".join(read_journal_tail(name).splitlines()[-3:]) for name in names}
+    # systemd's own messages about the failure fill up to five lines after the cause.
+    return {name: " | ".join(logs.extract_last_lines(read_journal_tail(name))) for name in names}
 
 
 def run_systemctl(

@@ -178,7 +178,7 @@ def _validate_invalidation_rules(rules: object, events: Variables, key: Pattern 
             yield Finding("CACHE_EVENT_UNKNOWN", problem, subject="invalidated_by")
         elif texts is not None and not (isinstance(texts, list) and all(isinstance(each, str) for each in texts)):
             yield Finding("VAR_WRONG_TYPE", "must be a list of patterns", subject=f"invalidated_by {event}")
-        else:
+        elif not _validate_event(event, events[event]):
             for text in texts or ():
                 if error := _validate_invalidation_pattern(text, events[event], key):
                     yield error.about(f"invalidated_by {event}: {text}")

@@ -5,7 +5,6 @@ from __future__ import annotations
 import ipaddress
 import re
 from collections.abc import Collection, Iterator, Sequence
-from urllib.parse import urlsplit
 
 from ...module_utils.host.findings import Finding
 from ..common import role_files, validation
@@ -64,7 +63,7 @@ def _find_differences(members: Sequence[Host]) -> Iterator[Finding]:
 
 def _find_port_conflicts(members: Sequence[Host]) -> Iterator[Finding]:
     """Yield an error for each monitoring port that another service or database on the machine uses."""
-    used = {urlsplit(uri).port: f"Redis at {uri}" for uri in list_redis_uris(members)}
+    used = {int(uri.rpartition(":")[2]): f"Redis at {uri}" for uri in list_redis_uris(members)}
     used |= {host.node.port: "citus_port" for host in members if host.node}
     has_prometheus, by_host = any(host.runs_prometheus for host in members), []
     for host in members:

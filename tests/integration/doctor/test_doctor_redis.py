@@ -134,3 +134,16 @@ def test_doctor_reports_open_and_inconsistent_acl_users_and_denied_requests(depl
     assert {("ACL_USER_NOPASS", replica.name), ("ACL_USER_INCONSISTENT", replica.name)} <= found.of("warning")
     assert {host for name, host in found.of("note") if name == "ACL_REQUESTS_DENIED"} == {replica.name}
     assert "flushall by intruder" in found.output
+
+
+def test_doctor_finds_the_role_of_a_server_for_a_restricted_user_without_causing_denials(deployment, tmp_path):
+    replica, path = deployment.instances[1], tmp_path / ".env"
+    path.write_text(f"REDIS_URL=redis://app:limited@{replica.address}:{replica.port}/0\n")
+    path.chmod(0o600)
+    replica.call("ACL", "SETUSER", "app", "on", ">limited", "+@all", "-@dangerous")
+    try:
+        found = diagnose_deployment(deployment, {"path": str(path), "values": {}, "secrets": {}})
+        denied = [each["object"] for each in replica.client().acl_log() if each["username"] == "app"]
+    finally:
+        replica.call("ACL", "DELUSER", "app")
+    assert denied == [] and ("ENV_NOT_PRIMARY", "cache1") in found.critical, found.output

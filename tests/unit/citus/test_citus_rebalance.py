@@ -4,6 +4,8 @@
 codes and values.
 """
 
+from dataclasses import replace
+
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus import shard_moves
 from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance.plan import (
@@ -11,7 +13,9 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance.plan 
     plan_shard_rebalance,
 )
 from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance.spec import RebalanceSpec
+from ansible_collections.cistern.core.plugins.module_utils.citus.rebalance.steps import StartRebalance
 from ansible_collections.cistern.core.plugins.module_utils.citus.spec import Node, split_endpoint
+from ansible_collections.cistern.core.plugins.module_utils.citus.state import COORDINATOR, Metadata
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from case_files import Cases
 from fake_session import FakeSession
@@ -41,6 +45,14 @@ def test_citus_rebalance_plan_has_the_expected_steps_or_refusals(path):
         assert list(refused.value.args) == parse_expected_messages(case["refused"])
     else:
         assert plan_shard_rebalance(want, have) == parse_expected_messages(case["steps"])
+
+
+def test_rebalance_does_not_start_on_a_worker_that_poses_as_the_coordinator():
+    want, have = load_rebalance_case({})
+    step = StartRebalance("by_disk_size")
+    assert list(step.find_risks(want, have)) == []
+    risks = step.find_risks(want, replace(have, metadata={COORDINATOR: Metadata(group=2)}))
+    assert [(each.code, each.target) for each in risks] == [("CITUS_NODE_IDENTITY_MISMATCH", None)]
 
 
 def test_rebalance_reports_shard_count_and_size_per_node():

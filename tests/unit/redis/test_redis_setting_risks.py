@@ -56,6 +56,8 @@ def describe_refusals(old, change, running=True, keys=5, confirm=(), **observed)
         (limit(100) | NO_EVICTION, {"maxmemory-policy": "volatile-ttl"}, EVICTS),
         (limit(100) | {"replica-ignore-maxmemory": "yes"}, {"replica-ignore-maxmemory": "no"}, EVICTS),
         ({}, {"save": ""}, WEAKENS),
+        ({"save": "900 1"}, {"save": "900 2"}, WEAKENS),
+        ({"save": "900 0"}, {"save": "900 1"}, []),
         ({}, {"save": "3600 1"}, WEAKENS),
         ({}, {"save": "60 10000"}, WEAKENS),
         ({}, {"save": "", **AOF}, []),
