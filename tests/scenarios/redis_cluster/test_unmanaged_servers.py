@@ -52,7 +52,6 @@ def nodes(request, spare):
             "host": f"node{port}",
             "address": spare.address,
             "port": port,
-            "endpoint": f"{spare.address} {port}",
             "bus_port": port + 10000,
             "machine": f"machine {port % 4}",
             "zone": "",
@@ -67,7 +66,7 @@ def nodes(request, spare):
 
 def configure_cluster(inventory, spare, nodes):
     """Run the redis_cluster module and return whether it reported a change."""
-    options = {"cluster": {"name": "others", "nodes": nodes}, "password": PASSWORD}
+    options = {"cluster": {"name": "others", "nodes": nodes, "replicas": 1, "rebalance": True}, "password": PASSWORD}
     done = subprocess.run(
         [
             Path(sys.executable).with_name("ansible"),
