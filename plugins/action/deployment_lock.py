@@ -99,7 +99,7 @@ class ActionModule(Action):
             os.setsid()
             Display().verbosity = 0
             renewed = time.monotonic()
-            for _ in wait.poll(math.inf, EXIT_POLL_SECONDS):
+            for _elapsed in wait.poll(math.inf, EXIT_POLL_SECONDS):
                 if not locking.is_lock_holder_running(self._holder):
                     break
                 if time.monotonic() - renewed >= duration / RENEWALS_PER_DURATION:

@@ -46,7 +46,7 @@ def run(*command, cwd, home, **environment):
     started = time.monotonic()
     done = subprocess.run(command, cwd=cwd, env=env, capture_output=True, text=True, check=False)
     print(f"{time.monotonic() - started:.0f} s: {' '.join(map(str, command))}"[:200])
-    assert done.returncode == 0, f"{done.stdout[-8000:]}\n{done.stderr[-8000:]}"
+    assert done.returncode == 0, f"{done.stdout[-30000:]}\n{done.stderr[-30000:]}"
     return done.stdout
 
 

@@ -103,7 +103,7 @@ class Job(Generic[Config, State]):
     def locked(self, name: str = "lock", seconds: float | None = None) -> Iterator[None]:
         """Hold a file lock so that only one backup job runs for this server. A killed job releases the lock."""
         with fs.open(self.path(name), "w", encoding="utf-8") as file:
-            for _ in wait.poll(LOCK_SECONDS if seconds is None else seconds, 0.5):
+            for _elapsed in wait.poll(LOCK_SECONDS if seconds is None else seconds, 0.5):
                 with contextlib.suppress(BlockingIOError):
                     fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
                     break

@@ -106,7 +106,7 @@ class Restic:
 
     def call(self, *words: str, seconds: float | None = None, cwd: str | None = None) -> str:
         """Run restic and return its output. `seconds` is a timeout. Raises BackupFailed."""
-        for _ in wait.poll(self.timeout, LOCK_RETRY_SECONDS):
+        for _elapsed in wait.poll(self.timeout, LOCK_RETRY_SECONDS):
             try:
                 return self._run_restic(words, seconds, cwd)
             except Locked as error:

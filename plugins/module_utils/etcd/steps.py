@@ -160,7 +160,7 @@ def _start_without_data(members: Iterable[Peer | Member], state: str, token: str
 def wait_for(is_done: Callable[[], object], goal: str) -> None:
     """Call `is_done` until it returns true, ignoring API errors. Raises RuntimeError after WAIT_SECONDS."""
     cause = ""
-    for _ in wait.poll(WAIT_SECONDS, POLL_SECONDS):
+    for _elapsed in wait.poll(WAIT_SECONDS, POLL_SECONDS):
         try:
             if is_done():
                 return

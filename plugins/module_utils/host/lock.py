@@ -22,7 +22,7 @@ def hold_machine_lock(lock_name: str) -> Iterator[None]:
     """Hold the named machine-wide lock for the duration of the block. Raises TimeoutError."""
     fs.makedirs(systemd.RUNTIME_DIRECTORY)
     with fs.open(os.path.join(systemd.RUNTIME_DIRECTORY, f"{lock_name}.lock"), "w", encoding="ascii") as file:
-        for _ in wait.poll(TIMEOUT_SECONDS, 0.02):
+        for _elapsed in wait.poll(TIMEOUT_SECONDS, 0.02):
             with contextlib.suppress(BlockingIOError):
                 fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
                 break

@@ -147,7 +147,7 @@ def _load_union(hints: tuple[Any, ...], value: object, where: str) -> Any:
 
 
 def _load_class(hint: Any, value: Any, where: str) -> Any:
-    if isinstance(value, (int, float) if hint is float else hint) and (hint is not int or type(value) is not bool):
+    if isinstance(value, (int, float) if hint is float else hint) and (hint is not int or not isinstance(value, bool)):
         return value
     if isinstance(hint, enum.EnumMeta) and value in dump(list(hint)):
         return hint(value)

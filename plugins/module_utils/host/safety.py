@@ -17,9 +17,9 @@ from .errors import LosesData
 from .findings import Finding
 from .quoting import format_extra_variable
 
-Spec = TypeVar("Spec", contravariant=True)
-State = TypeVar("State", contravariant=True)
-Target = TypeVar("Target", contravariant=True)
+Spec_contra = TypeVar("Spec_contra", contravariant=True)
+State_contra = TypeVar("State_contra", contravariant=True)
+Target_contra = TypeVar("Target_contra", contravariant=True)
 
 
 class Effect(enum.Flag):
@@ -65,10 +65,10 @@ class Risk:
         return Finding(self.code, self.loss, remedy)
 
 
-class Step(abc.ABC, Generic[Spec, State, Target]):
+class Step(abc.ABC, Generic[Spec_contra, State_contra, Target_contra]):
     """One change in a plan. A subclass is a frozen dataclass that defines its description, hazard and action.
 
-    `Target` is whatever an operation's steps act on, such as its Spec or an object with connections.
+    The target is whatever an operation's steps act on, such as its Spec or an object with connections.
     """
 
     code: ClassVar[str]
@@ -81,17 +81,20 @@ class Step(abc.ABC, Generic[Spec, State, Target]):
     def describe(self) -> str:
         """Return the change as an imperative phrase without secrets, such as "start redis-server.service"."""
 
-    def find_risks(self, spec: Spec, state: State) -> Iterable[Risk]:
+    def find_risks(self, spec: Spec_contra, state: State_contra) -> Iterable[Risk]:
         """Return the damage that this step would do to the observed data. Does no I/O."""
         return ()
 
     @abc.abstractmethod
-    def apply(self, target: Target) -> None:
+    def apply(self, target: Target_contra) -> None:
         """Make the change."""
 
 
 def refuse_unconfirmed_risks(
-    steps: Iterable[Step[Spec, State, Target]], spec: Spec, state: State, confirmed: Iterable[str] = ()
+    steps: Iterable[Step[Spec_contra, State_contra, Target_contra]],
+    spec: Spec_contra,
+    state: State_contra,
+    confirmed: Iterable[str] = (),
 ) -> list[Risk]:
     """Raise LosesData if a planned step could lose data and `confirmed` (cistern_confirm) lacks the risk's target.
 

@@ -8,12 +8,12 @@ from dataclasses import dataclass
 
 from . import files, systemd
 from .findings import Finding
-from .safety import HARMLESS, Spec, State, Step, Target
+from .safety import HARMLESS, Spec_contra, State_contra, Step, Target_contra
 
 
 def apply_steps(
-    steps: Iterable[Step[Spec, State, Target]],
-    target: Target,
+    steps: Iterable[Step[Spec_contra, State_contra, Target_contra]],
+    target: Target_contra,
     failures: tuple[type[Exception], ...] = (OSError, RuntimeError),
 ) -> None:
     """Apply steps in order. If one raises any of `failures`, raise a RuntimeError that names the step."""

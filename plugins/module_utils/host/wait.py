@@ -23,7 +23,7 @@ def poll(seconds: float, interval: float = 0.1) -> Iterator[float]:
 
 def until(probe: Callable[[], T], seconds: float, interval: float = 0.1, accept: Callable[[T], object] = bool) -> T:
     """Call `probe` until its result is true, or satisfies `accept`. Return the last result, also after a timeout."""
-    for _ in poll(seconds, interval):
+    for _elapsed in poll(seconds, interval):
         if accept(result := probe()):
             break
     return result

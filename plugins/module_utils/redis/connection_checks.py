@@ -42,7 +42,7 @@ def select_peers(members: Iterable[Node], me: str | None, hosts: Container[str])
 
 def verify_connections(attempts: Iterable[Attempt], timeout: float = RETRY_SECONDS) -> None:
     """Test all connections, retrying until the timeout. Raises Refused with the remaining failures."""
-    for _ in wait.poll(timeout, 0.5):
+    for _elapsed in wait.poll(timeout, 0.5):
         attempts = failures = find_failures(attempts)
         if not failures:
             return

@@ -117,7 +117,7 @@ def _start_background_save(client: Client, command: str, seconds: float) -> None
     The server allows one child process, and may start one automatically at any time.
     """
     deadline = time.monotonic() + seconds
-    for _ in wait.poll(math.inf):
+    for _elapsed in wait.poll(math.inf):
         wait_for_aof_rewrite_before_stop(client, seconds)
         _wait_for_background_save(client, "rdb_bgsave_in_progress", "rdb_bgsave_in_progress", None, seconds)
         try:
@@ -137,7 +137,7 @@ def wait_for_aof_rewrite_before_stop(client: Client, seconds: float = 3600) -> N
 
 
 def _wait_for_background_save(client: Client, busy: str, scheduled: str, status: str | None, seconds: float) -> None:
-    for _ in wait.poll(seconds, 0.05):
+    for _elapsed in wait.poll(seconds, 0.05):
         info = client.info("persistence")
         # Redis keeps rescheduling an initial AOF rewrite that fails.
         has_failed = info.get_text("aof_last_bgrewrite_status", "") == "err" and not info.is_set(

@@ -71,7 +71,7 @@ class Server:
         Raises Exited, TimeoutError and sandbox.Unavailable.
         """
         # Most servers are ready within milliseconds.
-        for _ in itertools.chain(wait.poll(min(seconds, 1), 0.005), wait.poll(seconds - 1)):
+        for _elapsed in itertools.chain(wait.poll(min(seconds, 1), 0.005), wait.poll(seconds - 1)):
             with contextlib.suppress(OSError):
                 if result := query():
                     return result

@@ -122,7 +122,7 @@ class WaitUntilReady(UnitsStep):
         return f"wait until {self.unit} responds"
 
     def apply(self, target: object) -> None:
-        for _ in wait.poll(READY_SECONDS):
+        for _elapsed in wait.poll(READY_SECONDS):
             if error := request_url(self.url):
                 cause = Finding("UNIT_NOT_READY", f"the request to {self.url} failed: {error}")
             elif self._stays_running():

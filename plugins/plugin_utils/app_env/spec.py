@@ -79,10 +79,10 @@ def read_settings(variables: HostVariables) -> Settings:
 
 def validate_settings(variables: HostVariables) -> Iterator[Finding]:
     """Yield an error for each unknown variable, and for an invalid path, owner or group."""
-    for name in variables.select_user_defined_variables(("app_env",)):
-        if name not in OPTIONS:
-            problem = f"there is no such variable{format_spelling_hint(name, OPTIONS)}"
-            yield Finding("VAR_UNKNOWN", problem, subject=locate(name, name))
+    for given in variables.select_user_defined_variables(("app_env",)):
+        if given not in OPTIONS:
+            problem = f"there is no such variable{format_spelling_hint(given, OPTIONS)}"
+            yield Finding("VAR_UNKNOWN", problem, subject=locate(given, given))
     for name, (pattern, rule) in FORMATS.items():
         value = _read_variable(variables, name)
         if not isinstance(value, str) or not re.fullmatch(pattern, value):

@@ -137,7 +137,7 @@ def resolve_source_database(declared: Mapping[object, object], citus: SourceData
 
 
 def build_check(deployments: Mapping[str, list[CacheSpec]], citus: SourceDatabase | None) -> CacheCheck:
-    policies = {name: first.policy for name, (first, *_) in deployments.items() if first.policy}
+    policies = {name: first.policy for name, (first, *_unused) in deployments.items() if first.policy}
     return CacheCheck(
         policies=policies,
         members={name: [each.instance.name for each in deployments[name]] for name in policies},

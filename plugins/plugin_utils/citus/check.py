@@ -275,7 +275,7 @@ class _Hosts:
         renewals += [(name, report.renewal) for name, report in etcd_reports.items()]
         left_out = sorted(list_excluded_hosts(self.variables) & {*self.result.claims} | excluded_members)
         yield from certificates.check_ca_change_includes_all_hosts(
-            "citus_ca_dir", [why for _, why in renewals], left_out
+            "citus_ca_dir", [why for _host, why in renewals], left_out
         )
         authority = self.cluster.nodes[0].authority
         yield from certificates.check_controller_has_ca(

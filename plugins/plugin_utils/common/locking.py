@@ -88,7 +88,7 @@ def acquire_deployment_lock(
     * on_wait: a function that is called with the other run's lease when the wait starts.
     """
     first, replace = None, ""
-    for _ in wait.poll(math.inf, POLL_SECONDS):
+    for _elapsed in wait.poll(math.inf, POLL_SECONDS):
         lease = request(replace)
         while lease and _is_abandoned(lease.holder, holder):
             replace = lease.holder.id

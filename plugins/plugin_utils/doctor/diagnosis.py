@@ -142,7 +142,11 @@ class Diagnosis:
         """Return a finding. `severity` overrides the one in findings.yml. Empty entries of `evidence` are omitted."""
         instance = self.hosts[host].redis
         return DoctorFinding(
-            *(code, problem, fix, host, severity or load_definitions()[code].severity),
+            code,
+            problem,
+            fix,
+            host,
+            severity or load_definitions()[code].severity,
             deployment=instance.deployment if instance else "",
             evidence={label: value for label, value in evidence.items() if value},
         )

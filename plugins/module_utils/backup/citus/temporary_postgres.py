@@ -134,7 +134,7 @@ class TemporaryServer:
         return [f"--{name}={value}" for name, value in settings.items()]
 
     def _wait_until_promoted(self) -> None:
-        for _ in wait.poll(math.inf, 0.3):
+        for _elapsed in wait.poll(math.inf, 0.3):
             if self._server.poll() is not None:
                 raise BackupFailed(_describe_server_exit(self._log))
             with contextlib.suppress(client.Error, client.Absent), self.database("postgres") as session:

@@ -72,7 +72,7 @@ def download_rdb(job: Job, client: LibraryClient, path: str) -> Latency:
 def _monitor_rdb_download(copier: subprocess.Popen[str], client: LibraryClient, path: str) -> Latency:
     """Measure PING latency until the RDB download ends, and raise BackupFailed if the download stalls."""
     latencies, size, since = [], -1, time.monotonic()
-    for _ in wait.poll(math.inf, PING_SECONDS):
+    for _elapsed in wait.poll(math.inf, PING_SECONDS):
         if copier.poll() is not None:
             break
         begun = time.perf_counter()

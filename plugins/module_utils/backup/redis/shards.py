@@ -41,7 +41,7 @@ class Cluster(typing.NamedTuple):
 
 def select_backup_source(job: Job, client: LibraryClient) -> Selection:
     """Decide whether this instance is the one that backs up its shard."""
-    for _ in wait.poll(FAILOVER_SECONDS, 1):
+    for _elapsed in wait.poll(FAILOVER_SECONDS, 1):
         shard, replication = query_shard_members(client), query_info(client, "replication")
         if replication.is_primary or replication.is_synchronized:
             break

@@ -38,7 +38,7 @@ def hold_warming_lock(directory: str, seconds: float = 0) -> Iterator[int]:
         # The service user must be able to open the lock, regardless of the creator's umask.
         os.fchmod(descriptor, 0o644)
     try:
-        for _ in wait.poll(seconds, 0.2):
+        for _elapsed in wait.poll(seconds, 0.2):
             with contextlib.suppress(BlockingIOError):
                 fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
                 break

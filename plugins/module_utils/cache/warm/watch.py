@@ -46,7 +46,7 @@ def watch_for_restart_or_failover(
     """
     path, connection = os.path.join(directory, "seen.json"), None
     before = checkpoint.read_record(path, ServerState)
-    for _ in wait.poll(math.inf, POLL_SECONDS):
+    for _elapsed in wait.poll(math.inf, POLL_SECONDS):
         if stops():
             return
         try:

@@ -32,9 +32,13 @@ def converge(spec: NodesSpec, check_mode: bool, begin_changes: Callable[[], None
     except client.Absent as error:
         if not check_mode:
             raise
-        problem = f"the cluster does not exist yet: {client.format_error(error)}"
+        return _plan_new_cluster(spec, f"the cluster does not exist yet: {client.format_error(error)}")
+
+
+def _plan_new_cluster(spec: NodesSpec, problem: str) -> NodesResult:
+    """Predict the steps in check mode, in which the earlier tasks have not created the database."""
     state = plan.make_empty_cluster_state(spec)
-    steps = [*map(str, plan.plan_node_changes(spec, state, check_mode))]
+    steps = [*map(str, plan.plan_node_changes(spec, state, True))]
     note = Finding("CITUS_NOT_PROVISIONED", problem, severity=Severity.NOTE)
     return NodesResult(bool(steps), steps, [str(note)], diff=_build_diff(spec, state))
 

@@ -62,7 +62,12 @@ def _hand_over_directory(path: str, mode: int) -> None:
 def _run_as_postgres(command: list[str]) -> None:
     """Run a program of postgresql-common. As root, it would follow the links that postgres has planted."""
     done = subprocess.run(
-        ["runuser", "-u", SUPERUSER, "--", *command], capture_output=True, text=True, cwd="/", timeout=CREATE_SECONDS
+        ["runuser", "-u", SUPERUSER, "--", *command],
+        capture_output=True,
+        text=True,
+        cwd="/",
+        timeout=CREATE_SECONDS,
+        check=False,
     )
     if done.returncode:
         raise RuntimeError(

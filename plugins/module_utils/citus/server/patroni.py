@@ -54,7 +54,7 @@ class Patroni:
     def wait_for(self, condition: Callable[[], object], description: str, seconds: float = STATE_SECONDS) -> None:
         """Wait until `condition()` is true. Raises StateTimeout with the last lines of Patroni's log."""
         problem = ""
-        for _ in wait.poll(seconds, 0.5):
+        for _elapsed in wait.poll(seconds, 0.5):
             try:
                 if condition():
                     return

@@ -122,7 +122,7 @@ def _find_unsupported_patroni_changes(spec: ServerSpec, state: ServerState) -> I
         yield Finding("CITUS_HA_DISABLE_UNSUPPORTED", problem, "Set citus_ha: true")
         return
     current = state.files.get(spec.patroni.config)
-    new = next(file.text for file in spec.files if file.path == spec.patroni.config)
+    new = {file.path: file.text for file in spec.files}[spec.patroni.config]
     if changed := sorted({*IDENTITY.findall((current and current.text) or "")} - {*IDENTITY.findall(new or "")}):
         yield Finding(
             "CITUS_HA_IDENTITY_CHANGED",

@@ -61,7 +61,7 @@ def _find_values_in_effect(unit: str, key: str, directories: Sequence[str]) -> l
         found = _attach_source_path_to_values(path, _read_setting(path, key))
     for path in _find_drop_ins(unit, directories):
         values = _read_setting(path, key)
-        resets = key == "User" and values or "" in values
+        resets = "" in values or (key == "User" and values != [])
         found = ([] if resets else found) + _attach_source_path_to_values(path, values)
     return found if any(each.path for each in found) else []
 

@@ -79,7 +79,7 @@ class AtomicMigrator(SlotMigrator):
         marks_to_restore = [mark for mark in marks if mark.slot not in slots]
         began = time.monotonic()
         deadline = began + START_TIMEOUT_SECONDS
-        for _ in wait.poll(math.inf, 0.02):
+        for _elapsed in wait.poll(math.inf, 0.02):
             task = tasks.read_latest_migration_task(self.target)
             if (
                 not task
@@ -102,7 +102,7 @@ class AtomicMigrator(SlotMigrator):
                 break
             tasks.raise_if_migration_timed_out(task, began)
         # The source accepts no new task until it has seen this one finish.
-        for _ in wait.poll(math.inf, 0.02):
+        for _elapsed in wait.poll(math.inf, 0.02):
             task = tasks.read_latest_migration_task(self.source)
             if not task or task.state in (*tasks.FINAL_STATES, "failed"):
                 break

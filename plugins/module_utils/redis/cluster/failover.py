@@ -133,7 +133,7 @@ def promote_replica(nodes: Nodes, replica: str, primary: str, mode: Mode = "") -
     for _attempt in range(ATTEMPTS):
         if _read_role(nodes, replica) != "master":
             nodes.command(replica, "CLUSTER", "FAILOVER", *filter(None, [mode]))
-        for _ in wait.poll(ATTEMPT_SECONDS, 0.02):
+        for _elapsed in wait.poll(ATTEMPT_SECONDS, 0.02):
             if _read_role(nodes, replica) == "master" and (mode or _read_role(nodes, primary) != "master"):
                 return
     raise Failed(

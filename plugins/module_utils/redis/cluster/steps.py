@@ -140,7 +140,8 @@ class Replicate(ClusterStep):
             )
 
     def apply(self, run: Run) -> None:
-        for _ in wait.poll(GOSSIP_TIMEOUT_SECONDS, 0.2):
+        rejection: Exception = TimeoutError()
+        for _elapsed in wait.poll(GOSSIP_TIMEOUT_SECONDS, 0.2):
             try:
                 run.nodes.command(self.replica.endpoint, "CLUSTER", "REPLICATE", run.ids[self.primary.endpoint])
                 break

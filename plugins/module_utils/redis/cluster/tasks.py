@@ -90,7 +90,7 @@ def wait_for_slot_import(client: Client) -> bool:
     found, began = find_active_slot_import(client), time.monotonic()
     if not found:
         return False
-    for _ in wait.poll(math.inf):
+    for _elapsed in wait.poll(math.inf):
         found = read_latest_migration_task(client)
         if not found or not found.is_unfinished_slot_import() or found.state == "failed":
             break

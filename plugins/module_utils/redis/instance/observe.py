@@ -63,7 +63,7 @@ def _read_unit_state_after_shutdown(unit: str) -> systemd.UnitState:
 
     During a shutdown, the server is neither running nor stopped.
     """
-    for _ in wait.poll(SHUTDOWN_WAIT_SECONDS, 0.5):
+    for _elapsed in wait.poll(SHUTDOWN_WAIT_SECONDS, 0.5):
         state = systemd.read_unit_state(unit)
         if state.active != "deactivating" or not state.pid:
             break

@@ -387,7 +387,7 @@ class AttachReplica(InstanceStep):
         """
         endpoints: list[str | None] = [node.endpoint for node in target.nodes]
         earlier = {*endpoints[: endpoints.index(target.endpoint)]} - {self.primary}
-        for _ in wait.poll(PORT_SWITCH_WAIT_SECONDS, 0.05):
+        for _elapsed in wait.poll(PORT_SWITCH_WAIT_SECONDS, 0.05):
             if not earlier:
                 return
             earlier -= {*topology.query_instance_state(target.get_node(self.primary), target.state.passwords).replicas}
@@ -407,7 +407,7 @@ class ReconnectReplica(InstanceStep):
     def apply(self, target: Instance) -> None:
         primary = target.get_node(self.primary)
         target.client.execute_command("CLIENT", "KILL", "TYPE", "master")
-        for _ in wait.poll(RECONNECT_TIMEOUT_SECONDS):
+        for _elapsed in wait.poll(RECONNECT_TIMEOUT_SECONDS):
             if target.endpoint in topology.query_instance_state(primary, target.state.passwords).replicas:
                 return
         raise TimeoutError(

@@ -158,7 +158,7 @@ def persist_data_to_disk(client: Client) -> None:
 
     Otherwise the server would load the data from before the restore at its next start.
     """
-    for _ in wait.poll(LOAD_SECONDS):
+    for _elapsed in wait.poll(LOAD_SECONDS):
         info = client.info("persistence")
         is_busy = info.is_set("aof_rewrite_in_progress") or info.is_set("aof_rewrite_scheduled")
         if not is_busy:

@@ -245,7 +245,7 @@ class Restart(LaterStep):
             systemd.run_systemctl("start", self.unit, notifies=True)
             raise
         _start_or_roll_back(target, previous)
-        for _ in wait.poll(QUORUM_TIMEOUT_SECONDS, 0.2):
+        for _elapsed in wait.poll(QUORUM_TIMEOUT_SECONDS, 0.2):
             if not any(topology.check_quorum(target.client, name) for name in quorate):
                 return
         problem = f"the Sentinel cannot reach enough peers for a failover {QUORUM_TIMEOUT_SECONDS} s after its restart"

@@ -84,7 +84,7 @@ def switch_over_to_replica(
 
 def wait_until_ready_and_plan(servers: Servers, target: str | None) -> tuple[SwitchoverState, list[SwitchoverStep]]:
     """Return the deployment's state and the switchover steps, after waiting for a Sentinel to be ready."""
-    for _ in wait.poll(DISCOVERY_TIMEOUT_SECONDS, 0.5):
+    for _elapsed in wait.poll(DISCOVERY_TIMEOUT_SECONDS, 0.5):
         state = servers.query_state_after_pending_failover()
         try:
             return state, plan_and_check_data_safety(servers.deployment, target, state)

@@ -54,7 +54,7 @@ class WaitForPriorities(SwitchoverStep):
         return "wait until the Sentinels see the new priorities"
 
     def apply(self, target: Run) -> None:
-        for _ in wait.poll(REFRESH_TIMEOUT_SECONDS):
+        for _elapsed in wait.poll(REFRESH_TIMEOUT_SECONDS):
             known = target.servers.list_known_replicas(self.sentinel.endpoint)
             if self.priorities.items() <= {endpoint: each.priority for endpoint, each in known.items()}.items():
                 return
@@ -128,7 +128,7 @@ class StopWrites(SwitchoverStep):
         """
         if not self.coordinator or not self.candidate:
             return
-        for _ in wait.poll(REFRESH_TIMEOUT_SECONDS, POLL_SECONDS):
+        for _elapsed in wait.poll(REFRESH_TIMEOUT_SECONDS, POLL_SECONDS):
             replica = run.servers.list_known_replicas(self.coordinator.endpoint).get(self.candidate.endpoint)
             if not replica or 600 <= replica.age <= 680:
                 return
@@ -187,7 +187,7 @@ class WaitForOffset(SwitchoverStep):
         if not primary.is_primary:
             raise Failed(Finding("SWITCHOVER_PRIMARY_DEMOTED", f"{run.hosts[run.old]} is no longer primary"))
         for node in self.replicas:
-            for _ in wait.poll(deadline - time.monotonic(), POLL_SECONDS):
+            for _elapsed in wait.poll(deadline - time.monotonic(), POLL_SECONDS):
                 state = run.servers.query_instance_state(node.endpoint)
                 behind = primary.offset - state.offset
                 if state.is_replica and state.replication_id == primary.replication_id and behind <= 0:
@@ -342,7 +342,7 @@ class WaitForSync(SwitchoverStep):
 
     def apply(self, target: Run) -> None:
         primary, deployment = target.new or target.old, target.servers.deployment
-        for _ in wait.poll(SYNC_TIMEOUT_SECONDS):
+        for _elapsed in wait.poll(SYNC_TIMEOUT_SECONDS):
             seen = target.servers.query_deployment_state()
             decision = topology.determine_primary(deployment, seen)
             problems = topology.find_replication_problems(deployment, seen, primary)

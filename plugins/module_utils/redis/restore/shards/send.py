@@ -58,7 +58,7 @@ class Sender:
         return count
 
     def _send_with_retries(self, source: Client, keys: dict[str, int]) -> None:
-        for _ in wait.poll(RETRY_SECONDS, 1):
+        for _elapsed in wait.poll(RETRY_SECONDS, 1):
             failure = self._migrate_keys_to_slot_owners(source, keys)
             if not failure:
                 return
