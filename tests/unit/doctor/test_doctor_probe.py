@@ -205,8 +205,8 @@ def test_doctor_accepts_a_replica_in_the_startup_node_list_of_a_cluster_client(m
     assert list(found) == ["192.0.2.1 6379", "2001:db8::1 6380"]
 
 
-@pytest.mark.parametrize(("replies", "role"), [({"INFO": "# Replication\r\nrole:slave\r\n"}, "slave"), ({}, "")])
-def test_doctor_reads_the_replication_role_from_info_if_the_role_command_is_denied(replies, role):
+@pytest.mark.parametrize(("replies", "role"), [({"HELLO": ["proto", 2, "role", "replica"]}, "slave"), ({}, "")])
+def test_doctor_reads_the_replication_role_from_hello_unless_it_is_denied(replies, role):
     client = types.SimpleNamespace(call_or_none=lambda name, *_more: replies.get(name))
     assert doctor_app._add_role(client, doctor_app.ClientAttempt(True)).role == role
 

@@ -51,7 +51,8 @@ def detect_instance_drift(spec: InstanceSpec) -> InstanceReport:
     except UNUSABLE as error:
         errors.append(Finding.from_error("REDIS_CONFIGURATION_FAILED", error))
     except temporary_server.DirectivesRejected:
-        report = replace(report, rejected=temporary_server.find_rejected_directives(spec.conf_text))
+        rejected = temporary_server.find_rejected_directives(spec.conf_text)
+        report = replace(report, rejected=rejected, certificate=certificate.observe_certificate(spec.certificate))
     except FAILURES:
         report = replace(report, certificate=certificate.observe_certificate(spec.certificate))
     return replace(report, errors=errors)
