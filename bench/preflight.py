@@ -11,7 +11,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(ROOT / "collections"))
 
-from ansible_collections.cistern.core.plugins.module_utils.host.claims import observe, spec  # noqa: E402
+from ansible_collections.cistern.core.plugins.module_utils.host.claims import observe, spec  # noqa: E402 - needs sys.path
 
 CPU_LIMIT_SECONDS = 0.2
 REJECTION_LIMIT_SECONDS = 3

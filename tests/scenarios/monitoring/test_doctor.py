@@ -151,7 +151,7 @@ def test_doctor_reports_failed_unit_and_full_disk(diagnose, replicas, cleanup):
     break_config_file(cleanup, failed)
     faults.kill_service(failed, stays_down=True)
     failed.run("systemctl restart redis-server || true")
-    full.run("systemd-run --wait --unit cistern-cache-test false || true")
+    full.run("systemd-run --wait --unit cistern-cache-test false || true")  # The unit fails on purpose.
     cleanup.callback(full.run, "systemctl reset-failed cistern-cache-test")
 
     found = diagnose()
