@@ -40,3 +40,9 @@ def test_socket_of_the_program_cannot_be_redirected(tmp_path):
         (tmp_path / "own").rename(tmp_path / "moved")
         (tmp_path / "own").symlink_to("/missing")
         client.connect(path)
+
+
+def test_passes_input_and_output_with_an_interpreter_that_lacks_memfd_create(tmp_path, monkeypatch):
+    monkeypatch.delattr(sandbox.os, "memfd_create", raising=False)
+    with sandbox.Process(["cat"], str(tmp_path), None, stdin="hello") as process:
+        assert process.wait().stdout == "hello"

@@ -313,7 +313,12 @@ def _hand_over(directory: str, account: pwd.struct_passwd) -> None:
 
 @contextlib.contextmanager
 def _create_memory_file(text: str) -> typing.Iterator[int]:
-    with os.fdopen(os.memfd_create("sandbox"), "w+b") as file:
+    # An interpreter that was built against an old C library, such as conda-forge's, has no memfd_create().
+    with (
+        os.fdopen(os.memfd_create("sandbox"), "w+b")
+        if hasattr(os, "memfd_create")
+        else tempfile.TemporaryFile(dir="/dev/shm")
+    ) as file:
         file.write(text.encode("utf-8", "surrogateescape"))
         file.seek(0)
         yield file.fileno()

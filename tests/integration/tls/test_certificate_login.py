@@ -44,7 +44,7 @@ def whoami(authority, default, tmp_path, monkeypatch):
         port = free.getsockname()[1]
     (tmp_path / "ca.crt").write_text(authority.pem())
     monkeypatch.setattr(tls, "find_ca_file", lambda *_endpoint: str(tmp_path / "ca.crt"))
-    chat = acl.format_acl_user_line({"name": "chat", "path": "", "digests": [], "rules": "+acl|whoami"})
+    chat = acl.format_acl_user_line(acl.User("chat", "+acl|whoami"))
     pair = authority.certificate_for(tmp_path / "server", "redis1", address=HOST)
     text = CONF.format(
         port=port, pair=pair, ca=tmp_path / "ca.crt", default=f"{default} #{'0' * 64} ~* &* +@all", chat=chat

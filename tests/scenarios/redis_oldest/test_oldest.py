@@ -29,7 +29,8 @@ def app_env(playbook):
 def test_doctor_reports_no_problem(playbook, inventory, app_env, tmp_path):
     found = doctor_run.run_doctor(playbook, inventory, tmp_path / "doctor.json")
     assert found.code == 0 and found.critical == set(), found.output
-    assert found.of("warning") == set(), found.output
+    # systemd's IP filter has no effect in containers. The monitoring scenario checks this warning.
+    assert {name for name, _host in found.of("warning")} <= {"MONITORING_EXPORTER_EXPOSED"}, found.output
 
 
 def test_changes_passwords_and_settings_without_restart(inventory, all_instances, playbook, app_env):

@@ -102,11 +102,13 @@ def test_vendor_repository_needs_the_pinned_key_or_its_declared_successor(machin
     assert "packages.redis.io" in machine.run("apt-get update -q --error-on=any && apt-cache policy redis-server")
     assert fingerprint in machine.run("grep Signed-By /etc/apt/sources.list.d/cistern-redis.sources")
     playbook.run()
+    # The update above discarded the mirror's package lists, and a run that installs nothing does not fetch them.
+    machine.run("apt-get update -q")
 
 
 def test_second_run_changes_nothing_and_only_inspects_the_host(repeated_run):
     assert repeated_run.changed == 0
-    assert {*re.findall(r"Using module file \S+/(\w+)\.py", repeated_run.output)} == {"observe"}
+    assert {*re.findall(r"Using module file \S+/(\w+)\.py", repeated_run.output)} == {"redis_observe"}
 
 
 def test_playbook_refuses_to_downgrade_redis(all_instances, playbook):
