@@ -14,7 +14,7 @@ from ..plugin_utils.common.check import (
     require_removal_confirmation,
 )
 from ..plugin_utils.model import redis  # noqa: F401 - compiled before forking
-from ..plugin_utils.redis.check import Check, Request
+from ..plugin_utils.redis.check import TAGS, Check, Request
 from ..plugin_utils.redis.deployments import select_linked
 from ..plugin_utils.redis.result import CheckResult
 
@@ -32,6 +32,7 @@ class ActionModule(InventoryCheck):
             is_own_play=self.is_own_play,
             excluded=list_excluded_hosts(self.vars),
             applies_changes=self.will_apply_tagged_tasks(("redis", "redis_configure", "redis_sentinel")),
+            tags=self.select_tags(TAGS),
         )
         self._check = Check(self.inventory, request)
         yield from self._check.find_problems()

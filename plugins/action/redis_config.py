@@ -2,6 +2,12 @@
 
 from __future__ import annotations
 
+import contextlib
+
+from ansible.errors import AnsibleError
+
+from ..module_utils.host import records
+from ..module_utils.redis.availability.health import HealthResult
 from ..plugin_utils.ansible_compat import TaskData, Variables
 from ..plugin_utils.common.action import ReportingAction
 from ..plugin_utils.redis import module_args
@@ -13,6 +19,22 @@ class ActionModule(ReportingAction):
     The module's options that describe the instance are nested in the dictionary `instance`.
     """
 
+    _login: TaskData | None = None
+
     def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
         instance = module_args.build_instance_args(self, task_vars, args.pop("instance"))
+        self._login = {name: instance[name] for name in ("host", "addresses", "port", "password")}
+        if args.get("phase") == "restart" and not self._task.check_mode:
+            self.announce(task_vars, f"restarting {instance['unit']}, which is ready once it has loaded its data")
         return super().execute(instance | args, task_vars)
+
+    def describe_progress(self, task_vars: Variables) -> str:
+        with contextlib.suppress(AnsibleError, records.InvalidRecord):
+            if self._login:
+                reply = self._execute_module(
+                    "cistern.core.redis_health", self._login | {"timeout": 0}, task_vars=task_vars
+                )
+                for member in records.load(HealthResult, reply, ignore_unknown=True).members.values():
+                    if member.loaded_percent is not None:
+                        return f"Redis has loaded {member.loaded_percent}% of its data"
+        return super().describe_progress(task_vars)

@@ -6,8 +6,13 @@ from ..plugin_utils.common.rendering import render_file_templates
 
 
 class ActionModule(ReportingAction):
-    """Renders the unit files and runs the systemd_units module. Options may also be nested in `service`."""
+    """Renders the unit files and runs the systemd_units module. Options may also be nested in `service`.
+
+    With `fail_if_refused`, a conflict with the option `claims` fails the task.
+    """
 
     def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
         args = {**args.pop("service", {}), **args}
-        return super().execute({**args, "files": render_file_templates(self, task_vars, args["files"])}, task_vars)
+        fails = args.pop("fail_if_refused", False)
+        result = super().execute({**args, "files": render_file_templates(self, task_vars, args["files"])}, task_vars)
+        return {"failed": True, "msg": "\n".join(result["refused"])} if fails and result.get("refused") else result

@@ -18,8 +18,8 @@ description:
   - Pauses writes on the primary, waits until every candidate has caught up, promotes a replica (through Sentinel, if
     present), makes the old primary a replica, and resumes writes.
   - In a cluster, O(to) replaces its own primary with C(CLUSTER FAILOVER).
-    If that primary does not respond, O(confirm) must name it, because its last writes are lost.
-  - Changes nothing unless all replicas are in sync. If a step fails, the changes are rolled back.
+  - Without Sentinel, a primary that does not respond is replaced if O(confirm) names it. Its last writes are lost.
+  - Changes nothing unless all running replicas are in sync. If a step fails, the changes are rolled back.
   - The next run completes an interrupted run.
   - Runs on one host and connects to all instances and Sentinels over the network.
 author: Cistern (@cistern)

@@ -24,8 +24,8 @@ extends_documentation_fragment:
   - cistern.core.confirm
 options:
   host: {description: "The inventory host, which O(confirm) must name.", type: str, default: ''}
-  unit: {description: The systemd unit., type: str, required: true}
-  conf: {description: Its configuration file., type: path, required: true}
+  unit: {description: The systemd unit., type: str, default: ''}
+  conf: {description: Its configuration file., type: path, default: ''}
   files: {description: Other files to delete., type: list, elements: path, default: []}
   data: {description: Whether the data is deleted., type: bool, default: false}
   delete_conf:
@@ -44,6 +44,13 @@ options:
     type: dict
   leaving:
     description: All nodes that leave a cluster, each with C(host), C(address) and C(port).
+    type: list
+    elements: dict
+    default: []
+  lost:
+    description:
+      - Instances on unreachable hosts, each with C(host), C(address) and C(port). If there are any, the module changes
+        nothing, and fails if one of them still responds or is the primary of O(deployment).
     type: list
     elements: dict
     default: []

@@ -18,7 +18,9 @@ def format_size(number: float, narrow: bool = False) -> str:
 
 
 def format_redis_size(number: float) -> str:
-    """Format a byte count in redis.conf syntax. For example, 1048576 becomes "1mb"."""
+    """Format a byte count in redis.conf syntax. For example, 1048576 becomes "1mb", and 512 "512 bytes"."""
+    if abs(number) < 1 << 17:
+        return f"{number:.0f} bytes"
     return f"{number / (1 << 20):.1f}".removesuffix(".0") + "mb"
 
 

@@ -285,6 +285,21 @@ def make_safety_copy(settings: Settings, label: str = "confirmed") -> Finding | 
     return describe_safety_copy(settings, directory, settings.get("appendonly") == "yes" and bool(aof))
 
 
+def set_aside(settings: Settings) -> None:
+    """Move all data files to a new subdirectory of the data directory, where the server does not load them."""
+    rdb, aof = list_files(settings)
+    if not rdb and not aof:
+        return
+    with create_safety_copy_directory(settings, "unused") as directory:
+        pass  # A failure must not remove the directory once it has files.
+    with fs.as_user(flavors.USER):
+        for path in [*rdb, *aof]:
+            target = os.path.join(directory, os.path.relpath(path, get_path(settings)))
+            fs.makedirs(os.path.dirname(target), 0o700)
+            with contextlib.suppress(FileNotFoundError):  # A replica deletes the file of a full synchronization.
+                fs.rename(path, target)
+
+
 @contextlib.contextmanager
 def create_safety_copy_directory(settings: Settings, label: str) -> Iterator[str]:
     """Create and yield a directory for a safety copy. Remove it if the block fails."""

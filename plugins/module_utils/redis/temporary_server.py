@@ -375,4 +375,6 @@ def _parse_error(output: str, text: str) -> ConfigRejected:
             "same module under another file name, remove your loadmodule line or set redis_packaged_modules: false"
         )
     lines = [line for line in output.splitlines() if line.strip() and not re.match(r"\d+:\S+ \d+ \w+ \d{4} ", line)]
-    return ConfigRejected(" ".join(line.strip() for line in (lines or output.splitlines()[-3:])))
+    # Every start logs the warnings about the kernel's settings.
+    log = [line for line in output.splitlines() if "WARNING" not in line]
+    return ConfigRejected(" ".join(line.strip() for line in (lines or log[-3:])))

@@ -2,10 +2,15 @@
 
 from __future__ import annotations
 
+import contextlib
+import contextvars
 import gc
 import json
 import os
 import re
+import threading
+import time
+from collections.abc import Iterator
 
 from ansible import constants
 from ansible.plugins.action import ActionBase
@@ -15,6 +20,7 @@ from ...module_utils.host.quoting import escape_unprintable
 from ..ansible_compat import TaskData, Unchecked, Variables
 from .results import list_reported_notes
 
+PROGRESS_INTERVAL_SECONDS = 20
 # Characters that control a terminal or change the direction of the text, apart from tabs and line ends.
 _CONTROL = re.compile("[\0-\x08\x0b-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069]")
 _JSON_ESCAPE = re.compile(r"\\(?:u[0-9a-fA-F]{4}|r(?!\\n)|[\\bf])")
@@ -72,13 +78,45 @@ class ReportingAction(Action):
     """
 
     def run(self, tmp: None = None, task_vars: Unchecked = None) -> TaskData:
-        result = super().run(tmp, task_vars)
+        with self._report_progress(task_vars):
+            result = super().run(tmp, task_vars)
         if result.get("notes"):
             reported = list_reported_notes(task_vars)
             result["notes"] = [note for note in result["notes"] if note not in reported]
-        callback = constants.DEFAULT_STDOUT_CALLBACK
-        # Our callback prints the lines below the host's status. Lines would corrupt the output of a JSON callback.
-        if callback != "cistern.core.steps" and "json" not in callback and not self._task.no_log:
+        # Our callback prints the lines below the host's status.
+        if constants.DEFAULT_STDOUT_CALLBACK != "cistern.core.steps" and self._may_print:
             for line in format_task_result_lines(task_vars["inventory_hostname"], result):
                 self._display.display(line)
         return result
+
+    @property
+    def _may_print(self) -> bool:
+        """Lines would corrupt the output of a JSON callback."""
+        return "json" not in constants.DEFAULT_STDOUT_CALLBACK and not self._task.no_log
+
+    def announce(self, task_vars: Variables, text: str) -> None:
+        """Print a line about the host immediately, while its task is still running."""
+        if self._may_print:
+            self._display.display(escape_unprintable(f"{task_vars['inventory_hostname']}: {text}"))
+
+    def describe_progress(self, task_vars: Variables) -> str:
+        """Return the state of the running task as a phrase, or "" to print nothing. Called in a second thread."""
+        return "still working"
+
+    @contextlib.contextmanager
+    def _report_progress(self, task_vars: Variables) -> Iterator[None]:
+        """A module returns nothing until it ends, so print a line at intervals to show that the run has not hung."""
+        done, began = threading.Event(), time.monotonic()
+
+        def report() -> None:
+            while not done.wait(PROGRESS_INTERVAL_SECONDS):
+                if (text := self.describe_progress(task_vars)) and not done.is_set():
+                    self.announce(task_vars, f"{text} after {time.monotonic() - began:.0f} s")
+
+        thread = threading.Thread(target=contextvars.copy_context().run, args=[report], daemon=True)
+        thread.start()
+        try:
+            yield
+        finally:
+            done.set()
+            thread.join()

@@ -120,6 +120,11 @@ class InventoryCheck(Action):
         """
         return will_apply_tagged_tasks(self.vars, {*tags, *self._task.tags} - {"always"})
 
+    def select_tags(self, tags: Iterable[str]) -> set[str]:
+        """Return those of the role's `tags` whose tasks this run includes, in check mode too."""
+        inherited = {self.ROLE, *self._task.tags} - {"always"}
+        return {tag for tag in tags if are_tasks_selected(self.vars, {tag, *inherited})}
+
 
 def require_removal_confirmation(variables: HostVariables, name: str, data_variable: str) -> Iterator[Finding]:
     """Yield an error unless cistern_confirm names the deployment or database that this run removes entirely.
@@ -163,10 +168,20 @@ def list_excluded_hosts(variables: HostVariables) -> set[str]:
 
 def will_apply_tagged_tasks(task_vars: Variables, tags: Iterable[str]) -> bool:
     """Whether tasks with these `tags` will make changes in this run: --tags selects them, and check mode is off."""
+    return are_tasks_selected(task_vars, tags) and not task_vars["ansible_check_mode"]
+
+
+def are_tasks_selected(task_vars: Variables, tags: Iterable[str]) -> bool:
+    """Whether --tags and --skip-tags select the tasks that have these `tags`."""
     selected = {"all", "tagged", *tags} & set(task_vars["ansible_run_tags"])
-    return (
-        bool(selected) and not task_vars["ansible_check_mode"] and not set(tags) & set(task_vars["ansible_skip_tags"])
-    )
+    return bool(selected) and not set(tags) & set(task_vars["ansible_skip_tags"])
+
+
+def require_tags(hosts: Iterable[str], problem: str, tags: Iterable[str]) -> Iterator[Finding]:
+    """Yield an error if there are `hosts` on which the selected tasks depend on the skipped tasks with `tags`."""
+    if names := ", ".join(hosts):
+        remedy = f"Run without --tags and --skip-tags, or add --tags {','.join(tags)}"
+        yield Finding("TAG_PREREQUISITE_SKIPPED", f"{problem}, and this run skips the tasks that do so", remedy, names)
 
 
 def build_failure_result(errors: Sequence[Finding]) -> TaskData:

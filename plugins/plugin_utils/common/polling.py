@@ -22,6 +22,10 @@ class PollingAction(ReportingAction):
     def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
         return self.poll_until_done(args, task_vars)
 
+    def describe_progress(self, task_vars: Variables) -> str:
+        """The module reports its own progress."""
+        return ""
+
     def poll_until_done(self, args: TaskData, task_vars: Variables) -> TaskData:
         """Call the module repeatedly until its background job finishes or `timeout` seconds pass. Merge the results."""
         began, last_message = time.monotonic(), None

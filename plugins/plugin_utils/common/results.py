@@ -24,6 +24,7 @@ class Register(str, enum.Enum):
     CERTIFICATES_SIGNED = "__certificates_signed"
 
     REDIS_CHECK = "__redis_check"
+    REDIS_REACHED = "__redis_reached"
     REDIS_OBSERVED = "__redis_observed"
     REDIS_PLAN = "__redis_plan"
     REDIS_CONFIGURED = "__redis_configured"
@@ -31,7 +32,6 @@ class Register(str, enum.Enum):
     REDIS_CONNECTIONS_VERIFIED = "__redis_connections_verified"
     REDIS_VERIFIED = "__redis_verified"
     REDIS_BACKUP_INSTALLED = "__redis_backup_installed"
-    REDIS_REMOVED = "__redis_removed"
     REDIS_RESTORED = "__redis_restored"
     REDIS_INSPECTED = "__redis_inspected"
     REDIS_ROTATED = "__redis_rotated"
@@ -39,7 +39,6 @@ class Register(str, enum.Enum):
     SENTINEL_OBSERVED = "__redis_sentinel_observed"
     SENTINEL_CHANGED = "__redis_sentinel_changed"
     SENTINEL_VERIFIED = "__redis_sentinel_verified"
-    SENTINEL_REMOVED = "__redis_sentinel_removed"
     SENTINEL_ROTATED = "__redis_sentinel_rotated"
 
     CITUS_CHECK = "__citus_check"
@@ -113,6 +112,11 @@ class Results:
         """Return how a task ended, or None if it has not registered a result for the host."""
         result = self._read(register, host)
         return records.load(Status, result, ignore_unknown=True) if result else None
+
+    def is_unreachable(self, register: Register, host: str) -> bool:
+        """Whether a task could not connect to the host."""
+        status = self.get_status(register, host)
+        return status is not None and status.unreachable
 
     def get(self, register: Register, record_type: type[T], host: str | None = None, part: str = "") -> T | None:
         """Return a result, or its key `part`, as a record. Raises AnsibleError if a host returned other data.

@@ -137,7 +137,21 @@ class _Checked:
 def read_host_health(results: Results, hosts: Iterable[str]) -> list[HostHealth]:
     check = results.get(Register.REDIS_CHECK, CheckResult) or CheckResult()
     deployments = {host: name for name, members in check.members.items() for host in members.instances}
-    return [_read_host(results, host, deployments.get(host, "")) for host in hosts]
+    return [
+        HostHealth([_warn_of_unreachable(host, host in check.leaving.instances)])
+        if any(results.is_unreachable(each, host) for each in (Register.REDIS_REACHED, Register.CITUS_OBSERVED))
+        else _read_host(results, host, deployments.get(host, ""))
+        for host in hosts
+    ]
+
+
+def _warn_of_unreachable(host: str, is_removed: bool) -> Finding:
+    if is_removed:
+        problem = "was removed from its deployment, but is unreachable and keeps its services and data"
+        remedy = "Delete it from the inventory. If the machine returns, see docs/replace-machine.md"
+        return Finding("REDIS_REMOVED_WHILE_UNREACHABLE", problem, remedy, host, Severity.WARNING)
+    remedy = "Start the machine, or replace it as described in docs/replace-machine.md"
+    return Finding("HOST_UNREACHABLE", "cannot connect over SSH, so the run skipped it", remedy, host, Severity.WARNING)
 
 
 def _read_host(results: Results, host: str, deployment: str) -> HostHealth:

@@ -30,7 +30,8 @@ from ..common.locking import LockHost, list_lock_hosts
 from ..common.rendering import FileTemplate
 from ..common.results import Register
 from ..redis import certificates
-from ..redis.spec import OFF
+from ..redis.settings import require_service_users
+from ..redis.spec import OFF, Instance
 from .base import (
     Model,
     build_file_spec,
@@ -183,6 +184,11 @@ class Services(Cache):
         packages += ["python3-psycopg2"] if self.database else []
         packages += ["python3-prometheus-client"] if self.is_monitored else []
         return UnitsSpec(files, users, [*warm_units, *metrics_units], remove_unlisted=sweep, packages=packages)
+
+    def describe_units_to_install(self) -> UnitsSpec:
+        """Like describe_systemd_units(), but refuse to install services whose Redis user does not exist yet."""
+        units = self.describe_systemd_units()
+        return units if self["ansible_check_mode"] else require_service_users(units, self.host)
 
     def _describe_warming_services(self, ca_may_be_missing: bool) -> tuple[list[FileTemplate], list[Unit]]:
         families, conf = self.automatically_warmed_families, f"/etc/cistern/cache-warm-{self.name}"
@@ -367,10 +373,20 @@ class Operations(Cache):
         """Return an error if cache warming skipped cluster slots whose primary did not respond."""
         slots = []
         for host in self["ansible_play_hosts_all"]:
-            if result := self.results.get_even_if_failed(Register.CACHE_WARMED, control.Result, host):
+            result = self.results.get_even_if_failed(Register.CACHE_WARMED, control.Result, host)
+            if result and not self.results.is_unreachable(Register.CACHE_WARMED, host):
                 # A host that failed before it queried its slots has reported its own error.
                 slots.append([f"0-{redis_slots.COUNT - 1}"] if result.slots is None else result.slots)
-        return _describe_slots_without_primary(slots, "warmed")
+        return self._find_unreachable_standalone(Register.CACHE_WARMED) or _describe_slots_without_primary(
+            slots, "warmed"
+        )
+
+    def _find_unreachable_standalone(self, register: Register) -> Finding | None:
+        """Other modes need only their primaries, but each standalone instance has its own keys."""
+        down = [host for host in self["ansible_play_hosts_all"] if self.results.is_unreachable(register, host)]
+        if hosts := ", ".join(host for host in down if not Instance(self.inventory[host]).mode.linked):
+            return Finding("HOST_UNREACHABLE", "cannot connect over SSH", "Rerun when the machine is back.", hosts)
+        return None
 
     def find_invalidation_problem(self) -> Finding | None:
         """Return an error if stale keys may remain after a cache invalidation."""
@@ -380,7 +396,7 @@ class Operations(Cache):
         if not problem and any(result.moved for result in primaries):
             moved = "Cluster slots migrated during the run, so stale keys may remain in them"
             return Finding("CACHE_SLOTS_MOVED", moved, "Run the playbook again.")
-        return problem
+        return self._find_unreachable_standalone(Register.CACHE_INVALIDATED) or problem
 
     def collect_reports(self) -> dict[str, InstanceResult]:
         """Return the results of cache_report. For a host that is unreachable or failed, the result is the reason."""
@@ -421,7 +437,7 @@ def _describe_slots_without_primary(slots: Sequence[list[str]], action: str) -> 
 SPECS: dict[str, Callable[[HostVariables], object]] = {
     "is_needed": lambda variables: Cache(variables).is_cache_role_needed(),
     "data_files": lambda variables: Cache(variables).describe_warming_data_files(),
-    "units": lambda variables: Services(variables).describe_systemd_units(),
+    "units": lambda variables: Services(variables).describe_units_to_install(),
     "observation": lambda variables: Services(variables).build_host_inspection_options(),
     "warm_request": lambda variables: Operations(variables).compute_warming_conditions(),
     "warm_options": lambda variables: Operations(variables).build_warming_options(),

@@ -29,6 +29,14 @@ M = TypeVar("M", bound=RedisHost)
 
 
 @dataclass(frozen=True)
+class Reach:
+    """The hosts that tasks/reach.yml contacts, and the reason why the operation cannot continue, or ""."""
+
+    hosts: list[str]
+    error: str
+
+
+@dataclass(frozen=True)
 class Switchover:
     """The host that runs a switchover, and the passwords that it needs."""
 
@@ -72,6 +80,8 @@ class RemovalTasks:
     backup: UnitsSpec | None = None
     sentinel: SentinelRemoval | None = None
     start_guard_files: list[File] = field(default_factory=list)
+    # The removed instances on unreachable hosts, if this host checks them for its deployment.
+    lost: list[topology.Node] = field(default_factory=list)
 
 
 @dataclass(frozen=True)
@@ -133,11 +143,42 @@ def list_required_deployment_locks(variables: HostVariables) -> list[LockHost]:
     host = RedisHost(variables)
     targets = {*map(str, variables.get("__redis_lock_targets", host.selected.active))}
     locked = {
-        name: each.instances
+        name: [member for member in each.instances if not host.is_unreachable(member)]
         for name, each in host.check.members.items()
         if not targets.isdisjoint([name, *each.instances, *each.sentinels])
     }
     return list_lock_hosts("redis", locked)
+
+
+def describe_reach(variables: HostVariables) -> Reach:
+    """Return the hosts that the operation on cistern_target uses. After the attempt, also check that enough respond."""
+    model, requires_all = RedisHost(variables), variables.get("__redis_requires_all_hosts", False)
+    names = {name.strip() for name in str(variables.get("cistern_target", "")).split(",")}
+    targets = {
+        name: each
+        for name, each in model.check.members.items()
+        if requires_all or not names.isdisjoint([name, *each.instances])
+    }
+    # A removal updates all Sentinels.
+    hosts = [host for each in targets.values() for host in (*each.instances, *each.sentinels)]
+    hosts = list(dict.fromkeys([*hosts, *(model.check.sentinels if model.check.leaving.instances else ())]))
+    down = [host for host in hosts if model.results.is_unreachable(Register.REDIS_REACHED, host)]
+    if requires_all and down:
+        return Reach(hosts, str(_refuse_unreachable(down, "this operation must change all servers together")))
+    playing = {*variables["ansible_play_hosts_all"]}
+    for name, each in targets.items():
+        if (members := [host for host in each.instances if host in playing]) and {*members} <= {*down}:
+            return Reach(hosts, str(_refuse_unreachable(members, f"{name} has no other instance in this run")))
+    return Reach(hosts, "")
+
+
+def _refuse_unreachable(hosts: list[str], reason: str) -> Finding:
+    return Finding(
+        "HOST_UNREACHABLE",
+        f"cannot connect over SSH, and {reason}. Nothing was changed",
+        "Start the machine, or replace it as described in docs/replace-machine.md, and rerun.",
+        ", ".join(hosts),
+    )
 
 
 def needs_preparation(variables: HostVariables) -> bool:
@@ -158,7 +199,8 @@ def describe_switchover(variables: HostVariables) -> Switchover:
     if not deployment:
         return Switchover(host.host, "", [])
     candidate = variables.get("redis_failover_to")
-    name = str(candidate) if candidate in deployment.instance_hosts else deployment.nodes[0].host
+    reachable = [name for name in deployment.instance_hosts if not host.is_unreachable(name)]
+    name = str(candidate) if candidate in reachable else reachable[0]
     return Switchover(name, spec.Instance(host.inventory[name]).password, host.get_sentinel_passwords(deployment))
 
 
@@ -196,6 +238,12 @@ def plan_removal(variables: HostVariables) -> RemovalTasks:
         backup=instance.describe_systemd_units(is_removed=True) if is_leaving and instance.is_backed_up else None,
         sentinel=_describe_sentinel_removal(Sentinel(variables)) if instance.host in leaving.sentinels else None,
         start_guard_files=[instance.start_guard_file] if stays and instance.deployment.traits.linked else [],
+        lost=[
+            topology.Node(each.host, each.address, each.port, each.other)
+            for each in leaving.instances.values()
+            if stays and instance.mode.linked and instance.is_leader
+            if each.deployment == instance.deployment_name and instance.is_unreachable(each.host)
+        ],
     )
 
 
@@ -264,6 +312,7 @@ def _bind(model: Callable[[HostVariables], M], method: Callable[[M], object]) ->
 SPECS: dict[str, Callable[[HostVariables], object]] = {
     "observation": build_host_inspection_options,
     "firewall_observation": build_firewall_inspection_options,
+    "reach": describe_reach,
     "locks": list_required_deployment_locks,
     "server": _bind(RedisInstance, RedisInstance.build_connection_args),
     "instance": _bind(RedisInstance, RedisInstance.describe_desired_instance_state),
@@ -278,7 +327,7 @@ SPECS: dict[str, Callable[[HostVariables], object]] = {
     "sentinel_certificates": _bind(Sentinel, Sentinel.plan_sentinel_certificates),
     "sentinel_rollout": _bind(Sentinel, Sentinel.plan_reconfiguration_and_restart),
     "backup": _bind(Backup, Backup.build_backup_task_options),
-    "backup_units": _bind(Backup, Backup.describe_systemd_units),
+    "backup_units": _bind(Backup, Backup.describe_units_to_install),
     "backup_errors": _bind(Backup, Backup.validate_backup_request),
     "backup_listing": _bind(Backup, Backup.format_backup_list),
     "restore": _bind(Backup, Backup.build_restore_task_options),

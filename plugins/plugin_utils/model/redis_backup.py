@@ -30,7 +30,7 @@ from ..cache import policy
 from ..common.rendering import FileTemplate
 from ..common.results import Register
 from ..common.validation import parse_integer_or_default
-from ..redis import spec
+from ..redis import settings, spec
 from ..redis.backup import redact_repository_credentials
 from .base import (
     build_file_spec,
@@ -107,13 +107,13 @@ class Backup(RedisInstance):
     @property
     def aof(self) -> AofLocation | None:
         """None unless backups include the AOF for point-in-time recovery: appendonly and its timestamps are on."""
-        settings = self.settings
+        values = self.settings
         if not all(
-            str(settings.get(name)).lower() in ("true", "yes") for name in ("appendonly", "aof-timestamp-enabled")
+            str(values.get(name)).lower() in ("true", "yes") for name in ("appendonly", "aof-timestamp-enabled")
         ):
             return None
-        directory = f"{self.spec.data_dir}/{settings.get('appenddirname') or 'appendonlydir'}"
-        return AofLocation(directory, str(settings.get("appendfilename") or "appendonly.aof"))
+        directory = f"{self.spec.data_dir}/{values.get('appenddirname') or 'appendonlydir'}"
+        return AofLocation(directory, str(values.get("appendfilename") or "appendonly.aof"))
 
     def describe_job(self, backup: spec.Backup) -> Config:
         mode, deployment = self.spec.mode, self.deployment
@@ -192,6 +192,11 @@ class Backup(RedisInstance):
             ],
             packages=packages + (["acl", "python3-prometheus-client"] if self.is_monitored else []),
         )
+
+    def describe_units_to_install(self) -> UnitsSpec:
+        """Like describe_systemd_units(), but refuse to install jobs whose Redis user does not exist yet."""
+        units = self.describe_systemd_units()
+        return units if self["ansible_check_mode"] else settings.require_service_users(units, self.host)
 
     def _build_template_vars(self, backup: spec.Backup) -> dict[str, object]:
         return {
@@ -348,7 +353,7 @@ class Backup(RedisInstance):
         is_per_member = self.has_local_repository and mode.replicated and len(self.nodes) > 1 and source is None
         listings = {host: result.snapshots for host, result in results.items() if result.snapshots is not None}
         # A member that has failed has already reported the real cause.
-        has_failed = not {*members} <= {*self["ansible_play_hosts"]}
+        has_failed = not {*members}.isdisjoint(self.failed_hosts)
         is_restored = any(result.performed for result in results.values())
         return RestoreTasks(
             deployment=self._restored_deployment,

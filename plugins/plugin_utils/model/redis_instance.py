@@ -195,7 +195,15 @@ class RedisHost(Model):
     def failed_hosts(self) -> list[str]:
         """The hosts that failed during this run. A host that was unreachable from the start does not count."""
         others = {*self["ansible_play_hosts"], *self.selected.unreachable}
-        return [name for name in self["ansible_play_hosts_all"] if name not in others]
+        return [name for name in self["ansible_play_hosts_all"] if name not in others and not self.is_unreachable(name)]
+
+    def is_unreachable(self, host: str) -> bool:
+        """Whether an operation continues without this host, because tasks/reach.yml could not connect to it."""
+        return host not in self._playing and self.results.is_unreachable(Register.REDIS_REACHED, host)
+
+    @cached_property
+    def _playing(self) -> set[str]:
+        return {*self["ansible_play_hosts"]}
 
     def select_deployments(self, hosts: Iterable[str]) -> set[str]:
         """Return the names of the deployments that have an instance among these hosts."""

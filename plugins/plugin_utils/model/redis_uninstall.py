@@ -36,7 +36,8 @@ class UninstallTasks:
     """The options and conditions of tasks/uninstall.yml on one host."""
 
     is_needed: bool
-    is_reachable: bool
+    # The hosts of the removed deployments that could not be contacted.
+    unreachable: list[str]
     components: list[Component]
     updates_firewall: bool
     updates_monitoring: bool
@@ -49,10 +50,9 @@ class Uninstall(RedisHost):
         A server that has not stopped still needs its certificate and firewall rules.
         """
         leaving = self.check.leaving
-        members = self.select_hosts_on_machine(host for hosts in leaving.deployments.values() for host in hosts)
-        registers = (Register.REDIS_REMOVED, Register.SENTINEL_REMOVED)
-        statuses = (self.results.get_status(register, host) for register in registers for host in members)
-        is_reachable = not any(status and status.unreachable for status in statuses)
+        hosts = dict.fromkeys(host for hosts in leaving.deployments.values() for host in hosts)
+        members, unreachable = self.select_hosts_on_machine(hosts), [*filter(self.is_unreachable, hosts)]
+        is_reachable = {*members}.isdisjoint(unreachable)
         components = []
         if is_reachable and self.host in members and self.host in leaving.instances:
             components.append(Component("cache jobs", cache.describe_service_removal(self.variables)))
@@ -62,7 +62,7 @@ class Uninstall(RedisHost):
         firewall = self.results.get_status(Register.FIREWALL_CHECK)
         return UninstallTasks(
             is_needed=not self.failed_hosts and (bool(members) or self.host in self.groups["monitoring"]),
-            is_reachable=is_reachable,
+            unreachable=unreachable,
             components=components,
             updates_firewall=is_reachable and bool(firewall and firewall.succeeded and members),
             updates_monitoring=is_reachable and self.is_monitored,

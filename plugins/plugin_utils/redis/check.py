@@ -12,6 +12,7 @@ from ...module_utils.host.claims.spec import Claims
 from ...module_utils.host.findings import Finding
 from ...module_utils.redis import modes
 from ...module_utils.redis.inspection.spec import RedisObservation
+from ..common.check import require_tags
 from ..common.hostvars import Inventory
 from ..common.results import Register
 from ..common.validation import Unverified
@@ -45,6 +46,7 @@ from .tls_checks import CertificateHolder
 
 # The operations whose first check requires cistern_target. They claim no new ports or directories.
 TARGETED_OPERATIONS = ("redis_rebalance", "redis_remove", "redis_restart", "redis_restore", "redis_rotate_scope")
+TAGS = ("redis_install", "redis_configure", "redis_sentinel")
 
 
 @dataclass(frozen=True)
@@ -62,6 +64,8 @@ class Request:
     excluded: Collection[str] = ()
     # False if check mode or tags prevent changes to the servers.
     applies_changes: bool = True
+    # Those of TAGS that the run includes.
+    tags: Collection[str] = TAGS
 
 
 class Check:
@@ -143,6 +147,7 @@ class Check:
         yield from self._upgrades.findings
         yield from self._find_resource_problems()
         yield from self._clusters.findings
+        yield from self._find_skipped_prerequisites()
         yield from opt_in.find_services_installed_without_opt_in(self.inventory, self._playing, [request.observed])
         yield from start_risks.find_data_loss_risks_on_start(self.deployments, observed)
         yield from start_risks.find_split_brain_errors(self.deployments, observed)
@@ -152,6 +157,20 @@ class Check:
         yield from tls_checks.check_controller_has_cas(self.spec, self.deployments, self._latest)
         restarted = request.target if request.operation == "redis_restart" else ""
         yield from rollout.find_unsafe_changes(self.spec, self.deployments, observed, request.excluded, restarted)
+
+    def _find_skipped_prerequisites(self) -> Iterator[Finding]:
+        """The backup jobs check their own prerequisite, because a playbook installs them without an inspection."""
+        tags, instances = self.request.tags, self.spec.instances
+        observed = {name: each for name, each in self._observed.items() if each and name in instances}
+        bare = [name for name, each in observed.items() if instances[name].flavor.server not in each.facts.packages]
+        if "redis_configure" in tags and "redis_install" not in tags:
+            yield from require_tags(bare, "Redis must be installed first", ["redis_install"])
+        if "redis_sentinel" in tags and "redis_configure" not in tags:
+            monitored = {host for each in self.deployments.values() if each.sentinels for host in each.instance_hosts}
+            new = [
+                name for name, each in observed.items() if name in monitored and each.instance and not each.instance.tls
+            ]
+            yield from require_tags(new, "Redis must be configured before Sentinel", TAGS[:2])
 
     def _find_resource_problems(self) -> list[Finding]:
         hosts = self.spec.hosts

@@ -18,6 +18,10 @@ from .deployments import Deployment, Deployments
 from .spec import Spec
 from .tls import Observed, get_instance_report
 
+# The health problems whose value `host` is an instance that is down.
+DOWN_CODES = ("REDIS_REPLICA_UNREACHABLE", "REDIS_PRIMARY_UNAVAILABLE", "CLUSTER_NODE_MARKED_FAILED")
+START_OR_REMOVE = "Start it, or replace it as described in docs/replace-machine.md."
+
 
 def find_unsafe_changes(
     spec: Spec, deployments: Deployments, observed: Observed, left_out: Collection[str] = (), restarted: str = ""
@@ -32,13 +36,35 @@ def find_unsafe_changes(
             reported = result.instance.errors if result.instance else []
             yield from (error.about(host) for error in result.sentinel.errors if error not in reported)
     for name, deployment in deployments.items():
+        found: list[Finding] = []
         if deployment.traits.replicated:
             rollout = _Rollout(deployment, observed)
             found = [*rollout.check_sentinel_primary_and_tls_port()] or [
                 *rollout.check_endpoint_changes_reach_all_members(left_out),
                 *rollout.check_switchover_before_primary_restart(spec, restarted),
             ]
-            yield from (error.about(f"deployment {name}") for error in found)
+        found = found or [*_check_no_member_is_down_for_restart(spec, deployment, observed, restarted)]
+        yield from (error.about(f"deployment {name}") for error in found)
+
+
+def _check_no_member_is_down_for_restart(
+    spec: Spec, deployment: Deployment, observed: Observed, restarted: str
+) -> Iterator[Finding]:
+    """Yield an error if a rolling restart would wait in vain for a member that this run cannot start."""
+    reports = {host: report for host in deployment.instance_hosts if (report := get_instance_report(observed, host))}
+    is_pending = not restarted and any(
+        report.needs_restart and spec.instances[host].restart_policy == "rolling" for host, report in reports.items()
+    )
+    problems = [each for report in reports.values() if report.health for each in report.health.deployment]
+    down = {each.values.get("host") for each in problems if each.code in DOWN_CODES}
+    lost = [host for host in deployment.instance_hosts if host in down and host not in reports]
+    if lost and (is_pending or restarted == deployment.name):
+        postpone = " To apply the other changes first, run with -e redis_restart_policy=report." if is_pending else ""
+        yield Finding(
+            "REDIS_RESTART_MEMBER_DOWN",
+            f"a rolling restart needs all members, but {', '.join(lost)} does not respond",
+            f"{START_OR_REMOVE}{postpone}",
+        )
 
 
 def find_primaries_with_changed_endpoint(deployments: Deployments, observed: Observed) -> dict[str, str]:
@@ -175,7 +201,7 @@ class _Rollout:
                 continue
             priorities.append(primary.priorities.get(node.endpoint))
             if priorities[-1] is None and not _list_endpoints(node).intersection(primary.replicas):
-                yield Finding("REDIS_REPLICA_UNREACHABLE", f"the replica {host} is down", "Start it or remove it.")
+                yield Finding("REDIS_REPLICA_UNREACHABLE", f"the replica {host} is down", START_OR_REMOVE)
         if all(priority == 0 for priority in priorities):
             remedy = "Raise it on at least one replica."
             yield Finding("SWITCHOVER_NO_CANDIDATE", "every replica has replica-priority 0", remedy)

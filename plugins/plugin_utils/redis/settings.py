@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+import dataclasses
 import hashlib
 import re
 from collections.abc import Sequence
 
 from ...module_utils.host.certificate import Certificate
+from ...module_utils.host.claims.spec import Claims, Prerequisite
 from ...module_utils.redis import acl
 from ...module_utils.redis.sentinel.spec import MonitoredDeployment
+from ...module_utils.units.spec import UnitsSpec
 from . import certificates, users
 from .conf_syntax import Directives
 from .deployments import Deployment
@@ -116,6 +119,12 @@ def build_kernel_settings(tcp_backlog: int) -> dict[str, int | str]:
 def describe_service_user(name: str, rules: str) -> acl.User:
     """Return the ACL user of a service on the host, such as the exporter. Its password is generated on the host."""
     return acl.User(name, rules, f"/etc/cistern/{name}.password")
+
+
+def require_service_users(units: UnitsSpec, host: str) -> UnitsSpec:
+    """Return `units` with a prerequisite for each of its system users: the password of the ACL user of that name."""
+    needed = [Prerequisite(describe_service_user(name, "").path, "cistern.core.redis") for name in units.users]
+    return dataclasses.replace(units, claims=Claims(host, prerequisites=needed))
 
 
 def derive_backup_cluster_password(instance: Instance) -> str:

@@ -16,6 +16,8 @@
     check: "{{ __cache_check }}"
     password: "{{ redis_password }}"
   register: __cache_invalidated
+  # The next task fails if a primary is missing.
+  ignore_unreachable: true
   tags: [cache, cache_invalidate]
 
 - name: Fail if stale keys may remain because a primary did not respond or cluster slots moved

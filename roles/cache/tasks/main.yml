@@ -15,6 +15,7 @@
       cistern.core.systemd_units:
         service: "{{ lookup('cistern.core.spec', 'cache.units') }}"
         requires_packages: true
+        fail_if_refused: true
       register: __cache_installed
 
     - name: Skip hosts that need no packages or data files

@@ -25,12 +25,15 @@
     directory: "{{ __cache_data_files.directory }}"
     files: "{{ __cache_data_files.files }}"
   when: __cache_warm_request.applies and __cache_warm_request.has_files
+  ignore_unreachable: true
   tags: [cache, cache_warm]
 
 - name: Warm the cache on the primaries
   cistern.core.cache_warm:
     request: "{{ lookup('cistern.core.spec', 'cache.warm_options') }}"
   register: __cache_warmed
+  # The next task fails if a primary is missing.
+  ignore_unreachable: true
   when: __cache_warm_request.applies
   tags: [cache, cache_warm]
 

@@ -16,6 +16,9 @@
   when: cistern_target is defined
   tags: [always]
 
+- name: Skip unreachable hosts
+  ansible.builtin.import_tasks: reach.yml
+
 - name: Install and configure the backup jobs
   ansible.builtin.import_tasks: backup_jobs.yml
   tags: [redis, redis_backup]

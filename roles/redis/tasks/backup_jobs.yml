@@ -5,6 +5,7 @@
   cistern.core.systemd_units:
     service: "{{ __redis_backup_units }}"
     requires_packages: true
+    fail_if_refused: true
   register: __redis_backup_installed
 
 - name: Install missing backup packages, then configure the jobs

@@ -5,6 +5,9 @@
   ansible.builtin.import_tasks: validate.yml
   vars: {__cistern_operation: redis_failover}
 
+- name: Skip unreachable hosts
+  ansible.builtin.import_tasks: reach.yml
+
 - name: Lock the deployment
   ansible.builtin.import_tasks: lock.yml
   vars:

@@ -6,6 +6,9 @@
   vars: {__cistern_operation: redis_rebalance}
   tags: [always]
 
+- name: Skip unreachable hosts
+  ansible.builtin.import_tasks: reach.yml
+
 - name: Lock the deployment
   ansible.builtin.import_tasks: lock.yml
   vars:

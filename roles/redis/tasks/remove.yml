@@ -20,6 +20,9 @@
   run_once: true
   tags: [always]
 
+- name: Skip unreachable hosts
+  ansible.builtin.import_tasks: reach.yml
+
 - name: Lock the deployment
   ansible.builtin.import_tasks: lock.yml
   vars:
@@ -32,7 +35,16 @@
     monitors: "{{ __redis_removal.sentinel.monitors }}"
     validate_only: true
   when: inventory_hostname in __redis_check.leaving.sentinels
-  ignore_unreachable: true
+  any_errors_fatal: true
+  tags: [redis, redis_remove]
+
+- name: Check that the instances on unreachable hosts are down and are not the primary
+  cistern.core.redis_remove:
+    lost: "{{ __redis_removal.lost }}"
+    deployment: "{{ __redis_server.deployment }}"
+    password: "{{ redis_password }}"
+    sentinel_passwords: "{{ __redis_server.sentinel_passwords }}"
+  when: __redis_removal.lost != []
   any_errors_fatal: true
   tags: [redis, redis_remove]
 
@@ -46,7 +58,7 @@
   any_errors_fatal: true
   tags: [redis, redis_remove]
 
-- name: Stop the instance if its host is reachable
+- name: Stop the instance
   cistern.core.redis_remove:
     unit: "{{ __redis_removal.instance.unit }}"
     conf: "{{ __redis_removal.instance.conf }}"
@@ -60,9 +72,7 @@
     leaving: "{{ __redis_removal.instance.leaving }}"
     password: "{{ redis_password }}"
     sentinel_passwords: "{{ __redis_removal.instance.sentinel_passwords }}"
-  register: __redis_removed
   when: inventory_hostname in __redis_check.leaving.instances
-  ignore_unreachable: true
   tags: [redis, redis_remove]
 
 # If an instance refuses to stop, as a primary does, it remains a member and keeps its backup jobs.
@@ -74,7 +84,6 @@
       cistern.core.systemd_units:
         service: "{{ __redis_removal.backup }}"
       when: __redis_removal.backup is not none
-      ignore_unreachable: true
 
     - name: Remove the nodes from the cluster
       cistern.core.redis_cluster:
@@ -87,7 +96,6 @@
       cistern.core.managed_files:
         files: "{{ __redis_removal.start_guard_files }}"
       when: __redis_removal.start_guard_files != []
-      ignore_unreachable: true
 
     - name: Stop the Sentinels that monitor no deployment
       cistern.core.redis_remove:
@@ -96,9 +104,7 @@
         monitors: "{{ __redis_removal.sentinel.monitors }}"
         files: "{{ __redis_removal.sentinel.files }}"
         delete_conf: "{{ __redis_removal.sentinel.delete_conf }}"
-      register: __redis_sentinel_removed
       when: inventory_hostname in __redis_check.leaving.sentinels
-      ignore_unreachable: true
 
     - name: Configure the remaining Sentinels
       cistern.core.redis_sentinel:
@@ -116,6 +122,15 @@
 - name: Remove the other components of a whole deployment
   ansible.builtin.include_tasks: {file: uninstall.yml, apply: {tags: [redis, redis_remove]}}
   when: __redis_check.leaving.deployments != {} and __redis_uninstall.is_needed
+  tags: [redis, redis_remove]
+
+- name: Fail if an unreachable machine keeps a part of a removed deployment
+  ansible.builtin.fail:
+    msg: >-
+      [REDIS_REMOVAL_INCOMPLETE] {{ __redis_uninstall.unreachable | join(', ') }}: the machine is unreachable, and keeps its servers,
+      files and firewall rules. If the machine returns, repeat this command before you delete the deployment from the inventory.
+  when: __redis_check.leaving.deployments != {} and __redis_uninstall.unreachable != []
+  run_once: true
   tags: [redis, redis_remove]
 
 - name: Check the health of the deployment

@@ -16,6 +16,9 @@
   run_once: true
   tags: [always]
 
+- name: Skip unreachable hosts
+  ansible.builtin.import_tasks: reach.yml
+
 - name: Lock the deployment
   ansible.builtin.import_tasks: lock.yml
   vars:

@@ -2,8 +2,17 @@
 # The first part of playbooks/redis_rotate.yml: each server accepts both passwords and uses the new one. This covers every server
 # whose passwords differ from the inventory, because the playbook ends with redis.yml.
 
-- name: Validate the variables and inspect the hosts
-  ansible.builtin.import_tasks: observe.yml
+- name: Validate the variables
+  ansible.builtin.import_tasks: validate.yml
+  vars: {__cistern_operation: redis_rotate}
+  tags: [always]
+
+- name: Require all hosts to be reachable
+  ansible.builtin.import_tasks: reach.yml
+  vars: {__redis_requires_all_hosts: true}
+
+- name: Inspect the hosts and compare them with the variables
+  ansible.builtin.import_tasks: compare.yml
   vars: {__cistern_operation: redis_rotate}
   tags: [always]
 

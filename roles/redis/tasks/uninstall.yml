@@ -24,10 +24,3 @@
       # As in site.yml, the firewall has already been applied.
       vars: {__cistern_in_site: true}  # noqa: var-naming[no-role-prefix] - shared by roles
       when: __redis_uninstall.updates_monitoring
-
-- name: Fail if a machine was unreachable
-  ansible.builtin.fail:
-    msg: >-
-      [REDIS_REMOVAL_INCOMPLETE] {{ inventory_hostname }} is on an unreachable machine, which keeps its servers, files and firewall rules.
-      If the machine returns, repeat this command before you delete the deployment from the inventory.
-  when: not __redis_uninstall.is_reachable

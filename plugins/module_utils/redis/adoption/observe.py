@@ -212,6 +212,15 @@ def _connect(unit: str, pid: int, path: str, text: str, passwords: Iterable[str]
     uses_tls = [
         configuration.get_directive_value(text, name, "no").lower() for name in ("tls-replication", "tls-cluster")
     ]
+    if port == "0" and configuration.get_directive_value(text, "tls-port", "0") == "0":
+        raise Refused(
+            Finding(
+                "ADOPT_NO_TCP_PORT",
+                f"{unit} listens only on a Unix socket (port 0), and Cistern manages servers over TCP",
+                f"In {path}, set `port {26379 if sentinel else 6379}` and `bind 127.0.0.1`, restart {unit}, and rerun. "
+                "The Unix socket keeps working. Set requirepass too, unless all local users may access the data",
+            )
+        )
     if port == "0" or "yes" in uses_tls:
         raise Refused(
             Finding(

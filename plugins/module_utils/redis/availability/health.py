@@ -26,16 +26,19 @@ class AvailabilityState(View):
     """The state of all members, by endpoint. An instance that is loading its data counts as unreachable."""
 
     primaries: dict[str, PrimaryState] = field(default_factory=dict)
+    # The percentage of its data that each loading instance has read.
+    loaded: dict[str, int] = field(default_factory=dict)
     # The reachable nodes of a cluster.
     cluster: dict[str, NodeView] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
 class Member:
-    """Both fields are None for an instance that is down."""
+    """`role` and `version` are None for an instance that is down or is loading its data."""
 
     role: str | None = None
     version: str | None = None
+    loaded_percent: int | None = None
 
 
 @dataclass(frozen=True)

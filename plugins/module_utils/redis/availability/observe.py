@@ -50,6 +50,7 @@ class _Reply(NamedTuple):
     state: NodeState
     primary: PrimaryState | None = None
     view: NodeView | None = None
+    loaded_percent: int | None = None
 
 
 def check_availability(spec: HealthSpec) -> HealthResult:
@@ -64,7 +65,10 @@ def check_availability(spec: HealthSpec) -> HealthResult:
     return HealthResult(
         scope=f"deployment {spec.deployment.name}" if spec.deployment else spec.host,
         health=problems,
-        members={host: Member(each.role, each.version or None) for host, each in states.items()},
+        members={
+            host: Member(states[host].role, states[host].version or None, state.loaded.get(endpoint))
+            for endpoint, host in spec.members.hosts.items()
+        },
         synchronized=[host for host, each in states.items() if each.is_reachable and not is_synchronizing(each)],
     )
 
@@ -79,6 +83,7 @@ def query_state(spec: HealthSpec) -> AvailabilityState:
             nodes={endpoint: reply.state for endpoint, reply in replies.items()},
             sentinels={node.endpoint: state for node, state in zip(deployment.sentinels, sentinels)},
             primaries={endpoint: reply.primary for endpoint, reply in replies.items() if reply.primary},
+            loaded={at: reply.loaded_percent for at, reply in replies.items() if reply.loaded_percent is not None},
             cluster={endpoint: reply.view for endpoint, reply in replies.items() if reply.view},
         )
 
@@ -90,7 +95,8 @@ def _query_instance(spec: HealthSpec, node: Node) -> _Reply:
         with contextlib.closing(client):
             info, primary = client.info(), None
             if info.is_loading:
-                return _Reply(NodeState(is_reachable=False, error="loading its data", is_loading=True))
+                loading = NodeState(is_reachable=False, error="loading its data", is_loading=True)
+                return _Reply(loading, loaded_percent=int(float(info.get_text("loading_loaded_perc", "0"))))
             if info.is_primary:
                 words = [word for name in WRITE_SETTINGS for word in client.execute_command("CONFIG", "GET", name)]
                 primary = PrimaryState(info, parse_pairs(words))

@@ -59,7 +59,7 @@ def find_primary(state: ClusterState, replica: str, hosts: Mapping[str, str]) ->
     """Return the endpoint of the primary that a cluster replica follows, or "" if the node is itself a primary.
 
     Raises Refused if the replica is unreachable. While the primary is reachable, any health problem in the cluster also
-    raises Refused.
+    raises Refused, except for other nodes that are down while a majority of the primaries can vote.
     """
     view = state.nodes[replica]
     if not view.reachable:
@@ -71,6 +71,8 @@ def find_primary(state: ClusterState, replica: str, hosts: Mapping[str, str]) ->
     endpoints = {each.id: endpoint for endpoint, each in state.reachable.items()}
     is_reachable = primary_id in endpoints
     primary = endpoints.get(primary_id) or (view.entries[primary_id].endpoint if primary_id in view.entries else "")
+    if choose_force_or_takeover(state) == "FORCE":
+        state, hosts = ClusterState(state.reachable), {each: hosts[each] for each in state.reachable}
     problems = gate.find_health_problems(state, hosts) if is_reachable else []
     if problems:
         raise Refused(*problems)

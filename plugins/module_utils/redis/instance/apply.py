@@ -142,7 +142,9 @@ def _verify_convergence(instance: Instance, result: ConfigResult) -> tuple[Insta
     remaining = _plan(spec, state).steps
     try:
         # A forced restart uses redis.conf as it is, so differences may remain.
-        require_convergence([] if instance.spec.force_restart else _select_actions(remaining))
+        actions = [] if instance.spec.force_restart else _select_actions(remaining)
+        # A replica has an RDB file for a moment during each full synchronization.
+        require_convergence([step for step in actions if not isinstance(step, steps.SetAsideDataFiles)])
     except RuntimeError as error:
         raise FailedWithResult(error, result) from error
     return state, remaining

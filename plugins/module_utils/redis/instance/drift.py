@@ -17,7 +17,7 @@ from .access import DefaultUserInUse
 from .persistence import check_data_left_by_other_flavor
 from .plan import plan_instance_changes
 from .results import InstanceReport, PrimaryCandidate, RolloutState, StoppedInstance
-from .setting_risks import find_risks_of_restart
+from .setting_risks import find_risks_of_restart, warn_of_evictions
 from .spec import InstanceSpec
 from .state import InstanceState, Settings
 from .steps import InstanceStep
@@ -79,6 +79,7 @@ def _complete_report(
         requires_client_certificates=(state.running or {}).get("tls-auth-clients") == "yes",
         plaintext_clients=state.plaintext_clients,
         version=state.running_version,
+        needs_restart=any(isinstance(step, steps.PendingRestart) for step in planned),
         restart_risks=[risk.finding for risk in find_risks_of_restart(spec, state)] if state.running else [],
         rollout=_summarize_rollout(spec, state, planned),
         role=own.role if own else None,
@@ -89,8 +90,9 @@ def _complete_report(
 
 
 def list_operator_warnings(spec: InstanceSpec, state: InstanceState) -> list[str]:
-    """Return notices about ACL file permissions, data recovery, and kernel settings that a container cannot change."""
+    """Return notices about ACL file permissions, data recovery, evictions, and kernel settings in a container."""
     found = state.acl_warnings + replication_risks.describe_recovery_from_replica(spec, state)
+    found += warn_of_evictions(spec, state)
     found += [
         Finding(
             "HOST_KERNEL_PARAMETER_UNMANAGED",

@@ -65,4 +65,19 @@ def _check_deployment(deployment: Deployment, state: InstanceState) -> list[Find
     if not state.decision.settled or state.decision.primary is None:
         return [state.decision.finding]
     # Temporary replication lag is not a problem.
-    return topology.find_replication_problems(deployment, state.view, state.decision.primary, behind=math.inf)
+    problems = topology.find_replication_problems(deployment, state.view, state.decision.primary, behind=math.inf)
+    return problems + _find_unknown_replicas(deployment, state.view.nodes.get(state.decision.primary))
+
+
+def _find_unknown_replicas(deployment: Deployment, primary: topology.NodeState | None) -> list[Finding]:
+    """Warn of surplus replicas, such as a removed machine that has returned. A backup job announces port 0."""
+    listening = [endpoint for endpoint in primary.replicas if not endpoint.endswith(" 0")] if primary else []
+    return [
+        Finding(
+            "REDIS_REPLICA_NOT_IN_INVENTORY",
+            f"the primary has a replica at {endpoint.replace(' ', ' port ')}, which is not in the inventory",
+            "Add its host to the inventory, or stop it: see docs/replace-machine.md",
+        ).as_warning()
+        for endpoint in listening
+        if endpoint not in deployment.hosts
+    ]

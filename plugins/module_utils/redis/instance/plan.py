@@ -6,7 +6,7 @@ import dataclasses
 
 from ...host import files, kernel
 from ...host.steps import EnableUnit, ReloadSystemd
-from .. import acl, certificates, configuration, restarts
+from .. import acl, certificates, configuration, data_files, restarts
 from ..restarts import RestartReason
 from . import access, replication, steps
 from .persistence import needs_aof_rewrite
@@ -28,7 +28,7 @@ def plan_instance_changes(spec: InstanceSpec, state: InstanceState) -> list[Inst
     planned += certificates.plan_renewals(spec.certificate, state.certificate_renewal, state.client_certificate_renewal)
     write = _plan_config_file(spec, state)
     if state.running is None:
-        return planned + _plan_start(spec, state, write)
+        return planned + _plan_start(spec, state, write) + _plan_unused_data_files(state)
     return planned + _plan_live_changes(spec, state, state.running, write)
 
 
@@ -123,7 +123,16 @@ def _plan_live_changes(
     outdated = replication.find_primary_listing_old_endpoint(spec, state)
     if outdated and not replication.needs_restart_to_rebind(immutable, state):
         planned.append(steps.ReconnectReplica(outdated))
+    planned += _plan_unused_data_files(state)
     return planned + _plan_enable(spec, state) + _plan_restart(spec, state, running, at_start)
+
+
+def _plan_unused_data_files(state: InstanceState) -> list[InstanceStep]:
+    if not state.version or data_files.is_persistent(state.wanted):
+        return []
+    # A running server may save until the earlier steps have turned persistence off.
+    may_have_files = (state.data and state.data.files) or (state.running and data_files.is_persistent(state.running))
+    return [steps.SetAsideDataFiles(state.wanted["dir"])] if may_have_files else []
 
 
 def _may_fail_to_replay_aof(spec: InstanceSpec, state: InstanceState, running: Settings) -> bool:
@@ -163,6 +172,7 @@ def _plan_restart(
         if name in STARTUP_DIRECTIVES
         else RestartReason.for_setting(name, running[name], state.wanted[name])
         for name in directives
+        if name not in STARTUP_DIRECTIVES or not _differs_only_by_version(name, spec, state)
     ]
     reasons += restarts.find_upgrade_reasons(state.version, state.running_version, state.unit)
     reasons += restarts.find_unit_file_reasons(spec.files, state.files, state.unit)
@@ -177,6 +187,14 @@ def _plan_restart(
     is_primary = not state.replication or state.replication.is_primary
     save_first = is_primary and bool(state.keys) and running["save"] == "" and running[APPEND_ONLY] == "no"
     return [steps.Restart(spec.unit, reasons, save_first)]
+
+
+def _differs_only_by_version(name: str, spec: InstanceSpec, state: InstanceState) -> bool:
+    """Whether an upgrade explains a change in the commands or modules, because redis.conf does not change them."""
+    old, new = (
+        configuration.select_directives(text, [name]) for text in (state.get_text(spec.conf.path), spec.conf_text)
+    )
+    return state.version != state.running_version and (old == new or (name == "loadmodule" and spec.packaged_modules))
 
 
 def select_restart_steps(planned: list[InstanceStep], spec: InstanceSpec, with_file: bool = True) -> list[InstanceStep]:

@@ -87,8 +87,9 @@ class InstanceReport:
     rejected: dict[str, str] = field(default_factory=dict)
     # {baseline directive: its value from an included file or a custom template, or None if it is unset}
     baseline_overrides: dict[str, str | list[str] | None] = field(default_factory=dict)
-    # The running version, and the errors that a restart would cause, for example after an upgrade.
+    # The running version, whether a restart is pending, and the errors that a restart would cause.
     version: str | None = None
+    needs_restart: bool = False
     restart_risks: list[Finding] = field(default_factory=list)
     # One of tls.LEVELS, or "" for an instance that Cistern has not configured yet.
     tls: str = ""

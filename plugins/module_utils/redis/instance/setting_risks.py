@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from ...host import versions
+from ...host.findings import Finding
 from ...host.formatting import format_redis_size, format_size
 from ...host.safety import Risk
 from .. import data_files, modules
@@ -21,6 +22,8 @@ FULL_RATIO = 0.9
 STORED_MEMORY_TOLERANCE = 1.25
 EMPTY_SERVER_BYTES = 1 << 20
 MIN_FREE_BYTES = 1 << 20
+# A cache limit below this size, or below this share of the memory in use, is probably a typing error.
+MIN_CACHE_BYTES, MIN_CACHE_RATIO = 16 << 20, 0.1
 # Both in ascending order.
 EVICTION_SCOPES = ("noeviction", "volatile", "allkeys")
 FSYNC_POLICIES = ("no", "everysec", "always")
@@ -148,10 +151,39 @@ def _rank_policy_by_evictable_keys(settings: Settings) -> int:
     return EVICTION_SCOPES.index(settings["maxmemory-policy"].split("-")[0])
 
 
+def _get_used_memory(state: InstanceState) -> int:
+    return state.memory_bytes if state.running or not state.data else state.data.memory_bytes
+
+
+def _is_cache_resized(spec: InstanceSpec, state: InstanceState) -> bool:
+    """Whether the operator has set a lower, plausible maxmemory on a server that may already evict any key."""
+    old, new = state.current, get_settings_after_change(spec, state)
+    smallest = max(MIN_CACHE_BYTES, MIN_CACHE_RATIO * _get_used_memory(state))
+    return (
+        all(each.get("maxmemory-policy", "").startswith("allkeys-") for each in (old, new))
+        and smallest <= int(new["maxmemory"]) < int(old["maxmemory"])
+        and old.get("replica-ignore-maxmemory") == new.get("replica-ignore-maxmemory")
+        # The default limit applies if a variable is missing by mistake.
+        and not any(line.split()[:1] == ["maxmemory"] for line in spec.baseline)
+    )
+
+
+def warn_of_evictions(spec: InstanceSpec, state: InstanceState) -> list[Finding]:
+    """Return a warning with the amount of data that a lower maxmemory evicts without a confirmation."""
+    if not _is_cache_resized(spec, state):
+        return []
+    used, limit = _get_used_memory(state), int(get_settings_after_change(spec, state)["maxmemory"])
+    problem = (
+        f"maxmemory is lowered to {format_redis_size(limit)} while {format_redis_size(used)} are in use, so Redis "
+        f"evicts about {format_redis_size(used - limit)} of keys"
+    )
+    return [Finding("REDIS_MAXMEMORY_LOWERED", problem).as_warning()] if used > limit else []
+
+
 def _find_risks_of_maxmemory_change(change: _Change) -> Iterator[Risk]:
     subject, old, new, spec, state = change.subject, change.old, change.new, change.spec, change.state
     limit, data, scope = int(new["maxmemory"]), change.data, _rank_policy_by_evictable_keys(new)
-    if not limit:
+    if not limit or _is_cache_resized(spec, state):
         return
     is_lowered = not 0 < int(old["maxmemory"]) <= limit
     is_stricter = (
@@ -178,6 +210,8 @@ def _find_risks_of_maxmemory_change(change: _Change) -> Iterator[Risk]:
             # Redis accepts only whole numbers, and rounding down would lower the limit.
             previous = math.ceil(int(old["maxmemory"]) / (1 << 20))
             remedy += f", or keep maxmemory {previous}mb and maxmemory-policy {old['maxmemory-policy']}"
+        if limit < EMPTY_SERVER_BYTES:
+            remedy = f"A number without a unit is a number of bytes. {remedy}"
         if scope == 0:
             yield Risk("REDIS_SETTING_BLOCKS_WRITES", f"{usage} writes would fail.", f"{remedy}.", spec.deployment_name)
         else:

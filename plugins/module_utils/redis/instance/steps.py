@@ -13,7 +13,7 @@ from ...host import files, fs, kernel, secrets, systemd, wait
 from ...host.files import File
 from ...host.findings import Finding
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
-from .. import acl, configuration, connection, flavors, runtime, tls, topology
+from .. import acl, configuration, connection, data_files, flavors, runtime, tls, topology
 from ..connection import Client, Link, RedisError
 from ..restarts import RestartReason, format_reasons
 from ..start_guard import state as start_guard
@@ -27,6 +27,7 @@ CERTIFICATES = ("tls-cert-file", "tls-key-file", "tls-ca-cert-file")
 # How long to wait for other replicas to switch ports. They do so within a second, unless they are not in the run.
 PORT_SWITCH_WAIT_SECONDS = 5
 RECONNECT_TIMEOUT_SECONDS = 120
+SAVE_TIMEOUT_SECONDS = 3600
 # In addition to the time for the final save and for waiting for replicas.
 SHUTDOWN_TIMEOUT_SECONDS = 60
 # Directives that decide whether a server is reachable, replicates and accepts writes.
@@ -241,6 +242,23 @@ class RewriteAof(InstanceStep):
 
     def apply(self, target: Instance) -> None:
         persistence.rewrite_aof(target.client, target.state.current, target.state.wanted)
+
+
+@dataclass(frozen=True)
+class SetAsideDataFiles(InstanceStep):
+    """A server without persistence still loads an RDB file at startup, which would bring back deleted keys."""
+
+    code = "REDIS_SET_ASIDE_DATA_FILES"
+    hazard = Hazard(Effect.REDUCES_DURABILITY, safeguard="Persistence is off already, and the files are kept.")
+    directory: str
+
+    def describe(self) -> str:
+        return f"move the unused data files to {self.directory}/{data_files.COPY_PREFIX}unused-*, as persistence is off"
+
+    def apply(self, target: Instance) -> None:
+        # A snapshot that began earlier would create the file again.
+        wait.until(lambda: not target.client.info("persistence").is_set("rdb_bgsave_in_progress"), SAVE_TIMEOUT_SECONDS)
+        data_files.set_aside(target.state.wanted)
 
 
 # -- TLS

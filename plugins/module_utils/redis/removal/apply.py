@@ -10,14 +10,17 @@ from ...host import fs, safety
 from ...host.findings import Finding
 from ...host.steps import apply_steps, require_convergence
 from .. import connection, flavors, runtime
-from .observe import connect_to_local_instance, read_state_before_removal
-from .plan import plan_server_removal
+from .observe import connect_to_local_instance, query_with_lost_instances, read_state_before_removal
+from .plan import plan_server_removal, refuse_removal_of_lost_instances
 from .spec import SUFFIX, RemovalResult, RemovalSpec, RemovalState
 from .steps import Delete, RemovalStep, SetAside
 
 
 def remove_server(spec: RemovalSpec, check_mode: bool, begin_changes: Callable[[], None]) -> RemovalResult:
     """Raises Refused, RuntimeError and OSError."""
+    if spec.lost and spec.deployment:
+        refuse_removal_of_lost_instances(spec.deployment, spec.lost, *query_with_lost_instances(spec, spec.deployment))
+        return RemovalResult()
     state = read_state_before_removal(spec)
     if check_mode:
         # A real run would have migrated the slots by now.

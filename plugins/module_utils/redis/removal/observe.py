@@ -14,7 +14,7 @@ from .. import configuration, connection, data_files, flavors, runtime, tls, top
 from ..cluster.observe import Nodes
 from ..connection import Client, parse_pairs
 from ..sentinel.conf import parse_config
-from ..topology import Deployment, Node, NodeState
+from ..topology import Decision, Deployment, Node, NodeState, View
 from .spec import SUFFIX, RemovalSpec, RemovalState
 
 FILE_NAMES = {
@@ -89,6 +89,16 @@ def _add_replication_state(spec: RemovalSpec, deployment: Deployment, state: Rem
         remaining_replicas=sum(each.upstream == endpoint and each.is_link_up for each in others),
         required_replicas=_query_min_replicas_to_write(endpoint, passwords),
     )
+
+
+def query_with_lost_instances(spec: RemovalSpec, deployment: Deployment) -> tuple[View, Decision | None]:
+    """Return the state of a deployment including `spec.lost`, and its primary unless it is a cluster."""
+    whole = dataclasses.replace(deployment, me=None, nodes=[*deployment.nodes, *spec.lost])
+
+    def query() -> View:
+        return topology.query_deployment_state(whole, [spec.password], spec.sentinel_passwords)
+
+    return (query(), None) if deployment.traits.has_slots else topology.wait_for_primary(query, whole)
 
 
 def _list_passwords(spec: RemovalSpec, conf: str) -> list[str]:

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from ...host.errors import Refused
 from ...host.findings import Finding
 from ...host.steps import ReloadSystemd
 from ..cluster import slots
-from ..topology import Deployment
+from ..topology import Decision, Deployment, Node, View
 from .risks import describe_data_missing_on_primary
 from .spec import RemovalSpec, RemovalState
 from .steps import Delete, DisableUnit, RemovalStep, SaveSnapshot, SetAside, StopUnit
@@ -34,6 +36,29 @@ def plan_server_removal(spec: RemovalSpec, state: RemovalState) -> list[RemovalS
     renamed = state.data if not deletes and (state.membership or spec.data) else []
     steps += [SetAside(path) for path in [*state.membership, *renamed]]
     return steps + [Delete(path) for path in [*(state.data if deletes else []), *confs]]
+
+
+def refuse_removal_of_lost_instances(
+    deployment: Deployment, lost: Iterable[Node], seen: View, decision: Decision | None
+) -> None:
+    """Raise Refused if an instance on an unreachable host is still running, or has not been replaced as the primary."""
+    for node in lost:
+        if seen.nodes[node.endpoint].is_reachable:
+            raise Refused(
+                Finding(
+                    "REDIS_REMOVAL_STILL_RUNNING",
+                    f"{node.host} is unreachable over SSH, but its Redis server responds. Nothing was removed",
+                    "Restore SSH access or power the machine off, and rerun.",
+                )
+            )
+        if decision and node.endpoint in (decision.primary, decision.named):
+            remedy = (
+                "Rerun when the Sentinels have promoted a replica. If they do not, run cistern.core.doctor."
+                if deployment.traits.has_sentinels
+                else f"Promote a replica first: run cistern.core.redis_failover -e cistern_target={deployment.name}"
+            )
+            problem = f"{node.host} is down, but is still the primary of {deployment.name}. Nothing was removed"
+            raise Refused(Finding("REDIS_REMOVAL_IS_PRIMARY", problem, remedy))
 
 
 def _refuse_primary(deployment: Deployment, state: RemovalState) -> None:

@@ -18,8 +18,8 @@ SUFFIX = ".removed"
 class RemovalSpec:
     """The options of the redis_remove module."""
 
-    unit: str
-    conf: FilePath
+    unit: str = ""
+    conf: FilePath = ""
     host: str = ""
     files: list[FilePath] = field(default_factory=list)
     data: bool = False
@@ -29,6 +29,8 @@ class RemovalSpec:
     deployment: Annotated[Deployment, OPAQUE] | None = None
     # All nodes that the run removes from a cluster.
     leaving: list[Annotated[Node, OPAQUE]] = field(default_factory=list)
+    # Instances on unreachable hosts. If there are any, the module only checks that the deployment can lose them.
+    lost: list[Annotated[Node, OPAQUE]] = field(default_factory=list)
     password: Secret = ""
     sentinel_passwords: list[Secret] = field(default_factory=list)
     # For a Sentinel, the monitor names of the inventory's deployments.

@@ -145,13 +145,29 @@ def _decide_start_as_primary(situation: Situation, followers: Mapping[str, DataS
     can be blocked instead.
     """
     rivals = [peer for peer in situation.peers if peer.is_primary and not peer.is_loading]
-    if not situation.has_sentinels or not rivals:
+    if not rivals or situation.is_cluster:
         return Decision(Action.START)
+    if not situation.has_sentinels:
+        return Decision(Action.START) if followers or situation.request else _avoid_second_primary(situation, rivals)
     return (
         Decision(Action.JOIN)
         if followers or situation.request
         else dataclasses.replace(_decide_whether_to_replicate_primary(situation, rivals[0]), peer="")
     )
+
+
+def _avoid_second_primary(situation: Situation, rivals: list[Peer]) -> Decision:
+    """Without Sentinel, nothing would demote a previous primary that returns after a forced promotion."""
+    rival = max(rivals, key=lambda peer: peer.data.keys)
+    if not rival.data.has_data:
+        return Decision(Action.START)
+    if _was_promoted_since(rival, situation.data):
+        return _decide_whether_to_replicate_primary(situation, rival)
+    return Decision(Action.BLOCK, reason=f"{rival.host} is already a primary, with {rival.data}.")
+
+
+def _was_promoted_since(peer: Peer, own: DataSet) -> bool:
+    return peer.data.fork_offset >= 0 and not data_sets.has_restarted_since_copy_was_made(peer.data, own)
 
 
 def _find_new_primary(situation: Situation, followers: Mapping[str, DataSet]) -> Peer | None:
@@ -163,11 +179,10 @@ def _find_new_primary(situation: Situation, followers: Mapping[str, DataSet]) ->
         if not peer.is_primary or peer.is_loading:
             continue
         has_all = all(data_sets.source_has_all_writes_of_copy(peer.data, data) for data in followers.values())
-        was_promoted = peer.data.fork_offset >= 0 and not data_sets.has_restarted_since_copy_was_made(peer.data, own)
         if (
             situation.is_cluster
             or (has_all and peer.data.has_data and data_sets.source_has_all_writes_of_copy(peer.data, own))
-            or (has_all and situation.has_sentinels and was_promoted)
+            or (has_all and situation.has_sentinels and _was_promoted_since(peer, own))
         ):
             return peer
     return None

@@ -52,7 +52,7 @@ def switch_over(spec: SwitchoverSpec, check_mode: bool, begin_changes: Callable[
     if spec.to and spec.to not in endpoints:
         raise Refused(explain_unknown_target(deployment, spec.to))
     servers = Servers(deployment, [spec.password], spec.sentinel_passwords)
-    state, steps = wait_until_ready_and_plan(servers, endpoints.get(spec.to))
+    state, steps = wait_until_ready_and_plan(servers, endpoints.get(spec.to), spec.confirm)
     if check_mode or not steps:
         return SwitchoverResult(bool(steps), [str(step) for step in steps], deployment.hosts[state.primary])
     begin_changes()
@@ -60,7 +60,8 @@ def switch_over(spec: SwitchoverSpec, check_mode: bool, begin_changes: Callable[
     try:
         primary = apply_steps(servers, steps, state, applied.append)
         target = endpoints.get(spec.to, primary)
-        require_convergence(plan_switchover(deployment, target, servers.query_state_after_pending_failover()))
+        if state.primary not in state.down:
+            require_convergence(plan_switchover(deployment, target, servers.query_state_after_pending_failover()))
     except (Failed, Refused, RuntimeError) as error:
         raise Incomplete(Finding.from_error("SWITCHOVER_FAILED", error), applied) from error
     return SwitchoverResult(True, applied, deployment.hosts[primary])
@@ -82,12 +83,14 @@ def switch_over_to_replica(
     return apply_steps(servers, steps, state, report)
 
 
-def wait_until_ready_and_plan(servers: Servers, target: str | None) -> tuple[SwitchoverState, list[SwitchoverStep]]:
+def wait_until_ready_and_plan(
+    servers: Servers, target: str | None, confirm: Sequence[str] = ()
+) -> tuple[SwitchoverState, list[SwitchoverStep]]:
     """Return the deployment's state and the switchover steps, after waiting for a Sentinel to be ready."""
     for _elapsed in wait.poll(DISCOVERY_TIMEOUT_SECONDS, 0.5):
         state = servers.query_state_after_pending_failover()
         try:
-            return state, plan_and_check_data_safety(servers.deployment, target, state)
+            return state, plan_and_check_data_safety(servers.deployment, target, state, confirm)
         except SentinelsNotReady as error:
             refusal = error
     raise refusal

@@ -10,7 +10,7 @@ from ...host.findings import Finding, format_all
 from .. import topology
 from ..topology import Deployment, Node, View
 from . import steps
-from .spec import TEMPORARY_OFFSET, MonitorState, SwitchoverState
+from .spec import PING, TEMPORARY_OFFSET, MonitorState, SwitchoverState
 from .steps import SwitchoverStep
 
 
@@ -19,18 +19,18 @@ class SentinelsNotReady(Refused):
 
 
 def plan_and_check_data_safety(
-    deployment: Deployment, target: str | None, state: SwitchoverState
+    deployment: Deployment, target: str | None, state: SwitchoverState, confirm: Sequence[str] = ()
 ) -> list[SwitchoverStep]:
-    """Like plan_switchover(), but also raise Refused if a step could lose data."""
+    """Like plan_switchover(), but also raise Refused if a step could lose data and `confirm` does not accept that."""
     planned = plan_switchover(deployment, target, state)
-    safety.refuse_unconfirmed_risks(planned, deployment, state)
+    safety.refuse_unconfirmed_risks(planned, deployment, state, confirm)
     return planned
 
 
 def plan_switchover(deployment: Deployment, target: str | None, state: SwitchoverState) -> list[SwitchoverStep]:
     """Return the ordered steps of a switchover, or [] if the target is already primary and no cleanup is needed.
 
-    `target` is the endpoint to promote, or None for the best replica.
+    `target` is the endpoint to promote, or None for the best replica. Other replicas that are down are ignored.
     """
     nodes = {node.endpoint: node for node in deployment.nodes}
     if target is not None and target not in nodes:
@@ -41,6 +41,8 @@ def plan_switchover(deployment: Deployment, target: str | None, state: Switchove
             cause if state.decision.settled else Finding(cause.code, f"{cause.text}; rerun once this is resolved")
         )
     primary = nodes[state.primary]
+    if not state.nodes[state.primary].is_reachable:
+        return _plan_forced_promotion(deployment, nodes[target] if target else None, state, primary)
     cleanup = list(_plan_cleanup_after_interruption(nodes, state))
     # An instance that was left paused or detached must resynchronize first.
     recovering = {
@@ -50,19 +52,48 @@ def plan_switchover(deployment: Deployment, target: str | None, state: Switchove
         cleanup.append(steps.WaitForSync())
     if target == state.primary:
         return cleanup
-    others = {endpoint: each for endpoint, each in state.nodes.items() if endpoint not in recovering}
+    ignored = recovering | (state.down - {target})
+    others = {endpoint: each for endpoint, each in state.nodes.items() if endpoint not in ignored}
     if problems := topology.find_replication_problems(deployment, View(others), state.primary):
         raise Refused(*problems)
-    candidates = [node for node in nodes.values() if node != primary and _get_priority(state, node)]
-    if target and nodes[target] not in candidates:
-        problem = f"{nodes[target].host} has replica-priority 0, which excludes it from promotion"
-        raise Refused(Finding("SWITCHOVER_TARGET_PRIORITY_ZERO", problem))
-    if not candidates:
-        raise Refused(Finding("SWITCHOVER_NO_CANDIDATE", f"{deployment.name} has no replica that may become primary"))
     chosen = nodes[target] if target else None
+    candidates = _list_candidates(deployment, chosen, state)
     if deployment.traits.has_sentinels:
         return cleanup + _plan_with_sentinel(deployment, chosen, state, primary, candidates)
     return cleanup + _plan_without_sentinel(deployment, chosen or _rank(state, candidates)[0], state, primary)
+
+
+def _list_candidates(deployment: Deployment, target: Node | None, state: SwitchoverState) -> list[Node]:
+    """Return the replicas that may become primary. Raises Refused if there is none, or if `target` is not one."""
+    running = [node for node in deployment.nodes if node.endpoint not in {state.primary, *state.down}]
+    candidates = [node for node in running if _get_priority(state, node)]
+    if target and target not in running:
+        problem = f"{target.host} is unreachable ({state.nodes[target.endpoint].error})"
+        raise Refused(Finding("REDIS_REPLICA_UNREACHABLE", problem))
+    if target and target not in candidates:
+        problem = f"{target.host} has replica-priority 0, which excludes it from promotion"
+        raise Refused(Finding("SWITCHOVER_TARGET_PRIORITY_ZERO", problem))
+    if not candidates:
+        problem = f"{deployment.name} has no running replica that may become primary"
+        raise Refused(Finding("SWITCHOVER_NO_CANDIDATE", problem))
+    return candidates
+
+
+def _plan_forced_promotion(
+    deployment: Deployment, target: Node | None, state: SwitchoverState, primary: Node
+) -> list[SwitchoverStep]:
+    """Return the steps that replace a dead primary. Under Sentinel, the primary is not settled while it is down."""
+    candidates = _list_candidates(deployment, target, state)
+    replicas = {node: each for node in deployment.nodes if (each := state.nodes[node.endpoint]).is_replica}
+    for node, each in replicas.items():
+        # After a power failure, the link stays up until repl-timeout, but the primary's pings stop.
+        if each.is_link_up and (each.age or 0) <= state.settings[node.endpoint][PING] % TEMPORARY_OFFSET + 2:
+            problem = f"the primary {primary.host} does not respond, but its replica {node.host} is still connected"
+            remedy = "Check the network and redis_password. If the machine has only just failed, rerun in 15 seconds"
+            raise Refused(Finding("REDIS_PRIMARY_UNAVAILABLE", problem, remedy))
+    chosen = target or max(candidates, key=lambda node: (node in replicas, state.nodes[node.endpoint].offset))
+    others = [steps.AttachReplica(node, chosen) for node in replicas if node != chosen]
+    return [steps.ForcePromotion(chosen, primary), *others, *([steps.WaitForSync()] if others else [])]
 
 
 def explain_unknown_target(deployment: Deployment, target: str) -> Finding:
@@ -126,13 +157,14 @@ def _plan_with_sentinel(
 def _plan_without_sentinel(
     deployment: Deployment, target: Node, state: SwitchoverState, primary: Node
 ) -> list[SwitchoverStep]:
+    others = [node for node in deployment.nodes if node not in (primary, target) and node.endpoint not in state.down]
     return [
         _get_stop_step(state)(primary),
         steps.WaitForOffset([target]),
         steps.PromoteReplica(target),
         # Demote the old primary first. Until then there are two primaries, and neither accepts writes.
         steps.AttachReplica(primary, target),
-        *(steps.AttachReplica(node, target) for node in deployment.nodes if node not in (primary, target)),
+        *(steps.AttachReplica(node, target) for node in others),
         steps.ResumeWrites(primary),
         steps.WaitForSync(),
     ]
@@ -180,6 +212,8 @@ def _check_coordinator(
             f"{name} could promote {', '.join(unknown)}, which is not in the inventory; stop that replica and run "
             "SENTINEL RESET, or add the replica to the inventory",
         )
+    if hidden := [deployment.hosts[endpoint] for endpoint in healthy if endpoint in state.down]:
+        return Finding("REDIS_REPLICA_UNREACHABLE", f"{name} could promote {', '.join(hidden)}, which does not respond")
     if unseen := [node.host for node in needed if node.endpoint not in healthy]:
         return Finding("SENTINEL_REPLICA_UNREACHABLE", f"{name} does not list {', '.join(unseen)} as a healthy replica")
     return None

@@ -34,7 +34,7 @@ def switch_over_shard(spec: SwitchoverSpec, check_mode: bool, begin_changes: Cal
         except Failed as error:
             raise Incomplete(Finding.from_error("SWITCHOVER_FAILED", error), [str(step)]) from error
         if not is_forced:
-            gate.wait_until_healthy(nodes)
+            gate.wait_until_healthy(nodes, leaving=state.nodes.keys() - state.reachable.keys())
     machines = {endpoint: spec.machines.get(host, host) for endpoint, host in nodes.hosts.items()}
     notes = failover.warn_if_primaries_share_machine(state, machines, replica, primary) if primary else []
     return SwitchoverResult(

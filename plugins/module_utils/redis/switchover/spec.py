@@ -64,6 +64,11 @@ class SwitchoverState(View):
         """The primary's endpoint, or "" if it is unknown."""
         return self.decision.primary or ""
 
+    @property
+    def down(self) -> set[str]:
+        """The endpoints of the unreachable instances."""
+        return {endpoint for endpoint, each in self.nodes.items() if not each.is_reachable}
+
     def can_pause_writes(self, endpoint: str) -> bool:
         """Whether an instance has CLIENT PAUSE WRITE and CLIENT UNPAUSE, which were added in Redis 6.2."""
         return versions.parse(self.nodes[endpoint].version) >= (6, 2)

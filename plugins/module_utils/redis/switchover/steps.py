@@ -1,4 +1,4 @@
-"""The steps of a switchover and their risks. A switchover never discards writes, so no risk can be confirmed."""
+"""The steps of a switchover and their risks. Only the replacement of a dead primary can be confirmed."""
 
 from __future__ import annotations
 
@@ -255,6 +255,39 @@ class PromoteReplica(SwitchoverStep):
 
 
 @dataclass(frozen=True)
+class ForcePromotion(SwitchoverStep):
+    code, hazard = "SWITCHOVER_FORCE_PROMOTION", Hazard(Effect.DESTROYS_DATA)
+    node: Node
+    lost: Node
+
+    def describe(self) -> str:
+        return f"promote {self.node.host} in place of {self.lost.host}, which is down"
+
+    def find_risks(self, spec: Deployment, state: SwitchoverState) -> Iterator[Risk]:
+        own = state.nodes[self.node.endpoint]
+        replicas = {endpoint: each.offset for endpoint, each in state.nodes.items() if each.is_replica}
+        newest = max(replicas, key=lambda endpoint: replicas[endpoint])
+        if not own.is_replica or replicas[newest] > own.offset:
+            yield Risk(
+                "SWITCHOVER_TARGET_BEHIND",
+                f"{spec.hosts[newest]} has writes that {self.node.host} lacks.",
+                f"Promote {spec.hosts[newest]} instead, and switch over afterwards.",
+            )
+        yield Risk(
+            "REDIS_PRIMARY_UNREACHABLE",
+            f"The primary {self.lost.host} does not respond. Promoting {self.node.host} ({own.keys} keys) loses the "
+            "writes that have not reached it.",
+            "Start the primary, or make sure that its machine stays off.",
+            self.lost.host,
+        )
+
+    def apply(self, target: Run) -> None:
+        target.servers.execute_transaction(self.node.endpoint, ["REPLICAOF", "NO", "ONE"], ["CONFIG", "REWRITE"])
+        # No writes were paused, and a rollback cannot reach the previous primary.
+        target.new, target.took = self.node.endpoint, 0
+
+
+@dataclass(frozen=True)
 class AttachReplica(SwitchoverStep):
     code, hazard = "SWITCHOVER_ATTACH_REPLICA", Hazard(Effect.DESTROYS_DATA)
     node: Node
@@ -345,7 +378,8 @@ class WaitForSync(SwitchoverStep):
         for _elapsed in wait.poll(SYNC_TIMEOUT_SECONDS):
             seen = target.servers.query_deployment_state()
             decision = topology.determine_primary(deployment, seen)
-            problems = topology.find_replication_problems(deployment, seen, primary)
+            running = {at: each for at, each in seen.nodes.items() if at not in target.state.down}
+            problems = topology.find_replication_problems(deployment, topology.View(running), primary)
             if decision.settled and decision.primary == primary and not problems:
                 return
         if not problems:

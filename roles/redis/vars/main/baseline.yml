@@ -10,6 +10,8 @@ __redis_baseline:
   protected-mode: true
   # Record latency spikes above this many milliseconds. This costs nothing if there are none.
   latency-monitor-threshold: 100
+  # Without persistence, a server must not load the RDB file of its last full synchronization at startup.
+  rdb-del-sync-files: true
 # The backlog lets a restarted replica resynchronize partially. With Sentinel, an isolated primary rejects writes after 10 seconds without a replica,
 # which bounds the data loss in a split brain.
 __redis_mode_baseline:
@@ -17,11 +19,10 @@ __redis_mode_baseline:
   replication: {repl-backlog-size: 16mb}
   sentinel: {repl-backlog-size: 16mb, min-replicas-to-write: 1, min-replicas-max-lag: 10}
   # A cache keeps serving the other slots if a shard is lost. A diskless sync starts at once, because a primary rarely has a second replica to wait
-  # for. Without persistence, a replica must not load the RDB file of its last sync at startup.
+  # for.
   cluster:
     repl-backlog-size: 16mb
     repl-diskless-sync-delay: 0
-    rdb-del-sync-files: true
     cluster-node-timeout: 5000
     # Failure detection starts with an unanswered ping, and the result spreads with the next ping. By default these are 2.5 s apart. Redis 7.2 and
     # later can ping more often.

@@ -26,6 +26,8 @@ __redis_sentinel_certificates: "{{ lookup('cistern.core.spec', 'redis.sentinel_c
 __redis_sentinel_rollout: "{{ lookup('cistern.core.spec', 'redis.sentinel_rollout') }}"
 
 # -- Backups and operations
+# The input of tasks/reach.yml
+__redis_reach: "{{ lookup('cistern.core.spec', 'redis.reach') }}"
 # The names of the backup jobs, and whether the host has or needs them
 __redis_backup: "{{ lookup('cistern.core.spec', 'redis.backup') }}"
 # The options of systemd_units
