@@ -34,6 +34,7 @@ class ActionModule(InventoryCheck):
             observed=Register(args.get("observed", Register.CITUS_OBSERVED)) if args.get("machines") else None,
             is_own_play=self.is_own_play,
             applies_tasks=self.will_apply_tagged_tasks(TAGS),
+            tags=self.select_tags(check.TAGS),
         )
         findings, self._result = check.validate(self.vars, request)
         return findings

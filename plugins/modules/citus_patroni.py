@@ -20,6 +20,7 @@ options:
     description:
       - V(start) puts the node under Patroni's control. A primary restarts once, and a standby copies its data.
       - V(switchover) makes a standby the primary in place of this node. It changes nothing on a standby.
+      - V(failover) promotes this standby if its group has no primary. The option C(confirm) must name O(lost).
       - V(rebuild) deletes the data of this standby and copies it from the primary.
       - V(pause) disables automatic failover in the node's group.
       - V(detach) stops a paused Patroni, and leaves PostgreSQL running.
@@ -27,8 +28,9 @@ options:
       - V(set_aside) stops a standby and renames its data directory, so that it copies a restored primary.
       - V(expire) waits until etcd no longer lists a stopped member.
     type: str
-    choices: [start, switchover, rebuild, pause, detach, stop, set_aside, expire]
+    choices: [start, switchover, failover, rebuild, pause, detach, stop, set_aside, expire]
     required: true
+  lost: {description: The dead or reinstalled host that V(failover) replaces., type: str, default: ''}
   candidate: {description: The standby to promote. By default Patroni selects it., type: str, default: ''}
 """
 EXAMPLES = r"""

@@ -47,6 +47,7 @@ options:
     type: dict
     required: true
   database: {description: The application database's C(name) and C(roles)., type: dict, required: true}
+  repository_dir: {description: The directory of a C(posix) backup repository., type: str, default: ''}
   archive_command: {description: PostgreSQL's C(archive_command). Empty disables archiving., type: str, default: ''}
   password: {description: Password of the application's role., type: str, required: true}
   phase:

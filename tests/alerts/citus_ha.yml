@@ -174,3 +174,80 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: citus, severity: critical}
             exp_annotations: {values: '<citus><1>'}
+  - name: 'PatroniNoLeader: fires only for the affected target'
+    interval: 1m
+    input_series:
+      - {series: 'patroni_cluster_unlocked{job="patroni", deployment="citus", instance="a", citus_group="1"}', values: '0 1x20'}
+      - {series: 'patroni_cluster_unlocked{job="patroni", deployment="citus", instance="c", citus_group="0"}', values: '0x20'}
+      - {series: 'patroni_cluster_unlocked{job="patroni", deployment="citus", instance="d", citus_group="0"}', values: '1x20'}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: PatroniNoLeader, exp_alerts: []}
+      - eval_time: 2m
+        alertname: PatroniNoLeader
+        exp_alerts:
+          - exp_labels: {deployment: citus, citus_group: '1', severity: critical}
+            exp_annotations: {values: '<1>'}
+  - name: 'PatroniFailsafeActive: fires only for the affected target'
+    interval: 1m
+    input_series:
+      - {series: 'patroni_failsafe_mode_is_active{job="patroni", deployment="citus", instance="a", citus_group="1"}', values: '0 1x20'}
+      - {series: 'patroni_failsafe_mode_is_active{job="patroni", deployment="citus", instance="c", citus_group="0"}', values: '0x20'}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: PatroniFailsafeActive, exp_alerts: []}
+      - eval_time: 2m
+        alertname: PatroniFailsafeActive
+        exp_alerts:
+          - exp_labels: {deployment: citus, citus_group: '1', severity: warning}
+            exp_annotations: {values: '<1>'}
+  - name: 'PatroniPaused: fires only for the affected target'
+    interval: 1m
+    input_series:
+      - {series: 'patroni_is_paused{job="patroni", deployment="citus", instance="a", citus_group="1"}', values: '0 1x20'}
+      - {series: 'patroni_is_paused{job="patroni", deployment="citus", instance="c", citus_group="0"}', values: '0x20'}
+    alert_rule_test:
+      - {eval_time: 15m, alertname: PatroniPaused, exp_alerts: []}
+      - eval_time: 16m
+        alertname: PatroniPaused
+        exp_alerts:
+          - exp_labels: {deployment: citus, citus_group: '1', severity: warning}
+            exp_annotations: {values: '<1>'}
+  - name: 'EtcdNoQuorum: fires only for the affected target'
+    interval: 1m
+    input_series:
+      - {series: 'up{job="etcd", deployment="citus", instance="a"}', values: '1x20'}
+      - {series: 'up{job="etcd", deployment="citus", instance="b"}', values: '1 0x20'}
+      - {series: 'up{job="etcd", deployment="citus", instance="c"}', values: '0x20'}
+      - {series: 'etcd_server_has_leader{job="etcd", deployment="citus", instance="a"}', values: '1x20'}
+      - {series: 'etcd_server_has_leader{job="etcd", deployment="citus", instance="b"}', values: '1 stale'}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: EtcdNoQuorum, exp_alerts: []}
+      - eval_time: 2m
+        alertname: EtcdNoQuorum
+        exp_alerts:
+          - exp_labels: {deployment: citus, severity: critical}
+            exp_annotations: {values: '<3>'}
+  - name: 'EtcdSpaceLow: fires only for the affected target'
+    interval: 1m
+    input_series:
+      - {series: 'etcd_mvcc_db_total_size_in_bytes{job="etcd", deployment="citus", instance="a"}', values: '80 81x20'}
+      - {series: 'etcd_server_quota_backend_bytes{job="etcd", deployment="citus", instance="a"}', values: '100x20'}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: EtcdSpaceLow, exp_alerts: []}
+      - eval_time: 6m
+        alertname: EtcdSpaceLow
+        exp_alerts:
+          - exp_labels: {job: etcd, deployment: citus, instance: a, severity: warning}
+            exp_annotations: {values: '<a>'}
+  - name: 'CitusFailoverScrapeFailed: fires only for the affected target'
+    interval: 1m
+    input_series:
+      - {series: 'up{job="etcd", deployment="citus", instance="a"}', values: '1 0x20'}
+      - {series: 'up{job="patroni", deployment="citus", instance="b", citus_group="1"}', values: '1x20'}
+      - {series: 'up{job="node", instance="c"}', values: '0x20'}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: CitusFailoverScrapeFailed, exp_alerts: []}
+      - eval_time: 6m
+        alertname: CitusFailoverScrapeFailed
+        exp_alerts:
+          - exp_labels: {job: etcd, deployment: citus, instance: a, severity: warning}
+            exp_annotations: {values: '<a><etcd>'}

@@ -477,3 +477,17 @@ tests:
         expr: 'deployment:redis_good_replicas:count'
         exp_samples:
           - {labels: 'deployment:redis_good_replicas:count{deployment="cache"}', value: 2}
+  - name: 'RedisUnknownReplica: fires only for the affected target'
+    interval: 1m
+    input_series:
+      - {series: 'redis_connected_slaves{job="redis", deployment="x", instance="a"}', values: '2 3x40'}
+      - {series: 'cistern:redis_replicas{deployment="x"}', values: '2x40'}
+      - {series: 'redis_connected_slaves{job="redis", deployment="y", instance="b"}', values: '1x40'}
+      - {series: 'cistern:redis_replicas{deployment="y"}', values: '0x40'}
+    alert_rule_test:
+      - {eval_time: 30m, alertname: RedisUnknownReplica, exp_alerts: []}
+      - eval_time: 31m
+        alertname: RedisUnknownReplica
+        exp_alerts:
+          - exp_labels: {deployment: x, severity: warning}
+            exp_annotations: {values: '<x>'}

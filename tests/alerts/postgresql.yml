@@ -312,3 +312,14 @@ tests:
         expr: 'instance:postgresql_cache_hit:ratio5m'
         exp_samples:
           - {labels: 'instance:postgresql_cache_hit:ratio5m{deployment="citus", instance="a"}', value: 0.75}
+  - name: 'PostgresqlXidWraparound: fires only for the affected target'
+    interval: 1m
+    input_series:
+      - {series: 'citus_xid_age{job="postgresql", deployment="citus", instance="a"}', values: '1000000000 1000000001x20'}
+    alert_rule_test:
+      - {eval_time: 15m, alertname: PostgresqlXidWraparound, exp_alerts: []}
+      - eval_time: 16m
+        alertname: PostgresqlXidWraparound
+        exp_alerts:
+          - exp_labels: {job: postgresql, deployment: citus, instance: a, severity: critical}
+            exp_annotations: {values: '<a>'}

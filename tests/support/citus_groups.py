@@ -95,6 +95,8 @@ class Cluster:
         roles = {group: self.find_roles(group) for group in self.groups}
         for primary, standby in roles.values():
             streams = primary.rows("SELECT application_name FROM pg_stat_replication WHERE sync_state = 'sync'")
+            # A rewound standby starts to stream only after the primary has written more WAL.
+            primary.value("SELECT txid_current() AS v", "postgres")
             assert streams == [{"application_name": standby.name}], f"{standby} is not a synchronous standby"
         for node in self.nodes.values():
             # Shard moves connect to this address, and Patroni overrides it when it starts.

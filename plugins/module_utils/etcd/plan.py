@@ -37,8 +37,10 @@ def _plan_start_or_restart(spec: EtcdSpec, state: EtcdState, differing: Collecti
         yield Bootstrap("bootstrap") if spec.new_cluster_id else Join("join")
     elif not state.unit.pid:
         yield Start("prepare")
-    elif state.unit.replaced or is_outdated(UNIT_FILE) or is_outdated(spec.tls.ca):
-        yield Restart("restart")
+    elif state.unit.replaced:
+        yield Restart("restart", f"{state.unit.replaced} was replaced by an upgrade")
+    elif changed := [*filter(is_outdated, (UNIT_FILE, spec.tls.ca))]:
+        yield Restart("restart", f"{' and '.join(changed)} changed")
 
 
 def select_members_to_remove(

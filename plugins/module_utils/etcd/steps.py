@@ -76,12 +76,14 @@ class Start(EtcdStep):
         systemd.run_systemctl("start", UNIT)
 
 
+@dataclass(frozen=True)
 class Restart(EtcdStep):
     code = "ETCD_RESTART"
     hazard = Hazard(Effect.BLOCKS_WRITES, "A member restarts only while the others have a quorum.")
+    reason: str
 
     def describe(self) -> str:
-        return f"restart {UNIT}"
+        return f"restart {UNIT}: {self.reason}"
 
     def apply(self, target: EtcdSpec) -> None:
         systemd.run_systemctl("restart", UNIT)

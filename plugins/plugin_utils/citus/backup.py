@@ -7,6 +7,7 @@ import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
+from ...module_utils.citus.inspection.spec import NodeDrift
 from ...module_utils.host.findings import Finding
 from ...module_utils.host.formatting import format_spelling_hint
 from ..common.calendar import is_systemd_calendar_expression
@@ -123,20 +124,28 @@ def validate_backup(node: Node) -> Iterator[Finding]:
     yield from (error.about(node.declared.locate("citus_backup")) for error in errors)
 
 
-def find_backup_warnings(node: Node) -> Iterator[Finding]:
+def find_backup_warnings(node: Node, reports: Mapping[str, NodeDrift]) -> Iterator[Finding]:
+    """Yield the problems of a `posix` repository on the inspected hosts."""
     if not node.backup or not (path := get_local_directory(node.backup)):
         return
-    problem = (
-        f"{path} is a local directory on each node, unless it is a network mount; losing a machine would also lose "
-        "its backups"
-    )
-    yield Finding("BACKUP_REPOSITORY_LOCAL", problem, subject="citus_backup")
-    if node.has_ha:
-        problem = (
-            f"with citus_ha, {path} must be the same network mount on all nodes. Otherwise, a failover separates the "
-            "backups from their WAL"
-        )
-        yield Finding("BACKUP_REPOSITORY_NOT_SHARED", problem, subject="citus_backup")
+    uids = {host: each.postgres_uid for host, each in reports.items() if each.postgres_uid is not None}
+    if local := ", ".join(host for host, each in reports.items() if not each.has_network_repository):
+        problem = f"{path} is not a network mount on {local}, so losing a machine would also lose its backups"
+        yield Finding("BACKUP_REPOSITORY_LOCAL", problem, subject="citus_backup").as_warning()
+        if node.has_ha:
+            problem = (
+                f"with citus_ha, {path} must be the same network mount on all nodes. Otherwise, a failover separates "
+                "the backups from their WAL"
+            )
+            yield Finding("BACKUP_REPOSITORY_NOT_SHARED", problem, subject="citus_backup").as_warning()
+    elif len({*uids.values()}) > 1:
+        yield Finding(
+            "BACKUP_REPOSITORY_UIDS_DIFFER",
+            f"the nodes share {path}, but the UID of postgres differs: "
+            + ", ".join(f"{host} has {uid}" for host, uid in uids.items()),
+            "Set citus_postgres_uid for new nodes. For existing nodes, see docs/citus-backup.md",
+            "citus_backup",
+        ).as_warning()
 
 
 def _validate_password(password: str) -> Iterator[Finding]:

@@ -6,7 +6,7 @@ import dataclasses
 import os
 import re
 import uuid
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from ...module_utils.citus.inspection.spec import EtcdDrift, NodeDrift
@@ -16,19 +16,20 @@ from ...module_utils.host.findings import Finding, Severity
 from ...module_utils.host.packages import Package
 from ..ansible_compat import Variables
 from ..common import certificates
-from ..common.check import find_hosts_that_skipped_role, list_excluded_hosts, require_removal_confirmation
+from ..common.check import find_hosts_that_skipped_role, list_excluded_hosts, require_removal_confirmation, require_tags
 from ..common.hostvars import HostVariables
 from ..common.results import Register
 from ..common.validation import name_hosts
 from ..host import opt_in
 from ..host.claims import find_resource_problems
-from . import claims, data_safety, etcd, groups, high_availability, inventory, observation, spec, targets
+from . import backup, claims, data_safety, etcd, groups, high_availability, inventory, observation, spec, targets
 from .observation import Observation
 from .result import CitusCheck, EtcdPlan
 from .spec import Cluster, Member, Node
 
 # cistern_confirm does not let these operations continue after a node has lost its data.
 MAINTENANCE = ("citus_remove", "citus_restart", "citus_switchover", "citus_rebuild", "citus_upgrade", "citus_rotate")
+TAGS = ("citus_install", "citus_configure", "citus_topology", "citus_tables", "citus_backup")
 
 
 @dataclass(frozen=True)
@@ -45,6 +46,8 @@ class Request:
     is_own_play: bool = True
     # Whether the run applies the role's tasks, according to --tags and check mode.
     applies_tasks: bool = True
+    # Those of TAGS that the run includes.
+    tags: Collection[str] = TAGS
 
 
 def validate(variables: HostVariables, request: Request) -> tuple[list[Finding], CitusCheck | None]:
@@ -161,7 +164,8 @@ class _Hosts:
         names = dict.fromkeys([*self.hosts, *(member.name for member in cluster.etcd_members)])
         self.observed = {host: found for host in names if (found := self.results.get(register, Observation, host))}
         self.reports: dict[str, NodeDrift] = {host: each.node for host, each in self.observed.items() if each.node}
-        self.failed = find_failed_hosts(self.hosts, variables)
+        failed = find_failed_hosts(self.hosts, variables)
+        self.failed = [host for host in failed if not self.results.is_unreachable(Register.CITUS_REACHED, host)]
 
     def validate(self, has_errors: bool) -> tuple[list[Finding], CitusCheck]:
         """Return the findings and the completed result. `has_errors` is whether the inventory is invalid."""
@@ -190,13 +194,36 @@ class _Hosts:
             *self._check_authority(etcd_reports, etcd_hosts - etcd_reports.keys()),
             *(self._check_citus_versions() if self.request.operation != "citus_upgrade" else ()),
             *self._report_failed_nodes(),
+            *(() if self.request.operation else self._find_skipped_prerequisites()),
+            *backup.find_backup_warnings(self.cluster.nodes[0], self.reports),
         ]
+        successor = "" if has_errors else self._select_successor()
+        if isinstance(successor, Finding):
+            findings, successor = [*findings, successor], ""
         without_patroni = [
             host
             for host in self.reports
             if self.result.ha and host in self.result.claims and "patroni" not in self._get_packages(host)
         ]
-        return findings, dataclasses.replace(self.result, lost=lost, etcd=plan, without_patroni=without_patroni)
+        return findings, dataclasses.replace(
+            self.result, lost=lost, etcd=plan, without_patroni=without_patroni, successor=successor
+        )
+
+    def _select_successor(self) -> str | Finding:
+        if self.request.operation != "citus_switchover":
+            return ""
+        requested = str(self.variables.get("citus_switchover_to") or "")
+        return groups.select_successor(self.result.nodes, self.reports, self.request.target, requested)
+
+    def _find_skipped_prerequisites(self) -> Iterator[Finding]:
+        tags, present = {*self.request.tags}, [node.host for node in self.result.nodes if node.is_present]
+        reports = {host: self.reports[host] for host in present if host in self.reports}
+        if "citus_configure" in tags and "citus_install" not in tags:
+            bare = [host for host, each in reports.items() if not each.version]
+            yield from require_tags(bare, "PostgreSQL must be installed first", TAGS[:1])
+        elif tags & {*TAGS[2:]} and "citus_configure" not in tags:
+            new = [host for host, each in reports.items() if not each.database.has_citus]
+            yield from require_tags(new, "PostgreSQL must be configured and running first", TAGS[:2])
 
     def _get_packages(self, host: str) -> dict[str, Package]:
         return self.observed[host].node_facts.packages
@@ -210,6 +237,8 @@ class _Hosts:
             high_availability.check_patroni_version(host, each.version) for host, each in installed.items() if each
         ]
         may_restart = all(node.may_restart for node in self.cluster.nodes)
+        if not self.request.operation:
+            errors += groups.find_groups_without_primary(self.result.nodes, self.reports)
         return [*filter(None, errors), *groups.find_member_errors(self.result.nodes, self.reports, may_restart)]
 
     def _collect_etcd_reports(self) -> dict[str, EtcdDrift]:

@@ -35,7 +35,7 @@ def validate_members(members: Sequence[EtcdMember], inventory: Inventory) -> Ite
         yield from validate_variables(declared, ETCD_OPTIONS, home="group_vars/citus_etcd")
     seen: dict[object, str] = {}
     for member in members:
-        name, address, ports = member.name, member.address, {member.client_port, member.peer_port}
+        name, address, ports = member.name, member.address, {member.client_port, member.peer_port, member.metrics_port}
         is_reachable = not is_loopback(address) and address not in ("0.0.0.0", "::")
         if not is_reachable or not re.fullmatch(r"[A-Za-z0-9._:-]+", name + address):
             yield Finding(
@@ -45,8 +45,8 @@ def validate_members(members: Sequence[EtcdMember], inventory: Inventory) -> Ite
                 "only letters, digits, dots, dashes and underscores",
                 "etcd_address",
             )
-        if len(ports) == 1 or not all(0 < port <= MAX_PORT for port in ports):
-            problem = f"must differ from etcd_peer_port, and both must be from 1 to {MAX_PORT} on {name}"
+        if len(ports) < 3 or not all(0 < port <= MAX_PORT for port in ports):
+            problem = f"must differ from the other etcd ports, and all must be from 1 to {MAX_PORT} on {name}"
             yield Finding("VAR_OUT_OF_RANGE", problem, subject="etcd_client_port")
         for other in {seen.setdefault(key, name) for key in (inventory.get_ssh_address_and_port(name), address)} - {
             name

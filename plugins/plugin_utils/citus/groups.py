@@ -117,6 +117,41 @@ def find_member_errors(nodes: Sequence[Member], reports: Reports, may_restart: b
     return errors
 
 
+def select_successor(nodes: Sequence[Member], reports: Reports, target: str, requested: str) -> str | Finding:
+    """Return the host that replaces the target of a switchover if that is dead or reinstalled, and otherwise ""."""
+    members = next(group for group in split_into_groups(nodes) if any(node.host == target for node in group))
+    managed = {host: each for host, each in _collect_members(members, reports).items() if each.is_managed}
+    if target in managed:
+        return ""
+    choices = [host for host, each in managed.items() if each.role == "primary"] or [*managed]
+    if len(choices) == 1 or requested in choices:
+        return requested if requested in choices else choices[0]
+    if not choices:
+        problem = f"no other member of the group of {target} runs Patroni"
+        return Finding("CITUS_SWITCHOVER_NO_CANDIDATE", problem, "Start one, or see docs/citus-recovery.md")
+    return Finding(
+        "VAR_MISSING",
+        f"must name the standby that replaces {target}: {' or '.join(choices)}",
+        "Choose the one with the most WAL, according to `SELECT pg_last_wal_receive_lsn()`",
+        "citus_switchover_to",
+    )
+
+
+def find_groups_without_primary(nodes: Sequence[Member], reports: Reports) -> Iterator[Finding]:
+    """Yield an error for each empty member that has no primary to copy, because only standbys have survived."""
+    for members in split_into_groups(node for node in nodes if node.is_present):
+        found = _collect_members(members, reports)
+        roles = {each.role for each in found.values() if each.is_managed}
+        empty = [host for host, each in found.items() if not each.is_managed and not each.system_id]
+        if empty and roles == {"standby"} and len(found) == len(members):
+            yield Finding(
+                "CITUS_NO_PRIMARY",
+                f"{empty[0]} is empty, and group {members[0].group} has no primary to copy the data from",
+                "If the primary is lost for good, promote a standby: run cistern.core.citus_switchover -e "
+                f"cistern_target={empty[0]}",
+            )
+
+
 def _check_group(primary: str, present: Sequence[str], found: Mapping[str, GroupMember]) -> Iterator[Finding]:
     is_known = primary in found and found[primary].role == "primary"
     missing = [host for host in present if host not in found]

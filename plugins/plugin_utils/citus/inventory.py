@@ -177,7 +177,7 @@ def _find_warnings(nodes: Sequence[Node]) -> Iterator[tuple[Finding, list[str]]]
     if sharing := [node.host for node in nodes if counts[node.machine] > 1]:
         problem = "nodes on the same machine share its memory and fail together"
         yield Finding("CITUS_NODES_SHARE_MACHINE", problem), sharing
-    warnings = [*backup.find_backup_warnings(nodes[0])] if nodes else []
+    warnings: list[Finding] = []
     for directory in dict.fromkeys(node.authority.dir for node in nodes):
         warnings += certificates.find_ca_warnings(directory, "citus_ca_dir", nodes[0].authority.certificate)
         warnings += external_certificates.find_unused_certificates(directory, [node.host for node in nodes], "citus")

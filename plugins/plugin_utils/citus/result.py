@@ -50,5 +50,7 @@ class CitusCheck:
     # The remaining fields require the hosts' observations.
     # The hosts whose loss of data the operator has confirmed. They must be restored from a backup.
     lost: list[str] = field(default_factory=list)
+    # The host to promote if the target of a switchover is lost, or "".
+    successor: str = ""
     without_patroni: list[str] = field(default_factory=list)
     etcd: EtcdPlan = field(default_factory=EtcdPlan)

@@ -297,6 +297,7 @@ class EtcdMember:
     address: str
     client_port: int
     peer_port: int
+    metrics_port: int
 
     @property
     def client_endpoint(self) -> str:
@@ -343,7 +344,7 @@ def read_etcd_member(variables: HostVariables) -> EtcdMember:
         return variables.get_valid(name, ETCD_OPTIONS[name])
 
     address = get("etcd_address") or variables.inventory.get_ssh_address_and_port(variables.name)[0]
-    return EtcdMember(variables.name, address, get("etcd_client_port"), get("etcd_peer_port"))
+    return EtcdMember(variables.name, address, get("etcd_client_port"), get("etcd_peer_port"), get("etcd_metrics_port"))
 
 
 def read_node(variables: HostVariables) -> Node:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from ...module_utils.host.findings import Finding
@@ -9,6 +10,10 @@ from ...module_utils.host.formatting import format_spelling_hint
 from .spec import Cluster, Member
 
 TARGET = "cistern_target"
+# With citus_ha, these operations continue without an unreachable host.
+SKIPS_UNREACHABLE = ("citus_switchover", "citus_rebuild", "citus_backup", "citus_rebalance")
+# These operations need every node, so --limit is no remedy.
+NEEDS_ALL_NODES = ("citus_rotate", "citus_restore", "citus_upgrade")
 
 
 def select_hosts(nodes: Sequence[Member], database: str, target: str) -> list[str]:
@@ -41,6 +46,29 @@ def validate_target(cluster: Cluster, operation: str, target: str, excluded: Col
     elif target != database and (operation in ("citus_rotate", "citus_upgrade") or (is_optional and target)):
         problem = "must name the database of the Citus cluster"
         yield Finding("CITUS_TARGET_REQUIRED", problem, f"Rerun with -e cistern_target={database}", TARGET)
+
+
+def check_reachability(
+    down: Sequence[str], playing: Collection[str], operation: str, target: str, has_ha: bool
+) -> Finding | None:
+    """Return the reason why a run on the hosts in `playing` cannot continue without the unreachable hosts `down`."""
+    is_target_down = not {name.strip() for name in target.split(",")}.isdisjoint(down)
+    can_skip = has_ha and operation in SKIPS_UNREACHABLE and not (operation == "citus_rebuild" and is_target_down)
+    if not down or (can_skip and len(down) < len(playing)):
+        return None
+    can_limit = operation not in (*NEEDS_ALL_NODES, *SKIPS_UNREACHABLE) and not is_target_down
+    return refuse_unreachable(down, can_limit and len(down) < len(playing))
+
+
+def refuse_unreachable(down: Sequence[str], can_limit: bool = False) -> Finding:
+    limit = shlex.quote(",".join(f"!{host}" for host in down))
+    remedy = "Start the machine, or replace it as described in docs/replace-machine.md."
+    return Finding(
+        "HOST_UNREACHABLE",
+        "cannot connect over SSH. Nothing was changed",
+        f"{remedy} To continue without it, rerun with --limit {limit}" if can_limit else remedy,
+        ", ".join(down),
+    )
 
 
 def _require_targets_in_play(hosts: Iterable[str], excluded: Collection[str]) -> Iterator[Finding]:

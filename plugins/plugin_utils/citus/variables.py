@@ -46,7 +46,7 @@ REPOSITORY = ("uri", "suite", "components", "key")
 SUPPORTED_POSTGRESQL = {
     "12.0": range(14, 16),
     "12.1": range(14, 17),
-    **dict.fromkeys(("13.0", "13.1", "13.2"), range(15, 18)),
+    **dict.fromkeys(("13.0", "13.1", "13.2", "13.3", "13.4"), range(15, 18)),
     "14.0": range(16, 19),
 }
 
@@ -209,7 +209,7 @@ def _validate_versions(node: Node) -> Iterator[Finding]:
     citus, postgresql = node.citus_version, node.postgresql_version
     supported = list_supported_postgresql_versions(citus)
     if supported and postgresql not in supported:
-        others = [each for each in ("12.1", "13.2", "14.0") if postgresql in map(str, SUPPORTED_POSTGRESQL[each])]
+        others = [each for each in ("12.1", "13.4", "14.0") if postgresql in map(str, SUPPORTED_POSTGRESQL[each])]
         alternative = f", or use citus_version {' or '.join(others)}" if others else ""
         yield Finding(
             "CITUS_POSTGRESQL_UNSUPPORTED",

@@ -42,6 +42,7 @@ class Register(str, enum.Enum):
     SENTINEL_ROTATED = "__redis_sentinel_rotated"
 
     CITUS_CHECK = "__citus_check"
+    CITUS_REACHED = "__citus_reached"
     CITUS_OBSERVED = "__citus_observed"
     CITUS_VALIDATED = "__citus_validated"
     CITUS_OFFERED = "__citus_offered"

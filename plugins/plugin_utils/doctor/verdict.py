@@ -139,7 +139,7 @@ def read_host_health(results: Results, hosts: Iterable[str]) -> list[HostHealth]
     deployments = {host: name for name, members in check.members.items() for host in members.instances}
     return [
         HostHealth([_warn_of_unreachable(host, host in check.leaving.instances)])
-        if any(results.is_unreachable(each, host) for each in (Register.REDIS_REACHED, Register.CITUS_OBSERVED))
+        if any(results.is_unreachable(each, host) for each in (Register.REDIS_REACHED, Register.CITUS_REACHED))
         else _read_host(results, host, deployments.get(host, ""))
         for host in hosts
     ]

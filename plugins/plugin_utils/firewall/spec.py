@@ -133,6 +133,8 @@ class _Services:
         if member := self._etcd_members.get(name):
             yield Port("etcd_client_port", member.client_port, [*groups["citus"], *groups["citus_etcd"]])
             yield Port("etcd_peer_port", member.peer_port, groups["citus_etcd"])
+            if groups["monitoring"]:
+                yield Port("etcd_metrics_port", member.metrics_port, groups["monitoring"])
         if settings := self._monitoring.get(name):
             machine = self._inventory.get_ssh_address_and_port(name)
             for each in settings.list_exporters(machine in self._redis_machines, machine in self._citus_machines):
@@ -140,7 +142,7 @@ class _Services:
         if node := self._nodes.get(name):
             yield Port("citus_port", node.port, groups["citus"], node.admitted_networks)
             if node.patroni:
-                yield Port("citus_patroni_port", node.patroni.port, groups["citus"])
+                yield Port("citus_patroni_port", node.patroni.port, [*groups["citus"], *groups["monitoring"]])
             if node.pgbouncer:
                 yield Port("citus_pgbouncer_port", node.pgbouncer.port, networks=node.client_networks)
 

@@ -56,6 +56,19 @@ class BackupModel:
         return f"pgbackrest --config={self.config_path} --stanza={self.stanza} archive-push %p" if self.settings else ""
 
     @property
+    def restore_command(self) -> str:
+        """The command with which a standby fetches WAL that its primary no longer has.
+
+        PostgreSQL also calls it during a promotion, which an unreachable repository must not delay for long.
+        """
+        options = f"--config={self.config_path} --stanza={self.stanza} --io-timeout=5 --no-archive-async"
+        return f'pgbackrest {options} archive-get %f "%p"' if self.settings else ""
+
+    @property
+    def repository_dir(self) -> str:
+        return backup.get_local_directory(self.settings) if self.settings else ""
+
+    @property
     def writable_paths(self) -> list[str]:
         """The directories that archive_command writes. It uses the lock and spool directories with archive-async."""
         if not self.settings:

@@ -13,6 +13,7 @@ from ...module_utils.citus.nodes.spec import NodesSpec, Worker
 from ...module_utils.citus.password.spec import Rotation
 from ...module_utils.citus.server.spec import ServerResult
 from ...module_utils.host.facts import Facts
+from ...module_utils.host.findings import Finding
 from ..citus import groups, spec, targets
 from ..citus.check import find_failed_hosts
 from ..citus.observation import Observation
@@ -203,6 +204,22 @@ class ClusterModel(Model):
         )
         return any((each or {}).get("node", True) for each in decisions) or bool(self.validated.lost)
 
+    @cached_property
+    def unreachable(self) -> list[str]:
+        """The hosts to which tasks/reach.yml could not connect."""
+        hosts = self["ansible_play_hosts_all"]
+        return [host for host in hosts if self.results.is_unreachable(Register.CITUS_REACHED, host)]
+
+    def check_reachability(self) -> Finding | None:
+        operation, target = (str(self.variables.get(name) or "") for name in ("__cistern_operation", "cistern_target"))
+        return targets.check_reachability(
+            self.unreachable, self["ansible_play_hosts_all"], operation, target, self.has_ha
+        )
+
+    def check_primaries_are_reachable(self) -> Finding | None:
+        down = [node.host for node in self.primaries if node.host in self.unreachable]
+        return targets.refuse_unreachable(down) if down else None
+
     def describe_node(self) -> NodeSummary:
         return NodeSummary(
             is_present=self.is_present,
@@ -223,7 +240,9 @@ class ClusterModel(Model):
 
     def list_lock_hosts(self) -> list[LockHost]:
         """Return the hosts that can store the lock against concurrent runs. They are the same on every host."""
-        return list_lock_hosts("citus", {"cluster": [node.host for node in self.nodes]})
+        return list_lock_hosts(
+            "citus", {"cluster": [node.host for node in self.nodes if node.host not in self.unreachable]}
+        )
 
     def select_health_check_host(self) -> str:
         """Return the host that runs the final health check.

@@ -188,6 +188,8 @@ class ServerModel(ClusterModel):
             "endpoint": str(Endpoint(node.address, node.port)),
             "api_endpoint": str(Endpoint(node.address, patroni.port)),
             "listen": f"{','.join(node.bind)}:{node.port}",
+            "restore_command": self.backup.restore_command,
+            "is_monitored": self.is_monitored,
             "node_addresses": list(dict.fromkeys(each.address for each in self.nodes)),
         }
         return [
@@ -216,6 +218,7 @@ class ServerModel(ClusterModel):
             conf=self._describe_config_file("conf.d/50-cistern.conf", "0644"),
             files=self._list_files(),
             archive_command=self.backup.archive_command,
+            repository_dir=self.backup.repository_dir,
             writable_paths=self.writable_paths,
             tls=self.tls,
             database=Database(node.database, node.roles),

@@ -76,7 +76,9 @@ class EtcdModel(Model):
         own, tls = self.own, self.tls
         # etcd can listen only on an IP address.
         bind = own.address if normalize_ip(own.address) else "0.0.0.0"
+        metrics_port = own.metrics_port if self.groups["monitoring"] else 0
         values = {
+            "metrics_port": metrics_port,
             "member": own.peer,
             "listen": f"[{bind}]" if ":" in bind else bind,
             "tls": Certificate(tls.certificate, tls.key, tls.ca),
@@ -88,7 +90,7 @@ class EtcdModel(Model):
             name=self.host,
             members=[member.peer for member in self.check.etcd_members],
             bind=bind,
-            ports=[own.client_port, own.peer_port],
+            ports=[own.client_port, own.peer_port, *filter(None, [metrics_port])],
             files=[
                 build_file_spec(tls.ca, content=tls.ca_content),
                 build_file_spec(UNIT_FILE, template="etc/systemd/system/cistern-etcd.service.j2", vars=values),

@@ -12,7 +12,9 @@ from ...module_utils.host.findings import Finding
 from ...module_utils.host.formatting import format_count
 from ...module_utils.units.apply import UnitsResult
 from ...module_utils.units.spec import Check, Unit, UnitsSpec
+from ..citus.spec import read_node
 from ..common import role_files
+from ..common.certificates import read_signing_ca, read_trusted_cas
 from ..common.hostvars import HostVariables
 from ..common.rendering import FileTemplate
 from ..common.results import Register
@@ -45,6 +47,7 @@ REDIS_PASSWORD = services.REDIS_PASSWORD.path
 REDIS_WRAPPER = f"{LIBRARY}/redis-exporter-passwords"
 CITUS_QUERIES = "/etc/cistern/postgres-exporter-citus.yml"
 CITUS_HA_QUERIES = "/etc/cistern/postgres-exporter-citus-ha.yml"
+CITUS_CA = "/etc/prometheus/citus-ca.crt"
 PROMETHEUS_CONFIG = "/etc/prometheus/prometheus.yml"
 ALERTMANAGER_CONFIG = "/etc/prometheus/alertmanager.yml"
 # Files that match these patterns and are no longer declared are removed.
@@ -108,6 +111,7 @@ REMOVALS = [
         [PROMETHEUS, ALERTMANAGER],
         *(
             *SWEEP,
+            CITUS_CA,
             ALERTMANAGER_CONFIG,
             PROMETHEUS_CONFIG,
             _format_drop_in_path(ALERTMANAGER),
@@ -239,6 +243,12 @@ class Monitoring(Model):
             queries = build_file_spec(CITUS_QUERIES, content="".join(each.read_text("utf-8") for each in sources))
         return [build_file_spec("/etc/cistern", "0755"), queries, drop_in], [unit]
 
+    def _list_citus_ca_files(self) -> list[FileTemplate]:
+        """Return the CAs with which Prometheus verifies Patroni, unless they are not on the controller yet."""
+        authority = read_node(self.inventory[self.groups["citus"][0]]).authority
+        content = read_signing_ca(authority.dir, authority.certificate) + read_trusted_cas(authority.dir)
+        return [build_file_spec(CITUS_CA, content=content)] if content else []
+
     def _describe_prometheus(self) -> Component:
         check, settings = (
             self.results.require(Register.MONITORING_CHECK, PrometheusCheck),
@@ -271,6 +281,7 @@ class Monitoring(Model):
                 build_file_spec(f"{TARGETS}/{job}.json", content=json.dumps(records.dump(targets), indent=2) + "\n")
                 for job, targets in sorted(check.targets.items())
             ),
+            *(self._list_citus_ca_files() if "patroni" in check.targets else ()),
             *_build_copied_file_specs(shipped.glob("rules/*.yml"), RULES),
             *_build_copied_file_specs(settings.rules, f"{RULES}/own"),
             *_build_copied_file_specs(shipped.glob("dashboards/*.json"), DASHBOARDS),
@@ -281,7 +292,7 @@ class Monitoring(Model):
             Unit(unit, [_format_drop_in_path(unit)], reloads, ready=f"http://{local}:{port}/-/ready")
             for unit, reloads, port in (
                 (ALERTMANAGER, [ALERTMANAGER_CONFIG], settings.alertmanager_port),
-                (PROMETHEUS, [PROMETHEUS_CONFIG, RULES, f"{RULES}/own", *rules], settings.prometheus_port),
+                (PROMETHEUS, [PROMETHEUS_CONFIG, CITUS_CA, RULES, f"{RULES}/own", *rules], settings.prometheus_port),
             )
         ]
 

@@ -82,11 +82,12 @@ class PrometheusCheck(MonitoringCheck):
 
 def build_check(spec: Spec, playing: Collection[str]) -> PrometheusCheck:
     hosts = spec.hosts
+    etcd = [ScrapeTarget([at], {"instance": name, "deployment": "citus"}) for name, at in spec.etcd.items()]
     return PrometheusCheck(
         machines=assign_services_to_hosts(hosts, playing),
         claims=list_claims(hosts),
         prometheus_addresses=sorted({host.address for host in hosts if host.runs_prometheus}),
-        targets=build_scrape_targets(hosts),
+        targets=build_scrape_targets(hosts) | ({"etcd": etcd} if etcd else {}),
         deployments=spec.deployments,
         instances=[host.instance for host in hosts if host.instance],
         families=spec.families,
@@ -152,6 +153,11 @@ def build_scrape_targets(hosts: Sequence[Host]) -> dict[str, list[ScrapeTarget]]
         # The exporter scrapes only one server per machine.
         postgresql += [_build_postgresql_target(host, host.node) for host in members if host.node][:1]
     jobs = {"node": node, "redis": redis, "sentinel": sentinel, "postgresql": postgresql}
+    jobs["patroni"] = [
+        _build_target(host, host.node.patroni, {"deployment": "citus", "citus_group": str(host.node.group)})
+        for host in hosts
+        if host.node and host.node.patroni
+    ]
     return {job: targets for job, targets in jobs.items() if targets}
 
 

@@ -93,6 +93,8 @@ class PostgresqlTarget:
     # None without high availability.
     group: int | None = None
     is_synchronous: bool = False
+    # The address:port of Patroni's REST API, or "".
+    patroni: str = ""
 
 
 @dataclass(frozen=True)
@@ -144,6 +146,8 @@ class Spec:
     hosts: list[Host]
     deployments: list[ExpectedDeployment] = field(default_factory=list)
     families: list[ExpectedFamily] = field(default_factory=list)
+    # {etcd member: the address:port of its metrics}
+    etcd: dict[str, str] = field(default_factory=dict)
 
 
 def read_settings(variables: HostVariables) -> Settings:
@@ -155,7 +159,8 @@ def read_spec(inventory: Inventory) -> Spec:
     redis, registers = RedisSpec.read(inventory), (Register.REDIS_OBSERVED, Register.OBSERVED)
     observed = {host: inventory.results.get_first(registers, RedisObservation, host) for host in redis.hosts}
     deployments = build_deployments(redis, {host: each for host, each in observed.items() if each})
-    sentinels, nodes = list_sentinels(deployments), {node.host: node for node in read_cluster(inventory).nodes}
+    cluster = read_cluster(inventory)
+    sentinels, nodes = list_sentinels(deployments), {node.host: node for node in cluster.nodes}
     prometheus_hosts, hosts = set(inventory.groups["monitoring"]), {}
     for name in inventory.servers:
         settings, instance = read_settings(inventory[name]), redis.instances.get(name)
@@ -186,6 +191,7 @@ def read_spec(inventory: Inventory) -> Spec:
             if (policy := CacheSpec(redis.deployments[name].first).policy)
             for family, each in policy.families.items()
         ],
+        etcd={each.name: str(Endpoint(each.address, each.metrics_port)) for each in cluster.etcd_members},
     )
 
 
@@ -221,7 +227,8 @@ def _describe_instance(instance: Instance, deployment: Deployment) -> RedisTarge
 
 def _describe_node(node: Node) -> PostgresqlTarget:
     is_synchronous = bool(node.patroni and node.patroni.failover.synchronous_mode)
-    return PostgresqlTarget(node.port, node.database, bool(node.backup), node.group, is_synchronous)
+    patroni = str(Endpoint(node.address, node.patroni.port)) if node.patroni else ""
+    return PostgresqlTarget(node.port, node.database, bool(node.backup), node.group, is_synchronous, patroni)
 
 
 def _describe_deployment(deployment: DeploymentSpec, are_sentinels_scraped: bool) -> ExpectedDeployment:

@@ -5,7 +5,7 @@
 postgresql_version: '17'  # noqa: var-naming[no-role-prefix]
 postgresql_package_source: pgdg  # noqa: var-naming[no-role-prefix]
 postgresql_apt_repository: {}  # noqa: var-naming[no-role-prefix]
-citus_version: '13.2'
+citus_version: '13.4'
 citus_package: postgresql-{postgresql}-citus-{citus}
 citus_apt_repository: {}
 citus_package_hold: true
@@ -17,6 +17,7 @@ citus_port: 5432
 citus_bind: "{{ [citus_address] if citus_ha | bool else ['127.0.0.1', citus_address] }}"
 citus_data_dir: "/var/lib/postgresql/{{ postgresql_version }}/{{ citus_cluster }}"
 citus_writable_paths: []
+citus_postgres_uid: 543
 citus_node_state: present
 
 # High availability with Patroni, disabled by default. Workers also need citus_group.

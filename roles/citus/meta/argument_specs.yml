@@ -45,10 +45,10 @@ argument_specs:
             elements: str
       citus_version:
         description:
-          - Version of Citus. A series such as V(13.2) installs its newest release, and V(13.2.1) installs exactly that release.
+          - Version of Citus. A series such as V(13.4) installs its newest release, and V(13.4.0) installs exactly that release.
           - Only C(playbooks/citus_upgrade.yml) changes an installed version.
         type: str
-        default: '13.2'
+        default: '13.4'
       citus_package:
         description: Name of the Citus package. C({postgresql}) is replaced by the PostgreSQL major version, and C({citus}) by the Citus series.
         type: str
@@ -85,6 +85,11 @@ argument_specs:
         description: PostgreSQL data directory.
         type: path
         default: /var/lib/postgresql/<postgresql_version>/<citus_cluster>
+      citus_postgres_uid:
+        description:
+          - UID and GID of the system user C(postgres), if it does not exist yet. A backup repository on NFS needs the same UID on all nodes.
+        type: int
+        default: 543
       citus_writable_paths:
         description:
           - Additional directories that PostgreSQL may write in its systemd sandbox, for tablespaces, C(COPY TO) or your own C(archive_command).

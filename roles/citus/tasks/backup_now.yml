@@ -17,6 +17,10 @@
       run_once: true
       tags: [always]
 
+    - name: Handle unreachable hosts
+      ansible.builtin.import_tasks: reach.yml
+      vars: {__cistern_operation: citus_backup}
+
     - name: Lock the cluster
       ansible.builtin.import_tasks: lock.yml
 
@@ -26,6 +30,15 @@
         apply:
           tags: [always]
       when: __citus_check.ha
+      tags: [always]
+
+    - name: Check that the primaries are reachable
+      ansible.builtin.assert:
+        that: __citus_primaries_error == ''
+        fail_msg: "{{ __citus_primaries_error }}"
+        quiet: true
+      vars: {__citus_primaries_error: "{{ lookup('cistern.core.spec', 'citus.primaries_error') }}"}
+      run_once: true
       tags: [always]
 
     - name: Back up each node

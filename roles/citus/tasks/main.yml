@@ -21,6 +21,19 @@
       when: not __cistern_in_site | default(false) and lookup('cistern.core.spec', 'firewall.is_enabled')
       tags: [citus, firewall]
 
+    - name: Lock the cluster
+      ansible.builtin.import_tasks: lock.yml
+      when: __citus_cluster_needs_run
+
+    # The packages can upgrade libraries, after which a running etcd would need a restart.
+    - name: Install and hold the packages
+      ansible.builtin.include_tasks:
+        file: packages.yml
+        apply:
+          tags: [citus, citus_install]
+      when: __citus_needs_run and __citus_changes.needs_packages
+      tags: [citus, citus_install]
+
     - name: Provision etcd
       ansible.builtin.include_tasks:
         file: etcd.yml
@@ -42,17 +55,6 @@
       ansible.builtin.meta: end_role
       when: not __citus_needs_run
       tags: [always]
-
-    - name: Lock the cluster
-      ansible.builtin.import_tasks: lock.yml
-
-    - name: Install and hold the packages
-      ansible.builtin.include_tasks:
-        file: packages.yml
-        apply:
-          tags: [citus, citus_install]
-      when: __citus_changes.needs_packages
-      tags: [citus, citus_install]
 
     - name: Issue the node certificates
       ansible.builtin.import_tasks: certificates.yml

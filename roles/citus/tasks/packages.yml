@@ -12,6 +12,14 @@
     files: "{{ __citus_packages.files }}"
   when: __citus_packages.is_server_missing
 
+# The package would choose the next free UID, but a backup repository on NFS needs the same UID on all nodes.
+- name: Create the user postgres unless it exists
+  ansible.builtin.command:
+    argv: [systemd-sysusers, --inline, 'u postgres {{ citus_postgres_uid }} "PostgreSQL administrator" /var/lib/postgresql /bin/bash']
+  register: __citus_user_created
+  changed_when: "'Creating user' in __citus_user_created.stderr"
+  when: __citus_packages.is_server_missing
+
 - name: "Install the packages of Citus {{ citus_version }}"
   ansible.builtin.apt:
     name: "{{ __citus_packages.install }}"

@@ -6,12 +6,25 @@
   vars: {__cistern_operation: citus_rebalance}
   tags: [always]
 
+- name: Handle unreachable hosts
+  ansible.builtin.import_tasks: reach.yml
+  vars: {__cistern_operation: citus_rebalance}
+
 - name: Find the primaries
   ansible.builtin.include_tasks:
     file: machine.yml
     apply:
       tags: [always]
   when: __citus_check.ha
+  tags: [always]
+
+- name: Check that the primaries are reachable
+  ansible.builtin.assert:
+    that: __citus_primaries_error == ''
+    fail_msg: "{{ __citus_primaries_error }}"
+    quiet: true
+  vars: {__citus_primaries_error: "{{ lookup('cistern.core.spec', 'citus.primaries_error') }}"}
+  run_once: true
   tags: [always]
 
 - name: Lock the cluster

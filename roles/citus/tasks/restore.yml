@@ -23,6 +23,10 @@
       when: not __citus_node.is_present
       tags: [always]
 
+    - name: Handle unreachable hosts
+      ansible.builtin.import_tasks: reach.yml
+      vars: {__cistern_operation: citus_restore}
+
     - name: Inspect the repository and any interrupted restore
       cistern.core.citus_restore:
         phase: observe

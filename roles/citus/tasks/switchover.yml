@@ -17,7 +17,15 @@
         operation: switchover
         node: "{{ __citus_server }}"
         candidate: "{{ citus_switchover_to | default('') }}"
-      when: inventory_hostname == cistern_target
+      when: inventory_hostname == cistern_target and __citus_validated.successor == ''
+      tags: [citus, citus_switchover]
+
+    - name: Promote a standby in place of a primary that is lost
+      cistern.core.citus_patroni:
+        operation: failover
+        node: "{{ __citus_server }}"
+        lost: "{{ cistern_target }}"
+      when: inventory_hostname == __citus_validated.successor
       tags: [citus, citus_switchover]
 
     - name: Check the health of the cluster

@@ -22,3 +22,7 @@ argument_specs:
         description: The port for the other members.
         type: int
         default: 2380
+      etcd_metrics_port:
+        description: Port on which Prometheus scrapes the member over HTTP. It is open only if monitoring is enabled.
+        type: int
+        default: 2381

@@ -28,3 +28,5 @@ groups:
       - {record: 'cistern:threshold:certificate_expiry_seconds', expr: vector(1209600)}
       - {record: 'cistern:threshold:transaction_seconds', expr: vector(3600)}
       - {record: 'cistern:threshold:replication_slot_bytes', expr: vector(5368709120)}
+      - {record: 'cistern:threshold:xid_age', expr: vector(1000000000)}
+      - {record: 'cistern:threshold:etcd_space_ratio', expr: vector(0.8)}

@@ -1,7 +1,8 @@
 """Random sequences of writes, faults and inventory changes on real Redis servers.
 
 After every converge without a confirmation, all keys that were recoverable before it must still be recoverable.
-After every successful converge, the deployment must accept a write.
+After every successful converge, the deployment must accept a write. Keys that were deleted from a deployment without
+persistence must never return.
 
 By default, a few fixed sequences run. CISTERN_TEST_SEQUENCES=500 runs that many random ones; use it with `pytest -n 8`.
 """
@@ -27,7 +28,9 @@ from local_services import Service, find_program
 from messages import extract_error_code
 
 SEQUENCES = int(os.environ.get("CISTERN_TEST_SEQUENCES") or 0)
-BATCHES = ["sentinel"] * 4 + ["replication"] * 12 + ["standalone"] * 4 if SEQUENCES else ["replication", "standalone"]
+BATCHES = ["replication", "standalone"]
+if SEQUENCES:
+    BATCHES = ["sentinel"] * 3 + ["cluster"] * 3 + ["replication"] * 10 + ["standalone"] * 4
 SETTINGS = settings(
     max_examples=-(-SEQUENCES // len(BATCHES)) or 5,
     stateful_step_count=10,
@@ -38,7 +41,7 @@ SETTINGS = settings(
     report_multiple_bugs=False,
     suppress_health_check=list(HealthCheck),
 )
-MEMBERS = st.integers(0, 2)
+MEMBERS = st.integers(0, 5)
 CHANGES = [
     {"maxmemory": "2mb"},
     {"maxmemory": "2mb", "maxmemory-policy": "noeviction"},
@@ -58,6 +61,10 @@ SETTLE_SECONDS = 10
 
 class KeysLost(AssertionError):
     """A converge without a confirmation made keys unrecoverable."""
+
+
+class KeysReturned(AssertionError):
+    """A server has loaded deleted keys from a leftover file."""
 
 
 def read_keys(connect):
@@ -99,10 +106,12 @@ class DeploymentMachine(stateful.RuleBasedStateMachine):
 
     @stateful.initialize(appendonly=st.booleans())
     def provision(self, appendonly):
-        size = {"standalone": 1, "replication": 2, "sentinel": 3}[self.mode]
+        size = {"standalone": 1, "replication": 2, "sentinel": 3, "cluster": 6}[self.mode]
         self.deployment = Deployment(self.network, size, redis_mode=self.mode, redis_config={"appendonly": appendonly})
         self.deployment.variables["redis_sentinel_config"] = {"down-after-milliseconds": 2000, "failover-timeout": 5000}
         self.deployment.variables["redis_start_guard_timeout"] = 5 if self.mode == "sentinel" else 1
+        if self.mode == "cluster":
+            self.deployment.variables["redis_group_config"] |= {"cluster-node-timeout": 1500}
         self.deployment.converge()
         self.accepted_config = self.deployment.variables["redis_config"]
         self.write(0)
@@ -159,12 +168,21 @@ class DeploymentMachine(stateful.RuleBasedStateMachine):
         members = self.members + self.removed
         return set().union(*(read_keys(m.client) if m.service.pid else load_keys(m.data_directory) for m in members))
 
+    def find_hash_tag(self, member):
+        """Return a hash tag whose keys this primary serves, or "" if there is none or keys need none."""
+        for number in range(30 if self.mode == "cluster" else 0):
+            with contextlib.suppress(redis.ResponseError):
+                member.call("EXISTS", f"{{{number}}}")
+                return f"{{{number}}}"
+        return ""
+
     @stateful.rule(database=st.sampled_from(DATABASES))
     def write(self, database):
         for member in self.running:
             with contextlib.suppress(redis.RedisError), member.client(db=database) as client:
                 if member.is_primary():
-                    client.mset({f"key:{next(self.numbers)}": VALUE for _ in range(KEYS_PER_WRITE)})
+                    tag = self.find_hash_tag(member)
+                    client.mset({f"key:{tag}{next(self.numbers)}": VALUE for _ in range(KEYS_PER_WRITE)})
         self.settle()
 
     @stateful.rule(index=MEMBERS)
@@ -219,8 +237,38 @@ class DeploymentMachine(stateful.RuleBasedStateMachine):
     @stateful.rule(index=MEMBERS)
     def drop_member_from_inventory(self, index):
         if self.mode == "replication" and len(self.members) == 3:
-            self.removed.append(self.members.pop(index))
+            self.removed.append(self.members.pop(index % 3))
             self.removed[-1].service.stop()
+
+    @stateful.rule(index=MEMBERS)
+    def replace_dead_machine(self, index):
+        """The machine and its disk are lost. An empty one takes its name and address."""
+        member = self.get_member(index)
+        self.take_down(index, "power loss", "lost")
+        member.config_file.unlink(missing_ok=True)
+        self.converge()
+
+    @stateful.rule(index=MEMBERS)
+    def turn_persistence_off_and_delete_keys(self, index):
+        variables = self.deployment.variables
+        variables["redis_config"] = self.accepted_config | {"appendonly": False, "save": []}
+        variables["cistern_confirm"] = [self.deployment.name]
+        failure = self.run_role()
+        del variables["cistern_confirm"]
+        if failure:
+            variables["redis_config"] = self.accepted_config
+            return
+        self.accepted_config = variables["redis_config"]
+        for member in self.members:
+            if member.is_primary():
+                member.call("FLUSHALL")
+        self.settle()
+        for member in self.members:
+            if returned := load_keys(member.data_directory):
+                raise KeysReturned(f"{member.name} would load {len(returned)} deleted keys")
+        self.take_down(index, "kill", "intact")
+        self.converge()
+        assert not any(read_keys(member.client) for member in self.running)
 
     @contextlib.contextmanager
     def preserving_keys(self):
@@ -242,8 +290,9 @@ class DeploymentMachine(stateful.RuleBasedStateMachine):
         event(f"converge: {extract_error_code(failure) if failure else 'success'}")
         if not failure:
             self.accepted_config = self.deployment.variables["redis_config"]
-            (primary,) = [member for member in self.members if member.is_primary()]
-            assert primary.call("SET", "probe", 1)
+            primaries = [member for member in self.members if member.is_primary()]
+            assert len(primaries) == (3 if self.mode == "cluster" else 1)
+            assert all(each.call("SET", f"probe{self.find_hash_tag(each)}", 1) for each in primaries)
 
     def run_role(self):
         """Apply the inventory, including restarts. Return the message of a failure, or None."""
@@ -273,3 +322,13 @@ def test_fault_injection_harness_detects_lost_keys_when_data_loss_checks_are_dis
         machine.provision(appendonly=appendonly)
         with pytest.raises(KeysLost):
             machine.change_settings({"maxmemory": "2mb"})
+
+
+@pytest.mark.parametrize("mode", ["standalone", "replication"])
+@pytest.mark.parametrize("appendonly", [False, True])
+def test_deleted_keys_do_not_return_after_persistence_is_turned_off(mode, appendonly):
+    with contextlib.closing(LocalNetwork()) as network:
+        machine = DeploymentMachine(network, mode)
+        machine.provision(appendonly=appendonly)
+        machine.turn_persistence_off_and_delete_keys(0)
+        assert machine.accepted_config["save"] == []

@@ -14,7 +14,7 @@ from .spec import OperationSpec
 @dataclass(frozen=True)
 class OperationState:
     patroni: PatroniState
-    # Only for a switchover or a rebuild, and only while Patroni is running.
+    # Only for a switchover, a failover or a rebuild, and only while Patroni is running.
     group: Group | None = None
     # Whether the data directory has files, and whether it is a symbolic link.
     has_files: bool = True
@@ -23,6 +23,8 @@ class OperationState:
 
 def observe_member(spec: OperationSpec, patroni: Patroni) -> OperationState:
     state = patroni.server.state
-    needs_group = spec.operation in ("switchover", "rebuild") and state.patroni.is_running
+    needs_group = spec.operation in ("switchover", "failover", "rebuild") and state.patroni.is_running
+    if needs_group and spec.operation == "failover":
+        patroni.wait_for_automatic_failover(spec.lost)
     group = patroni.read_group() if needs_group else None
     return OperationState(state.patroni, group, state.data.has_files, fs.islink(spec.node.data_dir))

@@ -10,6 +10,7 @@ from .observe import OperationState
 from .spec import OperationSpec
 from .steps import (
     Detach,
+    FailOver,
     OperationStep,
     Pause,
     RebuildStandby,
@@ -28,6 +29,8 @@ def plan_operation(spec: OperationSpec, patroni: PatroniSpec, state: OperationSt
     """Return the steps of the requested operation, or [] if it has nothing to do. Raises Refused."""
     if spec.operation == "switchover":
         return _plan_switchover(spec, patroni, _require_unpaused_group(spec, patroni, state))
+    if spec.operation == "failover":
+        return _plan_failover(spec, _require_unpaused_group(spec, patroni, state))
     if spec.operation == "rebuild":
         return _plan_rebuild(spec.node.host, _require_unpaused_group(spec, patroni, state).leader, state)
     found = state.patroni
@@ -78,6 +81,13 @@ def _plan_switchover(spec: OperationSpec, patroni: PatroniSpec, group: Group) ->
             )
         )
     return [SwitchOver(host, candidate, group.candidates)]
+
+
+def _plan_failover(spec: OperationSpec, group: Group) -> list[OperationStep]:
+    if group.leader == spec.lost:
+        problem = f"{spec.lost} is unreachable over SSH, but is still the running primary"
+        raise Refused(Finding("CITUS_PRIMARY_STILL_RUNNING", problem, "Restore SSH access or power it off, and rerun"))
+    return [] if group.leader else [FailOver(spec.node.host, spec.lost)]
 
 
 def _plan_rebuild(host: str, leader: str, state: OperationState) -> list[OperationStep]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from ...host import fs, systemd
-from ...host.safety import HARMLESS, Effect, Hazard, Step
+from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
 from ..data_directory import format_timestamp_suffix
 from ..server.patroni import Patroni
 from ..spec import SUPERUSER
@@ -73,6 +73,28 @@ class SwitchOver(OperationStep):
 
     def apply(self, target: Patroni) -> None:
         target.switch_over(self.requested)
+
+
+@dataclass(frozen=True)
+class FailOver(OperationStep):
+    code, hazard = "CITUS_FORCE_FAILOVER", Hazard(Effect.DESTROYS_DATA)
+    standby: str
+    lost: str
+
+    def describe(self) -> str:
+        return f"promote {self.standby} in place of {self.lost}, which is lost"
+
+    def find_risks(self, spec: object, state: object) -> list[Risk]:
+        loss = (
+            f"Patroni does not promote {self.standby}, because it was not an up-to-date standby when the primary "
+            "failed. Promoting it loses the commits that reached neither it nor the WAL archive, and distributed "
+            "transactions from that period remain committed on the other groups only."
+        )
+        alternative = "Start the primary, or restore all groups to a restore point with cistern.core.citus_restore."
+        return [Risk("CITUS_FAILOVER_LOSES_COMMITS", loss, alternative, self.lost)]
+
+    def apply(self, target: Patroni) -> None:
+        target.fail_over()
 
 
 @dataclass(frozen=True)

@@ -19,7 +19,7 @@ from ..nodes.observe import observe_nodes, use_current_primaries
 from ..nodes.plan import collect_node_warnings
 from ..nodes.spec import NodesSpec
 from ..server.apply import FAILURES, describe_failure
-from ..server.observe import Server, find_host_problems, inspect_server
+from ..server.observe import Server, find_host_problems, inspect_server, is_on_network_file_system, read_superuser_uid
 from ..server.patroni import Patroni
 from ..server.plan import find_overridden_settings, plan_server_changes
 from ..server.spec import ServerSpec
@@ -72,6 +72,8 @@ def describe_node(server: Server) -> NodeDrift:
         tls=state.tls,
         database=state.database,
         free_bytes=state.free_bytes,
+        has_network_repository=bool(spec.repository_dir) and is_on_network_file_system(spec.repository_dir),
+        postgres_uid=read_superuser_uid(),
     )
     if member:
         is_leader = member.is_managed and member.role == "primary"

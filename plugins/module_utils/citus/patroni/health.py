@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Container, Iterable
 from dataclasses import dataclass
 
 from ...host.findings import Finding, Severity
@@ -30,6 +30,7 @@ def evaluate_group_health(group: Group, number: int, members: Iterable[str]) -> 
         Finding(
             "CITUS_STANDBY_NOT_STREAMING",
             f"{name} does not replicate from the primary of group {number}",
+            suggest_rebuild(name) if name in group.members else "",
             severity=Severity.WARNING,
             values={"host": name, "group": number},
         )
@@ -43,6 +44,24 @@ def evaluate_group_health(group: Group, number: int, members: Iterable[str]) -> 
     elif not group.candidates:
         found.append(_describe_no_failover(number, "no_candidate", "it has no up-to-date standby"))
     return found
+
+
+def suggest_rebuild(standby: str) -> str:
+    return f"If the standby cannot catch up, run cistern.core.citus_rebuild -e cistern_target={standby}"
+
+
+def find_unknown_members(group: Group, hosts: Container[str]) -> list[Finding]:
+    """Return a warning for each running member that is not among the inventory's `hosts`, such as a removed one."""
+    return [
+        Finding(
+            "CITUS_MEMBER_NOT_IN_INVENTORY",
+            f"Patroni runs on {name}, which is not in the inventory",
+            "Add the host to the inventory, or stop it: see docs/replace-machine.md",
+            severity=Severity.WARNING,
+        )
+        for name in group.members
+        if name not in hosts
+    ]
 
 
 def describe_unavailable_group(number: int, error: str) -> Finding:

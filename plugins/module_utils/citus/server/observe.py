@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import json
 import os
+import pathlib
+import pwd
 import re
 import subprocess
 from dataclasses import dataclass, replace
@@ -34,6 +36,7 @@ from .state import (
 )
 
 # Patroni saves its dynamic configuration in the data directory after it has applied it.
+NETWORK_FILE_SYSTEMS = ("nfs", "cifs", "smb", "ceph", "fuse.", "lustre", "gfs2", "ocfs2", "virtiofs")
 PATRONI_SETTINGS_FILE = "patroni.dynamic.json"
 # The source of a shard move or split has a replication slot, and the target has a subscription.
 _SHARD_MOVE_QUERY = """SELECT
@@ -177,6 +180,21 @@ def find_host_problems(spec: ServerSpec) -> list[Finding]:
         problem = f"{reason}; grant access (chmod o+x), or set another path"
         return [Finding("CITUS_DATA_DIR_INACCESSIBLE", problem, subject="citus_data_dir"), *found]
     return found
+
+
+def is_on_network_file_system(path: str) -> bool:
+    """Whether a path, which need not exist yet, is on a file system that several machines can mount."""
+    existing = next(each for each in (path, *map(str, pathlib.PurePath(path).parents)) if fs.exists(each))
+    command = ["findmnt", "--noheadings", "--output", "FSTYPE", "--target", existing]
+    types = subprocess.run(command, capture_output=True, text=True, check=False).stdout.split()
+    return any(each.startswith(NETWORK_FILE_SYSTEMS) for each in types)
+
+
+def read_superuser_uid() -> int | None:
+    try:
+        return pwd.getpwnam(SUPERUSER).pw_uid
+    except KeyError:
+        return None
 
 
 def read_installed_version(major: str) -> tuple[int, int] | None:

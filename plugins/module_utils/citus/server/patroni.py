@@ -14,7 +14,13 @@ from ...host.errors import Refused
 from ...host.findings import Finding
 from ..data_directory import read_postmaster_status
 from ..patroni import api
-from ..patroni.health import Group, describe_unavailable_group, evaluate_group_health
+from ..patroni.health import (
+    Group,
+    describe_unavailable_group,
+    evaluate_group_health,
+    find_unknown_members,
+    suggest_rebuild,
+)
 from ..patroni.spec import PatroniSettings
 from ..spec import SUPERUSER
 from .observe import PATRONI_SETTINGS_FILE, Server, read_patroni_settings
@@ -45,9 +51,11 @@ class Patroni:
     def find_group_problems(self) -> list[Finding]:
         """Return health warnings for the group (primary and standbys) that this node belongs to."""
         try:
-            return evaluate_group_health(self.read_group(), self.spec.group, self.spec.members)
+            group = self.read_group()
         except api.ApiError as error:
             return [describe_unavailable_group(self.spec.group, error.finding.text)]
+        unknown = find_unknown_members(group, self.spec.hosts)
+        return [*evaluate_group_health(group, self.spec.group, self.spec.members), *unknown]
 
     # -- Waiting
 
@@ -82,11 +90,13 @@ class Patroni:
         while True:
             try:
                 return self.wait_for(is_ready, f"{self.node.host} is the primary or a streaming standby")
-            except StateTimeout:
+            except StateTimeout as error:
                 with contextlib.suppress(api.ApiError):
                     if '"creating replica"' in self.api.send_request("GET", "/patroni"):
                         continue
-                raise
+                raise StateTimeout(
+                    dataclasses.replace(error.args[0], remedy=suggest_rebuild(self.node.host))
+                ) from error
 
     def wait_until_failover_is_possible(self) -> None:
         """Wait until the group has a leader and a standby that Patroni may promote."""
@@ -220,6 +230,21 @@ class Patroni:
         )
         self.wait_until_ready()
         self.wait_until_failover_is_possible()
+
+    def wait_for_automatic_failover(self, lost: str) -> None:
+        """Give Patroni the time that it needs to replace the dead primary `lost` by itself."""
+        settings = self.spec.settings
+        wait.until(lambda: self.read_group().leader != lost, settings.ttl + settings.loop_wait, 1)
+        wait.until(lambda: self.read_group().leader, 2 * settings.loop_wait + settings.retry_timeout, 1)
+
+    def fail_over(self) -> None:
+        """Promote this standby although it may lack commits. Its group must have no leader."""
+        try:
+            self.api.send_request("POST", "/failover", {"candidate": self.node.host}, STATE_SECONDS)
+        except api.ApiError as error:
+            if "status unknown" not in error.response:
+                raise
+        self.wait_for(lambda: self.api.send_request("GET", "/primary"), f"{self.node.host} is the primary")
 
     def restart_server(self) -> None:
         """Restart this node's PostgreSQL server through Patroni. A primary is restarted by a switchover if possible.

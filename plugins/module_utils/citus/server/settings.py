@@ -36,6 +36,8 @@ FAILOVER_SETTINGS = {
     "citus.recover_2pc_interval": "2s",
     # The process that completes them also connects to the failed primary (default: 30 s).
     "citus.node_connection_timeout": "5s",
+    # The replication slot of a standby that has stopped replaying must not fill the primary's disk.
+    "max_slot_wal_keep_size": "10GB",
 }
 
 
@@ -189,6 +191,9 @@ def compute_settings(spec: ServerSpec, machine: Machine) -> dict[str, object]:
     None removes a setting. The settings of compute_mandatory_settings() cannot be overridden.
     """
     found = compute_default_settings(machine, spec.nodes, spec.clients, bool(spec.patroni))
+    if spec.archive_command:
+        # Otherwise a quiet server archives its last commits only when the WAL segment is full.
+        found["archive_timeout"] = "1min"
     for layer in spec.layers:
         found.update(layer)
     found.update(compute_mandatory_settings(spec, machine))

@@ -43,6 +43,7 @@ class ServerSpec:
     layers: list[dict[str, object]] = field(default_factory=list)
     files: Sequence[File] = field(default_factory=list)
     archive_command: str = ""
+    repository_dir: str = ""
     # None without high availability.
     patroni: Annotated[PatroniSpec, OPAQUE] | None = None
     # The paths that the sandbox lets the server write. None if the sandbox is not managed.

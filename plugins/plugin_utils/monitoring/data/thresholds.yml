@@ -41,3 +41,7 @@ certificate_expiry_seconds: 1209600
 # Age of a transaction, and WAL retained by a replication slot.
 transaction_seconds: 3600
 replication_slot_bytes: 5368709120
+# Age of the oldest unfrozen transaction ID. PostgreSQL rejects writes shortly before 2,147,483,647.
+xid_age: 1000000000
+# Size of etcd's database, as a share of its quota.
+etcd_space_ratio: 0.8

@@ -55,3 +55,55 @@ groups:
           summary: The unit {{ $labels.name }} on {{ $labels.instance }} is not running.
           description: A member without Patroni cannot take part in a failover. No group can fail over without a majority of etcd members.
           runbook_url: docs/alerts/CitusFailoverServiceDown.md
+      - alert: PatroniNoLeader
+        expr: min by (deployment, citus_group) (patroni_cluster_unlocked) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: No member of group {{ $labels.citus_group }} holds Patroni's leader lock.
+          description: Unless failsafe mode is active, the group has no primary and queries that need it fail.
+          runbook_url: docs/alerts/PatroniNoLeader.md
+      - alert: PatroniFailsafeActive
+        expr: max by (deployment, citus_group) (patroni_failsafe_mode_is_active) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: Group {{ $labels.citus_group }} runs in Patroni's failsafe mode.
+          description: The group cannot fail over, and its primary becomes read-only if it loses contact with any member.
+          runbook_url: docs/alerts/PatroniFailsafeActive.md
+      - alert: PatroniPaused
+        expr: max by (deployment, citus_group) (patroni_is_paused) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Patroni is paused in group {{ $labels.citus_group }}.
+          description: The group does not fail over.
+          runbook_url: docs/alerts/PatroniPaused.md
+      - alert: EtcdNoQuorum
+        expr: >-
+          count by (deployment) (up{job="etcd"})
+          unless 2 * sum by (deployment) (etcd_server_has_leader) > count by (deployment) (up{job="etcd"})
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: No majority of the {{ $value }} etcd members has a leader.
+          description: No group can fail over. The primaries keep running only in failsafe mode.
+          runbook_url: docs/alerts/EtcdNoQuorum.md
+      - alert: EtcdSpaceLow
+        expr: >-
+          etcd_mvcc_db_total_size_in_bytes / etcd_server_quota_backend_bytes
+          > on () group_left () cistern:threshold:etcd_space_ratio
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The database of the etcd member {{ $labels.instance }} is nearly full.
+          description: At its quota, etcd rejects writes and no group can fail over.
+          runbook_url: docs/alerts/EtcdSpaceLow.md
+      - alert: CitusFailoverScrapeFailed
+        expr: up{job=~"patroni|etcd"} == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Prometheus cannot scrape {{ $labels.job }} on {{ $labels.instance }}.
+          description: The service may be down, and its other alerts cannot fire.
+          runbook_url: docs/alerts/CitusFailoverScrapeFailed.md

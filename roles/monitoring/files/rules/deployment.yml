@@ -172,3 +172,13 @@ groups:
           summary: The Sentinel on {{ $labels.instance }} is in TILT mode.
           description: Its clock jumped or the process stalled. It keeps monitoring but does not take part in failovers.
           runbook_url: docs/alerts/RedisSentinelTilt.md
+      - alert: RedisUnknownReplica
+        expr: >-
+          sum by (deployment) (redis_connected_slaves{job="redis"})
+          > on (deployment) (cistern:redis_replicas > 0)
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: The deployment {{ $labels.deployment }} has more replicas than the inventory lists.
+          description: An unmanaged server has a copy of the data, and Sentinel can promote it.
+          runbook_url: docs/alerts/RedisUnknownReplica.md

@@ -10,11 +10,11 @@ groups:
           description: This alert always fires. If it stops arriving, monitoring is down.
           runbook_url: docs/alerts/Watchdog.md
       - alert: MonitoringThresholdsMissing
-        expr: (count({__name__=~"cistern:threshold:.+"}) or vector(0)) < 26
+        expr: (count({__name__=~"cistern:threshold:.+"}) or vector(0)) < 28
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: Only {{ $value }} of 26 threshold series exist.
+          summary: Only {{ $value }} of 28 threshold series exist.
           description: Alerts that use a missing threshold never fire.
           runbook_url: docs/alerts/MonitoringThresholdsMissing.md
       - alert: PrometheusConfigReloadFailed

@@ -112,3 +112,11 @@ groups:
           summary: Citus node metrics for {{ $labels.deployment }} are missing.
           description: The coordinator is down, or its exporter cannot read pg_dist_node.
           runbook_url: docs/alerts/CitusMetricsMissing.md
+      - alert: PostgresqlXidWraparound
+        expr: citus_xid_age > on () group_left () cistern:threshold:xid_age
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: Transaction IDs on {{ $labels.instance }} are approaching wraparound.
+          description: At an age of about 2.1 billion, PostgreSQL rejects writes until a VACUUM has finished.
+          runbook_url: docs/alerts/PostgresqlXidWraparound.md

@@ -35,3 +35,7 @@ citus_archive:
   metrics:
     - waiting_seconds: {usage: GAUGE, description: 'Age of the oldest WAL file that is waiting to be archived, or 0'}
     - waiting_files: {usage: GAUGE, description: WAL files waiting to be archived}
+citus_xid:
+  query: SELECT max(age(datfrozenxid)) AS age FROM pg_database
+  metrics:
+    - age: {usage: GAUGE, description: Age of the oldest unfrozen transaction ID in any database}
