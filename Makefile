@@ -59,8 +59,9 @@ molecule: setup-test    ## Run one scenario in full: make molecule S=default
 verify: setup           ## Check hosts against an inventory: make verify INVENTORY=inventories/production
 	@pytest -rfE tests/testinfra --ansible-inventory=$(INVENTORY)
 
-drill: setup-test       ## Measure data loss and downtime under faults; updates docs/reliability.md and docs/citus-ha.md
+drill: setup-test       ## Measure data loss and downtime under faults; updates the tables in docs/
 	@python tests/drill/run.py
+	@python tests/drill/proxy.py
 	@python tests/drill/citus_downtime.py
 	@python tests/drill/citus_ha.py
 	@python tests/drill/citus_ha_application.py
@@ -68,6 +69,7 @@ drill: setup-test       ## Measure data loss and downtime under faults; updates 
 bench: setup-test       ## Measure speed and scaling against their limits
 	@python bench/preflight.py
 	@python bench/warm.py
+	@python bench/proxy.py
 	@python bench/scale.py
 	@python bench/run.py
 

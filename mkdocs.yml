@@ -57,6 +57,7 @@ nav:
           - redis-deployments.md
           - redis-cluster.md
           - redis-tls.md
+          - redis-proxy.md
       - Operate Redis:
           - redis-failover.md
           - redis-restart.md
@@ -82,6 +83,7 @@ nav:
           - citus-backup.md
           - citus-restore.md
           - citus-recovery.md
+          - replace-machine.md
           - disaster-recovery.md
       - Applications:
           - app-env.md
@@ -115,6 +117,7 @@ nav:
   - Reference:
       - Variables:
           - reference/redis.md
+          - reference/redis-proxy.md
           - reference/citus.md
           - reference/cache.md
           - reference/app-env.md

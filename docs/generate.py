@@ -31,6 +31,7 @@ def render_pages():
         "doctor.md": render_variables("doctor") + render_findings(),
         "monitoring.md": render_variables("monitoring"),
         "etcd.md": render_variables("etcd"),
+        "redis-proxy.md": render_variables("redis_proxy"),
         "firewall.md": render_variables("firewall"),
         "health.md": render_variables("health"),
         "modules.md": render_modules(),

@@ -4,7 +4,7 @@
 #   ansible-playbook -i inventories/<environment> playbooks/redis.yml
 #
 # The playbook is idempotent, also after a failover. Variables: docs/reference/redis.md.
-# Tags: redis, redis_install, redis_configure, redis_sentinel, redis_backup. Validation runs with every tag.
+# Tags: redis, redis_install, redis_configure, redis_sentinel, redis_backup, redis_proxy. Validation runs with every tag.
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: preflight.yml
@@ -19,3 +19,6 @@
     # Unlike `roles:`, this skips Ansible's argument validation, which the role's own validation includes.
     - name: Apply the Redis role
       ansible.builtin.import_role: {name: cistern.core.redis, rolespec_validate: false}
+
+- name: Update the Redis proxies
+  ansible.builtin.import_playbook: plays/update_proxies.yml

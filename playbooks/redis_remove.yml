@@ -8,7 +8,7 @@
 #   ... -e cistern_confirm=<deployment>   required to remove all instances of a deployment
 #
 # Afterwards remove the host from the inventory, or redis.yml adds it again. Pages: docs/redis-remove.md, docs/redis-uninstall.md.
-# Tags: redis, redis_remove, monitoring. Validation runs with every tag.
+# Tags: redis, redis_remove, redis_proxy, monitoring. Validation runs with every tag.
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: preflight.yml
@@ -25,3 +25,9 @@
         name: cistern.core.redis
         tasks_from: remove
         rolespec_validate: false
+
+- name: Update the Redis proxies
+  ansible.builtin.import_playbook: plays/update_proxies.yml
+  vars: {__redis_proxy_removed: "{{ cistern_target }}"}
+  when: groups.redis | map('extract', hostvars) | selectattr('__redis_removal_is_complete', 'defined') | list != []
+  tags: [redis_remove]

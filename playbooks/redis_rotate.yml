@@ -36,6 +36,11 @@
         tasks_from: rotate
         rolespec_validate: false
 
+- name: Update the Redis proxies
+  ansible.builtin.import_playbook: plays/update_proxies.yml
+  vars: {__redis_proxy_is_required: true}
+  tags: [redis_rotate]
+
 - name: Write the new credentials to the applications' .env files
   ansible.builtin.import_playbook: app_env.yml
   vars: {__cistern_operation: redis_rotate}

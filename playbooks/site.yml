@@ -7,7 +7,7 @@
 #
 # It validates all variables, inspects each host once, and runs the roles only where they have changes to make.
 # Tags: firewall, redis, redis_install, redis_configure, redis_sentinel, redis_backup, citus, citus_install, citus_configure,
-# citus_topology, citus_tables, citus_backup, cache, cache_install, monitoring. Validation runs with every tag.
+# citus_topology, citus_tables, citus_backup, cache, cache_install, monitoring, redis_proxy. Validation runs with every tag.
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: preflight.yml
@@ -89,3 +89,6 @@
     - name: Report health problems and the run summary
       ansible.builtin.import_role: {name: cistern.core.health, rolespec_validate: false}
       tags: [always, health]
+
+- name: Update the Redis proxies
+  ansible.builtin.import_playbook: plays/update_proxies.yml

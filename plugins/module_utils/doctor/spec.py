@@ -10,6 +10,7 @@ from ..citus.spec import Node
 from ..etcd.spec import Peer
 from ..host.certificate import Certificate
 from ..host.records import NO_LOG, OPAQUE, FilePath, Secret
+from ..redis.proxy import ProxySpec
 from ..redis.topology import Deployment
 
 
@@ -79,3 +80,4 @@ class ProbeSpec:
     app: EnvFile | None = None
     citus: CitusServer | None = None
     etcd: EtcdServer | None = None
+    proxy: Annotated[ProxySpec, OPAQUE] | None = None

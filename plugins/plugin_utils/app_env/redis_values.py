@@ -7,13 +7,13 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from urllib.parse import quote
 
-from ...module_utils.host.endpoint import Endpoint, is_loopback
+from ...module_utils.host.endpoint import Endpoint, convert_to_connect_address, is_loopback
 from ...module_utils.host.findings import Finding
 from ...module_utils.host.formatting import format_spelling_hint
 from ...module_utils.redis import modes
 from ...module_utils.redis.topology import Node
 from ..common.hostvars import HostVariables, Inventory
-from ..redis import certificates
+from ..redis import certificates, proxies
 from ..redis.deployments import Deployment, Deployments
 from ..redis.spec import Instance, Sentinel
 from .spec import InvalidVariables, Settings, locate, require_writable
@@ -36,8 +36,12 @@ class RedisValues:
 def build_redis_values(variables: HostVariables, settings: Settings, deployments: Deployments) -> RedisValues:
     """Raises InvalidVariables."""
     deployment, inventory = deployments[_select_deployment(settings.deployment, deployments)], variables.inventory
-    # TLS is preferred as soon as it is usable.
-    uses_tls = deployment.has_tls_between_servers or (deployment.has_tls and deployment.traits.client in DIRECT_CLIENTS)
+    proxy = proxies.read_proxy(variables)
+    listener = proxy.find_listener(deployment.name)
+    # TLS is preferred as soon as it is usable. A proxy makes the TLS connections for its clients.
+    uses_tls = not listener and (
+        deployment.has_tls_between_servers or (deployment.has_tls and deployment.traits.client in DIRECT_CLIENTS)
+    )
     if uses_tls and not deployment.has_tls_between_servers:
         deployment = dataclasses.replace(deployment, nodes=list(map(_use_tls_port, deployment.nodes)))
     build = {
@@ -46,7 +50,11 @@ def build_redis_values(variables: HostVariables, settings: Settings, deployments
         modes.SENTINELS: _build_sentinel_values,
         modes.NODES: _build_cluster_values,
     }[deployment.traits.client]
-    found = build(deployment, variables, settings.primary)
+    if listener:
+        _reject_chosen_primary(settings.primary, f"the primary of {deployment.name} through the proxy")
+        found = _build_proxy_values(proxy.bind, listener, _read_password(inventory, deployment.nodes[0]))
+    else:
+        found = build(deployment, variables, settings.primary)
     values, notes = _add_tls_values(found.values, deployment) if uses_tls else found.values, found.notes
     values = _add_credentials(values, settings.redis_user, Instance(inventory[deployment.nodes[0].host]))
     if settings.redis_user:
@@ -111,6 +119,14 @@ def _build_sentinel_values(deployment: Deployment, variables: HostVariables, cho
             "REDIS_SENTINEL_PASSWORD": require_writable(discovery, label),
         }
     )
+
+
+def _build_proxy_values(bind: str, listener: proxies.Listener, password: str) -> RedisValues:
+    address = convert_to_connect_address(bind)
+    reads = {"REDIS_REPLICAS": str(Endpoint(address, listener.read_port))} if listener.read_port else {}
+    url = f"redis://{Endpoint(address, listener.port)}/0"
+    notes = ["REDIS_URL points to the local proxy, which follows the primary. Reconnect after a connection error."]
+    return RedisValues({"REDIS_URL": url, "REDIS_PASSWORD": password, **reads}, notes)
 
 
 def _build_cluster_values(deployment: Deployment, variables: HostVariables, chosen: str) -> RedisValues:

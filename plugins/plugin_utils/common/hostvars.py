@@ -34,7 +34,7 @@ GROUPS = (
     *("citus", "citus_coordinator", "citus_etcd", "app", "monitoring"),
 )
 # The group that a role manages. If the play has no member of it, the role manages the hosts of the play.
-ROLE_GROUPS = {"redis": "redis", "cache": "redis", "citus": "citus", "app_env": "app"}
+ROLE_GROUPS = {"redis": "redis", "cache": "redis", "citus": "citus", "app_env": "app", "redis_proxy": "app"}
 OPT_INS = ("cistern_firewall", "cistern_monitoring")
 # The variables that apply to all roles.
 SHARED_VARIABLES = (*OPT_INS, "cistern_confirm", "cistern_groups", "cistern_ignore_variables", "cistern_target")

@@ -22,6 +22,7 @@ from ..redis import certificates, users
 from ..redis.spec import Instance, Sentinel
 from . import etcd
 from .app_env import Client
+from .redis_proxy import RedisProxy
 
 SECRET_KEYS = ("PASSWORD", "DATABASE_URL")
 
@@ -39,6 +40,7 @@ class Doctor(Client):
             app=self._describe_env_file() if self.host in self.groups["app"] else None,
             citus=self._describe_citus_node(services.citus) if services.citus else None,
             etcd=self._describe_etcd_member(),
+            proxy=RedisProxy(self.variables).describe_health_check() if self.host in self.groups["app"] else None,
         )
 
     def build_diagnosis(self, inventory_options: str, limits: Limits) -> Diagnosis:

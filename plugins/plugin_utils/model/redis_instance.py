@@ -23,7 +23,7 @@ from ..cache import acl_rules
 from ..common import repositories
 from ..common.rendering import FileTemplate
 from ..common.results import Register
-from ..redis import certificates, packages, settings, users
+from ..redis import certificates, packages, proxies, settings, users
 from ..redis.clusters import build_cluster_spec
 from ..redis.conf_syntax import Directives
 from ..redis.deployments import Deployment, Deployments
@@ -503,6 +503,7 @@ class RedisInstance(RedisHost):
             *settings.list_service_users(self.spec, self.is_monitored, self.exports_cache_key_metrics, warming),
             *users.build_declared_users(self.spec, self.application_rules if uses_cache else ""),
             *users.build_internal_users(self.spec),
+            *([proxies.describe_user(self.spec)] if self.deployment_name in self.check.proxied else []),
         ]
 
     @property

@@ -28,6 +28,7 @@ from . import (
     host_selection,
     instance_checks,
     machine_checks,
+    proxies,
     rollout,
     sentinel_checks,
     start_risks,
@@ -96,6 +97,7 @@ class Check:
         """Yield all errors and warnings."""
         yield from validate_inventory(self.spec, self.deployments, self._inspected, self.request.offline)
         yield from self._validate_operation()
+        yield from proxies.validate_proxies(self.inventory, self._declared)
         if user_checks.removes_users(self._declared):
             yield from user_checks.find_removed_application_users(self._declared, self._applications)
         if self.request.applications:
@@ -120,6 +122,7 @@ class Check:
             sentinels=deployments.list_sentinels(self.deployments),
             machines=describe_machines(self._declared, self._playing),
             claims=self._claims,
+            proxied=proxies.list_proxied_deployments(self.inventory),
             leaving=self.removal.leaving,
         )
         if not self.request.machines:
@@ -136,7 +139,10 @@ class Check:
         if operation == "redis_upgrade":
             yield from upgrade.validate_upgrade_request(self._declared, target)
         if operation == "redis_rotate_scope":
-            uses = {host: each.deployment for host, each in self._applications.items()}
+            uses = {
+                host: [each.deployment, *(one.deployment for one in proxies.read_proxy(self.inventory[host]).listeners)]
+                for host, each in self._applications.items()
+            }
             yield from target_checks.check_password_rotation_includes_all_hosts(target, before, uses, self._playing)
         if operation == "redis_remove":
             yield from clusters.check_node_removal_includes_remaining_node(self.deployments, self._playing)

@@ -75,6 +75,8 @@ class CheckResult:
     sentinels: Mapping[str, SentinelNode] = field(default_factory=dict)
     machines: Mapping[str, MachineSettings] = field(default_factory=dict)
     claims: Mapping[str, Claims] = field(default_factory=dict)
+    # The deployments that an application host reaches through its proxy.
+    proxied: list[str] = field(default_factory=list)
     leaving: Leaving = field(default_factory=Leaving)
     # Only the second check, which follows the inspection of the hosts, fills these in. `upgrades` is by deployment.
     upgrades: Mapping[str, Upgrade] = field(default_factory=dict)

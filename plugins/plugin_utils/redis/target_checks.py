@@ -52,14 +52,14 @@ def validate_uninstall(removal: Removal, playing: Collection[str]) -> Iterator[F
 
 
 def check_password_rotation_includes_all_hosts(
-    target: str, deployments: Deployments, applications: Mapping[str, str], playing: Collection[str]
+    target: str, deployments: Deployments, applications: Mapping[str, Collection[str]], playing: Collection[str]
 ) -> Iterator[Finding]:
     """Yield an error if --limit excludes a host that must take part in the password rotation of `target`.
 
     A deployment's instances, Sentinels and applications must all take part. So must every deployment that shares a
-    Sentinel with it. `applications` is {host: name of its deployment, or "" for the only one}.
+    Sentinel with it. `applications` is {host: names of its deployments}; "" stands for the only one.
     """
-    serves = {host: {name or next(iter(deployments), "")} for host, name in applications.items()}
+    serves = {host: {name or next(iter(deployments), "") for name in names} for host, names in applications.items()}
     for name, deployment in deployments.items():
         for host in deployment.all_hosts:
             serves.setdefault(host, set()).add(name)

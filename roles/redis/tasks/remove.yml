@@ -119,6 +119,13 @@
         loop_var: __redis_phase_and_host
       when: inventory_hostname in __redis_check.sentinels
 
+- name: Record that the proxies can drop the removed servers
+  ansible.builtin.set_fact:
+    __redis_removal_is_complete: true
+  when: not __redis_removal.has_failed
+  run_once: true
+  tags: [redis, redis_remove]
+
 - name: Remove the other components of a whole deployment
   ansible.builtin.include_tasks: {file: uninstall.yml, apply: {tags: [redis, redis_remove]}}
   when: __redis_check.leaving.deployments != {} and __redis_uninstall.is_needed

@@ -98,6 +98,12 @@ __doctor_findings:
   CLIENTS_BLOCKED: {severity: note, topic: Slow, means: clients are waiting in blocking commands}
   ENV_CONNECT_SLOW: {severity: warning, topic: Slow, means: connecting to Redis from the application host is slow}
 
+  # The Redis proxy of an application host
+  REDIS_PROXY_DOWN: {severity: critical, topic: Connection refused, means: the Redis proxy is not running, fails_run: true}
+  REDIS_PROXY_NO_PRIMARY: {severity: critical, topic: Connection refused, means: the Redis proxy finds no single primary, fails_run: true}
+  REDIS_PROXY_NO_REPLICA: {severity: warning, topic: Connection refused, means: the proxy's read port has no synchronized replica}
+  REDIS_PROXY_OUTDATED: {severity: warning, topic: Connection refused, means: the proxy's servers differ from the inventory}
+
   # Hit rate
   HIT_RATE_LOW: {severity: warning, topic: High miss rate, means: the hit rate is low; the finding names the likely cause}
 

@@ -21,6 +21,8 @@ from .replication import find_primaries
 
 def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
     for host, state in case.iter_applications():
+        for finding in case.get_evidence(host).proxy:
+            yield case.adopt_finding(finding, host, {}, case.format_playbook_command("redis_proxy", limit=host))
         yield from _check_env_file(case, host, state)
         if package := state.missing_package:
             path = case.hosts[host].env_path

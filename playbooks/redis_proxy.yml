@@ -1,0 +1,21 @@
+---
+# Installs, updates or removes the Redis proxy on the group `app`.
+#
+#   ansible-playbook -i inventories/<environment> playbooks/redis_proxy.yml
+#
+# redis.yml and site.yml also update the proxies, and must have run once, because they create the proxy's login. Only this playbook
+# removes a proxy whose redis_proxy_listeners is empty. Variables: docs/reference/redis-proxy.md. Page: docs/redis-proxy.md.
+# Tags: redis_proxy.
+
+- name: Check the inventory groups
+  ansible.builtin.import_playbook: preflight.yml
+  vars: {__cistern_groups: [app]}
+
+- name: Provision the Redis proxies
+  hosts: app
+  become: true
+  gather_facts: false
+  tags: [redis_proxy]
+  tasks:
+    - name: Apply the Redis proxy role
+      ansible.builtin.import_role: {name: cistern.core.redis_proxy, rolespec_validate: false}

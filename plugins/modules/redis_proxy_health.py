@@ -1,0 +1,51 @@
+#!/usr/bin/python
+"""Check that the Redis proxy on this host reaches a primary."""
+
+from dataclasses import dataclass
+from typing import Annotated
+
+from ..module_utils.host.findings import format_all
+from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.host.records import OPAQUE
+from ..module_utils.redis.proxy import ProxySpec, check_proxy
+
+DOCUMENTATION = r"""
+module: redis_proxy_health
+short_description: Check that the Redis proxy on this host reaches a primary
+description:
+  - Reads HAProxy's health checks from its statistics socket, and fails unless each deployment has exactly one primary.
+author: Cistern (@cistern)
+version_added: 1.0.0
+options:
+  proxy: {description: "The C(deployments), each with its C(name) and C(servers).", type: dict, required: true}
+  timeout: {description: Seconds to wait for problems to clear., type: int, default: 20}
+"""
+EXAMPLES = r"""
+- name: Check the proxy
+  cistern.core.redis_proxy_health:
+    proxy: {deployments: [{name: cache, servers: [cache1, cache2, cache3]}]}
+"""
+RETURN = r"""
+notes: {description: The problems that do not fail the task., type: list, elements: str, returned: success}
+"""
+
+
+@dataclass(frozen=True)
+class Options:
+    proxy: Annotated[ProxySpec, OPAQUE]
+    timeout: int = 20
+
+
+OPTIONS = Options
+
+
+def main() -> None:
+    module = AnsibleModule(OPTIONS, supports_check_mode=True)
+    problems = check_proxy(module.options.proxy, module.options.timeout)
+    if any(each.is_critical for each in problems):
+        module.fail_json("\n".join(format_all(problems)))
+    module.exit_json(changed=False, notes=format_all(problems))
+
+
+if __name__ == "__main__":
+    run_main(main)

@@ -1,0 +1,26 @@
+---
+# The reference for the role's variables. `make docs` generates docs/reference/redis-proxy.md from it.
+argument_specs:
+  main:
+    short_description: Provide one Redis address that follows the primary, with HAProxy
+    description:
+      - Runs HAProxy as C(cistern-redis-proxy.service) on hosts of the group C(app). Another HAProxy on the host is not affected.
+      - Set the variables in the inventory, because the Redis role creates the proxy's login from them.
+    options:
+      redis_proxy_listeners:
+        description: One entry for each deployment in C(sentinel) or C(replication) mode. An empty list removes the proxy.
+        type: list
+        elements: dict
+        default: []
+        options:
+          deployment: {description: The deployment's C(redis_deployment)., type: str, required: true}
+          port: {description: Port that leads to the primary., type: int, default: 6379}
+          read_port: {description: Port that leads to the synchronized replicas. V(0) disables it., type: int, default: 0}
+      redis_proxy_bind:
+        description: IP address to listen on. With TLS it must be a loopback address, because clients connect without TLS.
+        type: str
+        default: 127.0.0.1
+      redis_proxy_max_connections:
+        description: Limit of client connections, for all listeners together.
+        type: int
+        default: 4096

@@ -1,0 +1,30 @@
+---
+- name: Check that the ports are free, and create the proxy's user
+  cistern.core.systemd_units:
+    service: "{{ lookup('cistern.core.spec', 'redis_proxy.prerequisites') }}"
+    fail_if_refused: true
+  register: __redis_proxy_prepared
+
+- name: Install the packages without starting the package's HAProxy service
+  ansible.builtin.apt:
+    name: "{{ __redis_proxy_prepared.missing }}"
+    update_cache: true
+    lock_timeout: 600
+    install_recommends: false
+    policy_rc_d: 101
+  # In check mode, a new machine may have no package lists.
+  when: __redis_proxy_prepared.missing != [] and not ansible_check_mode
+
+- name: Disable the HAProxy service that this run has installed
+  ansible.builtin.systemd_service:
+    name: haproxy.service
+    enabled: false
+  when: "'haproxy' in __redis_proxy_prepared.missing and not ansible_check_mode"
+
+- name: Install the client certificates for deployments with mTLS
+  ansible.builtin.include_tasks: certificate.yml
+  loop: "{{ lookup('cistern.core.spec', 'redis_proxy.certificates') }}"
+  loop_control:
+    loop_var: __redis_proxy_deployment
+  vars:
+    __redis_proxy_client: "{{ lookup('cistern.core.spec', 'redis_proxy.certificate') }}"

@@ -1,0 +1,120 @@
+"""The Redis proxy, as clients without Sentinel support use it. The tests run in order."""
+
+import contextlib
+
+import faults
+import pytest
+import redis
+from proxied import QUEUE_PORT, READ_PORT, Proxied
+from waiting import wait_for
+
+UNIT, CONFIG = "cistern-redis-proxy.service", "/etc/cistern-redis-proxy/haproxy.cfg"
+NEW_PASSWORDS = {"redis_password": "throw-away-3-of-molecule", "redis_sentinel_password": "throw-away-4-of-molecule"}
+
+
+@pytest.fixture(scope="module")
+def proxied(inventory):
+    with contextlib.closing(Proxied(inventory)) as found:
+        yield found
+
+
+def test_listeners_reach_the_primaries_and_a_replica(proxied):
+    assert proxied.find_server().role() == proxied.find_server(QUEUE_PORT).role() == "master"
+    assert proxied.find_server(READ_PORT).role() == "slave"
+    for app in proxied.apps.values():
+        assert not app.host.service("haproxy").is_running and not app.host.service("haproxy").is_enabled
+        assert app.host.run(f"runuser -u nobody -- cat {CONFIG}").failed
+        assert proxied.password not in app.run(f"cat {CONFIG}")
+
+
+def test_login_of_the_checks_cannot_access_keys(proxied):
+    password = proxied.apps["app1"].run(f"grep -m1 -o 'AUTH cistern-proxy [0-9a-f]*' {CONFIG}").split()[-1]
+    client = redis.Redis(
+        "127.0.0.1", proxied.ports[QUEUE_PORT], username="cistern-proxy", password=password, protocol=2
+    )
+    assert client.ping()
+    for command in (["GET", "a"], ["SET", "a", 1], ["CONFIG", "GET", "*"]):
+        with pytest.raises(redis.exceptions.NoPermissionError):
+            client.execute_command(*command)
+
+
+def test_port_in_use_is_refused_and_another_haproxy_is_left_alone(playbook, proxied):
+    app = proxied.apps["app1"]
+    app.run("printf 'listen other\\n bind 127.0.0.1:7000\\n' >> /etc/haproxy/haproxy.cfg; systemctl start haproxy")
+    before = app.run("systemctl show --property MainPID haproxy; cat /etc/haproxy/haproxy.cfg")
+    listeners = {"redis_proxy_listeners": [{"deployment": "cache", "port": 7000}]}
+    run = playbook.run(listeners, ["--limit", "app1"], fails=True, name="redis_proxy")
+    assert "[HOST_PORT_IN_USE]" in run.output and not run.changed
+    assert not playbook.run(name="redis_proxy").changed
+    assert app.run("systemctl show --property MainPID haproxy; cat /etc/haproxy/haproxy.cfg") == before
+
+
+def test_server_with_another_name_is_rejected_and_the_doctor_reports_it(playbook, proxied):
+    playbook.run(name="app_env")
+    app = proxied.apps["app1"]
+    assert "REDIS_URL=redis://127.0.0.1:6379/0" in app.run("cat /srv/app/.env")
+    app.run(f"cp -a {CONFIG} /root/saved; sed -i s/verifyhost\\ .cache./verifyhost\\ \\'other/ {CONFIG}")
+    app.run(f"systemctl reload {UNIT}")
+    wait_for(lambda: proxied.find_server() is None, 30)
+    output = playbook.run(options=["--limit", "app"], fails=True, name="doctor").output
+    assert "REDIS_PROXY_NO_PRIMARY" in output
+    app.run(f"cp -a /root/saved {CONFIG}; systemctl reload {UNIT}")
+    wait_for(proxied.find_server, 30)
+
+
+def test_switchover_without_sentinel_moves_the_connections(playbook, proxied):
+    playbook.run({"cistern_target": "queue", "redis_failover_to": "queue2"}, name="redis_failover")
+    wait_for(lambda: proxied.find_server(QUEUE_PORT) is proxied.servers["queue2"], 30)
+
+
+def test_two_primaries_without_sentinel_are_refused(proxied):
+    rival, primary = proxied.servers["queue3"].direct(), proxied.servers["queue2"]
+    rival.replicaof("NO", "ONE")
+    wait_for(lambda: proxied.find_server(QUEUE_PORT) is None, 30)
+    rival.replicaof(primary.address, primary.port)
+    wait_for(lambda: proxied.find_server(QUEUE_PORT) is primary, 30)
+
+
+def test_primary_without_a_majority_loses_its_connections_and_gets_no_new_ones(proxied):
+    old = proxied.find_server()
+    subscriber = proxied.connect().pubsub()
+    subscriber.subscribe("news")
+    assert subscriber.get_message(timeout=5)
+    connection = subscriber.connection
+    # The server stays reachable for the proxy, and keeps reporting role:master.
+    faults.partition_host(old, [each for each in proxied.caches.values() if each is not old])
+    try:
+        with pytest.raises(redis.ConnectionError):
+            connection.read_response(timeout=90)
+        wait_for(lambda: proxied.find_server() not in (None, old), 30)
+        assert old.role() == "master"
+        assert old not in [proxied.find_server() for _attempt in range(20)]
+    finally:
+        faults.heal_partition(old)
+    proxied.wait_until_healthy()
+
+
+def test_rotation_reloads_the_proxy_without_closing_connections(playbook, proxied):
+    client = proxied.connect()
+    identity = client.client_id()
+    playbook.run({"cistern_target": "cache", "redis_rotate_grace_seconds": 0, **NEW_PASSWORDS}, name="redis_rotate")
+    assert client.client_id() == identity
+    proxied.password = NEW_PASSWORDS["redis_password"]
+    assert proxied.find_server() and proxied.find_server(QUEUE_PORT)
+
+
+def test_removal_updates_the_proxy(playbook, proxied):
+    app = proxied.apps["app1"]
+    playbook.run({"cistern_target": "queue2", **NEW_PASSWORDS}, fails=True, name="redis_remove")
+    assert "queue2" in app.run(f"cat {CONFIG}")
+    playbook.run({"cistern_target": "queue3", **NEW_PASSWORDS}, name="redis_remove")
+    assert "queue3" not in app.run(f"cat {CONFIG}") and proxied.find_server(QUEUE_PORT)
+    playbook.run({"cistern_target": "queue", "cistern_confirm": "queue", **NEW_PASSWORDS}, name="redis_remove")
+    assert "queue" not in app.run(f"cat {CONFIG}") and proxied.find_server()
+
+
+def test_empty_list_removes_the_proxy(playbook, proxied):
+    playbook.run({"redis_proxy_listeners": []}, name="redis_proxy")
+    app = proxied.apps["app1"]
+    assert not app.host.service(UNIT).is_running and app.run("ls /etc/cistern-redis-proxy") == ""
+    assert app.host.service("haproxy").is_running

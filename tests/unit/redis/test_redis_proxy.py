@@ -1,0 +1,61 @@
+"""The validation and the health rules of the Redis proxy."""
+
+import local_role
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.redis.proxy import (
+    ProxiedDeployment,
+    Server,
+    evaluate_deployment,
+)
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import proxies
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.spec import Spec
+
+CACHE = {"deployment": "cache"}
+
+
+def validate(listeners, redis=None, **application):
+    servers = {"redis_deployment": "cache", "redis_mode": "replication", "redis_password": "x" * 20, **(redis or {})}
+    hosts = {f"cache{number}": {**servers, "ansible_host": f"192.0.2.{number}"} for number in (1, 2)}
+    hosts["app1"] = {"ansible_host": "192.0.2.9", "redis_proxy_listeners": listeners, **application}
+    groups = {"redis": ["cache1", "cache2"], "app": ["app1"]}
+    inventory = local_role.resolve_host_variables("redis", "cache1", hosts, groups).inventory
+    return [each.code for each in proxies.validate_proxies(inventory, Spec.read(inventory))]
+
+
+@pytest.mark.parametrize(
+    ("listeners", "redis", "application", "codes"),
+    [
+        ([{**CACHE, "read_port": "6380"}], {}, {}, []),
+        ([CACHE], {}, {"redis_proxy_bind": "0.0.0.0"}, []),
+        ([CACHE], {"redis_mode": "cluster"}, {}, ["REDIS_PROXY_MODE_UNSUPPORTED"]),
+        ([CACHE], {"redis_mode": "standalone"}, {}, ["REDIS_PROXY_MODE_UNSUPPORTED"]),
+        ([{"deployment": "cach"}], {}, {}, ["REDIS_PROXY_DEPLOYMENT_UNKNOWN"]),
+        ([CACHE, {**CACHE, "port": 6390}], {}, {}, ["REDIS_PROXY_DEPLOYMENT_REPEATED"]),
+        ([{**CACHE, "read_port": 6379}], {}, {}, ["REDIS_PROXY_PORT_DUPLICATE"]),
+        ([CACHE], {}, {"ansible_host": "192.0.2.1"}, ["REDIS_PROXY_PORT_DUPLICATE"]),
+        ([{**CACHE, "port": 80}], {}, {}, ["VAR_OUT_OF_RANGE"]),
+        ([{**CACHE, "prot": 6390}], {}, {}, ["VAR_UNKNOWN_KEY"]),
+        ("cache", {}, {}, ["VAR_WRONG_TYPE"]),
+        ([CACHE], {}, {"redis_proxy_bind": "localhost\n  evil"}, ["VAR_INVALID_FORMAT"]),
+        ([CACHE], {"redis_tls": "required"}, {"redis_proxy_bind": "0.0.0.0"}, ["REDIS_PROXY_BIND_UNENCRYPTED"]),
+    ],
+)
+def test_validation(listeners, redis, application, codes):
+    assert validate(listeners, redis, **application) == codes
+
+
+@pytest.mark.parametrize(
+    ("primaries", "has_replica", "codes"),
+    [
+        ({"a": True, "b": False}, True, []),
+        ({"a": True, "b": False}, False, ["REDIS_PROXY_NO_REPLICA"]),
+        ({"a": False, "b": False}, True, ["REDIS_PROXY_NO_PRIMARY"]),
+        ({"a": True, "b": True}, True, ["REDIS_PROXY_NO_PRIMARY"]),
+        ({"a": True}, True, ["REDIS_PROXY_OUTDATED"]),
+    ],
+)
+def test_health(primaries, has_replica, codes):
+    servers = [Server(f"cache:primary:{name}", name, is_up) for name, is_up in primaries.items()]
+    servers += [Server("cache:replicas", "b", has_replica), Server("cache2:primary:c", "c", True)]
+    found = evaluate_deployment(ProxiedDeployment("cache", ["a", "b"], has_read_listener=True), servers)
+    assert [each.code for each in found] == codes
