@@ -69,8 +69,8 @@ def main():
         for (clients, name), (rate, median, p99) in results.items()
     ]
     lines.append(
-        f"\nThe proxy adds {added:.2f} ms for one client and uses {megabytes:.0f} MB. Measured on {datetime.date.today()}, "
-        f"with all hosts on one machine ({os.cpu_count()} cores, {memory:.0f} GB).\n"
+        f"\nThe proxy adds {added:.2f} ms for one client and uses {megabytes:.0f} MB. "
+        f"Measured on {datetime.date.today()}, on one machine ({os.cpu_count()} cores, {memory:.0f} GB).\n"
     )
     print(text := "\n".join(lines))
     PAGE.write_text(re.sub(f"(?s){BEGIN}.*{END}", lambda _found: BEGIN + text + END, PAGE.read_text()))

@@ -16,7 +16,9 @@ import threading
 import time
 from pathlib import Path
 
-sys.path[:0] = [str(Path(__file__).resolve().parents[1] / name) for name in ("support", "scenarios", "../collections")]
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "scenarios"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "collections"))
 
 import faults
 import redis
@@ -162,7 +164,7 @@ def main():
         "| Event | redis-py | redis-cli | Sentinel-aware client | Limits | Result |",
         "|---|---:|---:|---:|---|---|",
         *rows,
-        f"\nMeasured on {datetime.date.today()}, with all hosts on one machine ({os.cpu_count()} cores, {memory:.0f} GB).\n",
+        f"\nMeasured on {datetime.date.today()}, on one machine ({os.cpu_count()} cores, {memory:.0f} GB).\n",
     ]
     PAGE.write_text(re.sub(f"(?s){BEGIN}.*{END}", lambda _found: BEGIN + "\n".join(lines) + END, PAGE.read_text()))
     return not all(verdicts)

@@ -3,4 +3,6 @@
   cistern.core.observe:
     requests: "{{ query('cistern.core.spec', 'redis.observation', 'redis.firewall_observation') }}"
   register: __redis_observed
+  # A host that redis_cluster_replaces names is usually dead.
+  ignore_unreachable: "{{ inventory_hostname not in __redis_check.instances and inventory_hostname not in __redis_check.sentinels }}"
   check_mode: false

@@ -11,7 +11,7 @@ EMPTY = {"has_data": False, "is_running": False, "differs": True, "members": []}
 
 
 def describe_peers(numbers="123"):
-    return [spec.EtcdMember(f"e{number}", f"192.0.2.{number}", 2379, 2380).peer for number in numbers]
+    return [spec.EtcdMember(f"e{number}", f"192.0.2.{number}", 2379, 2380, 2381).peer for number in numbers]
 
 
 def list_members(numbers="123", down=""):

@@ -73,7 +73,7 @@ def _converge(
     diffs, notes = build_diffs(actions, spec, state), list_operator_warnings(spec, state)
     if actions and persistence.needs_safety_copy(state, plan.has_confirmed_risks):
         copies = _keep_copy_of_data(Instance(spec, state, link), plan, check_mode, warn)
-    result = ConfigResult(bool(actions), [*copies, *map(str, actions)], diffs, notes)
+    result = ConfigResult(bool(actions), [*copies, *_summarize_steps(actions)], diffs, notes)
     if actions and not check_mode:
         begin_changes()
         _apply(actions, Instance(spec, state, link))
@@ -90,6 +90,16 @@ def _converge(
     )
     # A standalone instance has no peers to wait for. Verify it now to save a module call.
     return _verify_standalone(spec, state, result) if link.client and not spec.deployment and not check_mode else result
+
+
+def _summarize_steps(planned: list[InstanceStep]) -> list[str]:
+    """Return a line for each step. The Python files of the start guard share one line."""
+    program = f"[{steps.WriteFile.code}] install the program of the start guard"
+    lines = [
+        program if isinstance(step, steps.WriteFile) and step.file.path.endswith(".py") else str(step)
+        for step in planned
+    ]
+    return [line for index, line in enumerate(lines) if line != program or index == lines.index(program)]
 
 
 def _keep_copy_of_data(instance: Instance, plan: Plan, check_mode: bool, warn: Callable[[str], None]) -> list[str]:
