@@ -145,7 +145,7 @@ def find_groups_without_primary(nodes: Sequence[Member], reports: Reports) -> It
         empty = [host for host, each in found.items() if not each.is_managed and not each.system_id]
         if empty and roles == {"standby"} and len(found) == len(members):
             yield Finding(
-                "CITUS_NO_PRIMARY",
+                "CITUS_NO_PRIMARY_TO_COPY",
                 f"{empty[0]} is empty, and group {members[0].group} has no primary to copy the data from",
                 "If the primary is lost for good, promote a standby: run cistern.core.citus_switchover -e "
                 f"cistern_target={empty[0]}",

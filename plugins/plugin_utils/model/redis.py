@@ -162,6 +162,8 @@ def describe_reach(variables: HostVariables) -> Reach:
     # A removal updates all Sentinels.
     hosts = [host for each in targets.values() for host in (*each.instances, *each.sentinels)]
     hosts = list(dict.fromkeys([*hosts, *(model.check.sentinels if model.check.leaving.instances else ())]))
+    if targets and variables.get("__redis_changes_other_deployments"):
+        hosts = [*variables["ansible_play_hosts_all"]]
     down = [host for host in hosts if model.results.is_unreachable(Register.REDIS_REACHED, host)]
     if requires_all and down:
         return Reach(hosts, str(_refuse_unreachable(down, "this operation must change all servers together")))

@@ -197,7 +197,7 @@ class Check:
         return dataclasses.replace(
             selected,
             moved_primaries=rollout.find_primaries_with_changed_endpoint(self.deployments, observed),
-            unreachable=[name for name in self._observed if name in hosts and not self._was_reached(name)],
+            unreachable=[name for name in self._observed if not self._was_reached(name)],
         )
 
     def _was_reached(self, host: str) -> bool:

@@ -18,6 +18,7 @@
 
 - name: Skip unreachable hosts
   ansible.builtin.import_tasks: reach.yml
+  vars: {__redis_changes_other_deployments: true}
 
 - name: Install and configure the backup jobs
   ansible.builtin.import_tasks: backup_jobs.yml

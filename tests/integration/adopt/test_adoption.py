@@ -270,6 +270,13 @@ def test_refuses_host_without_a_running_packaged_unit(network, enabled, code):
         adopt([server])
 
 
+def test_refuses_server_with_only_a_unix_socket(network):
+    server = start_server(network)
+    server.config_file.write_text(f"{server.config_file.read_text()}port 0\n")
+    with raises(ModuleFailed, "ADOPT_NO_TCP_PORT", server.unit):
+        adopt([server])
+
+
 def test_refuses_server_without_the_config_command(network):
     with raises(ModuleFailed, "REDIS_COMMAND_UNAVAILABLE", "CONFIG"):
         adopt([start_server(network, {"rename-command": 'CONFIG ""'})])

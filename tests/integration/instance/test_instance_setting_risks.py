@@ -54,6 +54,39 @@ def test_full_cache_can_be_reconfigured_without_confirmation_if_maxmemory_is_unc
     assert instance.call("DBSIZE")
 
 
+def test_shrinking_a_cache_warns_and_needs_confirmation_only_for_an_implausible_limit(instance, reconfigure):
+    reconfigure({"maxmemory": "64mb"})
+    with instance.client() as client:
+        for number in range(KEYS):
+            client.setrange(f"key:{number}", 50_000, "x")
+    for limit, shown in ((512, "512 bytes"), ("4mb", "4mb")):
+        with raises(ModuleFailed, "REDIS_SETTING_EVICTS_KEYS", shown):
+            reconfigure({"maxmemory": limit})
+    with raises(ModuleFailed, "REDIS_SETTING_BLOCKS_WRITES"):
+        reconfigure({"maxmemory": "24mb", "maxmemory-policy": "noeviction"})
+    assert instance.call("DBSIZE") == KEYS
+    instance.variables["redis_config"] = {"maxmemory": "24mb"}
+    assert Message("REDIS_MAXMEMORY_LOWERED", "24mb") in instance.configure()["notes"]
+    wait_for(lambda: instance.call("DBSIZE") < KEYS)
+
+
+@pytest.mark.parametrize("state", ["running", "stopped"])
+@pytest.mark.parametrize("aof", [False, True])
+def test_deleted_keys_do_not_return_after_persistence_is_turned_off(instance, reconfigure, aof, state):
+    reconfigure({"appendonly": aof})
+    fill(instance)
+    instance.call("SAVE")
+    if state == "stopped":
+        instance.service.stop()
+    instance.deployment.variables["cistern_confirm"] = "cache"
+    reconfigure({"appendonly": False, "save": []})
+    assert instance.call("DBSIZE") == KEYS
+    instance.call("DEL", *instance.call("KEYS", "*"))
+    instance.service.restart()
+    assert instance.call("DBSIZE") == 0
+    assert list(instance.data_directory.glob("cistern-kept-*/dump.rdb"))
+
+
 def test_unsafe_setting_on_one_replica_stops_the_run_before_any_change(network):
     deployment = Deployment(network, 1, redis_mode="replication")
     replica = deployment.add_instance(redis_host_config={"appendonly": True})

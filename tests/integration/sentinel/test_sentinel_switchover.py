@@ -64,19 +64,22 @@ def test_switchover_in_check_mode_only_reports_its_steps(cache):
     assert read_settings(cache) == settings
 
 
-def test_switchover_is_refused_while_a_replica_is_down(cache):
+def test_switchover_proceeds_while_another_replica_is_down(cache):
     primary, (target, stopped) = cache.primary, cache.replicas
     stopped.service.kill()
     try:
         with cache.create_load() as load:
             load.wait_steady()
             with raises(ModuleFailed, "REDIS_REPLICA_UNREACHABLE", stopped.name):
-                cache.switch_over(target)
+                cache.switch_over(stopped)
+            assert primary.role() == "master"
+            cache.switch_over(target)
             load.wait_steady()
     finally:
         stopped.service.start()
+    cache.wait_until_healthy()
     assert load.verify() == []
-    assert cache.primary is primary
+    assert cache.primary is target
 
 
 def test_switchover_rolls_back_when_the_target_replica_hangs(cache):

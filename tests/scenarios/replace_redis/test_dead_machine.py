@@ -28,7 +28,7 @@ OPERATIONS = [
         "redis_restore",
         {"cistern_target": "cache", "redis_restore_to": "latest", "cistern_confirm": "cache"},
         False,
-        "REDIS_REPLICA_UNREACHABLE",
+        "RESTORE_MEMBER_NOT_LISTED",
     ),
     ("cache_invalidate", {"cistern_target": "cache", "cache_family": "profile"}, True, ""),
     ("redis_rebalance", {"cistern_target": "feed"}, False, "CLUSTER_NODE_UNREACHABLE"),

@@ -129,7 +129,10 @@ def _check_primary(case: Diagnosis, number: int, hosts: Sequence[str], host: str
 
 def _explain_standby(case: Diagnosis, problem: Problem) -> Cause:
     if problem.finding.values.get("host") == problem.host:
-        return Cause({}, format_log_command(case, problem.host))
+        rebuild = case.format_playbook_command(
+            "citus_rebuild", f"-e cistern_target={quote_shell_argument(problem.host)}"
+        )
+        return Cause({"if it cannot catch up": rebuild}, format_log_command(case, problem.host))
     return Cause({}, _format_patronictl(case, problem.host, "list"))
 
 

@@ -1,0 +1,7 @@
+fires:
+  have:
+    watch1: {proxy: [{code: REDIS_PROXY_NO_PRIMARY, problem: the proxy has a problem, severity: critical}]}
+  findings: [watch1 REDIS_PROXY_NO_PRIMARY]
+quiet:
+  have:
+    watch1: {proxy: []}
