@@ -2,7 +2,7 @@
 all:
   vars:
     lab_network: replace-citus
-    lab_subnet: 10.213.42.0/24
+    lab_subnet: 10.213.45.0/24
     lab_suite: bookworm
     cistern_firewall: true
     cistern_monitoring: true
@@ -11,13 +11,13 @@ all:
       vars:
         citus_ha: true
         citus_apt_repository:
-          uri: http://10.213.42.10:8099/archive
+          uri: http://10.213.45.10:8099/archive
           suite: bookworm
           components: [main]
           key: "{{ inventory_dir }}/../../lab/.state/citus-archive-{{ lab_network }}.asc"
         citus_password: 'throw-away#1\of$replace-citus {für} "dich"'
         # Prometheus and the controller.
-        citus_client_networks: [10.213.42.10/32, 10.213.42.1/32]
+        citus_client_networks: [10.213.45.10/32, 10.213.45.1/32]
         citus_config: {shared_buffers: 32MB}
         citus_backup:
           repository:
@@ -41,14 +41,14 @@ all:
       children:
         citus_coordinator:
           hosts:
-            coord1: {ansible_host: 10.213.42.11}
-            coord2: {ansible_host: 10.213.42.12}
+            coord1: {ansible_host: 10.213.45.11}
+            coord2: {ansible_host: 10.213.45.12}
         citus_worker:
           hosts:
-            worker1a: {ansible_host: 10.213.42.21, citus_group: 1}
-            worker1b: {ansible_host: 10.213.42.22, citus_group: 1}
-            worker2a: {ansible_host: 10.213.42.31, citus_group: 2}
-            worker2b: {ansible_host: 10.213.42.32, citus_group: 2}
+            worker1a: {ansible_host: 10.213.45.21, citus_group: 1}
+            worker1b: {ansible_host: 10.213.45.22, citus_group: 1}
+            worker2a: {ansible_host: 10.213.45.31, citus_group: 2}
+            worker2b: {ansible_host: 10.213.45.32, citus_group: 2}
     citus_etcd:
       hosts:
         coord1:
@@ -59,10 +59,10 @@ all:
         repository:
     archive:
       hosts:
-        repository: {ansible_host: 10.213.42.10}
+        repository: {ansible_host: 10.213.45.10}
     store:
       hosts:
-        store1: {ansible_host: 10.213.42.9, lab_suite: trixie}
+        store1: {ansible_host: 10.213.45.9, lab_suite: trixie}
     spare:
       hosts:
-        worker1c: {ansible_host: 10.213.42.23}
+        worker1c: {ansible_host: 10.213.45.23}

@@ -348,7 +348,9 @@ def test_playbook_header_shows_its_command_and_tags(path):
     assert header_tags, "the header lists no tags"
     tags = set(tags_below(load(path), path.parent))
     imported = re.findall(r"import_playbook: (\S+)", path.read_text(encoding="utf-8"))
-    imported = [name for name in imported if not name.endswith("_validate.yml") and name not in WRAPPER_PLAYBOOKS]
+    for part in (path.parent / name for name in imported if name.startswith("plays/")):
+        tags |= set(tags_below(load(part), part.parent))
+    imported = [name for name in imported if not re.search("^plays/|_validate", name) and name not in WRAPPER_PLAYBOOKS]
     assert (header_tags[1] or "").split(" and ") == (imported or [""])
     # A header need not list these tags.
     unnamed = {"always", "never", *(name.removesuffix(".yml") for name in WRAPPER_PLAYBOOKS)} - {path.stem}

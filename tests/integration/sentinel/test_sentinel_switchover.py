@@ -12,6 +12,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.appl
 from local_host import PLUGINS, ModuleFailed
 from local_sentinel import SentinelDeployment
 from messages import Message, raises
+from waiting import wait_for
 
 TEMPORARY_SETTINGS = ("replica-priority", "min-replicas-to-write", "min-replicas-max-lag", "repl-ping-replica-period")
 # Runs the module and kills it when it reaches the method of Run that the first argument names.
@@ -64,6 +65,11 @@ def test_switchover_in_check_mode_only_reports_its_steps(cache):
     assert read_settings(cache) == settings
 
 
+def count_replicas_marked_down(sentinel):
+    with sentinel.client() as client:
+        return sum(each["is_sdown"] for each in client.sentinel_slaves("cache"))
+
+
 def test_switchover_proceeds_while_another_replica_is_down(cache):
     primary, (target, stopped) = cache.primary, cache.replicas
     stopped.service.kill()
@@ -72,7 +78,8 @@ def test_switchover_proceeds_while_another_replica_is_down(cache):
             load.wait_steady()
             with raises(ModuleFailed, "REDIS_REPLICA_UNREACHABLE", stopped.name):
                 cache.switch_over(stopped)
-            assert primary.role() == "master"
+            assert cache.primary is primary
+            wait_for(lambda: all(count_replicas_marked_down(each) == 1 for each in cache.sentinels), 60)
             cache.switch_over(target)
             load.wait_steady()
     finally:

@@ -44,7 +44,7 @@ def replaced(playbook):
     source = Path(playbook.inventory)
     text = source.read_text().partition("    spare:")[0]
     path = source.with_name("replaced.tmp.yml")
-    path.write_text(text.replace("worker1b", "worker1c").replace("10.213.42.22", "10.213.42.23"))
+    path.write_text(text.replace("worker1b", "worker1c").replace("10.213.45.22", "10.213.45.23"))
     yield type(playbook)(str(path))
     path.unlink()
 

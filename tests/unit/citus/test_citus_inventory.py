@@ -13,7 +13,8 @@ import citus_specs
 import pytest
 from ansible._internal._datatag._tags import Origin
 from ansible.template import trust_as_template
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory, settings, spec, variables
+from ansible_collections.cistern.core.plugins.module_utils.citus.inspection.spec import NodeDrift
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup, inventory, settings, spec, variables
 from case_files import Cases
 from messages import Message, extract_codes, parse_expected_messages
 
@@ -135,3 +136,22 @@ def test_citus_node_endpoint_defaults_to_the_host_address_and_port_5432():
 )
 def test_lists_supported_postgresql_versions(version, takes):
     assert variables.list_supported_postgresql_versions(version) == takes
+
+
+@pytest.mark.parametrize(
+    ("is_mounted", "uid", "has_ha", "codes"),
+    [
+        (True, 105, True, []),
+        (True, None, True, []),
+        (True, 106, True, ["BACKUP_REPOSITORY_UIDS_DIFFER"]),
+        (False, 105, False, ["BACKUP_REPOSITORY_LOCAL"]),
+        (False, 105, True, ["BACKUP_REPOSITORY_LOCAL", "BACKUP_REPOSITORY_NOT_SHARED"]),
+    ],
+)
+def test_warns_unless_all_nodes_can_share_the_backup_directory(is_mounted, uid, has_ha, codes):
+    node = citus_specs.build_node(citus_ha=has_ha, citus_backup={"repository": {"path": "/srv/backup"}})
+    reports = {
+        "a": NodeDrift(has_network_repository=True, postgres_uid=105),
+        "b": NodeDrift(has_network_repository=is_mounted, postgres_uid=uid),
+    }
+    assert [each.code for each in backup.find_backup_warnings(node, reports)] == codes

@@ -46,7 +46,14 @@ PROBLEMS = {
     "CITUS_FAILOVER_UNAVAILABLE": ("warning", ["CitusNoSynchronousStandby", "CitusFailoverServiceDown"]),
 }
 # The files whose findings can fail a run.
-RULES = ("redis/health.py", "redis/availability/health.py", "citus/health.py", "citus/membership.py", "etcd/health.py")
+RULES = (
+    "redis/health.py",
+    "redis/proxy.py",
+    "redis/availability/health.py",
+    "citus/health.py",
+    "citus/membership.py",
+    "etcd/health.py",
+)
 
 
 def read_codes(*paths):

@@ -370,7 +370,7 @@ def test_password_rotation_requires_all_hosts_that_share_the_password(playing, m
     }
     target_errors = list(
         target_checks.check_password_rotation_includes_all_hosts(
-            "cache", declared, {"x": "cache", "y": "single"}, [*playing]
+            "cache", declared, {"x": ["cache"], "y": ["single"]}, [*playing]
         )
     )
     assert target_errors == ([Message("REDIS_ROTATION_PARTIAL", "--limit", ", ".join(missing))] if missing else [])

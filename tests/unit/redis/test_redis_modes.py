@@ -77,6 +77,8 @@ def test_default_redis_settings_match_the_redis_setup_guide():
         "protected-mode": True,
         # Not in the guide, but needed to diagnose latency spikes.
         "latency-monitor-threshold": 100,
+        # Without persistence, a replica would load the file of its last full synchronization.
+        "rdb-del-sync-files": True,
     }
 
 

@@ -102,7 +102,7 @@ def test_whether_a_risky_setting_change_is_refused_depends_on_the_server_state(o
 
 @pytest.mark.parametrize("previous", [4 << 30, 5_000_000_000])
 def test_maxmemory_error_uses_one_size_unit_and_suggests_values_that_are_accepted(previous):
-    old, used = {"maxmemory": str(previous)}, {"memory_bytes": 3 << 30}
+    old, used = {"maxmemory": str(previous)} | NO_EVICTION, {"memory_bytes": 3 << 30}
     text = describe_refusals(old, limit(2048), **used)
     assert set(re.findall(r"\d(?: ?([KMG]i?B|mb)|\d{6})", text)) == {"mb"} and "3072mb" in text
     minimum, kept = re.findall(r"(\d+)mb", text)[-2:]

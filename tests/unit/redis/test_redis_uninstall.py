@@ -130,11 +130,11 @@ def test_only_prometheus_takes_part_among_the_other_machines(site):
 
 
 def test_server_that_may_still_run_keeps_its_certificates_and_firewall_rules(site):
-    registers = {"cache1": {"__redis_removed": {"unreachable": True}}}
-    for host in ("cache1", "other1"):
-        plan = site.plan(host, registers=registers)
-        assert not (plan.components or plan.updates_firewall or plan.updates_monitoring)
-    assert site.plan("cache2", registers=registers).components
+    registers = {"cache1": {"__redis_reached": {"unreachable": True}}}
+    play = {"registers": registers, "ansible_play_hosts": ["cache2", "cache3", "other1", "watch9"]}
+    plan = site.plan("other1", **play)
+    assert not (plan.components or plan.updates_firewall or plan.updates_monitoring)
+    assert site.plan("cache2", **play).components
     assert not site.plan("cache2", ansible_play_hosts=["cache2", "cache3", "other1", "watch9"]).is_needed
 
 

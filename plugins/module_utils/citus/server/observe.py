@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import os
-import pathlib
 import pwd
 import re
 import subprocess
@@ -184,7 +183,9 @@ def find_host_problems(spec: ServerSpec) -> list[Finding]:
 
 def is_on_network_file_system(path: str) -> bool:
     """Whether a path, which need not exist yet, is on a file system that several machines can mount."""
-    existing = next(each for each in (path, *map(str, pathlib.PurePath(path).parents)) if fs.exists(each))
+    existing = os.path.abspath(path)
+    while not fs.exists(existing):
+        existing = os.path.dirname(existing)
     command = ["findmnt", "--noheadings", "--output", "FSTYPE", "--target", existing]
     types = subprocess.run(command, capture_output=True, text=True, check=False).stdout.split()
     return any(each.startswith(NETWORK_FILE_SYSTEMS) for each in types)

@@ -161,6 +161,7 @@ def _is_cache_resized(spec: InstanceSpec, state: InstanceState) -> bool:
     smallest = max(MIN_CACHE_BYTES, MIN_CACHE_RATIO * _get_used_memory(state))
     return (
         all(each.get("maxmemory-policy", "").startswith("allkeys-") for each in (old, new))
+        and (bool(state.running) or not state.data or state.data.exact)
         and smallest <= int(new["maxmemory"]) < int(old["maxmemory"])
         and old.get("replica-ignore-maxmemory") == new.get("replica-ignore-maxmemory")
         # The default limit applies if a variable is missing by mistake.

@@ -213,7 +213,8 @@ def _check_coordinator(
             "SENTINEL RESET, or add the replica to the inventory",
         )
     if hidden := [deployment.hosts[endpoint] for endpoint in healthy if endpoint in state.down]:
-        return Finding("REDIS_REPLICA_UNREACHABLE", f"{name} could promote {', '.join(hidden)}, which does not respond")
+        problem = f"{name} could promote {', '.join(hidden)}, which does not respond"
+        return Finding("REDIS_REPLICA_UNREACHABLE", problem, "Rerun once Sentinel has marked that replica as down")
     if unseen := [node.host for node in needed if node.endpoint not in healthy]:
         return Finding("SENTINEL_REPLICA_UNREACHABLE", f"{name} does not list {', '.join(unseen)} as a healthy replica")
     return None

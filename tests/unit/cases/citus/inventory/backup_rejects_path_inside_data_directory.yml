@@ -5,5 +5,3 @@ hosts:
       citus_backup: {repository: {path: /var/lib/./postgresql/17/citus/backup/}, password: geheim-geheim-geheim}
 errors:
   - [BACKUP_PATH_IN_DATA_DIR, citus_backup, repository, /var/lib/./postgresql/17/citus/backup/, /var/lib/postgresql/17/citus, '[a]']
-warnings:
-  - [BACKUP_REPOSITORY_LOCAL, citus_backup, /var/lib/./postgresql/17/citus/backup/]

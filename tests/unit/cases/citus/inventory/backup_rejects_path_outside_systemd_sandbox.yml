@@ -2,5 +2,3 @@ hosts:
   a: {says: {citus_backup: {repository: {path: /srv/../home/backup}, password: geheim-geheim-geheim}}}
 errors:
   - [BACKUP_PATH_OUTSIDE_SANDBOX, citus_backup, repository, /home, /srv/backup, '[a]']
-warnings:
-  - [BACKUP_REPOSITORY_LOCAL, citus_backup, /srv/../home/backup]

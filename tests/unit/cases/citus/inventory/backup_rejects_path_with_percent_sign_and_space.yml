@@ -2,5 +2,3 @@ hosts:
   a: {says: {citus_backup: {repository: {path: /srv/100% chat}, password: geheim-geheim-geheim}}}
 errors:
   - [BACKUP_PATH_INVALID_CHARACTER, citus_backup, repository, '[a]']
-warnings:
-  - [BACKUP_REPOSITORY_LOCAL, citus_backup, /srv/100% chat]

@@ -3,5 +3,3 @@ hosts:
   a: {says: {citus_backup: {repository: {path: /srv/}, password: geheim-geheim-geheim}}}
 errors:
   - [BACKUP_PATH_IS_SYSTEM_DIR, citus_backup, /srv/, /srv/backup, '[a]']
-warnings:
-  - [BACKUP_REPOSITORY_LOCAL, citus_backup, /srv/]

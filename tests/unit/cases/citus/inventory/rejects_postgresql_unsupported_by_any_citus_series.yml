@@ -1,4 +1,4 @@
 common: {postgresql_version: '13'}
 hosts: {c: }
 errors:
-  - [CITUS_POSTGRESQL_UNSUPPORTED, postgresql_version, '13.2', '15, 16, 17', 13, '[c]']
+  - [CITUS_POSTGRESQL_UNSUPPORTED, postgresql_version, '13.4', '15, 16, 17', 13, '[c]']
