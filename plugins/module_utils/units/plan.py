@@ -67,7 +67,7 @@ def _plan_unit(unit: Unit, state: UnitsState, changed: list[str]) -> Iterator[Un
     loaded = max(found.activated, state.reload_times.get(unit.name, 0))
     steps: list[UnitsStep] = []
     # Comparing mtimes also catches a run that was killed between writing a file and restarting the unit.
-    if found.active not in ("active", "activating"):
+    if found.active not in ("active", "activating", "reloading"):
         steps = [StartUnit(unit.name)]
     elif _is_modified_since(unit.files, state, found.activated) or {*unit.files} & {*changed}:
         steps = [RestartUnit(unit.name)]

@@ -40,6 +40,9 @@ def test_login_of_the_checks_cannot_access_keys(proxied):
 
 def test_port_in_use_is_refused_and_another_haproxy_is_left_alone(playbook, proxied):
     app = proxied.apps["app1"]
+    # The packaged unit mounts /dev/log, which the test hosts lack.
+    app.run("sed /^BindReadOnlyPaths/d /lib/systemd/system/haproxy.service > /etc/systemd/system/haproxy.service")
+    app.run("systemctl daemon-reload")
     app.run("printf 'listen other\\n bind 127.0.0.1:7000\\n' >> /etc/haproxy/haproxy.cfg; systemctl start haproxy")
     before = app.run("systemctl show --property MainPID haproxy; cat /etc/haproxy/haproxy.cfg")
     listeners = {"redis_proxy_listeners": [{"deployment": "cache", "port": 7000}]}

@@ -1,0 +1,2 @@
+have: {units: {a.timer: {active: reloading}}}
+steps: []
