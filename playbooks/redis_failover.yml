@@ -14,7 +14,8 @@
   vars: {__cistern_groups: [redis]}
 
 - name: Perform a planned Redis switchover
-  hosts: redis
+  # The Sentinels' hosts are included so that the run reports those that are down.
+  hosts: ~^(redis|redis_sentinel)$
   # Only root can read the client certificate's key.
   become: true
   gather_facts: false

@@ -124,8 +124,8 @@ def select_successor(nodes: Sequence[Member], reports: Reports, target: str, req
     if target in managed:
         return ""
     choices = [host for host, each in managed.items() if each.role == "primary"] or [*managed]
-    if len(choices) == 1 or requested in choices:
-        return requested if requested in choices else choices[0]
+    if requested in choices or (len(choices) == 1 and not requested):
+        return requested or choices[0]
     if not choices:
         problem = f"no other member of the group of {target} runs Patroni"
         return Finding("CITUS_SWITCHOVER_NO_CANDIDATE", problem, "Start one, or see docs/citus-recovery.md")

@@ -107,6 +107,8 @@ def _validate_capacity(spec: DeploymentSpec) -> Iterator[Finding]:
         yield Finding(
             "REDIS_MIN_REPLICAS_UNSATISFIABLE",
             f"min-replicas-to-write is {needed}, but there are {replicas} replicas, so all writes would be rejected",
+            "Add a replica, or lower the setting in redis_config. To replace the only replica, exchange its host in "
+            "the inventory and run cistern.core.site",
         )
 
 

@@ -30,5 +30,5 @@
   vars:
     __redis_has_changes: "{{ __redis_switched is changed }}"
     __redis_verifies: >-
-      {{ redis_deployment == cistern_target
+      {{ inventory_hostname in __redis_check.instances and redis_deployment == cistern_target
          and (inventory_hostname == redis_failover_to if redis_failover_to | default('') else __redis_server.is_leader) }}

@@ -66,7 +66,7 @@ def test_shrinking_a_cache_warns_and_needs_confirmation_only_for_an_implausible_
         reconfigure({"maxmemory": "24mb", "maxmemory-policy": "noeviction"})
     assert instance.call("DBSIZE") == KEYS
     instance.variables["redis_config"] = {"maxmemory": "24mb"}
-    assert Message("REDIS_MAXMEMORY_LOWERED", "24mb") in instance.configure()["notes"]
+    assert Message("REDIS_MAXMEMORY_LOWERED", "24mb") in instance.configure()["warnings"]
     wait_for(lambda: instance.call("DBSIZE") < KEYS)
 
 

@@ -63,6 +63,22 @@ def test_replica_can_be_promoted_after_its_address_changes(cache):
     cache.assert_unchanged()
 
 
+def test_sentinels_forget_a_lost_machine_that_was_replaced_in_the_inventory(network):
+    cache = SentinelDeployment(network).converge().wait_until_healthy()
+    replica = cache.replicas[0]
+    sentinel = cache.sentinels.pop(cache.instances.index(replica))
+    cache.instances.remove(replica)
+    for lost in (replica, sentinel):
+        lost.service.kill()
+    cache.add_instance("replacement")
+    cache.converge()
+    wait_for(lambda: all("reset" in each["phases"] for each in cache.configure_sentinels()[:2]), 60)
+    cache.configure_sentinels("reset")
+    cache.wait_until_healthy()
+    assert cache.read_monitor_values("num-other-sentinels") == cache.read_monitor_values("num-slaves") == {"2"}
+    cache.assert_unchanged()
+
+
 def test_replication_survives_port_and_address_changes_without_sentinel(network):
     deployment = Deployment(network, 2, redis_mode="replication").converge()
     primary, replica = deployment.instances

@@ -61,6 +61,8 @@ CASES = {
     "unrelated primary": (case(RDB, primary(9), follower(RDB, "c")), "START"),
     "replaced without Sentinel": (case(AOF, primary(490, fork_offset=9, uptime=900)), "JOIN b"),
     "second primary without Sentinel": (case(AOF, primary(9)), "BLOCK"),
+    "promoted peer is empty now": (case(AOF, primary(0, fork_offset=9, uptime=900)), "BLOCK"),
+    "peer follows an unknown primary": (case(AOF, Peer("b", RESTARTED, linked_to="192.0.2.9 6379")), "BLOCK"),
     "new empty peer without Sentinel": (case(AOF, primary(0)), "START"),
     "replica boots first": (case(RDB, is_replica=True), "JOIN"),
     "emptied primary": (case(RDB, primary(3), is_replica=True), "BLOCK"),

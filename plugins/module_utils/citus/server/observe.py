@@ -34,8 +34,8 @@ from .state import (
     is_cloned_by_patroni,
 )
 
-# Patroni saves its dynamic configuration in the data directory after it has applied it.
 NETWORK_FILE_SYSTEMS = ("nfs", "cifs", "smb", "ceph", "fuse.", "lustre", "gfs2", "ocfs2", "virtiofs")
+# Patroni saves its dynamic configuration in the data directory after it has applied it.
 PATRONI_SETTINGS_FILE = "patroni.dynamic.json"
 # The source of a shard move or split has a replication slot, and the target has a subscription.
 _SHARD_MOVE_QUERY = """SELECT

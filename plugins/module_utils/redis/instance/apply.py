@@ -19,6 +19,7 @@ from .drift import list_operator_warnings
 from .observe import read_instance_state
 from .plan import plan_instance_changes, select_restart_steps
 from .results import ConfigResult
+from .setting_risks import warn_of_evictions
 from .spec import InstanceSpec
 from .state import InstanceState
 from .steps import Instance, InstanceStep
@@ -70,6 +71,8 @@ def _converge(
     # In check mode, the change phase has already reported the file without writing it.
     planned = select_restart_steps(plan.steps, spec, not check_mode) if spec.phase == "restart" else plan.steps
     actions, copies = _select_actions(planned), []
+    for warning in warn_of_evictions(spec, state) if spec.phase == "change" else ():
+        warn(str(warning))
     diffs, notes = build_diffs(actions, spec, state), list_operator_warnings(spec, state)
     if actions and persistence.needs_safety_copy(state, plan.has_confirmed_risks):
         copies = _keep_copy_of_data(Instance(spec, state, link), plan, check_mode, warn)

@@ -17,7 +17,7 @@ from .access import DefaultUserInUse
 from .persistence import check_data_left_by_other_flavor
 from .plan import plan_instance_changes
 from .results import InstanceReport, PrimaryCandidate, RolloutState, StoppedInstance
-from .setting_risks import find_risks_of_restart, warn_of_evictions
+from .setting_risks import find_risks_of_restart
 from .spec import InstanceSpec
 from .state import InstanceState, Settings
 from .steps import InstanceStep
@@ -90,9 +90,8 @@ def _complete_report(
 
 
 def list_operator_warnings(spec: InstanceSpec, state: InstanceState) -> list[str]:
-    """Return notices about ACL file permissions, data recovery, evictions, and kernel settings in a container."""
+    """Return notices about ACL file permissions, data recovery, and kernel settings that a container cannot change."""
     found = state.acl_warnings + replication_risks.describe_recovery_from_replica(spec, state)
-    found += warn_of_evictions(spec, state)
     found += [
         Finding(
             "HOST_KERNEL_PARAMETER_UNMANAGED",

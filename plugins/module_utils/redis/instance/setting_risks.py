@@ -175,8 +175,8 @@ def warn_of_evictions(spec: InstanceSpec, state: InstanceState) -> list[Finding]
         return []
     used, limit = _get_used_memory(state), int(get_settings_after_change(spec, state)["maxmemory"])
     problem = (
-        f"maxmemory is lowered to {format_redis_size(limit)} while {format_redis_size(used)} are in use, so Redis "
-        f"evicts about {format_redis_size(used - limit)} of keys"
+        f"maxmemory of {spec.deployment_name} is lowered to {format_redis_size(limit)} while {format_redis_size(used)} "
+        f"are in use, so Redis evicts keys until it has freed {format_redis_size(used - limit)}"
     )
     return [Finding("REDIS_MAXMEMORY_LOWERED", problem).as_warning()] if used > limit else []
 

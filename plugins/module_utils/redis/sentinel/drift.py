@@ -37,7 +37,9 @@ def _build_report(spec: SentinelSpec, state: LocalSentinelState) -> SentinelRepo
         None if state.has_unloaded_certificates else certificate.detect_client_certificate_from_old_ca(spec.certificate)
     )
     monitored = [each for each in spec.deployments if each.name in state.monitors]
-    may_reset = any(_has_replica_changed_address(state, each) for each in monitored)
+    may_reset = any(
+        _has_replica_changed_address(state, each) or observe.list_lost_peers(state, each) for each in monitored
+    )
     return SentinelReport(
         differs=bool(planned or state.blocked or old_ca or may_reset),
         notes=list_operator_warnings(spec, state),

@@ -61,8 +61,11 @@ def read_sentinel_state(spec: SentinelSpec, link: Link, check_mode: bool = False
         systemd.require_notification(spec.unit)
     if unit.active in ("active", "reloading") and state.version:
         state = _add_running_sentinel(spec, state, in_file, link)
-        stale = {each.name: _find_stale_replicas(spec, state, each) for each in spec.deployments}
-        state = replace(state, stale_replicas=stale)
+        stale = {
+            each.name: _find_stale_replicas(spec, state, each) + _find_stale_peers(spec, state, each)
+            for each in spec.deployments
+        }
+        state = replace(state, stale_members=stale)
     elif state.is_new:
         # The package's example monitor is replaced with its file.
         state = replace(state, monitors={})
@@ -179,6 +182,21 @@ def _find_stale_replicas(spec: SentinelSpec, state: LocalSentinelState, each: Mo
     stale = [endpoint for endpoint in unknown if endpoint not in node.replicas]
     is_complete = {*view.nodes} <= {primary, *node.replicas}
     return stale if is_complete or {*stale} - {*state.unreachable[name].replicas} else []
+
+
+def list_lost_peers(state: LocalSentinelState, each: MonitoredDeployment) -> list[str]:
+    """Return the endpoints of the other Sentinels that are down and not in the inventory, such as replaced ones."""
+    return sorted({*state.get_unreachable(each.name).sentinels} - {peer.endpoint for peer in each.sentinels})
+
+
+def _find_stale_peers(spec: SentinelSpec, state: LocalSentinelState, each: MonitoredDeployment) -> list[str]:
+    """Return the lost peers, which still count towards the majority, or [] if a reset would forget other members."""
+    name, lost = each.name, list_lost_peers(state, each)
+    if not lost or state.flags[name] != ["master"] or len(lost) < len(state.unreachable[name].sentinels):
+        return []
+    view, primary = query_members(spec, each), conf.get_primary(state.monitors[name])
+    node = view.nodes.get(primary)
+    return lost if node and node.is_primary and {*view.nodes} <= {primary, *node.replicas} else []
 
 
 def _to_deployment(each: MonitoredDeployment) -> Deployment:

@@ -306,14 +306,14 @@ def find_members_not_in_inventory(name: str, state: LocalSentinelState) -> Membe
 
 
 def _plan_resets(spec: SentinelSpec, state: LocalSentinelState) -> list[SentinelStep]:
-    """Return the SENTINEL RESET steps that remove the old endpoints of replicas whose address has changed.
+    """Return the SENTINEL RESET steps that remove the old endpoints of members that have moved or were replaced.
 
     In the phase `forget`, they remove all members that are not in the inventory, which Sentinel would count forever.
     """
     if spec.phase != "forget":
         return [
             steps.ForgetOldAddresses(name, endpoints)
-            for name, endpoints in state.stale_replicas.items()
+            for name, endpoints in state.stale_members.items()
             if endpoints and name not in state.blocked
         ]
     found = {each.name: find_members_not_in_inventory(each.name, state) for each in spec.deployments}

@@ -70,8 +70,8 @@ class LocalSentinelState:
     primaries: dict[str, str] = field(default_factory=dict)
     blocked: dict[str, Finding] = field(default_factory=dict)
     unknown_primaries: dict[str, Finding] = field(default_factory=dict)
-    # By monitor: the replica endpoints that neither the inventory nor the primary lists.
-    stale_replicas: dict[str, list[str]] = field(default_factory=dict)
+    # By monitor: the obsolete endpoints of replicas and peers that SENTINEL RESET can safely remove.
+    stale_members: dict[str, list[str]] = field(default_factory=dict)
     # Notes on state that check mode could not inspect.
     uninspected: list[Finding] = field(default_factory=list)
 

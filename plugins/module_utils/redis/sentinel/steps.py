@@ -534,7 +534,7 @@ class ForgetMembers(MonitorStep, LaterStep):
 
 @dataclass(frozen=True)
 class ForgetOldAddresses(ForgetMembers):
-    """Removes the previous endpoints of replicas. Promoting a replica that is listed twice breaks the failover."""
+    """Removes obsolete endpoints. A replica that is listed twice, or a lost Sentinel, can break the next failover."""
 
     phase = "reset"
 

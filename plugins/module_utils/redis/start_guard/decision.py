@@ -34,6 +34,8 @@ class Peer:
     # whether it replicates from the local server, and whether the local server is configured to replicate from it
     is_follower: bool = False
     is_upstream: bool = False
+    # the endpoint of the primary to which its replication link is up, or ""
+    linked_to: str = ""
 
 
 @dataclass(frozen=True)
@@ -145,10 +147,10 @@ def _decide_start_as_primary(situation: Situation, followers: Mapping[str, DataS
     can be blocked instead.
     """
     rivals = [peer for peer in situation.peers if peer.is_primary and not peer.is_loading]
-    if not rivals or situation.is_cluster:
+    if not situation.has_sentinels and not situation.is_cluster and not followers and not situation.request:
+        return _avoid_second_primary(situation, rivals)
+    if not rivals or not situation.has_sentinels:
         return Decision(Action.START)
-    if not situation.has_sentinels:
-        return Decision(Action.START) if followers or situation.request else _avoid_second_primary(situation, rivals)
     return (
         Decision(Action.JOIN)
         if followers or situation.request
@@ -158,12 +160,18 @@ def _decide_start_as_primary(situation: Situation, followers: Mapping[str, DataS
 
 def _avoid_second_primary(situation: Situation, rivals: list[Peer]) -> Decision:
     """Without Sentinel, nothing would demote a previous primary that returns after a forced promotion."""
-    rival = max(rivals, key=lambda peer: peer.data.keys)
-    if not rival.data.has_data:
-        return Decision(Action.START)
-    if _was_promoted_since(rival, situation.data):
-        return _decide_whether_to_replicate_primary(situation, rival)
-    return Decision(Action.BLOCK, reason=f"{rival.host} is already a primary, with {rival.data}.")
+    for rival in sorted(rivals, key=lambda peer: -peer.data.keys):
+        was_promoted = _was_promoted_since(rival, situation.data)
+        if was_promoted and (rival.data.has_data or not situation.data.has_data):
+            return _decide_whether_to_replicate_primary(situation, rival)
+        if was_promoted or rival.data.has_data:
+            return Decision(Action.BLOCK, reason=f"{rival.host} is already a primary, with {rival.data}.")
+    # The current primary may have been added after this machine was lost.
+    for peer in situation.peers:
+        if peer.linked_to:
+            primary = peer.linked_to.replace(" ", " port ")
+            return Decision(Action.BLOCK, reason=f"{peer.host} replicates from another primary, at {primary}.")
+    return Decision(Action.START)
 
 
 def _was_promoted_since(peer: Peer, own: DataSet) -> bool:

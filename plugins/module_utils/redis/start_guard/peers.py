@@ -97,9 +97,9 @@ class Peers:
             data = data_sets.DataSet() if data.age is None and data.fork_offset < 0 else data
         is_follower = self._has_endpoint(self.host, state.upstream or "")
         if not self.is_cluster:
-            return Peer(
-                host, data, is_primary, is_loading, is_follower, self._has_endpoint(host, self.settings["replicaof"])
-            )
+            is_upstream = self._has_endpoint(host, self.settings["replicaof"])
+            linked_to = (state.upstream or "") if state.is_link_up else ""
+            return Peer(host, data, is_primary, is_loading, is_follower, is_upstream, linked_to)
         shard = self.myself.primary_id or self.node_id
         endpoints = [node.endpoint for name, node in self.nodes.items() if shard in (name, node.primary_id)]
         if not is_follower and not any(self._has_endpoint(host, endpoint) for endpoint in endpoints):

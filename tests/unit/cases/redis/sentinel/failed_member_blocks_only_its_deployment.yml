@@ -6,7 +6,7 @@ spec:
     - {name: sessions, nodes: [{host: c}], sentinels: [], quorum: 3, auth_pass: open, settings: {}}
 state:
   is_written_by_cistern: false
-  stale_replicas: {cache: [10.0.0.9 6379]}
+  stale_members: {cache: [10.0.0.9 6379]}
   monitors: {sessions: {quorum: '2', auth-pass: open}}
   expected: {sessions: {}}
 steps:
