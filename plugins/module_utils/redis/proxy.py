@@ -70,14 +70,22 @@ def check_proxy(spec: ProxySpec, seconds: float = 0) -> list[Finding]:
     return wait.until_empty(find_problems, seconds, 0.3)
 
 
+def _has_majority(backend: str, servers: Sequence[Server]) -> bool:
+    votes = [each.is_up for each in servers if each.backend == backend]
+    return 2 * sum(votes) > len(votes)
+
+
 def evaluate_deployment(deployment: ProxiedDeployment, servers: Sequence[Server]) -> Iterator[Finding]:
     name = deployment.name
     instances = [each for each in servers if each.backend.startswith(f"{name}:primary:")]
     if {each.name for each in instances} != {*deployment.servers}:
         problem = f"the proxy's servers of {name} differ from the inventory, so it may not follow a failover"
         yield Finding("REDIS_PROXY_OUTDATED", problem, "Run cistern.core.redis_proxy").as_warning()
-    if sum(each.is_up for each in instances) != 1:
-        checks = "; ".join(f"{each.name}: {'primary' if each.is_up else each.last_check}" for each in instances)
+    elected = [each for each in instances if _has_majority(f"{name}:votes:{each.name}", servers)]
+    if [each.is_up for each in elected] != [True]:
+        checks = "; ".join(
+            f"{each.name}: {'primary' if each.is_up and each in elected else each.last_check}" for each in instances
+        )
         yield Finding(
             "REDIS_PROXY_NO_PRIMARY",
             f"the proxy refuses connections to {name}, because it finds no single primary ({checks})",

@@ -229,8 +229,9 @@ def _add_credentials(values: dict[str, str], name: str, instance: Instance) -> d
         return {**values, "REDIS_USERNAME": name, "REDIS_PASSWORD": secret}
     if "REDIS_TLS_CERT" not in values:
         problem = (
-            f"{name} has no password, and the deployment does not accept client certificates yet; run "
-            "playbooks/redis.yml again to finish enabling them, or set a password for the user"
+            f"{name} has no password, and cannot log in with a certificate: the application uses the proxy, or the "
+            "deployment does not accept client certificates yet. Set a password for the user. Without the proxy, you "
+            "can instead run cistern.core.redis again to finish enabling certificates"
         )
         raise InvalidVariables(Finding("APP_REDIS_USER_NO_CREDENTIALS", problem, subject=label))
     return {key: value for key, value in values.items() if key != "REDIS_PASSWORD"}

@@ -20,6 +20,8 @@ OPTIONS = role_files.load_role_argument_spec("redis_proxy")
 USER = "cistern-proxy"
 # The service has no capabilities.
 PORTS = range(1024, 65536)
+# Each connection needs two of the 524288 file descriptors that systemd allows. HAProxy's timers end at 24 days.
+RANGES = {"redis_proxy_max_connections": range(1, 250_001), "redis_proxy_drain_seconds": range(2_000_001)}
 
 
 @dataclass(frozen=True)
@@ -95,14 +97,20 @@ def validate_proxies(inventory: Inventory, spec: Spec) -> Iterator[Finding]:
         yield from (each.about(declared.locate("redis_proxy_listeners")) for each in errors)
         if not normalize_ip(proxy.bind):
             yield Finding("VAR_INVALID_FORMAT", "must be an IP address", subject=declared.locate("redis_proxy_bind"))
+        for name, allowed in RANGES.items():
+            if parse_integer_or_default(inventory[host].get_valid(name, OPTIONS[name]), 1) not in allowed:
+                problem = f"must be from {allowed[0]} to {allowed[-1]}"
+                yield Finding("VAR_OUT_OF_RANGE", problem, subject=declared.locate(name))
 
 
 def _validate_listeners(proxy: Proxy, spec: Spec) -> Iterator[Finding]:
     names = [each.deployment for each in proxy.listeners]
     for name in dict.fromkeys(names):
         if not (deployment := spec.deployments.get(name)):
-            problem = f"there is no deployment {name}{format_spelling_hint(name, spec.deployments)}"
-            yield Finding("REDIS_PROXY_DEPLOYMENT_UNKNOWN", problem, "Correct or delete that entry")
+            problem = (
+                f"there is no deployment {name}{format_spelling_hint(name, spec.deployments) or '; delete its entry'}"
+            )
+            yield Finding("REDIS_PROXY_DEPLOYMENT_UNKNOWN", problem)
         elif not deployment.mode.replicated:
             problem = f"{name} is in {deployment.mode.name} mode, but the proxy needs sentinel or replication mode"
             yield Finding("REDIS_PROXY_MODE_UNSUPPORTED", problem, "Connect to that deployment directly")

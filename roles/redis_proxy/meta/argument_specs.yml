@@ -24,3 +24,9 @@ argument_specs:
         description: Limit of client connections, for all listeners together.
         type: int
         default: 4096
+      redis_proxy_drain_seconds:
+        description:
+          - How long the connections from before a reload stay open. The proxy cannot close them when the primary changes.
+          - V(0) keeps them open indefinitely.
+        type: int
+        default: 3600

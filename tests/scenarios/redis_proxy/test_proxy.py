@@ -70,6 +70,18 @@ def test_switchover_without_sentinel_moves_the_connections(playbook, proxied):
     wait_for(lambda: proxied.find_server(QUEUE_PORT) is proxied.servers["queue2"], 30)
 
 
+def test_full_or_busy_primary_keeps_its_connections(proxied):
+    client = proxied.connect(QUEUE_PORT, seconds=30)
+    identity = client.client_id()
+    assert client.eval("local t = redis.call('TIME')[1] while redis.call('TIME')[1] - t < 9 do end return 1", 0) == 1
+    client.config_set("maxclients", 1)
+    try:
+        wait_for(lambda: client.info("stats")["rejected_connections"] > 40, 60)
+    finally:
+        client.config_set("maxclients", 10000)
+    assert client.client_id() == identity
+
+
 def test_two_primaries_without_sentinel_are_refused(proxied):
     rival, primary = proxied.servers["queue3"].direct(), proxied.servers["queue2"]
     rival.replicaof("NO", "ONE")
@@ -98,11 +110,14 @@ def test_primary_without_a_majority_loses_its_connections_and_gets_no_new_ones(p
 
 
 def test_rotation_reloads_the_proxy_without_closing_connections(playbook, proxied):
-    client = proxied.connect()
-    identity = client.client_id()
+    subscriber = proxied.connect().pubsub()
+    subscriber.subscribe("news")
+    assert subscriber.get_message(timeout=5)
     playbook.run({"cistern_target": "cache", "redis_rotate_grace_seconds": 0, **NEW_PASSWORDS}, name="redis_rotate")
-    assert client.client_id() == identity
     proxied.password = NEW_PASSWORDS["redis_password"]
+    # The subscriber could not reconnect with its old password.
+    proxied.connect().publish("news", "rotated")
+    assert subscriber.get_message(timeout=5)["data"] == "rotated"
     assert proxied.find_server() and proxied.find_server(QUEUE_PORT)
 
 

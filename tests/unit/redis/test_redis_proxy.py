@@ -35,6 +35,7 @@ def validate(listeners, redis=None, **application):
         ([CACHE], {}, {"ansible_host": "192.0.2.1"}, ["REDIS_PROXY_PORT_DUPLICATE"]),
         ([{**CACHE, "port": 80}], {}, {}, ["VAR_OUT_OF_RANGE"]),
         ([{**CACHE, "prot": 6390}], {}, {}, ["VAR_UNKNOWN_KEY"]),
+        ([CACHE], {}, {"redis_proxy_max_connections": 0, "redis_proxy_drain_seconds": -1}, ["VAR_OUT_OF_RANGE"] * 2),
         ("cache", {}, {}, ["VAR_WRONG_TYPE"]),
         ([CACHE], {}, {"redis_proxy_bind": "localhost\n  evil"}, ["VAR_INVALID_FORMAT"]),
         ([CACHE], {"redis_tls": "required"}, {"redis_proxy_bind": "0.0.0.0"}, ["REDIS_PROXY_BIND_UNENCRYPTED"]),
@@ -55,7 +56,9 @@ def test_validation(listeners, redis, application, codes):
     ],
 )
 def test_health(primaries, has_replica, codes):
-    servers = [Server(f"cache:primary:{name}", name, is_up) for name, is_up in primaries.items()]
+    # A replica that has reached maxclients is up in its primary backend.
+    servers = [Server(f"cache:primary:{name}", name, True) for name in primaries]
+    servers += [Server(f"cache:votes:{name}", name, is_up) for name, is_up in primaries.items()]
     servers += [Server("cache:replicas", "b", has_replica), Server("cache2:primary:c", "c", True)]
     found = evaluate_deployment(ProxiedDeployment("cache", ["a", "b"], has_read_listener=True), servers)
     assert [each.code for each in found] == codes

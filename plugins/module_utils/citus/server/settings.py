@@ -36,6 +36,10 @@ FAILOVER_SETTINGS = {
     "citus.recover_2pc_interval": "2s",
     # The process that completes them also connects to the failed primary (default: 30 s).
     "citus.node_connection_timeout": "5s",
+    # A worker keeps the row locks of a lost coordinator until it closes that connection (default: after two hours).
+    "tcp_keepalives_idle": "10",
+    "tcp_keepalives_interval": "5",
+    "tcp_user_timeout": "30s",
     # The replication slot of a standby that has stopped replaying must not fill the primary's disk.
     "max_slot_wal_keep_size": "10GB",
 }
