@@ -16,6 +16,11 @@ UNSUPPORTED_COMMANDS = {
     "journalctl --boot -1": "lab hosts have no persistent journal",
     "sudo -u postgres patronictl": "this scenario has no Patroni",
     "journalctl --unit 'patroni@": "this scenario has no Patroni",
+    "systemctl status 'patroni@": "this scenario has no Patroni",
+    **dict.fromkeys(
+        ("systemctl status cistern-etcd", "journalctl --unit cistern-etcd", "curl --silent http://<member>:2381"),
+        "this scenario has no etcd",
+    ),
     "ping": "ping is not installed on lab hosts",
     "journalctl --dmesg": "containers cannot read the kernel log",
 }
