@@ -325,7 +325,8 @@ def test_fault_injection_harness_detects_lost_keys_when_data_loss_checks_are_dis
 
 
 @pytest.mark.parametrize("mode", ["standalone", "replication"])
-@pytest.mark.parametrize("appendonly", [False, True])
+@SETTINGS
+@given(appendonly=st.booleans())
 def test_deleted_keys_do_not_return_after_persistence_is_turned_off(mode, appendonly):
     with contextlib.closing(LocalNetwork()) as network:
         machine = DeploymentMachine(network, mode)
