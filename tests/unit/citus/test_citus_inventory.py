@@ -151,7 +151,7 @@ def test_lists_supported_postgresql_versions(version, takes):
 def test_warns_unless_all_nodes_can_share_the_backup_directory(is_mounted, uid, has_ha, codes):
     node = citus_specs.build_node(citus_ha=has_ha, citus_backup={"repository": {"path": "/srv/backup"}})
     reports = {
-        "a": NodeDrift(has_network_repository=True, postgres_uid=105),
-        "b": NodeDrift(has_network_repository=is_mounted, postgres_uid=uid),
+        "a": NodeDrift(False, has_network_repository=True, postgres_uid=105),
+        "b": NodeDrift(False, has_network_repository=is_mounted, postgres_uid=uid),
     }
     assert [each.code for each in backup.find_backup_warnings(node, reports)] == codes
