@@ -47,73 +47,74 @@ nav:
   - Getting started:
       - Contents: README.md
       - Overview: overview.md
-      - install.md
-      - quickstart.md
-      - quickstart-sentinel.md
-      - production-checklist.md
+      - getting-started/install.md
+      - getting-started/quickstart.md
+      - getting-started/quickstart-sentinel.md
+      - getting-started/production-checklist.md
   - How-to guides:
       - Set up Redis:
-          - redis.md
-          - redis-deployments.md
-          - redis-cluster.md
-          - redis-tls.md
-          - redis-proxy.md
+          - redis/configure.md
+          - redis/replication.md
+          - redis/cluster.md
+          - redis/tls.md
+          - redis/proxy.md
       - Operate Redis:
-          - redis-failover.md
-          - redis-restart.md
-          - redis-upgrade.md
-          - valkey.md
-          - redis-rotate.md
-          - redis-remove.md
-          - redis-uninstall.md
+          - redis/switchover.md
+          - redis/restart.md
+          - redis/upgrade.md
+          - redis/valkey.md
+          - redis/rotate.md
+          - redis/remove.md
+          - redis/uninstall.md
       - Citus:
-          - citus.md
-          - citus-ha.md
-          - citus-ha-operations.md
-          - citus-rebalance.md
-          - citus-upgrade.md
-          - citus-users.md
-          - citus-rotate.md
-          - citus-pgbouncer.md
-          - citus-remove.md
-          - citus-etcd.md
+          - citus/setup.md
+          - citus/ha.md
+          - citus/ha-operations.md
+          - citus/rebalance.md
+          - citus/upgrade.md
+          - citus/users.md
+          - citus/rotate.md
+          - citus/pgbouncer.md
+          - citus/remove.md
+          - citus/etcd.md
       - Backup and recovery:
-          - redis-backup.md
-          - redis-restore.md
-          - citus-backup.md
-          - citus-restore.md
-          - citus-recovery.md
-          - replace-machine.md
-          - disaster-recovery.md
+          - recovery/redis-backup.md
+          - recovery/redis-restore.md
+          - recovery/citus-backup.md
+          - recovery/citus-restore.md
+          - recovery/citus-recovery.md
+          - recovery/replace-machine.md
+          - recovery/disaster-recovery.md
       - Applications:
-          - app-env.md
-          - cache.md
-          - cache-warm.md
-          - cache-invalidate.md
-          - cache-report.md
-          - application.md
+          - applications/app-env.md
+          - applications/cache.md
+          - applications/cache-warm.md
+          - applications/cache-invalidate.md
+          - applications/cache-report.md
+          - applications/example.md
       - Infrastructure:
-          - monitoring.md
-          - firewall.md
-          - certificate-authority.md
+          - infrastructure/monitoring.md
+          - infrastructure/firewall.md
+          - infrastructure/certificate-authority.md
       - Integration:
-          - own-project.md
-          - awx-ci.md
-          - redis-adopt.md
-          - migrating.md
+          - integration/own-project.md
+          - integration/awx-ci.md
+          - integration/adopt.md
+          - integration/migrating.md
       - Diagnosis:
-          - doctor.md
-          - troubleshooting.md
+          - diagnosis/doctor.md
+          - diagnosis/troubleshooting.md
   - Concepts:
-      - architecture.md
-      - redis-modes.md
-      - data-safety.md
-      - redis-start-guard.md
-      - locking.md
-      - security.md
-      - reliability.md
-      - performance.md
-      - limitations.md
+      - concepts/architecture.md
+      - concepts/redis-modes.md
+      - concepts/data-safety.md
+      - concepts/start-guard.md
+      - concepts/locking.md
+      - concepts/security.md
+      - concepts/reliability.md
+      - concepts/performance.md
+      - concepts/limitations.md
+      - concepts/setup-guide.md
   - Reference:
       - Variables:
           - reference/redis.md
@@ -132,11 +133,10 @@ nav:
       - reference/codes.md
       - alerts.md
       - Runbooks: [alerts/*]
-      - setup-guide.md
       - changes.md
   - Development:
       - Contributing: contributing.md
-      - how-to-add.md
-      - testing.md
-      - lab.md
-      - decisions.md
+      - development/how-to-add.md
+      - development/testing.md
+      - development/lab.md
+      - development/decisions.md

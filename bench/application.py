@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measure the example application's latency with and without its cache, and update docs/application.md.
+"""Measure the example application's latency with and without its cache, and update docs/applications/example.md.
 
 Run `make up` first. Simulated users send requests to the application in the lab, and to a second process on the same
 host that has the cache disabled. The two alternate, so background load affects both equally.
@@ -180,7 +180,7 @@ def main():
         host.run("sh", "-c", "systemctl stop without; rm -r /srv/without")
     text = format_table(*latencies, args.users, args.pauses)
     print(text)
-    page = ROOT / "docs/application.md"
+    page = ROOT / "docs/applications/example.md"
     before, begin, rest = page.read_text(encoding="utf-8").partition(BEGIN)
     if begin:
         page.write_text(before + begin + text + END + rest.partition(END)[2], encoding="utf-8")

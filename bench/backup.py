@@ -9,7 +9,7 @@ and the client have real-time priority (SCHED_RR, requires root). In the second,
 client has real-time priority.
 
 Takes 30 minutes on an idle machine with at least two cores, so `make bench` does not include it. A run with default
-options updates docs/redis-backup.md; any other run only prints its results.
+options updates docs/recovery/redis-backup.md; any other run only prints its results.
 
     python bench/backup.py --keys 10000 --rounds 2 --keep      a short run that keeps the hosts
 """
@@ -44,7 +44,7 @@ DEDICATED, SHARED = "dedicated core", "shared cores"
 CORES = {DEDICATED: (str(LAST_CORE), f"0-{LAST_CORE - 1}"), SHARED: (EVERY_CORE, EVERY_CORE)}
 LIMIT = 0.05
 VALUE_BYTES = 100
-PAGE = provisioners.ROOT / "docs/redis-backup.md"
+PAGE = provisioners.ROOT / "docs/recovery/redis-backup.md"
 BEGIN, END = "<!-- written by bench/backup.py -->\n", "<!-- end of what bench/backup.py writes -->"
 # Create an SFTP-only account for the repository.
 SFTP_SETUP = """

@@ -1,6 +1,6 @@
 """Show where the time of redis.yml goes on four hosts: in a first run, an unchanged run, and after one changed setting.
 
-python bench/profile_runs.py        prints a table, and updates it in docs/performance.md
+python bench/profile_runs.py        prints a table, and updates it in docs/concepts/performance.md
 """
 
 import datetime

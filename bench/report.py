@@ -1,4 +1,4 @@
-"""Format benchmark results as JSON, for the terminal, and for docs/performance.md."""
+"""Format benchmark results as JSON, for the terminal, and for docs/concepts/performance.md."""
 
 import datetime
 import importlib.metadata
@@ -27,7 +27,7 @@ KINDS = {
     "Citus": ("Cistern", "Citus", "standalone Redis"),
 }
 LEGEND = "Median time in seconds. In parentheses: Cistern's time divided by that time. `*`: the server was restarted."
-PAGE = provisioners.ROOT / "docs" / "performance.md"
+PAGE = provisioners.ROOT / "docs/concepts/performance.md"
 BEGIN, END = "<!-- written by `make bench` -->\n", "<!-- end of what `make bench` writes -->"
 
 
@@ -104,7 +104,7 @@ def build_rows(data):
 
 
 def format_markdown(data):
-    """Return the generated section of docs/performance.md."""
+    """Return the generated section of docs/concepts/performance.md."""
     lines = ["| " + " | ".join(row) + " |" for row in build_rows(data)]
     lines.insert(1, "|---:|---|" + "---:|" * len(data["contenders"]))
     machine, versions = data["machine"], data["versions"]
@@ -137,7 +137,7 @@ def format_ratio_table(data):
 def save_and_print_results(data, path, is_complete):
     """Save the results to `path` and print the table.
 
-    A complete run updates docs/performance.md. Any run that measured TLS updates docs/redis-tls.md.
+    A complete run updates docs/concepts/performance.md. Any run that measured TLS updates docs/redis/tls.md.
     """
     provisioners.write_json(path, data)
     table = list(build_rows(data))

@@ -4,7 +4,7 @@
 In each round, `redis-cli --cluster reshard` moves slots between two primaries, and playbooks/redis_rebalance.yml moves
 the same number back. The whole playbook run is timed. A client reads random keys during both, and while nothing moves.
 
-Takes ten minutes on an idle machine. A run with default options updates docs/redis-cluster.md; any other run only
+Takes ten minutes on an idle machine. A run with default options updates docs/redis/cluster.md; any other run only
 prints its results.
 
     python bench/slots.py --keys 100000 --rounds 1 --keep      a short run that keeps the hosts
@@ -29,7 +29,7 @@ import instances  # noqa: E402 - needs sys.path
 from redis.cluster import ClusterNode, RedisCluster  # noqa: E402
 
 INVENTORY = provisioners.ROOT / "molecule/redis_cluster/inventory.yml"
-PAGE = provisioners.ROOT / "docs/redis-cluster.md"
+PAGE = provisioners.ROOT / "docs/redis/cluster.md"
 BEGIN, END = "<!-- written by bench/slots.py -->\n", "<!-- end of what bench/slots.py writes -->"
 SLOTS, VALUE_BYTES, REQUESTS_PER_SECOND = 2000, 100, 500
 IDLE, RESHARD, REBALANCE = "No migration", "redis-cli --cluster reshard", "redis_rebalance.yml"

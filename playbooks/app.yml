@@ -4,7 +4,7 @@
 #   ansible-playbook -i inventories/<environment> playbooks/app.yml
 #
 # Requires `app_example: true`. Run site.yml first.
-# The role is in examples/, so this playbook needs a Cistern checkout. Page: docs/application.md.
+# The role is in examples/, so this playbook needs a Cistern checkout. Page: docs/applications/example.md.
 # Tags: app.
 
 - name: Check the inventory groups

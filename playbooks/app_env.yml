@@ -1,10 +1,10 @@
 ---
 # Writes the application's .env file on the group `app`: Redis and Citus addresses, passwords and cache settings.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/app_env.yml
+#   ansible-playbook -i inventories/<environment> cistern.core.app_env
 #
 # Run it after site.yml whenever a password, an address or the members of a deployment change.
-# Variables: docs/reference/app-env.md. Page: docs/app-env.md.
+# Variables: docs/reference/app-env.md. Page: docs/applications/app-env.md.
 # Tags: app_env.
 
 - name: Check the inventory groups

@@ -1,7 +1,7 @@
 ---
 # Installs the cache jobs on the Redis hosts, including cache warming on a schedule and after a restart or failover.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/cache.yml
+#   ansible-playbook -i inventories/<environment> cistern.core.cache
 #
 # Run redis.yml first: it creates the jobs' users. Variables: docs/reference/cache.md.
 # Tags: cache, cache_install. Validation runs with every tag.

@@ -1,14 +1,14 @@
 ---
 # Deletes cache keys: those affected by an event, a whole key family, or all keys.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/cache_invalidate.yml -e 'cache_event=message_sent user1=7 user2=42'
+#   ansible-playbook -i inventories/<environment> cistern.core.cache_invalidate -e 'cache_event=message_sent user1=7 user2=42'
 #   ... -e cache_family=user_profile     deletes all keys of a family
 #   ... -e cache_flush=true              deletes all keys of database 0; requires -e cistern_confirm=<deployment>
 #   ... -e cistern_target=<deployment>   selects the deployment if several have key families
 #   ... --check                          reports the keys and deletes nothing
 #
 # It runs SCAN and UNLINK on the primary in bounded batches. The inventory defines the events and families.
-# Page: docs/cache-invalidate.md.
+# Page: docs/applications/cache-invalidate.md.
 # Tags: cache, cache_invalidate. Validation runs with every tag.
 
 - name: Check the inventory groups

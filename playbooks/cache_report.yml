@@ -1,13 +1,13 @@
 ---
 # Reports keys, memory and TTLs per key family, hit rate, evictions and slow commands, with advice, as text, JSON and HTML.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/cache_report.yml
+#   ansible-playbook -i inventories/<environment> cistern.core.cache_report
 #   ... -e cistern_target=<deployment>     selects the deployment if several have key families
 #   ... -e cache_report_rate=5000          keys per second; a primary is scanned at a quarter of this rate
 #   ... -e cache_report_dir=/srv/reports   directory for <deployment>.html and <deployment>.json
 #
 # It scans a replica if there is one, reads no values and changes no host.
-# Variables: docs/reference/cache.md. Page: docs/cache-report.md.
+# Variables: docs/reference/cache.md. Page: docs/applications/cache-report.md.
 # Tags: cache, cache_report. Validation runs with every tag.
 
 - name: Check the inventory groups

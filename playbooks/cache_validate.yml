@@ -1,7 +1,7 @@
 ---
 # Validates the key families: patterns, TTLs and events. Contacts no host unless variables use facts.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/cache_validate.yml
+#   ansible-playbook -i inventories/<environment> cistern.core.cache_validate
 #
 # Variables: docs/reference/cache.md.
 # Tags: cache.

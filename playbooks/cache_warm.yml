@@ -1,13 +1,13 @@
 ---
 # Warms the key families that define `warm`, from read-only queries or from files on the controller.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/cache_warm.yml
+#   ansible-playbook -i inventories/<environment> cistern.core.cache_warm
 #   ... -e cistern_target=<deployment>   selects the deployment if several have such families
 #   ... -e cache_warm_families=a,b       warms only these families
 #   ... -e cache_warm_stop=true          stops warming that an earlier run started
 #   ... --check                          lists the families and their sources, and changes nothing
 #
-# Variables: docs/reference/cache.md. Page: docs/cache-warm.md.
+# Variables: docs/reference/cache.md. Page: docs/applications/cache-warm.md.
 # Tags: cache, cache_warm. Validation runs with every tag.
 
 - name: Check the inventory groups

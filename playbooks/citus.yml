@@ -2,9 +2,9 @@
 # Installs and configures PostgreSQL with Citus on the group `citus`, joins the nodes and distributes the tables.
 # With citus_ha, it also provisions etcd on the group `citus_etcd`.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/citus.yml
+#   ansible-playbook -i inventories/<environment> cistern.core.citus
 #
-# The playbook is idempotent. Variables: docs/reference/citus.md. Page: docs/citus.md.
+# The playbook is idempotent. Variables: docs/reference/citus.md. Page: docs/citus/setup.md.
 # Tags: citus, citus_install, citus_configure, citus_topology, citus_tables, citus_backup. Validation runs with every tag.
 
 - name: Check the inventory groups

@@ -1,12 +1,12 @@
 ---
 # Backs up every Citus node now and creates a restore point. citus.yml installs the timers for scheduled backups.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/citus_backup.yml -e cistern_target=<database>
+#   ansible-playbook -i inventories/<environment> cistern.core.citus_backup -e cistern_target=<database>
 #   ... -e citus_backup_full=true                        takes full backups
 #   ... -e citus_backup_restore_point=before-migration   names the restore point
 #   ... --check                                          prints the steps and changes nothing
 #
-# Variables: docs/reference/citus.md. Page: docs/citus-backup.md.
+# Variables: docs/reference/citus.md. Page: docs/recovery/citus-backup.md.
 # Tags: citus, citus_backup. Validation runs with every tag.
 
 - name: Check the inventory groups

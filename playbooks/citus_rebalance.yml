@@ -1,12 +1,12 @@
 ---
 # Rebalances the shards across the workers in a background job, and reports its progress.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/citus_rebalance.yml
+#   ansible-playbook -i inventories/<environment> cistern.core.citus_rebalance
 #   ... -e cistern_target=<database>   optional, because an inventory has one cluster
 #   ... --check                        lists the moves and changes nothing
 #   ... -e citus_rebalance_stop=true   stops a running rebalance
 #
-# Variables: citus_rebalance_stop, citus_rebalance_strategy, citus_shard_move_timeout. Page: docs/citus-rebalance.md.
+# Variables: citus_rebalance_stop, citus_rebalance_strategy, citus_shard_move_timeout. Page: docs/citus/rebalance.md.
 # Tags: citus, citus_rebalance. Validation runs with every tag.
 
 - name: Check the inventory groups

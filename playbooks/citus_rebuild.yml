@@ -1,9 +1,9 @@
 ---
 # Deletes a standby's data and copies it from its primary again. Requires citus_ha.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/citus_rebuild.yml -e cistern_target=<standby's host>
+#   ansible-playbook -i inventories/<environment> cistern.core.citus_rebuild -e cistern_target=<standby's host>
 #
-# Page: docs/citus-ha-operations.md.
+# Page: docs/citus/ha-operations.md.
 # Tags: citus, citus_rebuild. Validation runs with every tag.
 
 - name: Check the inventory groups

@@ -1,10 +1,10 @@
 ---
 # Drains, removes and stops a worker, or removes the whole cluster. The data is kept unless citus_remove_data is true.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/citus_remove.yml -e cistern_target=<host or database>
+#   ansible-playbook -i inventories/<environment> cistern.core.citus_remove -e cistern_target=<host or database>
 #   ... -e cistern_confirm=<database>   required to remove the whole cluster
 #
-# Afterwards remove the host from the inventory, or citus.yml adds it again. Page: docs/citus-remove.md.
+# Afterwards remove the host from the inventory, or citus.yml adds it again. Page: docs/citus/remove.md.
 # Tags: citus, citus_remove. Validation runs with every tag.
 
 - name: Check the inventory groups

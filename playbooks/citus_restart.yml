@@ -1,9 +1,9 @@
 ---
 # Restarts PostgreSQL on one node at a time. With citus_ha, the standbys restart first, and each primary is replaced by a switchover.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/citus_restart.yml -e cistern_target=<database or hosts>
+#   ansible-playbook -i inventories/<environment> cistern.core.citus_restart -e cistern_target=<database or hosts>
 #
-# Page: docs/citus-ha-operations.md.
+# Page: docs/citus/ha-operations.md.
 # Tags: citus, citus_restart. Validation runs with every tag.
 
 - name: Check the inventory groups

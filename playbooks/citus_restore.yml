@@ -2,12 +2,12 @@
 # Restores all Citus nodes to one restore point. The cluster stays available until every node has a restored copy, and the
 # previous data is kept. Without citus_restore_to, it lists the restore points.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/citus_restore.yml -e cistern_target=<database>
+#   ansible-playbook -i inventories/<environment> cistern.core.citus_restore -e cistern_target=<database>
 #   ... -e citus_restore_to=latest   the newest restore point; or a name, or a time such as '2026-12-18 20:15'
 #   ... -e citus_restore_to=previous   rolls back the last restore
 #   ... --check                      prints the steps and changes nothing
 #
-# Variables: cistern_target, citus_restore_to, citus_restore_backup, citus_restore_source. Page: docs/citus-restore.md.
+# Variables: cistern_target, citus_restore_to, citus_restore_backup, citus_restore_source. Page: docs/recovery/citus-restore.md.
 # Tags: citus, citus_restore, citus_install, citus_configure, citus_topology, citus_tables, citus_backup. Validation runs with every tag.
 
 - name: Check the inventory groups

@@ -2,9 +2,9 @@
 # Rotates citus_password without downtime. It gives the new password to a second database role, updates and restarts the
 # applications, and revokes the old password when no client uses it.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/citus_rotate.yml -e cistern_target=<database>
+#   ansible-playbook -i inventories/<environment> cistern.core.citus_rotate -e cistern_target=<database>
 #
-# Set the new citus_password first. If the run is interrupted, rerun it to resume. Page: docs/citus-rotate.md.
+# Set the new citus_password first. If the run is interrupted, rerun it to resume. Page: docs/citus/rotate.md.
 # Tags: those of app_env.yml and citus.yml, such as citus, citus_rotate. Validation runs with every tag.
 
 - name: Check the inventory groups

@@ -1,9 +1,9 @@
 ---
 # Promotes a standby in place of a primary, without losing commits. Requires citus_ha. It changes nothing if the host is a standby.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/citus_switchover.yml -e cistern_target=<primary's host>
+#   ansible-playbook -i inventories/<environment> cistern.core.citus_switchover -e cistern_target=<primary's host>
 #
-# Page: docs/citus-ha-operations.md.
+# Page: docs/citus/ha-operations.md.
 # Tags: citus, citus_switchover. Validation runs with every tag.
 
 - name: Check the inventory groups

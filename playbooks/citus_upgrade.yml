@@ -2,9 +2,9 @@
 # Upgrades PostgreSQL to its latest minor release and Citus to citus_version: the workers one at a time, then the coordinator.
 # Each node tests the new libraries before it restarts.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/citus_upgrade.yml -e cistern_target=<database>
+#   ansible-playbook -i inventories/<environment> cistern.core.citus_upgrade -e cistern_target=<database>
 #
-# Set the new citus_version first. Page: docs/citus-upgrade.md.
+# Set the new citus_version first. Page: docs/citus/upgrade.md.
 # Tags: citus, citus_upgrade. Validation runs with every tag.
 
 - name: Check the inventory groups

@@ -1,7 +1,7 @@
 ---
 # Validates the Citus variables: types, names, versions, settings, topology and tables. Contacts no host unless variables use facts.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/citus_validate.yml
+#   ansible-playbook -i inventories/<environment> cistern.core.citus_validate
 #
 # Use it in CI. citus.yml also validates against the hosts and package repositories before it changes anything.
 # Variables: docs/reference/citus.md.

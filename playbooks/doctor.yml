@@ -2,11 +2,11 @@
 # Checks the health of the Redis, Sentinel, Citus, etcd and application hosts, and reports each problem with evidence and a remedy.
 # Changes no host.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/doctor.yml
+#   ansible-playbook -i inventories/<environment> cistern.core.doctor
 #   ... -e doctor_json=<path>   writes the findings to a JSON file on the controller
 #   ... -e doctor_strict=true   also fails on warnings
 #
-# Exits with 2 if a finding is critical, and with 0 otherwise. Variables: docs/reference/doctor.md. Page: docs/doctor.md.
+# Exits with 2 if a finding is critical, and with 0 otherwise. Variables: docs/reference/doctor.md. Page: docs/diagnosis/doctor.md.
 # Tags: doctor.
 
 - name: Check the inventory groups

@@ -1,10 +1,10 @@
 ---
 # Restricts the ports of Redis, Sentinel, Citus and the exporters to their peers, the application, Prometheus and `firewall_allow`.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/firewall.yml
+#   ansible-playbook -i inventories/<environment> cistern.core.firewall
 #
 # Requires `cistern_firewall: true`; false removes the rules. The Redis, Citus and monitoring roles also apply them.
-# Variables: docs/reference/firewall.md. Page: docs/firewall.md.
+# Variables: docs/reference/firewall.md. Page: docs/infrastructure/firewall.md.
 # Tags: firewall. Validation runs with every tag.
 
 - name: Check the inventory groups

@@ -1,10 +1,10 @@
 ---
 # Installs Prometheus and Alertmanager on the group `monitoring`, and exporters on every Redis, Sentinel and Citus machine.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/monitoring.yml
+#   ansible-playbook -i inventories/<environment> cistern.core.monitoring
 #
 # Requires `cistern_monitoring: true`. Run redis.yml and citus.yml first: they create the exporters' users.
-# Variables: docs/reference/monitoring.md. Page: docs/monitoring.md. Tags: monitoring. The checks run with every tag.
+# Variables: docs/reference/monitoring.md. Page: docs/infrastructure/monitoring.md. Tags: monitoring. The checks run with every tag.
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: preflight.yml

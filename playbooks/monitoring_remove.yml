@@ -2,10 +2,10 @@
 # Stops the exporters, Prometheus and Alertmanager on one machine or all, and removes their files. Metrics data, packages and
 # services that Cistern did not set up are kept.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/monitoring_remove.yml -e cistern_target=<host or all>
+#   ansible-playbook -i inventories/<environment> cistern.core.monitoring_remove -e cistern_target=<host or all>
 #
 # Requires `cistern_monitoring: true`. Afterwards set it to false or remove the host from the inventory, or the next run reinstalls it.
-# Page: docs/monitoring.md.
+# Page: docs/infrastructure/monitoring.md.
 # Tags: monitoring. Validation runs with every tag.
 
 - name: Check the inventory groups

@@ -1,7 +1,7 @@
 ---
 # Validates the monitoring variables: addresses, ports, thresholds and receivers. Contacts no host unless variables use facts.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/monitoring_validate.yml
+#   ansible-playbook -i inventories/<environment> cistern.core.monitoring_validate
 #
 # Use it in CI. Variables: docs/reference/monitoring.md.
 # Tags: monitoring.

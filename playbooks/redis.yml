@@ -1,7 +1,7 @@
 ---
 # Installs and configures Redis on the hosts of the group `redis`, with Sentinel, backups and firewall rules where they are declared.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/redis.yml
+#   ansible-playbook -i inventories/<environment> cistern.core.redis
 #
 # The playbook is idempotent, also after a failover. Variables: docs/reference/redis.md.
 # Tags: redis, redis_install, redis_configure, redis_sentinel, redis_backup, redis_proxy. Validation runs with every tag.

@@ -2,11 +2,11 @@
 # Inspects the existing servers and Sentinels of one Redis deployment, and writes a new inventory that describes them. Changes no host.
 # The given inventory needs only the hosts and their connection variables.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/redis_adopt.yml --ask-vault-pass -e cistern_target=<name> -e redis_adopt_dir=<path>
+#   ansible-playbook -i inventories/<environment> cistern.core.redis_adopt --ask-vault-pass -e cistern_target=<name> -e redis_adopt_dir=<path>
 #   ... --limit <hosts>     selects the hosts of the deployment
 #   ... --check --diff      prints the inventory instead of writing it
 #
-# Page: docs/redis-adopt.md.
+# Page: docs/integration/adopt.md.
 # Tags: redis, redis_adopt. Validation runs with every tag.
 
 - name: Check that the inventory has hosts

@@ -2,11 +2,11 @@
 # Installs the timers that take and verify the backups defined in redis_backup. redis.yml also installs them, and must have run
 # first, because it creates their user.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/redis_backup.yml
+#   ansible-playbook -i inventories/<environment> cistern.core.redis_backup
 #   ... -e cistern_target=<deployment>   also takes a backup now
 #   ... --check                          prints the steps and changes nothing
 #
-# Variables: docs/reference/redis.md. Page: docs/redis-backup.md.
+# Variables: docs/reference/redis.md. Page: docs/recovery/redis-backup.md.
 # Tags: redis, redis_backup. Validation runs with every tag.
 
 - name: Check the inventory groups

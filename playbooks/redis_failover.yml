@@ -1,12 +1,12 @@
 ---
 # Performs a planned switchover. It loses no acknowledged write, pauses writes for at most two seconds, and rolls back on failure.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/redis_failover.yml -e cistern_target=<deployment>
+#   ansible-playbook -i inventories/<environment> cistern.core.redis_failover -e cistern_target=<deployment>
 #   ... -e redis_failover_to=<inventory host>   selects the new primary; does nothing if that host is already primary
 #   ... --check                                 prints the steps and changes nothing
 #
 # Redis Cluster requires redis_failover_to: that replica replaces its own primary.
-# Variables: cistern_target, redis_failover_to, cistern_confirm. Page: docs/redis-failover.md.
+# Variables: cistern_target, redis_failover_to, cistern_confirm. Page: docs/redis/switchover.md.
 # Tags: redis, redis_failover. Validation runs with every tag.
 
 - name: Check the inventory groups

@@ -1,10 +1,10 @@
 ---
 # Installs, updates or removes the Redis proxy on the group `app`.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/redis_proxy.yml
+#   ansible-playbook -i inventories/<environment> cistern.core.redis_proxy
 #
 # redis.yml and site.yml also update the proxies, and must have run once, because they create the proxy's login. Only this playbook
-# removes a proxy whose redis_proxy_listeners is empty. Variables: docs/reference/redis-proxy.md. Page: docs/redis-proxy.md.
+# removes a proxy whose redis_proxy_listeners is empty. Variables: docs/reference/redis-proxy.md. Page: docs/redis/proxy.md.
 # Tags: redis_proxy.
 
 - name: Check the inventory groups

@@ -3,11 +3,11 @@
 # kept unless redis_remove_data is true. Refuses to stop a primary. A whole deployment is uninstalled: its cache jobs, certificates,
 # firewall rules and monitoring targets are removed too.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/redis_remove.yml -e cistern_target=<host or deployment>
+#   ansible-playbook -i inventories/<environment> cistern.core.redis_remove -e cistern_target=<host or deployment>
 #   ... -e cistern_target=<host>,<host>   removes several hosts, such as a Cluster shard
 #   ... -e cistern_confirm=<deployment>   required to remove all instances of a deployment
 #
-# Afterwards remove the host from the inventory, or redis.yml adds it again. Pages: docs/redis-remove.md, docs/redis-uninstall.md.
+# Afterwards remove the host from the inventory, or redis.yml adds it again. Pages: docs/redis/remove.md, docs/redis/uninstall.md.
 # Tags: redis, redis_remove, redis_proxy, monitoring. Validation runs with every tag.
 
 - name: Check the inventory groups

@@ -2,9 +2,9 @@
 # Performs a rolling restart: the replicas one at a time while all others are in sync, then a switchover, then the previous
 # primary. Stops at the first failure.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/redis_restart.yml -e cistern_target=<deployment>
+#   ansible-playbook -i inventories/<environment> cistern.core.redis_restart -e cistern_target=<deployment>
 #
-# redis.yml does the same when a change requires a restart. Page: docs/redis-restart.md.
+# redis.yml does the same when a change requires a restart. Page: docs/redis/restart.md.
 # Tags: redis, redis_restart. Validation runs with every tag.
 
 - name: Check the inventory groups

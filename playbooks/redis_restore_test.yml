@@ -1,11 +1,11 @@
 ---
 # Tests a restore and measures its duration: restores the newest backup of a deployment into a scratch deployment.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/redis_restore_test.yml -e cistern_target=<scratch> -e redis_restore_test_source=<deployment>
+#   ansible-playbook -i inventories/<environment> cistern.core.redis_restore_test -e cistern_target=<scratch> -e redis_restore_test_source=<deployment>
 #   ... --check   prints the steps and changes nothing
 #
 # The scratch hosts must be in the group redis_restore_test. Their data is replaced.
-# Variables: cistern_target, redis_restore_test_source. Page: docs/redis-restore.md.
+# Variables: cistern_target, redis_restore_test_source. Page: docs/recovery/redis-restore.md.
 # Tags: redis, redis_restore, redis_restore_test. Validation runs with every tag.
 
 - name: Check the inventory groups

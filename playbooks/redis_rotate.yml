@@ -2,10 +2,10 @@
 # Rotates the passwords of a deployment without downtime. It adds the new passwords, updates and restarts the applications, and
 # revokes the old passwords when no client uses them.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/redis_rotate.yml -e cistern_target=<deployment>
+#   ansible-playbook -i inventories/<environment> cistern.core.redis_rotate -e cistern_target=<deployment>
 #
 # Set the new redis_password, redis_sentinel_password or redis_users passwords first.
-# If the run is interrupted, rerun it to resume. Page: docs/redis-rotate.md.
+# If the run is interrupted, rerun it to resume. Page: docs/redis/rotate.md.
 # Tags: those of app_env.yml and redis.yml, such as redis, redis_rotate. Validation runs with every tag.
 
 - name: Check the inventory groups

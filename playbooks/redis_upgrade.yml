@@ -2,9 +2,9 @@
 # Upgrades one deployment to redis_version: preflight checks, a backup if configured, the packages, then a rolling restart of
 # the replicas, the previous primary after a switchover, and the Sentinels. Stops at the first failure.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/redis_upgrade.yml -e cistern_target=<deployment>
+#   ansible-playbook -i inventories/<environment> cistern.core.redis_upgrade -e cistern_target=<deployment>
 #
-# Set the new redis_version first. redis.yml performs the same steps for all deployments. Page: docs/redis-upgrade.md.
+# Set the new redis_version first. redis.yml performs the same steps for all deployments. Page: docs/redis/upgrade.md.
 # Tags: redis, redis_install, redis_configure, redis_sentinel, redis_backup. Validation runs with every tag.
 
 - name: Check the inventory groups

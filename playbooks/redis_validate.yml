@@ -1,7 +1,7 @@
 ---
 # Validates the Redis variables: types, names, versions, ports and passwords. Contacts no host unless variables use facts.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/redis_validate.yml
+#   ansible-playbook -i inventories/<environment> cistern.core.redis_validate
 #
 # Use it in CI. redis.yml also validates against each host's memory and installed version. A setting that only the server can
 # verify causes a warning here.

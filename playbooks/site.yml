@@ -1,7 +1,7 @@
 ---
 # Provisions the whole data tier: firewall, Redis, Sentinel, backups, Citus, cache jobs and monitoring.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/site.yml
+#   ansible-playbook -i inventories/<environment> cistern.core.site
 #   ... --check --diff      reports drift and changes nothing
 #   ... --limit <host>      changes one host; validation still covers all hosts
 #

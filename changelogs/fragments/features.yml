@@ -7,7 +7,7 @@ added:
     Redis in standalone, replication, Sentinel and Cluster mode, with live configuration changes, rolling restarts, planned switchover,
     online resharding and instance removal.
   - >-
-    ``playbooks/redis_adopt.yml`` inspects existing Redis servers and Sentinels, and writes an inventory that describes them, with the
+    ``cistern.core.redis_adopt`` inspects existing Redis servers and Sentinels, and writes an inventory that describes them, with the
     secrets in a Vault file.
   - >-
     ``redis_upgrade.yml`` upgrades one Redis deployment. Before any change of ``redis_version``, Cistern checks the directives, changed
@@ -45,7 +45,7 @@ added:
     TLS and mTLS with a managed or external CA, Redis ACL users, password rotation without downtime and an optional
     nftables firewall.
   - >-
-    Monitoring with Prometheus, Alertmanager, dashboards and a runbook for each alert. ``playbooks/doctor.yml`` runs a read-only health
+    Monitoring with Prometheus, Alertmanager, dashboards and a runbook for each alert. ``cistern.core.doctor`` runs a read-only health
     check and suggests fixes.
   - >-
     With ``citus_ha``, the firewall restricts Patroni's port to the Citus nodes, and the doctor, alerts and Citus dashboard follow the

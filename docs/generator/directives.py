@@ -13,7 +13,7 @@ These directives can be set in `redis_config`, `redis_group_config` and `redis_h
 syntax. Use YAML booleans for yes and no, a list for a repeatable directive, `null` to remove a directive, and `''` for
 an empty value. *Default* is the server's built-in value. *Applied* shows how a change takes effect: `live` on the
 running server, or by a `restart`. The installed server validates
-[directives that are not listed](../redis.md#newer-and-hidden-directives).
+[directives that are not listed](../redis/configure.md#newer-and-hidden-directives).
 
 """
 # The keys of a directives.yml entry that this page can render. An unknown key stops generation.

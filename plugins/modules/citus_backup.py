@@ -47,7 +47,7 @@ def main() -> None:
     spec = module.options
     if module.check_mode:
         module.exit_json(changed=True, steps=[CHECK_MODE_STEPS[spec.operation]])
-    programs = BackupJobRunner(spec.unit, spec.state, "citus.yml")
+    programs = BackupJobRunner(spec.unit, spec.state, "citus")
     request = (
         PointRequest(spec.name, [target.strip() for target in spec.confirm]) if spec.name or spec.confirm else None
     )

@@ -71,7 +71,7 @@ def main() -> None:
     module = AnsibleModule(OPTIONS, supports_check_mode=True)
     spec = module.options
     try:
-        module.exit_json(run_phase(spec, BackupJobRunner(spec.unit, spec.state, "citus.yml"), module.check_mode))
+        module.exit_json(run_phase(spec, BackupJobRunner(spec.unit, spec.state, "citus"), module.check_mode))
     except FAILURES as error:
         cause = describe_failure(error)
         if spec.phase == "observe":

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measure lost commits and write outages of Citus with high availability, on the hosts of molecule/citus_ha.
 
-Clients make transfers between two worker groups during each event. A run of all events updates docs/citus-ha.md.
+Clients make transfers between two worker groups during each event. A run of all events updates docs/citus/ha.md.
 Exits with status 1 if an event misses a limit.
 """
 
@@ -26,7 +26,7 @@ import faults  # noqa: E402
 from citus_groups import COORDINATORS, ETCD_UNIT, INVENTORY, WORKERS  # noqa: E402
 from conftest import Playbook  # noqa: E402
 
-PAGE = ROOT / "docs/citus-ha.md"
+PAGE = ROOT / "docs/citus/ha.md"
 BEGIN, END = "<!-- written by tests/drill/citus_ha.py -->\n", "<!-- end of what tests/drill/citus_ha.py writes -->"
 TTL_SECONDS = 30  # the default in citus_patroni_config
 FAILOVER_SECONDS = TTL_SECONDS + 10

@@ -1,4 +1,4 @@
-"""Format drill results for the terminal and for docs/reliability.md."""
+"""Format drill results for the terminal and for docs/concepts/reliability.md."""
 
 import dataclasses
 import datetime
@@ -9,7 +9,7 @@ import re
 import instances
 from event import NO_GAP, Event
 
-PAGE = instances.ROOT / "docs" / "reliability.md"
+PAGE = instances.ROOT / "docs/concepts/reliability.md"
 BEGIN, END = "<!-- written by `make drill`: {} -->\n", "<!-- end of what `make drill` writes -->"
 # Left-aligned columns. The others are numeric.
 TEXT_COLUMNS = ("Event", "Change", "Limits", "Result")
@@ -113,7 +113,7 @@ def first_line(text):
 
 
 def format_markdown(results, settings):
-    """Return one generated section of docs/reliability.md."""
+    """Return one generated section of docs/concepts/reliability.md."""
     with open("/proc/meminfo", encoding="utf-8") as file:
         memory = int(re.search(r"MemTotal:\s+(\d+)", file.read()).group(1)) / 1024**2
     head = results[0].head
@@ -135,7 +135,7 @@ def format_markdown(results, settings):
 
 
 def write_page(name, results, settings):
-    """Replace the table of the drill `name` in docs/reliability.md."""
+    """Replace the table of the drill `name` in docs/concepts/reliability.md."""
     before, begin, rest = PAGE.read_text(encoding="utf-8").partition(BEGIN.format(name))
     PAGE.write_text(
         before + begin + format_markdown(results, settings) + END + rest.partition(END)[2], encoding="utf-8"

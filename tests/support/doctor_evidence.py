@@ -46,7 +46,7 @@ STOPPED = {
     "unit": {"active": "inactive", "sub": "dead", "pid": 0}, "responds": False, "login": "", "sockets": [],
     "endpoints": REFUSED_ENDPOINTS, "info": "gone", "later": "gone", "config": "gone",
 }  # fmt: skip
-PLAY = "ansible-playbook -i inventories/staging playbooks"
+PLAY = "ansible-playbook -i inventories/staging cistern.core"
 
 
 def make_unit_state(pid=100):

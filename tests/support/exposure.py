@@ -48,13 +48,13 @@ def measure_packaged_copy(run, unit):
 
 
 def read_release(run):
-    """Return the distribution's name and version in the format of docs/security.md."""
+    """Return the distribution's name and version in the format of docs/concepts/security.md."""
     return run(". /etc/os-release; echo $NAME $VERSION_ID").replace(" GNU/Linux", "").strip()
 
 
 def read_documented_scores():
     """Return {release: (as packaged, as provisioned)}."""
-    text = (ROOT / "docs/security.md").read_text(encoding="utf-8")
+    text = (ROOT / "docs/concepts/security.md").read_text(encoding="utf-8")
     rows = re.findall(r"^\| (\w+ \d[\d.]*) \| [\d.]+ \| ([\d.]+) \| ([\d.]+) \|$", text, re.MULTILINE)
     return {release: (float(before), float(after)) for release, before, after in rows}
 

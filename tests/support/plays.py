@@ -28,6 +28,7 @@ CONFIGURATION = {
     "ANSIBLE_CONFIG": str(instances.ROOT / "ansible.cfg"),
     "ANSIBLE_NOCOLOR": "1",
     "ANSIBLE_FORCE_COLOR": "0",
+    "CISTERN_STEP_CODES": "1",
 }
 
 

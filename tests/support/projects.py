@@ -26,7 +26,7 @@ class Project:
         """Run a command in the project and return its output. Ansible also appends that to ansible.log."""
         path = f"{Path(sys.executable).parent}:{os.defpath}"
         environment = {"PATH": path, "HOME": str(self.directory), "LC_ALL": "C.UTF-8"}
-        environment["ANSIBLE_LOG_PATH"] = str(self.directory / "ansible.log")
+        environment |= {"ANSIBLE_LOG_PATH": str(self.directory / "ansible.log"), "CISTERN_STEP_CODES": "1"}
         pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
         done = subprocess.run(command, cwd=self.directory, env=environment, text=True, timeout=1800, **pipes)
         assert bool(done.returncode) == fails, done.stdout[-5000:]

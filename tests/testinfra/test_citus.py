@@ -9,7 +9,7 @@ import pytest
 COMPUTED = {"ssl": "on", "password_encryption": "scram-sha-256", "wal_level": "logical", "data_checksums": "on"}
 
 
-# CIS benchmark settings that the role leaves at their defaults, as documented in docs/security.md.
+# CIS benchmark settings that the role leaves at their defaults, as documented in docs/concepts/security.md.
 BENCHMARK = {
     **dict.fromkeys(["debug_print_parse", "debug_print_rewritten", "debug_print_plan", "log_hostname"], "off"),
     **dict.fromkeys(["debug_pretty_print", "syslog_sequence_numbers", "syslog_split_messages", "fsync"], "on"),

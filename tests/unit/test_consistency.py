@@ -343,7 +343,9 @@ WRAPPER_PLAYBOOKS = ("firewall.yml", "health.yml", "preflight.yml")
 @pytest.mark.parametrize("path", PLAYBOOKS, ids=relative_path)
 def test_playbook_header_shows_its_command_and_tags(path):
     header = header_of(path)
-    assert f"ansible-playbook -i inventories/<environment> {relative_path(path)}" in header
+    # The example application is not part of the built collection.
+    name = relative_path(path) if path.stem == "app" else f"cistern.core.{path.stem}"
+    assert f"ansible-playbook -i inventories/<environment> {name}" in header
     header_tags = re.search(r"Tags: (?:those of ([\w. ]+), such as )?([\w, ]+)\.(?:\s|$)", header.replace(",\n#", ","))
     assert header_tags, "the header lists no tags"
     tags = set(tags_below(load(path), path.parent))

@@ -1,7 +1,7 @@
 """Examples in the documentation are valid and match real output.
 
 A block or inline code after `<!-- output: name -->` is compared with the result of OUTPUTS[name] by its message codes.
-Output without codes is compared literally.
+Steps are compared by their first words, and other output literally.
 """
 
 import os
@@ -197,7 +197,7 @@ OUTPUTS = {
         "citus", **{"citus/citus": CITUS_WITH_ANOTHER_POSTGRESQL}
     ),
     "settings-changed-by-hand": lambda _run: settings_changed_by_hand(),
-    "restart": lambda _run: steps(wanted={"databases": "32"})[-1],
+    "restart": lambda _run: printed(steps=steps(wanted={"databases": "32"})[-1:]),
     "requested-restart": lambda _run: requested_restart(),
     "switchover": lambda _run: switchover_steps(),
     "redis-restore": lambda _run: redis_restore_steps(),
@@ -210,10 +210,15 @@ OUTPUTS = {
 }
 
 
+def summarize(output):
+    return extract_codes(output) or re.findall(r"^ *\w+: (\S+)", output, re.M) or output
+
+
 @pytest.mark.parametrize("name", sorted({*OUTPUTS, *outputs()}))
-def test_documented_output_matches_actual_output(name, run_failing_playbook):
+def test_documented_output_matches_actual_output(name, run_failing_playbook, monkeypatch):
+    monkeypatch.delenv("CISTERN_STEP_CODES", raising=False)
     documented, actual = outputs()[name], OUTPUTS[name](run_failing_playbook)
-    assert (extract_codes(documented) or documented) == (extract_codes(actual) or actual)
+    assert summarize(documented) == summarize(actual)
 
 
 # -- Code examples

@@ -89,8 +89,8 @@ def test_documentation_pages_render_the_same_in_mkdocs_and_commonmark(path):
 
 
 def test_tests_named_in_the_documentation_exist():
-    """docs/security.md names the test that covers each item of a security benchmark."""
+    """docs/concepts/security.md names the test that covers each item of a security benchmark."""
     existing = {name for path in ROOT.glob("tests/**/*.py") for name in re.findall(r"def (test_\w+)", path.read_text())}
     referenced = {path: set(re.findall(r"`(test_\w+)`", path.read_text(encoding="utf-8"))) for path in PAGES}
-    assert len(referenced[ROOT / "docs/security.md"]) > 20
+    assert len(referenced[ROOT / "docs/concepts/security.md"]) > 20
     assert {relative_path(path): names - existing for path, names in referenced.items() if names - existing} == {}

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from generator.codes import find_code_sources
+from generator.codes import find_public_codes, find_step_codes
 from messages import CODE, Message, extract_messages
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -54,7 +54,7 @@ def test_negative_assertions_in_tests_refer_only_to_existing_message_codes():
     """A misspelled code would make `not in` pass forever."""
     pattern = re.compile(r'Message\("(\w+)".*\) not in |"([A-Z]+_[A-Z_]+)" not in (?:messages\.)?codes')
     used = {"".join(match) for path in ROOT.glob("tests/**/*.py") for match in pattern.findall(path.read_text())}
-    assert used - set(find_code_sources()) == set()
+    assert used - find_public_codes().keys() - find_step_codes() == set()
 
 
 @pytest.mark.parametrize(

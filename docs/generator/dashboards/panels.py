@@ -45,7 +45,10 @@ def _build_panel(kind, title, about, targets, width, height, defaults, options, 
         "datasource": SOURCE,
         "targets": targets,
         "gridPos": {"w": width, "h": height},
-        "fieldConfig": {"defaults": defaults, "overrides": list(overrides)},
+        "fieldConfig": {
+            "defaults": {"noValue": "no data, or not used in this mode", **defaults},
+            "overrides": list(overrides),
+        },
         "options": options,
     }
 
@@ -57,6 +60,7 @@ def build_stat(title, expr, unit="short", steps=PLAIN, about="", width=3, legend
         "thresholds": steps,
         "color": {"mode": "thresholds"},
         "mappings": _build_value_mappings(words),
+        "noValue": "n/a",
     }
     if decimals is not None:
         defaults["decimals"] = decimals

@@ -7,7 +7,7 @@ from pydantic_settings import BaseSettings, SettingsConfigDict
 
 
 class Settings(BaseSettings):
-    """See docs/app-env.md for the keys. Secrets are hidden in repr() and in validation errors."""
+    """See docs/applications/app-env.md for the keys. Secrets are hidden in repr() and in validation errors."""
 
     model_config = SettingsConfigDict(env_file=".env", extra="ignore", hide_input_in_errors=True)
     database_url: SecretStr

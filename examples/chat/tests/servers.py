@@ -150,7 +150,7 @@ class Postgres(Process):
 
 
 class Application(Process):
-    """The application, started as described in docs/application.md, with `env` as its `.env` file."""
+    """The application, started as described in docs/applications/example.md, with `env` as its `.env` file."""
 
     def __init__(self, directory, env):
         directory.mkdir()

@@ -233,7 +233,7 @@ def test_app_returns_503_during_database_outage_and_recovers(url, database):
 
 
 def test_app_reads_values_written_by_cache_warming(url, caches, database):
-    """Uses the query from docs/cache-warm.md, which stores the row as PostgreSQL formats it."""
+    """Uses the query from docs/applications/cache-warm.md, which stores the row as PostgreSQL formats it."""
 
     async def main():
         async with create_client(url) as client:

@@ -132,7 +132,7 @@ class Restic:
                 raise NotReachable(
                     Finding(
                         "BACKUP_BUCKET_MISSING",
-                        f"the bucket does not exist; create it, then run playbooks/redis_backup.yml ({detail})",
+                        f"the bucket does not exist; create it, then run cistern.core.redis_backup ({detail})",
                     )
                 ) from error
             raise NotReachable(

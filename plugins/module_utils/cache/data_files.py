@@ -125,7 +125,7 @@ def converge(spec: Spec, check_mode: bool, begin_changes: Callable[[], None]) ->
     try:
         gid = grp.getgrnam(spec.group).gr_gid
     except KeyError:
-        # The cache services are not installed yet. playbooks/cache.yml sets the group later.
+        # The cache services are not installed yet. cistern.core.cache sets the group later.
         gid = 0
     steps = plan_changes(spec, gid, observe_files(spec.directory))
     to_transfer = [step.family for step in steps if isinstance(step, Write) and not step.source]

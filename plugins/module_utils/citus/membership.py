@@ -34,13 +34,13 @@ METADATA_QUERY = """SELECT pg_catalog.json_build_object(
         FROM pg_catalog.pg_type WHERE typtype OPERATOR(pg_catalog.=) 'c')
 ) FROM pg_catalog.pg_dist_local_group own"""
 RESTORE = (
-    "Restore the cluster to a restore point from before the loss with playbooks/citus_restore.yml. "
-    "docs/citus-recovery.md has the steps, with and without a backup."
+    "Restore the cluster to a restore point from before the loss with cistern.core.citus_restore. "
+    "docs/recovery/citus-recovery.md has the steps, with and without a backup."
 )
 REBUILD = (
-    "If the data still exists, mount its volume or correct the inventory. Otherwise, run playbooks/citus.yml with "
-    "confirmation to prepare an empty node, then restore the cluster with playbooks/citus_restore.yml. "
-    "docs/citus-recovery.md has the steps, with and without a backup."
+    "If the data still exists, mount its volume or correct the inventory. Otherwise, run cistern.core.citus with "
+    "confirmation to prepare an empty node, then restore the cluster with cistern.core.citus_restore. "
+    "docs/recovery/citus-recovery.md has the steps, with and without a backup."
 )
 
 
@@ -152,7 +152,7 @@ def _describe_node_group_id_mismatch(member: Member, group: int) -> Risk:
         "CITUS_NODE_IDENTITY_MISMATCH",
         f"{member.host} ({member.endpoint}) holds the data of node group {member.metadata.group} instead of group "
         f"{group}.",
-        "Check for swapped addresses, inventory groups or data volumes; see docs/citus-recovery.md.",
+        "Check for swapped addresses, inventory groups or data volumes; see docs/recovery/citus-recovery.md.",
     )
 
 
@@ -162,5 +162,5 @@ def _describe_worker_of_other_cluster(worker: Member) -> Risk:
         f"{worker.host} has Citus metadata that differs from the coordinator's, so it may belong to another cluster. "
         f"The worker holds {worker.metadata.count_sole_copies(worker.metadata.group)} shards for a coordinator at "
         f"{_find_coordinator_endpoint(worker.metadata)}.",
-        "Correct the inventory, or delete the worker's data if it is obsolete; see docs/citus-recovery.md.",
+        "Correct the inventory, or delete the worker's data if it is obsolete; see docs/recovery/citus-recovery.md.",
     )

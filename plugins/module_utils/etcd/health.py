@@ -15,7 +15,7 @@ def evaluate_health(peers: Sequence[Peer], members: Sequence[Member]) -> list[Fi
     """Return the problems of a cluster that lists `members`. A finding about one member has the value `host`."""
     if not members:
         problem = "no etcd member is healthy, so Patroni cannot fail over"
-        return [Finding("ETCD_NO_QUORUM", problem, f"See journalctl -u {UNIT} on the members, and docs/citus-etcd.md")]
+        return [Finding("ETCD_NO_QUORUM", problem, f"See journalctl -u {UNIT} on the members, and docs/citus/etcd.md")]
     healthy = {member.peer_url for member in members if member.is_healthy}
     down = [
         Finding(

@@ -172,7 +172,7 @@ def wait_for(is_done: Callable[[], object], goal: str) -> None:
         Finding(
             "ETCD_TIMEOUT",
             f"Waited {WAIT_SECONDS} s for {goal}.{cause} Check that the members run and can reach each other; see "
-            f"docs/citus-etcd.md\n{systemd.read_journal_tail(UNIT)}",
+            f"docs/citus/etcd.md\n{systemd.read_journal_tail(UNIT)}",
         )
     )
 

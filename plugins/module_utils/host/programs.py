@@ -74,7 +74,7 @@ class BackupJobRunner:
     `unit` is the template unit's name before the @, `state` is the state directory, and `playbook` installs the jobs.
     """
 
-    def __init__(self, unit: str, state: str, playbook: str = "redis_backup.yml") -> None:
+    def __init__(self, unit: str, state: str, playbook: str = "redis_backup") -> None:
         self._unit, self.state, self._playbook = unit, state, playbook
         # The job's user can write the results, so root takes no path from them.
         self.downloads = os.path.join(state, "restore")
@@ -89,7 +89,7 @@ class BackupJobRunner:
                 Finding(
                     "BACKUP_NOT_INSTALLED",
                     f"the backup jobs are not installed: {self.state} does not exist; run "
-                    f"playbooks/{self._playbook} first",
+                    f"cistern.core.{self._playbook} first",
                 )
             )
         while True:

@@ -47,7 +47,7 @@ READ_ONLY_COMMANDS = {
 LIBRARY_MISSING = Finding(
     "HOST_PYTHON_LIBRARY_MISSING",
     f"Cannot connect to Redis, because {sys.executable} cannot import redis-py",
-    "Run playbooks/redis.yml, or install the package python3-redis.",
+    "Run cistern.core.redis, or install the package python3-redis.",
 )
 
 # The shape of a reply depends on the command, so callers convert it at once.

@@ -95,7 +95,7 @@ def describe_flavor_mismatch(wanted: Flavor, installed: Flavor) -> Finding:
         "REDIS_FLAVOR_MISMATCH",
         f"redis_flavor is {wanted.name}, but {installed.title} is installed, and {wanted.title} would not have its "
         "data",
-        f"Set redis_flavor: {installed.name} for this machine. To migrate, see docs/valkey.md",
+        f"Set redis_flavor: {installed.name} for this machine. To migrate, see docs/redis/valkey.md",
     )
 
 

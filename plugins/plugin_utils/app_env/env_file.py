@@ -33,7 +33,7 @@ COMPUTED = {
 }
 # The fields of a key family that the application needs. Cache warming settings are omitted.
 _EXPORTED_FIELDS = ("description", "key", "type", "ttl", "jitter", "invalidated_by")
-_POLICY_HEADER = "Written by Cistern. To change it, edit cache_families and run playbooks/app_env.yml."
+_POLICY_HEADER = "Written by Cistern. To change it, edit cache_families and run cistern.core.app_env."
 
 
 @dataclass(frozen=True)

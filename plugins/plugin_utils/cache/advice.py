@@ -91,7 +91,7 @@ def check_fragmentation(host: str, facts: ServerFacts) -> Iterator[Advice]:
     if ratio > FRAGMENTATION:
         do = [
             "Set activedefrag: true in redis_config, if the server was built with jemalloc.",
-            "A past memory peak has the same effect. A rolling restart (playbooks/redis_restart.yml) frees the memory.",
+            "A past memory peak has the same effect. A rolling restart (cistern.core.redis_restart) frees the memory.",
         ]
         yield Advice("fragmentation", "low", f"Memory on {host} is fragmented", evidence, do)
     elif 0 < ratio < 0.9:
@@ -144,7 +144,7 @@ def check_hit_rate(host: str, facts: ServerFacts) -> Iterator[Advice]:
     do += [
         "Check whether invalidated_by rules delete more keys than necessary.",
         "Check whether the application reads keys that it never writes.",
-        "Configure cache warming (docs/cache.md), so that the cache is not cold after a restart.",
+        "Configure cache warming (docs/applications/cache.md), so that the cache is not cold after a restart.",
     ]
     yield Advice("misses", "medium", f"The hit rate on {host} is low", evidence, do)
 
@@ -162,7 +162,7 @@ def check_invalidation(host: str, facts: ServerFacts) -> Iterator[Advice]:
                 f"KEYS was called {format_quantity(by_keys, 'time')}; "
                 f"each call blocked all clients for {format_microseconds(mean_usec)}"
             ],
-            ["Use SCAN in the application; invalidate by pattern with playbooks/cache_invalidate.yml."],
+            ["Use SCAN in the application; invalidate by pattern with cistern.core.cache_invalidate."],
         )
     flushes = calls.get("flushdb", 0) + calls.get("flushall", 0)
     if flushes and facts.role == "primary":
@@ -171,7 +171,7 @@ def check_invalidation(host: str, facts: ServerFacts) -> Iterator[Advice]:
             "low",
             f"{host} was flushed",
             [f"FLUSHDB or FLUSHALL was called {format_quantity(flushes, 'time')} since startup"],
-            ["Invalidate by family or event instead, with playbooks/cache_invalidate.yml."],
+            ["Invalidate by family or event instead, with cistern.core.cache_invalidate."],
         )
     written = sum(calls.get(name, 0) for name in ("set", "setex", "psetex"))
     dropped = calls.get("del", 0) + calls.get("unlink", 0)
@@ -219,7 +219,7 @@ def check_persistence(host: str, facts: ServerFacts) -> Iterator[Advice]:
             "high",
             f"{host} cannot write its data",
             [f"last snapshot: {facts.snapshot_status}, append-only file: {facts.aof_status}"],
-            ["Check the server log and the free space in the data directory (playbooks/doctor.yml)."],
+            ["Check the server log and the free space in the data directory (cistern.core.doctor)."],
         )
     evidence = []
     if facts.fork_usec and facts.fork_usec > FORK_USEC and (snapshots or facts.aof):

@@ -67,12 +67,12 @@ def _check_key_family_ttls_and_types(database: DatabaseStats, where: str) -> Ite
         do = [
             "Write each key and its TTL in one command: SET key value EX seconds.",
             "SET without EX removes the existing TTL of a key.",
-            "Delete the existing keys: playbooks/cache_invalidate.yml -e cache_family=<name>.",
+            "Delete the existing keys: cistern.core.cache_invalidate -e cache_family=<name>.",
         ]
         yield Advice("ttl_missing", "high", f"Keys{where} never expire and leak memory", without, do)
     if over:
         do = [
-            "Make the application read its TTLs from the CACHE_* variables that playbooks/app_env.yml writes to .env.",
+            "Make the application read its TTLs from the CACHE_* variables that cistern.core.app_env writes to .env.",
             "If the longer TTL is intended, update cache_ttls.",
         ]
         yield Advice("ttl_over", "medium", f"Keys{where} have a longer TTL than the policy allows", over, do)

@@ -1,4 +1,4 @@
-"""Merge the inventory's cache variables with the default policy; see docs/cache.md."""
+"""Merge the inventory's cache variables with the default policy; see docs/applications/cache.md."""
 
 from __future__ import annotations
 

@@ -143,7 +143,7 @@ def find_backup_warnings(node: Node, reports: Mapping[str, NodeDrift]) -> Iterat
             "BACKUP_REPOSITORY_UIDS_DIFFER",
             f"the nodes share {path}, but the UID of postgres differs: "
             + ", ".join(f"{host} has {uid}" for host, uid in uids.items()),
-            "Set citus_postgres_uid for new nodes. For existing nodes, see docs/citus-backup.md",
+            "Set citus_postgres_uid for new nodes. For existing nodes, see docs/recovery/citus-backup.md",
             "citus_backup",
         ).as_warning()
 

@@ -287,7 +287,7 @@ class _Hosts:
                 yield Finding(
                     "CITUS_RESTORE_IN_PROGRESS",
                     f"{host} is being restored and rejects clients",
-                    f"Finish the restore: playbooks/citus_restore.yml -e cistern_target={self.cluster.database} "
+                    f"Finish the restore: cistern.core.citus_restore -e cistern_target={self.cluster.database} "
                     "-e citus_restore_to=latest",
                 )
 
@@ -318,7 +318,7 @@ class _Hosts:
                 yield Finding(
                     "CITUS_UPGRADE_REQUIRED",
                     f"is {node.citus_version}, but {node.host} has {other}",
-                    "Run playbooks/citus_upgrade.yml to upgrade all nodes, or set `citus_version` to the installed "
+                    "Run cistern.core.citus_upgrade to upgrade all nodes, or set `citus_version` to the installed "
                     "version",
                     node.declared.locate("citus_version"),
                 )

@@ -112,6 +112,6 @@ def _describe_unverifiable_empty_node(host: str, peers: Sequence[str]) -> Risk:
         f"{host} has no data. Cistern cannot read the Citus metadata on {names}, so it cannot determine whether this "
         "node is new or has lost its data.",
         f"Start PostgreSQL on {names}, and do not exclude it with --limit. Confirm only to prepare {host} for a "
-        "restore; see docs/citus-recovery.md.",
+        "restore; see docs/recovery/citus-recovery.md.",
         host,
     )

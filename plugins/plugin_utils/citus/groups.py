@@ -128,7 +128,7 @@ def select_successor(nodes: Sequence[Member], reports: Reports, target: str, req
         return requested or choices[0]
     if not choices:
         problem = f"no other member of the group of {target} runs Patroni"
-        return Finding("CITUS_SWITCHOVER_NO_CANDIDATE", problem, "Start one, or see docs/citus-recovery.md")
+        return Finding("CITUS_SWITCHOVER_NO_CANDIDATE", problem, "Start one, or see docs/recovery/citus-recovery.md")
     return Finding(
         "VAR_MISSING",
         f"must name the standby that replaces {target}: {' or '.join(choices)}",
@@ -167,7 +167,7 @@ def _check_group(primary: str, present: Sequence[str], found: Mapping[str, Group
         yield Finding(
             "CITUS_PRIMARY_NOT_REMOVABLE",
             f"{primary} is the primary of its group",
-            f"Run playbooks/citus_switchover.yml -e cistern_target={primary} first, or remove all members of the group",
+            f"Run cistern.core.citus_switchover -e cistern_target={primary} first, or remove all members of the group",
         )
     leaving = [host for host, member in found.items() if host not in present and member.is_managed]
     if leaving and primary in present and not is_known:

@@ -62,7 +62,7 @@ def check_reachability(
 
 def refuse_unreachable(down: Sequence[str], can_limit: bool = False) -> Finding:
     limit = shlex.quote(",".join(f"!{host}" for host in down))
-    remedy = "Start the machine, or replace it as described in docs/replace-machine.md."
+    remedy = "Start the machine, or replace it as described in docs/recovery/replace-machine.md."
     return Finding(
         "HOST_UNREACHABLE",
         "cannot connect over SSH. Nothing was changed",
@@ -98,7 +98,7 @@ def _validate_member_target(cluster: Cluster, target: str) -> Iterator[Finding]:
     hosts = [node.host for node in cluster.nodes]
     if not cluster.has_ha:
         problem = "is false, so the cluster has no standbys"
-        yield Finding("CITUS_HA_REQUIRED", problem, "See docs/citus-ha.md", "citus_ha")
+        yield Finding("CITUS_HA_REQUIRED", problem, "See docs/citus/ha.md", "citus_ha")
     elif target not in hosts:
         problem = f"must be one of {', '.join(hosts)}{format_spelling_hint(target, hosts)}"
         yield Finding("CITUS_TARGET_REQUIRED", problem, subject=TARGET)

@@ -21,6 +21,7 @@ from ..ansible_compat import TaskData, Unchecked, Variables
 from .results import list_reported_notes
 
 PROGRESS_INTERVAL_SECONDS = 20
+_STEP_CODE = re.compile(r"^\[[A-Z0-9_]+\] ")
 # Characters that control a terminal or change the direction of the text, apart from tabs and line ends.
 _CONTROL = re.compile("[\0-\x08\x0b-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069]")
 _JSON_ESCAPE = re.compile(r"\\(?:u[0-9a-fA-F]{4}|r(?!\\n)|[\\bf])")
@@ -38,9 +39,15 @@ def escape_module_output(text: str) -> str:
 
 
 def format_task_result_lines(host: str, result: Variables) -> list[str]:
-    """Return the output lines for a module result: its changes, pending restarts, notes and report."""
+    """Return the output lines for a module result: its changes, pending restarts, notes and report.
+
+    The codes of steps are internal. The tests set CISTERN_STEP_CODES to see them.
+    """
+    steps = result.get("steps", [])
+    if not os.environ.get("CISTERN_STEP_CODES"):
+        steps = [_STEP_CODE.sub("", step) for step in steps]
     notes = [f"note: {note}" for note in result.get("notes", [])]
-    lines = [f"  {host}: {line}" for line in [*result.get("steps", []), *result.get("pending", []), *notes]]
+    lines = [f"  {host}: {line}" for line in [*steps, *result.get("pending", []), *notes]]
     return [escape_unprintable(line) for line in [*lines, *result.get("report", [])]]
 
 

@@ -84,7 +84,7 @@ def check_controller_has_ca(
                 "TLS_CA_LOST",
                 f"is not the CA that signed the certificates of {holders}, so clients and peers would be locked out",
                 f"Set the variable to the certificate of the signing CA; these hosts have a copy in {host_copy}. To "
-                f"replace the CA, keep the previous one in {directory}/trusted (docs/certificate-authority.md)",
+                f"replace the CA, keep the previous one in {directory}/trusted (docs/infrastructure/certificate-authority.md)",
                 subject=variable.replace("_dir", "_certificate"),
             )
         ]
@@ -95,7 +95,7 @@ def check_controller_has_ca(
                 f"{directory} does not contain the CA that signed the certificates of {holders}. A different CA would "
                 "lock out clients and peers",
                 f"Restore the directory. If the key is lost, copy {host_copy} from a host into the directory and "
-                "replace the CA (docs/certificate-authority.md)",
+                "replace the CA (docs/infrastructure/certificate-authority.md)",
                 subject=variable,
             )
         ]
@@ -116,7 +116,7 @@ def check_controller_has_ca(
             "TLS_CA_NEW",
             f"provisioning creates a new CA in {directory}",
             "Back up this directory: later runs need it, and git ignores ca.key. A temporary checkout (CI, AWX) "
-            "loses the CA; see docs/certificate-authority.md",
+            "loses the CA; see docs/infrastructure/certificate-authority.md",
             subject=variable,
             severity=Severity.WARNING,
         )

@@ -349,7 +349,7 @@ def _validate_shared_variable(host: HostVariables, variable: str, is_operation: 
     if variable == "cistern_target" and host[variable] and not is_operation:
         return Finding(
             "VAR_TARGET_UNSUPPORTED",
-            "applies only to operations, such as redis_restart.yml",
+            "applies only to operations, such as cistern.core.redis_restart",
             "Remove it, and use --limit to restrict this run to some hosts",
         )
     return None

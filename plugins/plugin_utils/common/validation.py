@@ -114,7 +114,7 @@ def _validate_variable(name: str, value: Unchecked, option: Variables, where: st
             "VAR_PASSWORD_PUBLISHED",
             "contains a public password from Cistern's examples",
             "Replace it, for example with the output of `openssl rand -hex 16`. If it is already deployed, see "
-            "docs/troubleshooting.md#an-example-password-is-deployed",
+            "docs/diagnosis/troubleshooting.md#an-example-password-is-deployed",
             where,
         )
     elif name.endswith("_apt_repository"):

@@ -278,7 +278,7 @@ class Diagnosis:
     def format_playbook_command(self, name: str, *more: str, limit: str = "") -> str:
         """Return an ansible-playbook command for the controller."""
         limit_args = [f"--limit {quote_shell_argument(limit)}"] if limit else []
-        return " ".join(["ansible-playbook", self.inventory, f"playbooks/{name}.yml", *more, *limit_args])
+        return " ".join(["ansible-playbook", self.inventory, f"cistern.core.{name}", *more, *limit_args])
 
     def format_reprovision_command(self, host: str, *more: str, part: Part = Part.REDIS) -> str:
         """Return the ansible-playbook command that reprovisions a host and the other members of its deployment.
@@ -301,7 +301,7 @@ class Diagnosis:
     def format_cli(self, host: str, *words: str, part: Part = Part.REDIS) -> str:
         """Return a redis-cli command to run on a server's host, which must be in the play.
 
-        The command reads the password from the environment (docs/troubleshooting.md).
+        The command reads the password from the environment (docs/diagnosis/troubleshooting.md).
         """
         server = self.hosts[host].redis if part is Part.REDIS else self.hosts[host].sentinel
         if not server:

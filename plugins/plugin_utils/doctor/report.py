@@ -25,7 +25,7 @@ class JsonFinding:
 
 @dataclass(frozen=True)
 class JsonReport:
-    """The document that docs/doctor.md describes."""
+    """The document that docs/diagnosis/doctor.md describes."""
 
     version: int
     time: str

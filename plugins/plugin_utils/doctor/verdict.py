@@ -72,7 +72,7 @@ class Verdict:
         heading = Finding(
             "HEALTH_CHECK_FAILED",
             f"The health check found {reason}",
-            "Run playbooks/doctor.yml to see the causes and suggested fixes.",
+            "Run cistern.core.doctor to see the causes and suggested fixes.",
         )
         return "\n".join([str(heading), *(f"- {escape_unprintable(text)}" for text in format_all(self.failures))])
 
@@ -148,9 +148,9 @@ def read_host_health(results: Results, hosts: Iterable[str]) -> list[HostHealth]
 def _warn_of_unreachable(host: str, is_removed: bool) -> Finding:
     if is_removed:
         problem = "was removed from its deployment, but is unreachable and keeps its services and data"
-        remedy = "Delete it from the inventory. If the machine returns, see docs/replace-machine.md"
+        remedy = "Delete it from the inventory. If the machine returns, see docs/recovery/replace-machine.md"
         return Finding("REDIS_REMOVED_WHILE_UNREACHABLE", problem, remedy, host, Severity.WARNING)
-    remedy = "Start the machine, or replace it as described in docs/replace-machine.md"
+    remedy = "Start the machine, or replace it as described in docs/recovery/replace-machine.md"
     return Finding("HOST_UNREACHABLE", "cannot connect over SSH, so the run skipped it", remedy, host, Severity.WARNING)
 
 

@@ -430,7 +430,7 @@ def _describe_slots_without_primary(slots: Sequence[list[str]], action: str) -> 
     return Finding(
         "CACHE_NO_PRIMARY",
         f"No primary responded{scope}, so {keys} {action}",
-        "Find the primary with playbooks/doctor.yml, then run this playbook again.",
+        "Find the primary with cistern.core.doctor, then run this playbook again.",
     )
 
 

@@ -19,7 +19,7 @@ from .base import (
 )
 from .citus_cluster import ClusterModel
 
-HEADER = "# Written by Cistern from citus_backup. To change it, edit that variable and run playbooks/citus.yml.\n"
+HEADER = "# Written by Cistern from citus_backup. To change it, edit that variable and run cistern.core.citus.\n"
 PROGRAM_DIR = get_python_package_install_directory("backup")
 UNIT_DIR = "/etc/systemd/system"
 # The textfile directory of the packaged node exporter.
@@ -124,7 +124,7 @@ class BackupModel:
         """Return the reason why citus_backup.yml cannot run."""
         variables = self.cluster.variables
         if not self.node.backup:
-            remedy = "Set it for all nodes and run playbooks/citus.yml"
+            remedy = "Set it for all nodes and run cistern.core.citus"
             return Finding("BACKUP_NOT_CONFIGURED", "is not set", remedy, "citus_backup")
         if not re.match(r"[A-Za-z0-9._-]{0,63}$", str(variables.get("citus_backup_restore_point") or "")):
             problem = "must have at most 63 letters, digits, dots, hyphens and underscores"

@@ -256,7 +256,7 @@ class RotationModel(ClusterModel):
             return Finding("CITUS_ROTATION_LIMIT_PARTIAL", problem, "Remove --limit", "--limit")
         if not roles:
             problem = f"The PostgreSQL role {self.check.role} does not exist yet"
-            return Finding("CITUS_ROLE_MISSING", problem, "Run playbooks/citus.yml")
+            return Finding("CITUS_ROLE_MISSING", problem, "Run cistern.core.citus")
         if all(role.is_converged for role in roles):
             return Finding(
                 "CITUS_PASSWORD_UNCHANGED",
@@ -274,7 +274,7 @@ class RotationModel(ClusterModel):
             error = Finding(
                 "CITUS_ROTATION_ROLE_SHARED",
                 "uses the application's PostgreSQL role, whose name changes with each password rotation",
-                "Use a separate role for cache warming; see docs/cache-warm.md",
+                "Use a separate role for cache warming; see docs/applications/cache-warm.md",
                 "cache_warm_database",
             )
             return name_hosts(error, hosts)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import dataclasses
 import json
+import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from pathlib import Path
 
@@ -77,6 +78,14 @@ def _build_static_file_spec(path: str, mode: str = "0644") -> FileTemplate:
 
 def _build_copied_file_specs(sources: Iterable[object], directory: str) -> list[FileTemplate]:
     return [build_file_spec(f"{directory}/{Path(path).name}", source=path) for path in sorted(map(str, sources))]
+
+
+def link_runbooks(rules: str, url: str) -> str:
+    """Return a rule file whose runbook links follow monitoring_runbook_url."""
+    template = url if "{alert}" in url else url.rstrip("/") + "/{alert}.md"
+    return re.sub(
+        r"(?<=runbook_url: )\S+/(\w+)\.md", lambda found: json.dumps(template.replace("{alert}", found[1])), rules
+    )
 
 
 def _bracket_ipv6(address: str) -> str:
@@ -282,7 +291,12 @@ class Monitoring(Model):
                 for job, targets in sorted(check.targets.items())
             ),
             *(self._list_citus_ca_files() if "patroni" in check.targets else ()),
-            *_build_copied_file_specs(shipped.glob("rules/*.yml"), RULES),
+            *(
+                build_file_spec(
+                    f"{RULES}/{path.name}", content=link_runbooks(path.read_text("utf-8"), settings.runbook_url)
+                )
+                for path in sorted(shipped.glob("rules/*.yml"))
+            ),
             *_build_copied_file_specs(settings.rules, f"{RULES}/own"),
             *_build_copied_file_specs(shipped.glob("dashboards/*.json"), DASHBOARDS),
         ]

@@ -178,7 +178,7 @@ def _refuse_unreachable(hosts: list[str], reason: str) -> Finding:
     return Finding(
         "HOST_UNREACHABLE",
         f"cannot connect over SSH, and {reason}. Nothing was changed",
-        "Start the machine, or replace it as described in docs/replace-machine.md, and rerun.",
+        "Start the machine, or replace it as described in docs/recovery/replace-machine.md, and rerun.",
         ", ".join(hosts),
     )
 

@@ -286,7 +286,7 @@ class Backup(RedisInstance):
             yield Finding(
                 "BACKUP_NOT_CONFIGURED",
                 f"{self._target} has no redis_backup setting",
-                "Set it and run playbooks/redis_backup.yml, which installs the programs that a restore needs",
+                "Set it and run cistern.core.redis_backup, which installs the programs that a restore needs",
                 "cistern_target",
             )
         if external:
@@ -375,7 +375,7 @@ class Backup(RedisInstance):
             return Finding(
                 "RESTORE_NO_PRIMARY",
                 f"{self.spec.deployment} has no reachable primary, so nothing was restored",
-                "Run playbooks/doctor.yml to find the cause, then retry.",
+                "Run cistern.core.doctor to find the cause, then retry.",
             )
         reasons = [each.reason for each in results if each.reason and each.reason.code != "RESTORE_ON_OTHER_HOST"]
         return Finding(

@@ -22,7 +22,7 @@ from .spec import (
 )
 
 REDIS_PASSWORD = Prerequisite(
-    "/etc/cistern/cistern-exporter.password", "playbooks/redis.yml with this machine in the group monitoring"
+    "/etc/cistern/cistern-exporter.password", "cistern.core.redis with this machine in the group monitoring"
 )
 
 

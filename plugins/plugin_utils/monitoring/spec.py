@@ -56,6 +56,7 @@ class Settings:
     retention_size: str
     thresholds: dict[object, object]
     rules: list[object]
+    runbook_url: str
     # In Alertmanager's format.
     receivers: list[object] = field(repr=False)
     route: dict[object, object] = field(repr=False)

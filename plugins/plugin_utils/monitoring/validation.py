@@ -12,6 +12,7 @@ from ..common.hostvars import HostVariables
 from .spec import THRESHOLDS, Host, group_by_machine, list_machine_exporters, list_redis_uris
 
 # Prometheus syntax for durations and sizes.
+RUNBOOK_URL = r"https?://(?:[^\s{}]|\{alert\})+"
 TIME, SIZE = r"(\d+(y|w|d|h|m|s|ms))+", r"\d+(B|KB|MB|GB|TB)"
 
 
@@ -100,6 +101,7 @@ def _validate_host(host: Host) -> Iterator[Finding]:
     for variable, value, pattern, example in (
         ("monitoring_scrape_interval", settings.scrape_interval, TIME, "15s"),
         ("monitoring_retention", settings.retention, TIME, "30d"),
+        ("monitoring_runbook_url", settings.runbook_url, RUNBOOK_URL, "https://docs.example.com/alerts"),
         ("monitoring_retention_size", settings.retention_size, f"({SIZE})?", "50GB"),
     ):
         if not re.fullmatch(pattern, value):

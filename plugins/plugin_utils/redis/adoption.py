@@ -558,7 +558,7 @@ def _describe_users(given: Mapping[str, Variables], instances: Instances, notes:
                 Finding(
                     "ADOPT_USER_UNMANAGED",
                     f"the servers keep the ACL user {name}, but the inventory omits it, so new hosts will lack it",
-                    "To adopt a user, pass its password in redis_users; see docs/redis-adopt.md",
+                    "To adopt a user, pass its password in redis_users; see docs/integration/adopt.md",
                 )
             )
     for host, each in instances.items():

@@ -63,7 +63,7 @@ def _find_risks(deployment: Deployment, spec: DeploymentSpec) -> Iterator[Findin
             "CLUSTER_BUS_UNPROTECTED",
             f"the cluster bus has no authentication, so any host that can reach port {' or '.join(ports)} of a node "
             "can join and take over slots",
-            "Set cistern_firewall: true, or restrict the port yourself (docs/firewall.md)",
+            "Set cistern_firewall: true, or restrict the port yourself (docs/infrastructure/firewall.md)",
         )
     if deployment.replicas == 0:
         machines = len({node.machine for node in nodes})
@@ -168,7 +168,7 @@ def find_cluster_variables_on_non_cluster_hosts(instances: Iterable[Instance]) -
             error = Finding(
                 "REDIS_REPLACE_NEEDS_CLUSTER",
                 "requires redis_mode: cluster",
-                "In other modes, add the new host and remove the old one with playbooks/redis_remove.yml",
+                "In other modes, add the new host and remove the old one with cistern.core.redis_remove",
                 each.locate("redis_cluster_replaces"),
             )
             yield affect(error, [each.name])

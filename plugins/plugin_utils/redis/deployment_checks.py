@@ -196,17 +196,17 @@ def _check_migration(spec: DeploymentSpec, observed: Observed) -> Iterator[Findi
         error = Finding(
             "REDIS_FLAVOR_INCOMPATIBLE",
             "a cluster cannot mix Redis and Valkey, because Redis may reject the keys of a slot that moves from Valkey",
-            "Restore a backup into a new Valkey cluster instead (docs/valkey.md)",
+            "Restore a backup into a new Valkey cluster instead (docs/redis/valkey.md)",
         )
         yield affect(error, spec.instance_hosts)
         return
     for each in spec.instances:
         if each.flavor == flavors.REDIS and (reason := _explain_incompatibility(each, observed.get(each.name))):
-            yield affect(Finding("REDIS_FLAVOR_INCOMPATIBLE", reason, "See docs/valkey.md"), [each.name])
+            yield affect(Finding("REDIS_FLAVOR_INCOMPATIBLE", reason, "See docs/redis/valkey.md"), [each.name])
     warning = Finding(
         "REDIS_FLAVOR_MIXED",
         "it has Redis and Valkey members. Once Valkey is the primary, a Redis replica may be unable to resynchronize",
-        "Switch over to a Valkey member, then remove the Redis members (docs/valkey.md)",
+        "Switch over to a Valkey member, then remove the Redis members (docs/redis/valkey.md)",
     )
     yield affect(warning.as_warning(), spec.instance_hosts)
 

@@ -20,7 +20,7 @@ from .tls import Observed, get_instance_report
 
 # The health problems whose value `host` is an instance that is down.
 DOWN_CODES = ("REDIS_REPLICA_UNREACHABLE", "REDIS_PRIMARY_UNAVAILABLE", "CLUSTER_NODE_MARKED_FAILED")
-START_OR_REMOVE = "Start it, or replace it as described in docs/replace-machine.md."
+START_OR_REMOVE = "Start it, or replace it as described in docs/recovery/replace-machine.md."
 
 
 def find_unsafe_changes(
@@ -135,7 +135,7 @@ class _Rollout:
             yield Finding(
                 "SENTINEL_PRIMARY_NOT_IN_INVENTORY",
                 f"the Sentinels report that the primary of {monitor} is {min(elected)}, which is not in the inventory",
-                "If you changed the primary's address or port, undo that change, run playbooks/redis_failover.yml -e "
+                "If you changed the primary's address or port, undo that change, run cistern.core.redis_failover -e "
                 f"cistern_target={self.name}, and repeat the change once the host is a replica. If the Sentinels use "
                 "this master name for unrelated Redis servers, set another redis_sentinel_master_name. If those "
                 f"servers no longer exist, run `SENTINEL REMOVE {monitor}` on every Sentinel.",
@@ -170,7 +170,7 @@ class _Rollout:
                     "REDIS_ADDRESS_CHANGE_NEEDS_RESTART",
                     f"this Redis version must restart to change the address or port of {host}",
                     "Change the address or port of only one replica per run, while no other restart is pending. If "
-                    "the host is the primary, first make it a replica with playbooks/redis_failover.yml.",
+                    "the host is the primary, first make it a replica with cistern.core.redis_failover.",
                 )
 
     def check_switchover_before_primary_restart(self, spec: Spec, restarted: str) -> Iterator[Finding]:

@@ -47,7 +47,7 @@ def validate_uninstall(removal: Removal, playing: Collection[str]) -> Iterator[F
                 f"The Sentinel on {host} also monitors {remaining[0]}, but its certificate is stored with "
                 f"{with_tls[0]}",
                 f"List the hosts of {remaining[0]} before those of {with_tls[0]} in the group redis, run "
-                "playbooks/redis.yml, then rerun the removal",
+                "cistern.core.redis, then rerun the removal",
             )
 
 

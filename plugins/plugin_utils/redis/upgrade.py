@@ -43,7 +43,7 @@ class _Outdated(NamedTuple):
 
 
 def validate_upgrade_request(spec: Spec, target: str) -> Iterator[Finding]:
-    """Yield the errors that would make playbooks/redis_upgrade.yml leave the deployment `target` as it is."""
+    """Yield the errors that would make cistern.core.redis_upgrade leave the deployment `target` as it is."""
     members = spec.deployments[target].instances if target in spec.deployments else []
     if unpinned := [each.name for each in members if not each.version]:
         error = Finding("VAR_MISSING", 'set the version to upgrade to, such as "8.0"', subject="redis_version")
@@ -101,7 +101,7 @@ def describe_progress_and_rollback(upgrade: Upgrade, hosts: Iterable[str], obser
             "resynchronizing the upgraded replicas. After that, you can roll back only by restoring a backup"
         )
     running = ", ".join(f"{host} {each.version or 'unknown'}" for host, each in reports.items())
-    return f"Running versions: {running}. {rollback}. See docs/redis-upgrade.md."
+    return f"Running versions: {running}. {rollback}. See docs/redis/upgrade.md."
 
 
 def _find_outdated(deployment: DeploymentSpec, observed: Observed) -> Iterator[_Outdated]:

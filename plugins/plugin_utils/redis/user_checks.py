@@ -196,7 +196,7 @@ def find_removed_application_users(spec: Spec, applications: Mapping[str, Applic
                 yield Finding(
                     "ACL_USER_NEEDED_BY_APP",
                     f"the user {uses.user!r} would be removed, but the application on {host} connects as this user",
-                    "Change app_env_redis_user for that host and run playbooks/app_env.yml first",
+                    "Change app_env_redis_user for that host and run cistern.core.app_env first",
                     deployment.first.locate(VARIABLE),
                 )
 

@@ -5,7 +5,7 @@ argument_specs:
     short_description: Write the application's .env file
     description:
       - Writes the Redis and Citus addresses, the passwords and the application's settings to an .env file on each host in the group C(app).
-      - C(playbooks/app_env.yml) applies this role. Provision Redis and Citus first.
+      - C(cistern.core.app_env) applies this role. Provision Redis and Citus first.
     options:
       app_env:
         description:

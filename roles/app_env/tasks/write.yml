@@ -4,7 +4,7 @@
     that: __app_env_missing_authorities == []
     fail_msg: >-
       [APP_CA_MISSING] The controller lacks {{ __app_env_missing_authorities | join(' and ') }}, so the application could not verify its servers.
-      Restore the directory, or run playbooks/site.yml first to create a new CA. Nothing was changed.
+      Restore the directory, or run cistern.core.site first to create a new CA. Nothing was changed.
     quiet: true
 
 - name: Query which PostgreSQL role the application currently logs in as  # noqa: no-log-password - the option has no_log, and the items are hosts

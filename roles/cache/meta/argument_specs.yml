@@ -73,7 +73,7 @@ argument_specs:
   warm:
     short_description: Warm the key families of a cache
     description:
-      - Loads the families that have a C(warm) setting into the primary. Used by C(playbooks/cache_warm.yml).
+      - Loads the families that have a C(warm) setting into the primary. Used by C(cistern.core.cache_warm).
     options:
       cistern_target:
         description: The deployment to warm. Required if several deployments have families with C(warm).
@@ -90,7 +90,7 @@ argument_specs:
   invalidate:
     short_description: Delete stale keys from a cache
     description:
-      - Deletes the keys that an event invalidates, the keys of a family, or all keys, on the primary. Used by C(playbooks/cache_invalidate.yml).
+      - Deletes the keys that an event invalidates, the keys of a family, or all keys, on the primary. Used by C(cistern.core.cache_invalidate).
       - Pass each argument of an event as a separate variable, such as C(user1).
     options:
       cistern_target:
@@ -111,7 +111,7 @@ argument_specs:
         default: false
   report:
     short_description: Report on the keys and servers of a cache
-    description: Scans one instance per shard with C(SCAN), preferably a replica. Used by C(playbooks/cache_report.yml).
+    description: Scans one instance per shard with C(SCAN), preferably a replica. Used by C(cistern.core.cache_report).
     options:
       cistern_target:
         description: The deployment to report on. Required if several deployments have key families.

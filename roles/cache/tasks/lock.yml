@@ -1,5 +1,5 @@
 ---
-# Locks a Redis deployment, on the candidate hosts in __cache_locks, until ansible-playbook exits. See docs/locking.md.
+# Locks a Redis deployment, on the candidate hosts in __cache_locks, until ansible-playbook exits. See docs/concepts/locking.md.
 
 - name: Lock the deployment
   cistern.core.deployment_lock:

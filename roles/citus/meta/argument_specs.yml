@@ -46,7 +46,7 @@ argument_specs:
       citus_version:
         description:
           - Version of Citus. A series such as V(13.4) installs its newest release, and V(13.4.0) installs exactly that release.
-          - Only C(playbooks/citus_upgrade.yml) changes an installed version.
+          - Only C(cistern.core.citus_upgrade) changes an installed version.
         type: str
         default: '13.4'
       citus_package:
@@ -60,7 +60,7 @@ argument_specs:
         options: *repository
       citus_package_hold:
         description:
-          - Whether to hold the PostgreSQL and Citus packages, so that only C(playbooks/citus_upgrade.yml) upgrades them. It also prevents
+          - Whether to hold the PostgreSQL and Citus packages, so that only C(cistern.core.citus_upgrade) upgrades them. It also prevents
             C(needrestart) from restarting a node after a library upgrade.
         type: bool
         default: true
@@ -210,7 +210,7 @@ argument_specs:
           options: {description: "Authentication options, such as V(map=operators).", type: str}
       citus_users:
         description:
-          - Additional database users with access to all existing and future tables of O(citus_user). See C(docs/citus-users.md).
+          - Additional database users with access to all existing and future tables of O(citus_user). See C(docs/citus/users.md).
           - Removing an entry removes the user's C(pg_hba.conf) rules and keeps the role. Only C(state=absent) drops it.
         type: list
         elements: dict
@@ -367,7 +367,7 @@ argument_specs:
     short_description: Take a backup now
     description:
       - Backs up the nodes one at a time, then creates a restore point.
-      - Used by C(playbooks/citus_backup.yml).
+      - Used by C(cistern.core.citus_backup).
     options:
       cistern_target:
         description: Name of the cluster's database.
@@ -385,7 +385,7 @@ argument_specs:
     short_description: Restore the cluster to a restore point
     description:
       - Restores and verifies every node's data in a separate directory, then switches all nodes to it together. The previous data is kept.
-      - Used by C(playbooks/citus_restore.yml).
+      - Used by C(cistern.core.citus_restore).
     options:
       cistern_target:
         description: Name of the cluster's database.
@@ -408,7 +408,7 @@ argument_specs:
   rebalance:
     short_description: Rebalance the shards
     description:
-      - Used by C(playbooks/citus_rebalance.yml). With C(--check), it only lists the planned moves.
+      - Used by C(cistern.core.citus_rebalance). With C(--check), it only lists the planned moves.
     options:
       cistern_target:
         description: Name of the cluster's database. Optional, because an inventory has one cluster.
@@ -426,7 +426,7 @@ argument_specs:
     short_description: Restart the nodes one at a time
     description:
       - With high availability, the standbys restart first, and each primary is replaced by a switchover.
-      - Used by C(playbooks/citus_restart.yml).
+      - Used by C(cistern.core.citus_restart).
     options:
       cistern_target:
         description: Name of the cluster's database, or inventory host names separated by commas.
@@ -435,7 +435,7 @@ argument_specs:
   switchover:
     short_description: Promote a standby in place of a primary
     description:
-      - Used by C(playbooks/citus_switchover.yml). Requires high availability.
+      - Used by C(cistern.core.citus_switchover). Requires high availability.
     options:
       cistern_target:
         description: The host that must stop being a primary. Nothing changes if it is a standby.
@@ -448,7 +448,7 @@ argument_specs:
   rebuild:
     short_description: Copy a standby's data from its primary again
     description:
-      - Used by C(playbooks/citus_rebuild.yml). Requires high availability.
+      - Used by C(cistern.core.citus_rebuild). Requires high availability.
     options:
       cistern_target:
         description: The standby's inventory host name.
@@ -459,7 +459,7 @@ argument_specs:
     description:
       - Upgrades the workers one at a time, then the coordinator. Each node restarts only after a test load of the new libraries. Finally, updates the
         extensions and checks that all nodes have the same versions.
-      - Used by C(playbooks/citus_upgrade.yml). Installs O(cistern.core.citus#role:main:citus_version) and the newest PostgreSQL minor release.
+      - Used by C(cistern.core.citus_upgrade). Installs O(cistern.core.citus#role:main:citus_version) and the newest PostgreSQL minor release.
     options:
       cistern_target:
         description: Name of the cluster's database.
@@ -469,7 +469,7 @@ argument_specs:
     short_description: Remove a worker or the whole cluster
     description:
       - Drains a worker, removes it from the cluster and stops its server. Its data is kept unless O(citus_remove_data) is true.
-      - Used by C(playbooks/citus_remove.yml).
+      - Used by C(cistern.core.citus_remove).
     options:
       cistern_target:
         description:
@@ -486,7 +486,7 @@ argument_specs:
     short_description: Start a rotation of the application's password
     description:
       - Sets the new password on the application's unused second role. The old password remains valid.
-      - Used by C(playbooks/citus_rotate.yml).
+      - Used by C(cistern.core.citus_rotate).
     options:
       cistern_target:
         description: Name of the cluster's database. Set C(citus_password) to the new password first.
@@ -496,7 +496,7 @@ argument_specs:
     short_description: Finish a password rotation
     description:
       - Waits for clients to switch to the new password.
-      - Used by C(playbooks/citus_rotate.yml).
+      - Used by C(cistern.core.citus_rotate).
     options:
       citus_rotate_grace_seconds:
         description:
@@ -507,7 +507,7 @@ argument_specs:
   certificates:
     short_description: Renew the nodes' keys and certificates
     description:
-      - Used by C(playbooks/citus.yml). Set the variable for a single run only.
+      - Used by C(cistern.core.citus). Set the variable for a single run only.
     options:
       citus_rotate_certificates:
         description: Whether to replace each node's key and certificate in this run, even if they are still valid.

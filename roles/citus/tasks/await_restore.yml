@@ -12,6 +12,6 @@
   ansible.builtin.fail:
     msg: >-
       [CITUS_RESTORE_REQUIRED] The data of {{ __citus_validated.lost | join(', ') }} must now be restored. Without a backup, see
-      docs/citus-recovery.md. Otherwise, return all nodes to the last restore point with:
-      playbooks/citus_restore.yml -e cistern_target={{ citus_database }} -e citus_restore_to=latest
+      docs/recovery/citus-recovery.md. Otherwise, return all nodes to the last restore point with:
+      cistern.core.citus_restore -e cistern_target={{ citus_database }} -e citus_restore_to=latest
   run_once: true

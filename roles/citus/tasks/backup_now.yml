@@ -1,5 +1,5 @@
 ---
-# Entry point of playbooks/citus_backup.yml. Starts the same services as the timers.
+# Entry point of cistern.core.citus_backup. Starts the same services as the timers.
 
 - name: Back up the cluster
   any_errors_fatal: true

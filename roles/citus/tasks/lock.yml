@@ -1,5 +1,5 @@
 ---
-# Locks the cluster until ansible-playbook exits. See docs/locking.md.
+# Locks the cluster until ansible-playbook exits. See docs/concepts/locking.md.
 
 - name: Lock the cluster
   cistern.core.deployment_lock:

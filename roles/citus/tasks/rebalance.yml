@@ -1,5 +1,5 @@
 ---
-# Entry point of playbooks/citus_rebalance.yml. Polls the coordinator until the shard moves have finished.
+# Entry point of cistern.core.citus_rebalance. Polls the coordinator until the shard moves have finished.
 
 - name: Validate the inventory
   ansible.builtin.import_tasks: validate.yml

@@ -1,5 +1,5 @@
 ---
-# Entry point of playbooks/citus_rebuild.yml.
+# Entry point of cistern.core.citus_rebuild.
 
 - name: Rebuild a standby
   any_errors_fatal: true

@@ -1,5 +1,5 @@
 ---
-# Entry point of playbooks/citus_remove.yml. Removes a worker or the whole cluster.
+# Entry point of cistern.core.citus_remove. Removes a worker or the whole cluster.
 
 - name: Remove nodes
   any_errors_fatal: true

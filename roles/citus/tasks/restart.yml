@@ -1,5 +1,5 @@
 ---
-# Entry point of playbooks/citus_restart.yml.
+# Entry point of cistern.core.citus_restart.
 
 - name: Restart the cluster
   any_errors_fatal: true

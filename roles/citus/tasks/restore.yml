@@ -1,5 +1,5 @@
 ---
-# Entry point of playbooks/citus_restore.yml. The nodes pass through each phase together, and serve clients until all of them
+# Entry point of cistern.core.citus_restore. The nodes pass through each phase together, and serve clients until all of them
 # have fetched the restore point. With citus_ha, one member of each group is restored as an ordinary server, without Patroni.
 
 - name: Restore the cluster
@@ -145,7 +145,7 @@
         that: __citus_restore_status.problems == []
         fail_msg: >-
           [RESTORE_ROLLED_BACK] The restore failed and was rolled back: {{ __citus_restore_status.problems | join('; ') }}.{{
-          ' Run playbooks/citus.yml to make sure that Patroni and the standbys are running.' if __citus_check.ha else '' }}
+          ' Run cistern.core.citus to make sure that Patroni and the standbys are running.' if __citus_check.ha else '' }}
         quiet: true
       run_once: true
       tags: [citus, citus_restore]

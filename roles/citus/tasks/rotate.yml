@@ -1,5 +1,5 @@
 ---
-# First part of playbooks/citus_rotate.yml. Each node sets the new password on the application role that is not in use.
+# First part of cistern.core.citus_rotate. Each node sets the new password on the application role that is not in use.
 
 - name: Add the new password
   any_errors_fatal: true

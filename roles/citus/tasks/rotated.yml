@@ -1,5 +1,5 @@
 ---
-# Second part of playbooks/citus_rotate.yml. Waits until the old password can be revoked: at the end of the grace period, or earlier
+# Second part of cistern.core.citus_rotate. Waits until the old password can be revoked: at the end of the grace period, or earlier
 # if all applications were restarted and citus_rotate_grace_seconds is not set.
 
 - name: Wait for clients to adopt the new password

@@ -1,5 +1,5 @@
 ---
-# Entry point of playbooks/citus_switchover.yml.
+# Entry point of cistern.core.citus_switchover.
 
 - name: Replace a primary with its standby
   any_errors_fatal: true

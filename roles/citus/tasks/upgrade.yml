@@ -1,5 +1,5 @@
 ---
-# Entry point of playbooks/citus_upgrade.yml. After a failure, the affected node still runs its old server, and a rerun resumes there.
+# Entry point of cistern.core.citus_upgrade. After a failure, the affected node still runs its old server, and a rerun resumes there.
 
 - name: Upgrade the cluster
   any_errors_fatal: true

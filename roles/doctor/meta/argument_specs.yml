@@ -5,7 +5,7 @@ argument_specs:
     short_description: Run health checks on Redis, Sentinel, Citus, etcd and application hosts
     description:
       - Collects the state of each host with one module call, then evaluates all hosts together on the controller.
-      - C(playbooks/doctor.yml) applies this role. It changes no host.
+      - C(cistern.core.doctor) applies this role. It changes no host.
     options:
       doctor_json:
         description: Path of a JSON file on the controller for the findings. If empty, no file is written.

@@ -20,5 +20,6 @@ monitoring_retention_size: ''
 # -- alerts and notifications
 monitoring_thresholds: {}
 monitoring_rules: []
+monitoring_runbook_url: https://github.com/cistern/core/blob/main/docs/alerts
 monitoring_receivers: []
 monitoring_route: {}

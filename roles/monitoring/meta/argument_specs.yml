@@ -72,6 +72,12 @@ argument_specs:
         description: Alert thresholds by name. They override C(plugins/plugin_utils/monitoring/data/thresholds.yml).
         type: dict
         default: {}
+      monitoring_runbook_url:
+        description:
+          - Base URL of the runbook links in notifications. Each alert appends C(/<alert name>.md).
+          - For another layout, write C({alert}) in place of the name, as in C(https://docs.example.com/alerts/{alert}/).
+        type: str
+        default: https://github.com/cistern/core/blob/main/docs/alerts
       monitoring_rules:
         description: Paths of additional Prometheus rule files on the controller.
         type: list
@@ -92,7 +98,7 @@ argument_specs:
     short_description: Remove monitoring from a machine
     description:
       - Stops the role's services and removes its files. Collected metrics and packages remain.
-      - Used by C(playbooks/monitoring_remove.yml).
+      - Used by C(cistern.core.monitoring_remove).
     options:
       cistern_target:
         description: An inventory host on the machine to remove monitoring from, or V(all).

@@ -72,7 +72,7 @@ argument_specs:
         description:
           - The server to install. With V(valkey), the packages, units, user and default paths have C(valkey) in place of C(redis).
           - A machine has one flavor, and a change on a machine that has a server is refused. To migrate, see
-            L(Valkey,https://github.com/cistern/core/blob/main/docs/valkey.md).
+            L(Valkey,https://github.com/cistern/core/blob/main/docs/redis/valkey.md).
         type: str
         choices: [redis, valkey]
         default: redis
@@ -189,7 +189,7 @@ argument_specs:
           previous_password:
             description: >-
               A previous password that is also accepted while it is set, for applications that need days to switch.
-              C(playbooks/redis_rotate.yml) does not need it.
+              C(cistern.core.redis_rotate) does not need it.
             type: str
           state:
             description: V(absent) removes the user and closes its connections.
@@ -199,7 +199,7 @@ argument_specs:
       redis_unattended_upgrades:
         description:
           - Whether C(unattended-upgrades) and C(needrestart) may upgrade and restart Redis. If false, upgrades are manual, and
-            C(playbooks/doctor.yml) reports pending ones.
+            C(cistern.core.doctor) reports pending ones.
         type: bool
         default: false
       redis_default_user:
@@ -346,7 +346,7 @@ argument_specs:
         description:
           - Set this on a new cluster host to the name of the lost host that it replaces. The lost host's slots are reassigned, and
             all nodes forget it. Afterwards remove the lost host and this variable from the inventory.
-          - To replace a host that is still running, add the new host and remove the old one with C(playbooks/redis_remove.yml).
+          - To replace a host that is still running, add the new host and remove the old one with C(cistern.core.redis_remove).
         type: str
         default: ''
       redis_zone:
@@ -438,7 +438,7 @@ argument_specs:
     description:
       - Restarts the replicas one at a time, each only while all others are in sync. Then performs a switchover and restarts the
         previous primary.
-      - Used by C(playbooks/redis_restart.yml).
+      - Used by C(cistern.core.redis_restart).
     options:
       cistern_target:
         description: The deployment to restart.
@@ -448,7 +448,7 @@ argument_specs:
     short_description: Upgrade a deployment to another Redis version
     description:
       - Checks the deployment against C(redis_version), takes a backup if C(redis_backup) is set, installs the packages and performs a rolling restart.
-      - Used by C(playbooks/redis_upgrade.yml).
+      - Used by C(cistern.core.redis_upgrade).
     options:
       cistern_target:
         description: The deployment to upgrade. Set the new C(redis_version) in the inventory first.
@@ -458,7 +458,7 @@ argument_specs:
     short_description: Configure backups, or take one now
     description:
       - Installs the jobs that take and verify the backups defined in C(redis_backup), and optionally takes a backup now.
-      - Used by C(playbooks/redis_backup.yml).
+      - Used by C(cistern.core.redis_backup).
     options:
       cistern_target:
         description: The deployment to back up now. If it is not set, no backup is taken.
@@ -468,7 +468,7 @@ argument_specs:
     short_description: Restore a backup into a running deployment
     description:
       - Saves the current data, then loads a backup into the primary, from which it is replicated.
-      - Used by C(playbooks/redis_restore.yml).
+      - Used by C(cistern.core.redis_restore).
     options:
       cistern_target:
         description: The deployment to restore into.
@@ -497,7 +497,7 @@ argument_specs:
   certificates:
     short_description: Rotate the keys and certificates of a deployment
     description:
-      - Used by C(playbooks/redis.yml). Pass the variable with C(-e), so that it applies to one run.
+      - Used by C(cistern.core.redis). Pass the variable with C(-e), so that it applies to one run.
     options:
       redis_rotate_certificates:
         description: The deployment whose servers get new keys and certificates in this run, even if the current ones are valid.
@@ -507,7 +507,7 @@ argument_specs:
     short_description: Test a restore and measure the recovery time
     description:
       - Restores the newest backup of a deployment into a scratch deployment.
-      - Used by C(playbooks/redis_restore_test.yml).
+      - Used by C(cistern.core.redis_restore_test).
     options:
       cistern_target:
         description: The scratch deployment to restore into. Its hosts must be in the group C(redis_restore_test).
@@ -521,7 +521,7 @@ argument_specs:
     short_description: Perform a planned switchover
     description:
       - Makes a replica the primary without losing an acknowledged write.
-      - Used by C(playbooks/redis_failover.yml).
+      - Used by C(cistern.core.redis_failover).
     options:
       cistern_target:
         description: The deployment to switch over.
@@ -535,7 +535,7 @@ argument_specs:
     short_description: Write an inventory for existing servers
     description:
       - Inspects the servers and Sentinels of one deployment without changing them, and writes an inventory that describes them.
-      - Used by C(playbooks/redis_adopt.yml).
+      - Used by C(cistern.core.redis_adopt).
     options:
       cistern_target:
         description: The name of the deployment in the new inventory.
@@ -549,7 +549,7 @@ argument_specs:
     short_description: Start a password rotation
     description:
       - Each server accepts the new passwords from the inventory in addition to the old ones, until clients have had time to switch.
-      - Used by C(playbooks/redis_rotate.yml).
+      - Used by C(cistern.core.redis_rotate).
     options:
       cistern_target:
         description: The deployment whose passwords to rotate. Set the new passwords in the inventory first.
@@ -559,7 +559,7 @@ argument_specs:
     short_description: Wait for the grace period of a password rotation
     description:
       - Waits for clients that may still use an old password.
-      - Used by C(playbooks/redis_rotate.yml).
+      - Used by C(cistern.core.redis_rotate).
     options:
       redis_rotate_grace_seconds:
         description: >-
@@ -571,7 +571,7 @@ argument_specs:
     short_description: Rebalance a Redis Cluster
     description:
       - Moves slots between primaries without downtime, and reports its progress.
-      - Used by C(playbooks/redis_rebalance.yml).
+      - Used by C(cistern.core.redis_rebalance).
     options:
       cistern_target:
         description: The cluster deployment to rebalance.
@@ -591,7 +591,7 @@ argument_specs:
     description:
       - Stops the instance and its Sentinel, and makes the remaining Sentinels forget both. In a cluster, its slots are moved first.
       - With a whole deployment, also removes its cache jobs, certificates, firewall rules and monitoring targets.
-      - Used by C(playbooks/redis_remove.yml).
+      - Used by C(cistern.core.redis_remove).
     options:
       cistern_target:
         description:

@@ -1,5 +1,5 @@
 ---
-# The entry point of playbooks/redis_adopt.yml.
+# The entry point of cistern.core.redis_adopt.
 
 - name: Validate the options
   cistern.core.redis_adopt:

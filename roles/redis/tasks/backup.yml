@@ -1,5 +1,5 @@
 ---
-# The entry point of playbooks/redis_backup.yml: converges the backup jobs alone, and takes a backup on request.
+# The entry point of cistern.core.redis_backup: converges the backup jobs alone, and takes a backup on request.
 
 - name: Validate the variables
   ansible.builtin.import_tasks: validate.yml

@@ -27,7 +27,7 @@
       | selectattr('__redis_backup_taken.performed') | list != []
     fail_msg: >-
       [BACKUP_NOT_TAKEN] No instance of {{ __redis_backup_target }} has taken a backup. See the results above, and run
-      playbooks/doctor.yml to check the deployment.
+      cistern.core.doctor to check the deployment.
     quiet: true
   run_once: true
 

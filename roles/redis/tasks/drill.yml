@@ -1,5 +1,5 @@
 ---
-# The entry point of playbooks/redis_restore_test.yml: restores a backup into a scratch deployment.
+# The entry point of cistern.core.redis_restore_test: restores a backup into a scratch deployment.
 
 - name: Validate the inventory
   ansible.builtin.import_tasks: validate.yml

@@ -1,5 +1,5 @@
 ---
-# The entry point of playbooks/redis_failover.yml. One host performs the switchover. An invalid request fails before any change.
+# The entry point of cistern.core.redis_failover. One host performs the switchover. An invalid request fails before any change.
 
 - name: Validate the variables
   ansible.builtin.import_tasks: validate.yml

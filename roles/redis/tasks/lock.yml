@@ -1,6 +1,6 @@
 ---
 # Locks the deployments in __redis_lock_targets (deployment or host names; by default those that need changes) until
-# ansible-playbook exits. See docs/locking.md.
+# ansible-playbook exits. See docs/concepts/locking.md.
 
 - name: Lock the deployment
   cistern.core.deployment_lock:

@@ -1,5 +1,5 @@
 ---
-# The entry point of playbooks/redis_rebalance.yml. One member moves the slots and reports progress every ten seconds.
+# The entry point of cistern.core.redis_rebalance. One member moves the slots and reports progress every ten seconds.
 
 - name: Validate the inventory
   ansible.builtin.import_tasks: validate.yml

@@ -1,5 +1,5 @@
 ---
-# The entry point of playbooks/redis_remove.yml: removes an instance or a deployment, and updates the remaining members.
+# The entry point of cistern.core.redis_remove: removes an instance or a deployment, and updates the remaining members.
 
 - name: Validate the inventory as it will be after the removal
   ansible.builtin.import_tasks: validate.yml

@@ -1,5 +1,5 @@
 ---
-# The entry point of playbooks/redis_restore.yml. The module runs on every instance of the deployment, and the primary restores the backup.
+# The entry point of cistern.core.redis_restore. The module runs on every instance of the deployment, and the primary restores the backup.
 
 - name: Validate the inventory
   ansible.builtin.import_tasks: validate.yml

@@ -1,5 +1,5 @@
 ---
-# The entry point of playbooks/redis_restart.yml: restarts every instance of the deployment in cistern_target.
+# The entry point of cistern.core.redis_restart: restarts every instance of the deployment in cistern_target.
 
 - name: Validate the variables and inspect the hosts
   ansible.builtin.import_tasks: observe.yml

@@ -1,5 +1,5 @@
 ---
-# The first part of playbooks/redis_rotate.yml: each server accepts both passwords and uses the new one. This covers every server
+# The first part of cistern.core.redis_rotate: each server accepts both passwords and uses the new one. This covers every server
 # whose passwords differ from the inventory, because the playbook ends with redis.yml.
 
 - name: Validate the variables
@@ -16,7 +16,7 @@
   vars: {__cistern_operation: redis_rotate}
   tags: [always]
 
-# playbooks/redis.yml would issue the certificate, but would also remove the old passwords.
+# cistern.core.redis would issue the certificate, but would also remove the old passwords.
 - name: Fail if a Sentinel needs a new TLS certificate before the password rotation
   ansible.builtin.assert:
     that: __redis_sentinel_certificates.reason == ''
@@ -24,7 +24,7 @@
       [REDIS_ROTATION_CERTIFICATE_PENDING]
       The Sentinel of {{ inventory_hostname }} needs a certificate, because
       {{ __redis_sentinel_certificates.reason }}. Restore the previous passwords, run
-      playbooks/redis.yml, and then change them. Nothing was changed.
+      cistern.core.redis, and then change them. Nothing was changed.
     quiet: true
   when: inventory_hostname in __redis_check.sentinels
   tags: [redis, redis_rotate]

@@ -1,5 +1,5 @@
 ---
-# The second part of playbooks/redis_rotate.yml: waits until the grace period ends. If every application was restarted and
+# The second part of cistern.core.redis_rotate: waits until the grace period ends. If every application was restarted and
 # redis_rotate_grace_seconds is unset, it waits only until the old connections have closed.
 
 - name: Fail if an application may still have an old password

@@ -1,5 +1,5 @@
 ---
-# The entry point of playbooks/redis_upgrade.yml. For this operation, redis_check selects only the hosts of the deployment in
+# The entry point of cistern.core.redis_upgrade. For this operation, redis_check selects only the hosts of the deployment in
 # cistern_target, and of the deployments that share their packages.
 
 - name: Provision the deployment with the new version

@@ -29,7 +29,7 @@ from sentinel_health import is_healthy, read_monitors
 from waiting import wait_for
 
 USER_PASSWORD = "password-of-the-orders-user"
-# The role always sets these directives, and its rolling restart changes the primary. See docs/redis-adopt.md.
+# The role always sets these directives, and its rolling restart changes the primary. See docs/integration/adopt.md.
 ROLE_DIRECTIVES = ("pidfile", "masterauth", "announce-ip", "announce-port", "replicaof", "slaveof")
 # The servers' addresses and paths, which validation rejects only because this is a test.
 LOOPBACK_ERRORS = {"REDIS_ADDRESS_LOOPBACK", "REDIS_PATH_OUTSIDE_SANDBOX"}

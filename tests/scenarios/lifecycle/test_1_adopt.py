@@ -9,7 +9,7 @@ from messages import Message
 from sentinel_health import is_healthy, read_monitors
 from waiting import wait_for
 
-# The role always sets these directives, and its rolling restart changes the primary. See docs/redis-adopt.md.
+# The role always sets these directives, and its rolling restart changes the primary. See docs/integration/adopt.md.
 ROLE_DIRECTIVES = ("announce-ip", "announce-port", "replicaof", "slaveof")
 MONITOR_OPTIONS = ("quorum", "down-after-milliseconds", "failover-timeout", "parallel-syncs")
 

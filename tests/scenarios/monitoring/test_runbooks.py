@@ -105,7 +105,7 @@ def test_playbook_commands_in_runbooks_succeed(inventory, command, tmp_path):
         .replace("<database>", "chat")
     )
     # On an overloaded machine, the doctor correctly reports a server that is too slow to respond.
-    for _attempt in range(3 if "doctor.yml" in command else 1):
+    for _attempt in range(3 if "cistern.core.doctor" in command else 1):
         play = plays.Play([*arguments[1:], "-e", f"cache_report_dir={tmp_path}"])
         output = play.communicate(timeout=300)[0]
         if play.returncode == 0:

@@ -31,7 +31,7 @@ HASHES = [re.sub("^.", r"[\g<0>]", hashlib.sha256(secret.encode()).hexdigest()) 
 LEAK = "|".join(["Sec[r]et7", "7ter[c]eS", "BEGIN [A-Z ]*PRIV[A]TE KEY", "SCRAM-SHA-256.[0-9]+:", *HASHES])
 PLACES = {
     "journal": "journalctl --all --no-pager --output=export",
-    # Citus copies the roles to a new worker in its own sessions. docs/security.md describes this exception.
+    # Citus copies the roles to a new worker in its own sessions. docs/concepts/security.md describes this exception.
     "log files": "find /var/log -type f ! -path '*/journal/*' -exec sed '/citus_internal/s/SCRAM-SHA//g' {} +",
     "arguments": "cat /proc/[0-9]*/cmdline",
     "units": "systemctl show '*'",

@@ -29,7 +29,7 @@ PARAMETERS = {
 
 def read_commands(page):
     """Return the `sh` blocks of a page in docs/ as one script, with the lab's values in the parameter block."""
-    text = (ROOT / "docs" / page).read_text(encoding="utf-8")
+    text = (ROOT / "docs/getting-started" / page).read_text(encoding="utf-8")
     blocks = re.findall(r"^(<!-- parameters -->\n)?```sh\n(.*?)^```$", text, re.MULTILINE | re.DOTALL)
     return "".join(
         re.sub(r"(\w+)=.*", lambda match: f"{match[1]}={PARAMETERS[match[1]]}", block) if is_parameters else block

@@ -50,6 +50,7 @@ class Installed:
             "ANSIBLE_COLLECTIONS_PATH": str(self.directory / "collections"),
             "ANSIBLE_PIPELINING": "1",
             "ANSIBLE_NOCOLOR": "1",
+            "CISTERN_STEP_CODES": "1",
             "ANSIBLE_STDOUT_CALLBACK": "cistern.core.steps",
         }
         done = subprocess.run(

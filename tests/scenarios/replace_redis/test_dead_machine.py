@@ -1,4 +1,4 @@
-"""The procedures of docs/replace-machine.md for Redis. The tests run in order, and each continues from the last."""
+"""The procedures of docs/recovery/replace-machine.md for Redis. The tests run in order, and each continues from the last."""
 
 import re
 import subprocess

@@ -140,7 +140,7 @@ def test_backup_reports_a_cluster_node_that_rejects_the_login_of_the_backup_user
         raise shards.redis.AuthenticationError("WRONGPASS")
 
     monkeypatch.setattr(shards.connection, "connect_to_first_address", refuse)
-    with raises(BackupFailed, "BACKUP_NODE_AUTH_FAILED", "feed1", "playbooks/redis.yml"):
+    with raises(BackupFailed, "BACKUP_NODE_AUTH_FAILED", "feed1", "cistern.core.redis"):
         shards.query_slot_assignment(job(3))
 
 

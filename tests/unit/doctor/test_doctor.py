@@ -34,7 +34,7 @@ from doctor_evidence import (
 from messages import parse_expected_messages
 
 ROOT = Path(__file__).resolve().parents[3]
-PAGE = ROOT / "docs/doctor.md"
+PAGE = ROOT / "docs/diagnosis/doctor.md"
 
 
 def evaluate_case(path, part):
@@ -74,7 +74,7 @@ def test_suggested_playbooks_tags_and_variables_exist():
     }
     tasks = "".join(path.read_text(encoding="utf-8") for path in ROOT.glob("roles/*/tasks/*.yml"))
     commands = "\n".join(each.remedy for path in CASES.paths for each in evaluate_case(path, "fires")[0])
-    assert all((ROOT / path).exists() for path in re.findall(r"playbooks/\S+", commands))
+    assert all((ROOT / f"playbooks/{name}.yml").exists() for name in re.findall(r"cistern\.core\.(\w+)", commands))
     assert all(re.search(rf"tags:.*\b{tag}\b", tasks) for tag in re.findall(r"--tags (\w+)", commands))
     assert set(re.findall(r" -e (\w+)=", commands)) <= known - {"cistern_confirm", "redis_failover_force"}
 
@@ -87,7 +87,7 @@ def test_suggested_fix_commands_quote_names_and_use_the_right_server_address():
     odd = "/srv/the app's; rm -rf x/.env"
     case = build_diagnosis(*apply_case({"want": {"hosts": binds}}))
     assert shlex.split(case.format_playbook_command("app_env", limit="app 1")) == [
-        "ansible-playbook", "-i", "inventories/staging", "playbooks/app_env.yml", "--limit", "app 1",
+        "ansible-playbook", "-i", "inventories/staging", "cistern.core.app_env", "--limit", "app 1",
     ]  # fmt: skip
     assert shlex.split(f"chmod o= {diagnosis.quote_shell_argument(odd)}")[-1] == odd
     assert case.format_cli("redis1", "ping") == "redis-cli -h 192.0.2.11 -p 6380 ping"
@@ -118,7 +118,7 @@ def test_doctor_report_has_severity_host_evidence_and_command():
     assert lines[0] == report.format_summary(found, evidence) and numbers_in(lines[0]) == [5, 0, 1, 0]
     assert lines[2:5] == ["WARNING", "  redis2 (cache)", f"    REDIS_FAILED: {found[0].problem}"]
     assert lines[-1].endswith(
-        ": ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3"
+        ": ansible-playbook -i inventories/staging cistern.core.redis --limit redis1,redis2,redis3"
     )
 
 

@@ -101,7 +101,7 @@ def kernel(container, **state):
         (
             {"redis1": {"redis": {"installed": "7.0.16"}}},
             "REDIS_RESTART_PENDING",
-            {"evidence": ["7.0.15", "7.0.16"], "fix": f"{PLAY}/redis_restart.yml -e cistern_target=cache"},
+            {"evidence": ["7.0.15", "7.0.16"], "fix": f"{PLAY}.redis_restart -e cistern_target=cache"},
         ),
         ({"redis1": {"redis": {"installed": ""}}}, "REDIS_RESTART_PENDING", None),
         ({"redis1": {"redis": {"info": {"redis_version": "gone"}}}}, "REDIS_RESTART_PENDING", None),
@@ -182,7 +182,7 @@ def kernel(container, **state):
         (
             kernel(False, overcommit="2"),
             "KERNEL_OVERCOMMIT",
-            {"fix": f"{PLAY}/redis.yml --limit redis1", "evidence_count": 0},
+            {"fix": f"{PLAY}.redis --limit redis1", "evidence_count": 0},
         ),
         (kernel(False, overcommit="gone"), "KERNEL_OVERCOMMIT", None),
         (
@@ -197,10 +197,7 @@ def kernel(container, **state):
         (
             {"redis1": {"machine": {"kernel": {"net.core.somaxconn": "510"}}}},
             "KERNEL_SOMAXCONN",
-            {
-                "fix": f"{PLAY}/redis.yml --limit redis1",
-                "evidence": [["net.core.somaxconn", 510], ["tcp-backlog", 511]],
-            },
+            {"fix": f"{PLAY}.redis --limit redis1", "evidence": [["net.core.somaxconn", 510], ["tcp-backlog", 511]]},
         ),
         ({"redis1": {"machine": {"kernel": {"net.core.somaxconn": "gone"}}}}, "KERNEL_SOMAXCONN", None),
         # The file system reports no sizes.
@@ -416,12 +413,12 @@ def kernel(container, **state):
         (
             {"watch1": {"app": {"redis": {"192.0.2.99 6379": {**RESPONDING, "role": "slave"}}}}},
             "ENV_NOT_PRIMARY",
-            {"fix": f"{PLAY}/app_env.yml", "evidence": ["replica"], "evidence_count": 1},
+            {"fix": f"{PLAY}.app_env", "evidence": ["replica"], "evidence_count": 1},
         ),
         (
             {"redis1": "gone", "watch1": {"app": {"redis": {"192.0.2.12 6379": {**RESPONDING, "role": "slave"}}}}},
             "ENV_NOT_PRIMARY",
-            {"fix": f"{PLAY}/app_env.yml", "evidence": ["replica"], "evidence_count": 1},
+            {"fix": f"{PLAY}.app_env", "evidence": ["replica"], "evidence_count": 1},
         ),
         (
             {"watch1": {"app": {"sentinels": {"192.0.2.12:26379": {"ms": 61.5}}}}},
@@ -444,7 +441,7 @@ def kernel(container, **state):
         (
             {"db1": {"citus": {"data": {"is_initialized": False}, "unit": {"active": "inactive"}}}},
             "CITUS_STOPPED",
-            {"fix": f"{PLAY}/citus.yml --check"},
+            {"fix": f"{PLAY}.citus --check"},
         ),
         ({"watch1": {"app": {"database": {"expires": None}}}}, "ENV_DATABASE_CERTIFICATE_EXPIRING", None),
         (
@@ -455,7 +452,7 @@ def kernel(container, **state):
         (
             {"watch1": {"app": {"database": {"login": "refused"}}}},
             "ENV_DATABASE_REFUSED",
-            {"fix": f"{PLAY}/app_env.yml --limit watch1"},
+            {"fix": f"{PLAY}.app_env --limit watch1"},
         ),
         (
             {"db1": {"citus": {"certificates": {"/etc/ssl/cistern-citus/node.crt": {"expires": None}}}}},
@@ -663,7 +660,7 @@ def test_lost_quorum_finding_distinguishes_stopped_from_unreachable_sentinels(st
     assert finding.evidence.get("running but unreachable", []) == [
         f"{host} at {address} port 26379" for host, address in zip(running[1:], addresses)
     ]
-    assert finding.remedy == f"nc -vz {addresses[0]} 26379" if addresses else "playbooks/redis.yml" in finding.remedy
+    assert finding.remedy == f"nc -vz {addresses[0]} 26379" if addresses else "cistern.core.redis" in finding.remedy
 
 
 def test_memory_finding_uses_the_same_unit_for_memory_usage_and_suggested_maxmemory():

@@ -12,7 +12,7 @@ REPLICA = {
 PRIMARY = {"role": "master", "min_slaves_good_slaves": 1}
 PRIMARY_WITH_REPLICA = {**PRIMARY, "connected_slaves": 1}
 BAD_KERNEL_SETTINGS = {"kernel": {"vm.overcommit_memory": "0", "transparent_hugepage": "always"}}
-CONVERGE = f"{PLAY}/redis.yml --limit redis1,redis2,redis3"
+CONVERGE = f"{PLAY}.redis --limit redis1,redis2,redis3"
 ONE_MACHINE = {"hosts": {"redis2": {"ansible_host": "192.0.2.11"}}, "groups": {"redis_sentinel": HOSTS}}
 SENTINEL_ON_WATCH1 = {"hosts": {"watch1": USUAL}, "groups": {"redis_sentinel": [*HOSTS, "watch1"]}}
 REDIS_ON_WATCH1 = {"hosts": {"watch1": {**USUAL, "redis_deployment": "other"}}, "groups": {"redis": [*HOSTS, "watch1"]}}
@@ -29,7 +29,7 @@ def with_mode(mode, **deployment):
             with_mode("standalone"),
             {"redis1": {"redis": {"installed": "7.0.16"}}},
             "REDIS_RESTART_PENDING",
-            ("redis1", f"{PLAY}/redis.yml -e redis_restart_policy=rolling --limit redis1"),
+            ("redis1", f"{PLAY}.redis -e redis_restart_policy=rolling --limit redis1"),
         ),
         # A standalone instance that has become a replica rejects writes.
         (with_mode("standalone"), {"redis2": "gone", "redis3": "gone"}, "REDIS_PRIMARY_UNAVAILABLE", None),
@@ -37,7 +37,7 @@ def with_mode(mode, **deployment):
             with_mode("standalone"),
             {"redis1": {"redis": {"later": REPLICA}}, "redis2": "gone", "redis3": "gone"},
             "REDIS_PRIMARY_UNAVAILABLE",
-            ("redis1", f"{PLAY}/redis.yml --limit redis1"),
+            ("redis1", f"{PLAY}.redis --limit redis1"),
         ),
         # A Sentinel-only host never forks.
         (SENTINEL_ON_WATCH1, {"watch1": {"machine": BAD_KERNEL_SETTINGS}}, "KERNEL_OVERCOMMIT", None),
@@ -46,7 +46,7 @@ def with_mode(mode, **deployment):
             REDIS_ON_WATCH1,
             {"watch1": {"machine": BAD_KERNEL_SETTINGS}},
             "KERNEL_OVERCOMMIT",
-            ("watch1", f"{PLAY}/redis.yml --limit watch1"),
+            ("watch1", f"{PLAY}.redis --limit watch1"),
         ),
         # Two instances share a machine. Each limit fits, but their sum does not.
         (

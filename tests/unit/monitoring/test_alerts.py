@@ -9,6 +9,7 @@ import queries
 import yaml
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus import metrics as citus_metrics
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis import metrics as redis_metrics
+from ansible_collections.cistern.core.plugins.plugin_utils.model.monitoring import link_runbooks
 from ansible_collections.cistern.core.plugins.plugin_utils.monitoring.spec import THRESHOLDS
 from grafana_foundation_sdk.cog import plugins
 from grafana_foundation_sdk.cog.encoder import JSONEncoder
@@ -53,7 +54,7 @@ def test_alert_has_severity_summary_description_and_runbook(name):
     rule = ALERTS[name]
     assert rule["labels"]["severity"] in SEVERITIES
     assert set(rule["annotations"]) == {"summary", "description", "runbook_url"}
-    assert rule["annotations"]["runbook_url"] == f"docs/alerts/{name}.md"
+    assert rule["annotations"]["runbook_url"] == f"https://github.com/cistern/core/blob/main/docs/alerts/{name}.md"
 
 
 def cases():
@@ -243,3 +244,19 @@ def test_dashboard_uses_only_fields_of_the_grafana_model(name):
 def test_extracts_series_selectors_from_a_query():
     expr = 'sum by (deployment) (rate(a_total{job="redis", x=~"b|c(d)"}[5m])) / on () group_left () level:b:max > 0'
     assert queries.extract_selectors(expr) == ['a_total{job="redis", x=~"b|c(d)"}', "level:b:max"]
+
+
+@pytest.mark.parametrize(
+    ("url", "link"),
+    [
+        ("https://a.example/b/", "https://a.example/b/RedisNoPrimary.md"),
+        ("http://a/{alert}/#x", "http://a/RedisNoPrimary/#x"),
+    ],
+)
+def test_runbook_links_follow_the_configured_url(url, link):
+    files = [
+        yaml.safe_load(link_runbooks(path.read_text(), url)) for path in ROOT.glob("roles/monitoring/files/rules/*")
+    ]
+    rules = [rule for file in files for group in file["groups"] for rule in group["rules"] if "alert" in rule]
+    links = {rule["alert"]: rule["annotations"]["runbook_url"] for rule in rules}
+    assert links == {name: link.replace("RedisNoPrimary", name) for name in ALERTS}

@@ -384,7 +384,7 @@ def test_rejects_an_ambiguous_target_that_names_both_a_host_and_a_multi_host_dep
     assert list(target_errors) == found
 
 
-@pytest.mark.parametrize("page", ["redis-deployments", "reliability"])
+@pytest.mark.parametrize("page", ["redis/replication", "concepts/reliability"])
 def test_docs_state_the_default_min_replicas_settings(page):
     baseline, text = DERIVED["__redis_mode_baseline"]["sentinel"], (ROOT / f"docs/{page}.md").read_text("utf-8")
     [(replicas, lag)] = re.findall(r"`min-replicas-to-write: (\d+)` and `min-replicas-max-lag: (\d+)`", text)

@@ -677,7 +677,7 @@ def test_failure_after_loading_reports_an_incomplete_restore(run_restore, monkey
 )
 def test_failed_cleanup_after_a_restore_keeps_the_restored_data(run_restore, where):
     world, found = run_restore({where: ConnectionError("gone")})
-    assert found == Message("RESTORE_FAILED", "gone", "RESTORE_CLEANUP_INCOMPLETE", "playbooks/redis.yml")
+    assert found == Message("RESTORE_FAILED", "gone", "RESTORE_CLEANUP_INCOMPLETE", "cistern.core.redis")
     assert world.journal() is None and world.nodes[R1].keys == world.source.keys
     assert world.commands()[-1] == ("source", "end")
 

@@ -1,3 +1,3 @@
 ---
-# The application's .env, written by playbooks/app_env.yml.
+# The application's .env, written by cistern.core.app_env.
 app_env_redis_user: chat

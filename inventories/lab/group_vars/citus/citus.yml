@@ -1,5 +1,5 @@
 ---
-# citus1 serves the Citus packages; see "Citus packages" in docs/lab.md.
+# citus1 serves the Citus packages; see "Citus packages" in docs/development/lab.md.
 lab_suite: bookworm
 citus_apt_repository:
   uri: http://10.213.1.21:8099/archive

@@ -1,6 +1,6 @@
 ---
 # PostgreSQL 17 from apt.postgresql.org and Citus from repos.citusdata.com. These are the role's defaults, pinned here. To upgrade, change the version
-# here and run playbooks/citus_upgrade.yml.
+# here and run cistern.core.citus_upgrade.
 postgresql_version: "17"
 citus_version: "13.4"
 # Patroni promotes the synchronous standby of a group whose primary fails.

@@ -1,5 +1,5 @@
 ---
-# The application's .env, written by playbooks/app_env.yml.
+# The application's .env, written by cistern.core.app_env.
 app_env_deployment: cache
 app_env_redis_user: chat
 app_env_owner: chat

@@ -45,7 +45,7 @@ def describe_size_drop(database: str, point: str, drop: SizeDrop) -> Finding:
         "BACKUP_SHRUNK",
         f"Restore point {point} has {drop}. Data may have been lost, so backups and WAL from restore point "
         f"{drop.earlier} onwards are kept beyond the retention period",
-        "If the data was deleted on purpose, let these backups expire: run playbooks/citus_backup.yml "
+        "If the data was deleted on purpose, let these backups expire: run cistern.core.citus_backup "
         f"-e cistern_target={database} -e cistern_confirm={database}",
         severity=Severity.WARNING,
     )

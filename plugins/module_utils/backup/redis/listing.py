@@ -85,7 +85,7 @@ def select_backup_of_any_member(
                 "RESTORE_MEMBER_NOT_LISTED",
                 f"this run did not read the backup repository on {', '.join(missing)}, which may contain a newer "
                 "backup; include all hosts of the deployment in the run, and replace a dead machine first "
-                "(docs/replace-machine.md)",
+                "(docs/recovery/replace-machine.md)",
             )
         )
     return select_backup(merge_backup_listings(listings, me), wanted)

@@ -40,6 +40,6 @@ def warn_about_size_drop(deployment: str, backup: Backup | None) -> Finding | No
         "BACKUP_SHRUNK",
         f"Backup {backup.id} has {backup.shrunk}. Data may have been lost, so the earlier backup "
         f"{backup.shrunk.earlier} is kept beyond the retention period",
-        "If the data was deleted on purpose, let that backup expire: run playbooks/redis_backup.yml "
+        "If the data was deleted on purpose, let that backup expire: run cistern.core.redis_backup "
         f"-e cistern_target={deployment} -e cistern_confirm={deployment}",
     ).as_warning()

@@ -74,7 +74,7 @@ def query_slot_assignment(job: Job) -> Cluster:
                 Finding(
                     "BACKUP_NODE_AUTH_FAILED",
                     f"{node.host} rejected the backup user ({error}); to update that user "
-                    "and its password, run playbooks/redis.yml, then playbooks/redis_backup.yml",
+                    "and its password, run cistern.core.redis, then cistern.core.redis_backup",
                 )
             ) from error
         except (redis.RedisError, OSError):
@@ -101,7 +101,7 @@ def wait_for_slot_migrations(job: Job) -> Cluster:
             Finding(
                 "BACKUP_SLOTS_MIGRATING",
                 f"slots are still migrating on {', '.join(found.moving)}, so a backup could miss keys; run "
-                "playbooks/redis.yml to finish an interrupted migration",
+                "cistern.core.redis to finish an interrupted migration",
             )
         )
     return found
@@ -140,6 +140,6 @@ def find_primaries(job: Job) -> list[Node]:
     found = [node for node in job.config.nodes if node.endpoint in serving]
     if len(found) < len(serving):
         raise BackupFailed(
-            Finding("BACKUP_UNKNOWN_NODE", "a node that is not in the inventory serves slots; run playbooks/doctor.yml")
+            Finding("BACKUP_UNKNOWN_NODE", "a node that is not in the inventory serves slots; run cistern.core.doctor")
         )
     return found

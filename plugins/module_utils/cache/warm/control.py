@@ -1,4 +1,4 @@
-"""Start, poll, stop and preview the background job that playbooks/cache_warm.yml requests."""
+"""Start, poll, stop and preview the background job that cistern.core.cache_warm requests."""
 
 from __future__ import annotations
 

@@ -52,7 +52,7 @@ def plan_operation(spec: OperationSpec, patroni: PatroniSpec, state: OperationSt
 def _require_unpaused_group(spec: OperationSpec, patroni: PatroniSpec, state: OperationState) -> Group:
     if not state.group:
         problem = f"Patroni is not running on {spec.node.host}"
-        raise Refused(Finding("CITUS_PATRONI_NOT_RUNNING", problem, "Run playbooks/citus.yml"))
+        raise Refused(Finding("CITUS_PATRONI_NOT_RUNNING", problem, "Run cistern.core.citus"))
     if state.group.is_paused:
         remedy = f"Run patronictl resume --group {patroni.group} first"
         raise Refused(Finding("CITUS_PATRONI_PAUSED", "Patroni is paused for this node group", remedy))
@@ -68,7 +68,7 @@ def _plan_switchover(spec: OperationSpec, patroni: PatroniSpec, group: Group) ->
             Finding(
                 "CITUS_SHARD_MOVE_RUNNING",
                 "A switchover would abort the running shard move",
-                "Wait for the move to finish, or cancel it with playbooks/citus_rebalance.yml -e "
+                "Wait for the move to finish, or cancel it with cistern.core.citus_rebalance -e "
                 "citus_rebalance_stop=true",
             )
         )

@@ -229,7 +229,7 @@ def collect_node_warnings(spec: NodesSpec, state: ClusterState) -> list[Finding]
     idle = [node.host for node in registered if node.shards and not state.shards[node.endpoint].count]
     if idle and any(shards.count for shards in state.shards.values()) and not spec.rebalance:
         problem = (
-            f"no shards are on {', '.join(idle)} yet; run playbooks/citus_rebalance.yml to move existing shards there"
+            f"no shards are on {', '.join(idle)} yet; run cistern.core.citus_rebalance to move existing shards there"
         )
         found.append(Finding("CITUS_NODE_HAS_NO_SHARDS", problem, severity=Severity.WARNING))
     return found

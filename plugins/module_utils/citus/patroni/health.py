@@ -56,7 +56,7 @@ def find_unknown_members(group: Group, hosts: Container[str]) -> list[Finding]:
         Finding(
             "CITUS_MEMBER_NOT_IN_INVENTORY",
             f"Patroni runs on {name}, which is not in the inventory",
-            "Add the host to the inventory, or stop it: see docs/replace-machine.md",
+            "Add the host to the inventory, or stop it: see docs/recovery/replace-machine.md",
             severity=Severity.WARNING,
         )
         for name in group.members

@@ -81,7 +81,7 @@ class CreateCluster(_ClusterStep):
                 f"{spec.data_dir} on {spec.host} contains files, but the PostgreSQL cluster {spec.name} has no "
                 "configuration on that host. Continuing would move these files aside and create a new, empty cluster "
                 "there.",
-                "Set another citus_data_dir, or reattach the data as described in docs/citus-recovery.md.",
+                "Set another citus_data_dir, or reattach the data as described in docs/recovery/citus-recovery.md.",
                 spec.host,
             )
 
@@ -235,7 +235,7 @@ class Restart(_ClusterStep):
             yield Risk(
                 "CITUS_SHARD_MOVE_RUNNING",
                 f"Restarting the primary {spec.host} would abort the running shard move.",
-                "Wait for it, or cancel it with playbooks/citus_rebalance.yml -e citus_rebalance_stop=true.",
+                "Wait for it, or cancel it with cistern.core.citus_rebalance -e citus_rebalance_stop=true.",
             )
 
     def apply(self, target: Server) -> None:

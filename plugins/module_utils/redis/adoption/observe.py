@@ -47,7 +47,7 @@ def inspect_host(spec: InspectionSpec) -> HostInspection:
             Finding(
                 "ADOPT_SERVICE_UNSUPPORTED",
                 f"{unit} is not running",
-                "Set redis_instance for a redis-server@ unit. For other installations, see docs/migrating.md",
+                "Set redis_instance for a redis-server@ unit. For other installations, see docs/integration/migrating.md",
             )
         )
     installed = packages.query_installed_packages(["redis-server", "redis-sentinel", "redis-tools"])
@@ -226,7 +226,7 @@ def _connect(unit: str, pid: int, path: str, text: str, passwords: Iterable[str]
             Finding(
                 "ADOPT_TLS_UNSUPPORTED",
                 f"{unit} has no plaintext port, or uses TLS between servers. Write its inventory "
-                "manually; see docs/redis-tls.md",
+                "manually; see docs/redis/tls.md",
             )
         )
     addresses = configuration.get_directive_value(text, "bind", "127.0.0.1").split()
@@ -242,7 +242,7 @@ def _connect(unit: str, pid: int, path: str, text: str, passwords: Iterable[str]
                 Finding(
                     "ADOPT_SERVICE_UNSUPPORTED",
                     f"port {port} is not served by {unit} with {path}. Cistern manages only "
-                    "the packaged units and configuration files; see docs/migrating.md",
+                    "the packaged units and configuration files; see docs/integration/migrating.md",
                 )
             )
         return client, password

@@ -110,7 +110,7 @@ def warn_if_primaries_share_machine(
             "CLUSTER_PRIMARIES_COLOCATED",
             f"{machines[replica].split()[0]} now hosts {len(colocated)} of {len(primaries)} primaries. If that machine "
             "fails, the remaining primaries have no majority to authorize a failover",
-            "The next run of playbooks/redis.yml moves a primary to another machine",
+            "The next run of cistern.core.redis moves a primary to another machine",
             severity=Severity.WARNING,
         )
     ]

@@ -14,7 +14,7 @@ from .state import ClusterState, NodeView
 
 # Slot counts of balanced shards differ slightly, so their memory limits per slot do too.
 CAPACITY_TOLERANCE = 0.05
-RAISE_MAXMEMORY = "Raise maxmemory with playbooks/redis.yml"
+RAISE_MAXMEMORY = "Raise maxmemory with cistern.core.redis"
 
 
 class Transfer(NamedTuple):

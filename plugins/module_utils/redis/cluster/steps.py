@@ -98,7 +98,7 @@ class ForgetNode(ClusterStep):
                 "is gone or has lost its nodes.conf. It has no replica. If its slots are reassigned, their keys are "
                 "lost, except for keys that a running node still holds.",
                 "Bring the node back with its data directory, or reassign the slots and run "
-                "playbooks/redis_restore.yml.",
+                "cistern.core.redis_restore.",
                 spec.name,
             )
 
@@ -135,7 +135,7 @@ class Replicate(ClusterStep):
             yield Risk(
                 "CLUSTER_ORPHANED_KEYS",
                 f"{self.replica} serves no slots and holds {orphaned} keys, which it would lose as a replica.",
-                "Run playbooks/doctor.yml for the commands that return them to their shards, or delete them with "
+                "Run cistern.core.doctor for the commands that return them to their shards, or delete them with "
                 "FLUSHALL.",
             )
 

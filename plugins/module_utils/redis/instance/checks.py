@@ -177,7 +177,7 @@ def check_cluster_bus_address(spec: InstanceSpec, state: InstanceState) -> list[
                     f"The cluster bus does not listen on {address} port {spec.bus_port}, and Redis cannot change the "
                     "bus address while running, so the other nodes could not reach this node",
                     f"Stop Redis with `systemctl stop {spec.unit}` and rerun. If the node is a primary, fail over to "
-                    "its replica first; see docs/redis-cluster.md.",
+                    "its replica first; see docs/redis/cluster.md.",
                 )
             ]
     return []

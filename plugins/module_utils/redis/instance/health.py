@@ -76,7 +76,7 @@ def _find_unknown_replicas(deployment: Deployment, primary: topology.NodeState |
         Finding(
             "REDIS_REPLICA_NOT_IN_INVENTORY",
             f"the primary has a replica at {endpoint.replace(' ', ' port ')}, which is not in the inventory",
-            "Add its host to the inventory, or stop it: see docs/replace-machine.md",
+            "Add its host to the inventory, or stop it: see docs/recovery/replace-machine.md",
         ).as_warning()
         for endpoint in listening
         if endpoint not in deployment.hosts

@@ -344,7 +344,7 @@ def find_risks_of_restart(spec: InstanceSpec, state: InstanceState) -> Iterator[
             "REDIS_DOWNGRADE_REFUSED",
             f"{spec.host} runs Redis {running}, but the installed package is {installed}, "
             "which may be unable to read the data files after a restart.",
-            f"Install {running} or later. To roll back an upgrade, see docs/redis-upgrade.md.",
+            f"Install {running} or later. To roll back an upgrade, see docs/redis/upgrade.md.",
         )
     old, new = state.current, get_settings_after_change(spec, state)
     is_primary = state.online_replicas is not None
@@ -356,5 +356,5 @@ def find_risks_of_restart(spec: InstanceSpec, state: InstanceState) -> Iterator[
             "REDIS_RESTART_UNSAFE",
             f"The configuration file {spec.conf.path} on {spec.host} {problem}, so a "
             "restart would not load the current data.",
-            "Run playbooks/redis.yml first.",
+            "Run cistern.core.redis first.",
         )

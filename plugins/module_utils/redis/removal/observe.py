@@ -167,7 +167,7 @@ def _refuse_during_tls_migration(deployment: Deployment, conf: str) -> None:
             Finding(
                 "TLS_MIGRATION_IN_PROGRESS",
                 f"{deployment.name} is migrating from the TLS mode {present} to {deployment.tls}. Nothing was removed",
-                "Run playbooks/redis.yml until the migration is complete, then rerun the removal.",
+                "Run cistern.core.redis until the migration is complete, then rerun the removal.",
                 subject="redis_tls",
             )
         )

@@ -72,7 +72,7 @@ def _refuse_primary(deployment: Deployment, state: RemovalState) -> None:
             Finding(
                 "REDIS_REMOVAL_IS_PRIMARY",
                 f"This instance is the primary of {name}",
-                f"Switch over first: ansible-playbook playbooks/redis_failover.yml -e cistern_target={name}",
+                f"Switch over first: run cistern.core.redis_failover -e cistern_target={name}",
             )
         )
     if state.slots is None and state.is_running:

@@ -54,7 +54,7 @@ def _find_risk_of_removing_last_copy(spec: RemovalSpec, deployment: Deployment, 
             "REDIS_REMOVAL_PRIMARY_LEAVES",
             f"{spec.host or spec.unit} is a replica of {upstream}, which is being removed too or is not a member of "
             f"{deployment.name}.",
-            "Switch over to a remaining member with playbooks/redis_failover.yml first.",
+            "Switch over to a remaining member with cistern.core.redis_failover first.",
             spec.host or deployment.name,
         )
     else:
@@ -63,7 +63,7 @@ def _find_risk_of_removing_last_copy(spec: RemovalSpec, deployment: Deployment, 
             "REDIS_REMOVAL_LAST_COPY",
             f"{spec.host or spec.unit} may hold data that no other instance of the deployment {deployment.name} has. "
             f"This instance has {amount}, and {others}.",
-            "Repair the deployment with playbooks/redis.yml first. A confirmed removal keeps the data files.",
+            "Repair the deployment with cistern.core.redis first. A confirmed removal keeps the data files.",
             spec.host or deployment.name,
         )
 
@@ -77,6 +77,6 @@ def _find_risk_of_removing_required_replica(
             f"Without {spec.host or spec.unit}, the primary of {deployment.name} would reject writes: "
             f"min-replicas-to-write is {state.required_replicas}, and {state.remaining_replicas} of the remaining "
             "replicas are connected.",
-            "Repair the remaining replicas, or lower that setting, with playbooks/redis.yml first.",
+            "Repair the remaining replicas, or lower that setting, with cistern.core.redis first.",
             spec.host or deployment.name,
         )

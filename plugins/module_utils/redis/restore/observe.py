@@ -86,7 +86,7 @@ def require_transferred_backup(spec: RestoreSpec) -> None:
             Finding(
                 "RESTORE_NOT_TRANSFERRED",
                 f"backup {spec.backup.id} was not copied from {spec.backup.stored_on} to this host, possibly because "
-                "this host became the primary during the run; run playbooks/redis_restore.yml again",
+                "this host became the primary during the run; run cistern.core.redis_restore again",
             )
         )
 

@@ -164,7 +164,7 @@ class Run(BaseRun[RestoreState, "Run"]):
 
     def _handle_failure(self) -> Finding:
         if self.is_verified:
-            remedy = "Run playbooks/redis.yml to reset the temporary settings"
+            remedy = "Run cistern.core.redis to reset the temporary settings"
             return Finding("RESTORE_CLEANUP_INCOMPLETE", "The backup was restored", remedy)
         if self.is_loaded:
             return self._explain_incomplete_restore(

@@ -82,7 +82,7 @@ def _require_same_default_user(spec: RotationSpec, state: RotationState) -> None
                 "ACL_DEFAULT_USER_MISMATCH",
                 f"The Redis user `default` is {'on' if state.is_default_enabled else 'off'} on the server, which "
                 "differs from redis_default_user",
-                "Put the previous passwords back in the inventory, run playbooks/redis.yml to apply "
+                "Put the previous passwords back in the inventory, run cistern.core.redis to apply "
                 "redis_default_user, then rotate the passwords",
             )
         )

@@ -3,7 +3,7 @@
 systemd runs it around a replicated server: `check|started|stopped UNIT`.
 
 `check` exits with status 1 if the server must not start yet. systemd then runs it again after RestartSec.
-See docs/redis-start-guard.md.
+See docs/concepts/start-guard.md.
 """
 
 from __future__ import annotations
@@ -114,7 +114,7 @@ class Guard:
         finding = Finding(
             "REDIS_START_BLOCKED",
             f"{self.unit} was not started. {reason}",
-            "See docs/redis-start-guard.md for safe remedies. To force the start, which can overwrite newer data on "
+            "See docs/concepts/start-guard.md for safe remedies. To force the start, which can overwrite newer data on "
             f"the other members: runuser -u {flavors.LOCAL.name} -- touch "
             f"{state.get_state_file_path(self.unit, 'override')}",
         )

@@ -309,7 +309,7 @@ class AttachReplica(SwitchoverStep):
                 "SWITCHOVER_INSTANCE_DIVERGED",
                 f"{self.node.host} is not a replica of {spec.hosts[state.primary]} and may hold writes that the "
                 "primary lacks.",
-                "Run playbooks/redis.yml first, which reports the data that this server would lose as a replica.",
+                "Run cistern.core.redis first, which reports the data that this server would lose as a replica.",
             )
 
     def apply(self, target: Run) -> None:

@@ -116,7 +116,7 @@ def _describe_unknown_node(case: Diagnosis, cluster: Cluster, node: UnknownNode)
     if node.slots:
         evidence["recovery"] = (
             "CLUSTER FORGET would make the keys in its slots unavailable. If the node is yours, add it to "
-            "the inventory. playbooks/redis_remove.yml can then move its slots and remove it."
+            "the inventory. cistern.core.redis_remove can then move its slots and remove it."
         )
         fix = case.format_cli(host, "cluster nodes")
     text = f"{cluster.spec.name} has a node that is not in the inventory: {node.endpoint}."

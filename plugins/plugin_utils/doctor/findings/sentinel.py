@@ -176,7 +176,7 @@ def _describe_missing_peers(
         "and the firewalls and routes between the hosts."
     )
     if stopped:
-        advice += f" Start the Sentinel on {join_names(stopped)} with playbooks/redis.yml."
+        advice += f" Start the Sentinel on {join_names(stopped)} with cistern.core.redis."
     return {**evidence, "recovery": advice}, tests[0]
 
 

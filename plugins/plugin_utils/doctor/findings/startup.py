@@ -51,7 +51,7 @@ def describe_corrupt_data_file(case: Diagnosis, instance: Instance, corruption: 
         fix = f"{program} {file}"
         recovery = (
             "An RDB file cannot be repaired. Start a member that has the data and rerun the doctor, or move the "
-            "files aside, start the server and restore a backup (docs/redis-restore.md)."
+            "files aside, start the server and restore a backup (docs/recovery/redis-restore.md)."
         )
     evidence = {"error": corruption.error, "recovery": recovery}
     return case.make_finding(

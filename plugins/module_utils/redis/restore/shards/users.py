@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping
 
 from ...cluster.observe import Nodes
 
-# The only user that can write during a restore. If it is left behind, playbooks/redis.yml removes it.
+# The only user that can write during a restore. If it is left behind, cistern.core.redis removes it.
 USER = "cistern-restore"
 # {user: rules}
 Rules = dict[str, list[str]]

@@ -6,7 +6,7 @@ fires:
   finding:
     message: [redis1]
     evidence: [cart]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --check --limit redis1,redis2,redis3
+    fix: ansible-playbook -i inventories/staging cistern.core.redis --check --limit redis1,redis2,redis3
 # The server does not list its users.
 quiet:
   have:

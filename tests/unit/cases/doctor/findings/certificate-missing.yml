@@ -11,7 +11,7 @@ fires:
   finding:
     message: [/etc/ssl/cistern-citus/node.crt]
     evidence: [/etc/ssl/cistern-citus/node.crt]
-    fix: ansible-playbook -i inventories/staging playbooks/citus.yml --tags citus_configure
+    fix: ansible-playbook -i inventories/staging cistern.core.citus --tags citus_configure
 quiet:
   have:
     db1:

@@ -7,8 +7,8 @@ fires:
     - db1 CITUS_DATA_MISSING
   finding:
     message: [/var/lib/postgresql/17/citus]
-    evidence: [docs/citus-recovery.md]
-    fix: ansible-playbook -i inventories/staging playbooks/citus.yml --check
+    evidence: [docs/recovery/citus-recovery.md]
+    fix: ansible-playbook -i inventories/staging cistern.core.citus --check
 quiet:
   have:
     db1:

@@ -18,7 +18,7 @@ fires:
   finding:
     message: [PostgreSQL]
     evidence: [postgresql@17-citus.service]
-    fix: ansible-playbook -i inventories/staging playbooks/citus.yml
+    fix: ansible-playbook -i inventories/staging cistern.core.citus
 quiet:
   have:
     db1:

@@ -9,7 +9,7 @@ fires:
   findings: [db4 CITUS_NODE_ADDRESS_CHANGED]
   finding:
     message: [db4, 192.0.2.99]
-    fix: ansible-playbook -i inventories/staging playbooks/citus.yml --check
+    fix: ansible-playbook -i inventories/staging cistern.core.citus --check
 # A standby can be copied from its primary again.
 quiet:
   have:

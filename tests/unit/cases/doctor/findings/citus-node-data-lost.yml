@@ -5,8 +5,8 @@ fires:
   findings: [db4 CITUS_NODE_DATA_LOST]
   finding:
     message: [db4, 4]
-    evidence: [docs/citus-recovery.md]
-    fix: ansible-playbook -i inventories/staging playbooks/citus_restore.yml -e cistern_target=chat
+    evidence: [docs/recovery/citus-recovery.md]
+    fix: ansible-playbook -i inventories/staging cistern.core.citus_restore -e cistern_target=chat
 # A standby can be copied from its primary again.
 quiet:
   have:

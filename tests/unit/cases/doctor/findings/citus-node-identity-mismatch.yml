@@ -7,8 +7,8 @@ fires:
     - db1 CITUS_NODE_IDENTITY_MISMATCH
   finding:
     message: [db1, 2, 0]
-    evidence: [docs/citus-recovery.md]
-    fix: ansible-playbook -i inventories/staging playbooks/citus.yml --check
+    evidence: [docs/recovery/citus-recovery.md]
+    fix: ansible-playbook -i inventories/staging cistern.core.citus --check
 quiet:
   have:
     db1:

@@ -8,7 +8,7 @@ fires:
     - db1 CITUS_NODE_UNREACHABLE
   finding:
     message: [db1]
-    fix: ansible-playbook -i inventories/staging playbooks/citus.yml
+    fix: ansible-playbook -i inventories/staging cistern.core.citus
 quiet:
   have:
     db1:

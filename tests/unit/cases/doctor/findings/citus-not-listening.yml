@@ -16,7 +16,7 @@ fires:
   finding:
     message: [PostgreSQL, 192.0.2.15, 5432]
     evidence: [[127.0.0.1, 5432]]
-    fix: ansible-playbook -i inventories/staging playbooks/citus.yml
+    fix: ansible-playbook -i inventories/staging cistern.core.citus
 quiet:
   have:
     db1:

@@ -11,7 +11,7 @@ fires:
   finding:
     message: [PostgreSQL]
     evidence: [[17.6-0+deb13u1, 17.7-0+deb13u1]]
-    fix: ansible-playbook -i inventories/staging playbooks/citus_upgrade.yml -e cistern_target=chat
+    fix: ansible-playbook -i inventories/staging cistern.core.citus_upgrade -e cistern_target=chat
 quiet:
   have:
     db1:

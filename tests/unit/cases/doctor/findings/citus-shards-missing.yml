@@ -7,8 +7,8 @@ fires:
     - db1 CITUS_SHARDS_MISSING
   finding:
     message: [db1, 1, 2, 102009]
-    evidence: [docs/citus-recovery.md]
-    fix: ansible-playbook -i inventories/staging playbooks/citus_restore.yml -e cistern_target=chat
+    evidence: [docs/recovery/citus-recovery.md]
+    fix: ansible-playbook -i inventories/staging cistern.core.citus_restore -e cistern_target=chat
 quiet:
   have:
     db1:

@@ -10,7 +10,7 @@ fires:
   finding:
     message: [PostgreSQL]
     evidence: [[17.6-1.pgdg13+1, 17.7-1.pgdg13+1]]
-    fix: ansible-playbook -i inventories/staging playbooks/citus_upgrade.yml -e cistern_target=chat
+    fix: ansible-playbook -i inventories/staging cistern.core.citus_upgrade -e cistern_target=chat
 quiet:
   # citus_upgrade.yml would not install this release.
   want: {hosts: {db1: {citus_version: 13.0.3}}}

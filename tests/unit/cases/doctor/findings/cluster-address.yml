@@ -18,7 +18,7 @@ fires:
     - feed2 CLUSTER_ADDRESS
   finding:
     evidence: [203.0.113.5 6379, 192.0.2.22 6379]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml
+    fix: ansible-playbook -i inventories/staging cistern.core.redis
 quiet:
   # Only one node has an outdated address.
   have:

@@ -10,7 +10,7 @@ fires:
   findings:
     - feed2 CLUSTER_KEYS_STRAY
   finding:
-    evidence: [[5, 5, 7-9, 11000], feed1, ansible-playbook -i inventories/staging playbooks/redis.yml]
+    evidence: [[5, 5, 7-9, 11000], feed1, ansible-playbook -i inventories/staging cistern.core.redis]
     fix: for slot in 5 $(seq 7 9); do redis-cli cluster setslot $slot importing id-feed1; done
 quiet:
   have:

@@ -22,7 +22,7 @@ fires:
   finding:
     message: [feed1, feed4, 2, 3]
     evidence: [192.0.2.21]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml
+    fix: ansible-playbook -i inventories/staging cistern.core.redis
 quiet:
   # All three replicas were promoted, so each machine still has one primary.
   have:

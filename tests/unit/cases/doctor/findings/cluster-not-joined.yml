@@ -25,7 +25,7 @@ fires:
     - feed6 CLUSTER_NOT_JOINED
   finding:
     message: [feed]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml
+    fix: ansible-playbook -i inventories/staging cistern.core.redis
 quiet:
   have:
     feed6:

@@ -16,7 +16,7 @@ fires:
     - feed4 CLUSTER_REPLICA_COLOCATED
   finding:
     message: [feed1]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml
+    fix: ansible-playbook -i inventories/staging cistern.core.redis
 quiet:
   # Each replica now follows a different primary, but still one on another machine.
   have:

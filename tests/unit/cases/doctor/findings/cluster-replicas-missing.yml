@@ -24,7 +24,7 @@ fires:
   finding:
     message: [feed1, 0, 1, 33.3 %]
     evidence: [[5461, 0-5460]]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml
+    fix: ansible-playbook -i inventories/staging cistern.core.redis
 quiet:
   # The replica was not queried.
   have:

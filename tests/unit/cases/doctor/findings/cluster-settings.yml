@@ -9,7 +9,7 @@ fires:
   finding:
     message: [feed, cluster-node-timeout]
     evidence: [[feed1, 5000], [feed3, '15000']]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml
+    fix: ansible-playbook -i inventories/staging cistern.core.redis
 quiet:
   # This setting may differ between nodes.
   have:

@@ -19,7 +19,7 @@ fires:
   finding:
     message: [feed]
     evidence: [[feed1, 1, 7, migrating, feed2], [feed2, 1, 7, importing, feed1]]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml
+    fix: ansible-playbook -i inventories/staging cistern.core.redis
 quiet:
   have:
     feed2:

@@ -12,7 +12,7 @@ fires:
     - feed1 CLUSTER_SLOTS_UNCOVERED
   finding:
     message: [feed, 1, 5461]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml
+    fix: ansible-playbook -i inventories/staging cistern.core.redis
 quiet:
   have:
     feed1:

@@ -8,7 +8,7 @@ fires:
   finding:
     message: [/var/lib/redis]
     evidence: [/var/lib/redis]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3
+    fix: ansible-playbook -i inventories/staging cistern.core.redis --limit redis1,redis2,redis3
 # Persistence is disabled.
 quiet:
   have:

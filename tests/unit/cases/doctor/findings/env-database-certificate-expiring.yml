@@ -9,7 +9,7 @@ fires:
   finding:
     message: [192.0.2.15 5432]
     evidence: [12 days]
-    fix: ansible-playbook -i inventories/staging playbooks/citus.yml --tags citus_configure
+    fix: ansible-playbook -i inventories/staging cistern.core.citus --tags citus_configure
 quiet:
   have:
     watch1:

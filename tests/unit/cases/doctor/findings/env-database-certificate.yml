@@ -11,7 +11,7 @@ fires:
   finding:
     message: [192.0.2.15 5432]
     evidence: [certificate has expired]
-    fix: ansible-playbook -i inventories/staging playbooks/app_env.yml --limit watch1
+    fix: ansible-playbook -i inventories/staging cistern.core.app_env --limit watch1
 quiet:
   have:
     watch1:

@@ -10,7 +10,7 @@ fires:
   finding:
     message: [192.0.2.15 5432, DATABASE_URL]
     evidence: [password authentication failed for user "chat_app"]
-    fix: ansible-playbook -i inventories/staging playbooks/app_env.yml --limit watch1
+    fix: ansible-playbook -i inventories/staging cistern.core.app_env --limit watch1
 # The inventory has no Citus cluster.
 quiet:
   have:

@@ -20,7 +20,7 @@ fires:
   finding:
     message: [/srv/app/.env]
     evidence: [No such file or directory]
-    fix: ansible-playbook -i inventories/staging playbooks/app_env.yml --limit watch1
+    fix: ansible-playbook -i inventories/staging cistern.core.app_env --limit watch1
 quiet:
   have:
     watch1:

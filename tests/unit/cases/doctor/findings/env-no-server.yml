@@ -14,7 +14,7 @@ fires:
     - watch1 ENV_NO_SERVER
   finding:
     message: [REDIS_URL]
-    fix: ansible-playbook -i inventories/staging playbooks/app_env.yml --limit watch1
+    fix: ansible-playbook -i inventories/staging cistern.core.app_env --limit watch1
 quiet:
   have:
     watch1:

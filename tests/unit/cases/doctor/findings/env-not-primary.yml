@@ -66,7 +66,7 @@ fires:
   finding:
     message: [192.0.2.11 6379]
     evidence: [replica, redis2]
-    fix: ansible-playbook -i inventories/staging playbooks/app_env.yml -e app_env_primary=redis2
+    fix: ansible-playbook -i inventories/staging cistern.core.app_env -e app_env_primary=redis2
 quiet:
   have:
     watch1:

@@ -12,7 +12,7 @@ fires:
   finding:
     message: [192.0.2.11 6379, REDIS_PASSWORD]
     evidence: [WRONGPASS invalid username-password pair or user is disabled.]
-    fix: ansible-playbook -i inventories/staging playbooks/app_env.yml --limit watch1
+    fix: ansible-playbook -i inventories/staging cistern.core.app_env --limit watch1
 quiet:
   have:
     watch1:

@@ -12,7 +12,7 @@ fires:
   finding:
     message: [192.0.2.11 6379]
     evidence: [DENIED Redis is running in protected mode]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml
+    fix: ansible-playbook -i inventories/staging cistern.core.redis
 quiet:
   have:
     watch1:

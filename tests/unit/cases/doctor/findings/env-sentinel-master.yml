@@ -18,7 +18,7 @@ fires:
   finding:
     message: [REDIS_SENTINEL_MASTER]
     evidence: [[REDIS_SENTINEL_MASTER, cash]]
-    fix: ansible-playbook -i inventories/staging playbooks/app_env.yml --limit watch1
+    fix: ansible-playbook -i inventories/staging cistern.core.app_env --limit watch1
 quiet:
   have:
     watch1:

@@ -24,7 +24,7 @@ fires:
     evidence:
       - ['192.0.2.11:26379', '192.0.2.12:26379', '192.0.2.13:26379']
       - WRONGPASS invalid username-password pair
-    fix: ansible-playbook -i inventories/staging playbooks/app_env.yml --limit watch1
+    fix: ansible-playbook -i inventories/staging cistern.core.app_env --limit watch1
 quiet:
   have:
     watch1:

@@ -7,7 +7,7 @@ fires:
   finding:
     message: [old]
     evidence: [cistern_confirm=old]
-    fix: ansible-playbook -i inventories/staging playbooks/citus.yml --check
+    fix: ansible-playbook -i inventories/staging cistern.core.citus --check
 quiet:
   have:
     db1: {etcd: {members: {db1: {alarms: []}}}}

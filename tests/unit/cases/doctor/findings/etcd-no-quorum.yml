@@ -5,7 +5,7 @@ fires:
     db3: *view
   findings: [db1 ETCD_NO_QUORUM]
   finding:
-    evidence: [[db1, active, db2, db3], docs/citus-etcd.md]
+    evidence: [[db1, active, db2, db3], docs/citus/etcd.md]
     fix: journalctl --unit cistern-etcd.service --lines 30
 quiet:
   have:

@@ -11,7 +11,7 @@ fires:
     - redis3 HOST_NOT_INSPECTED
   finding:
     evidence: [Timed out after 45 seconds.]
-    fix: ansible-playbook -i inventories/staging playbooks/doctor.yml -vvv --limit redis3
+    fix: ansible-playbook -i inventories/staging cistern.core.doctor -vvv --limit redis3
 # A host outside --limit is not queried.
 quiet:
   have:

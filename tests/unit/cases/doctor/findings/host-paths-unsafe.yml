@@ -11,7 +11,7 @@ fires:
   findings: [redis1 HOST_PATHS_UNSAFE]
   finding:
     evidence: [[FILE_LINK_UNTRUSTED, /etc/redis/redis.conf]]
-    fix: ansible-playbook -i inventories/staging playbooks/doctor.yml --limit redis1
+    fix: ansible-playbook -i inventories/staging cistern.core.doctor --limit redis1
 quiet:
   have:
     redis1: gone

@@ -7,7 +7,7 @@ fires:
   findings:
     - redis1 KERNEL_HUGEPAGES
   finding:
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1
+    fix: ansible-playbook -i inventories/staging cistern.core.redis --limit redis1
 quiet:
   have:
     redis1:

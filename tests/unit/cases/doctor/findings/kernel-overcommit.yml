@@ -8,7 +8,7 @@ fires:
     - redis1 KERNEL_OVERCOMMIT
   finding:
     message: [vm.overcommit_memory, 0]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1
+    fix: ansible-playbook -i inventories/staging cistern.core.redis --limit redis1
 # The setting only matters on hosts with Redis.
 quiet:
   have:

@@ -11,7 +11,7 @@ fires:
   finding:
     message: [/etc/redis/redis.conf]
     evidence: [Bad directive or wrong number of arguments >>> 'maxmemroy 256mb']
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3
+    fix: ansible-playbook -i inventories/staging cistern.core.redis --limit redis1,redis2,redis3
 quiet:
   have:
     redis2:

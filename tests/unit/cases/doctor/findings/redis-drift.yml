@@ -10,7 +10,7 @@ fires:
   finding:
     message: [redis.conf]
     evidence: [[maxmemory, timeout]]
-    fix: ansible-playbook -i inventories/staging playbooks/site.yml --check --diff --limit redis1
+    fix: ansible-playbook -i inventories/staging cistern.core.site --check --diff --limit redis1
 quiet:
   have:
     redis1:

@@ -21,7 +21,7 @@ fires:
   finding:
     message: [cache, redis1, redis2]
     evidence: [[redis1, primary], [redis2, primary], [redis3, replica]]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3
+    fix: ansible-playbook -i inventories/staging cistern.core.redis --limit redis1,redis2,redis3
 quiet:
   have:
     redis2:

@@ -18,7 +18,7 @@ fires:
     severity: warning
     message: [192.0.2.12, 6379]
     evidence: [[127.0.0.1, 6379]]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3
+    fix: ansible-playbook -i inventories/staging cistern.core.redis --limit redis1,redis2,redis3
 quiet:
   have:
     redis2:

@@ -31,7 +31,7 @@ fires:
   finding:
     message: [cache]
     evidence: [[redis1, replica], [redis2, replica], [redis3, replica]]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3
+    fix: ansible-playbook -i inventories/staging cistern.core.redis --limit redis1,redis2,redis3
 # redis2 is the primary after a failover.
 quiet:
   have:

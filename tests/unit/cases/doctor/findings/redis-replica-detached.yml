@@ -11,7 +11,7 @@ fires:
   finding:
     message: [redis2]
     evidence: [192.0.2.12 6379]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3
+    fix: ansible-playbook -i inventories/staging cistern.core.redis --limit redis1,redis2,redis3
 quiet:
   have:
     redis3:

@@ -8,7 +8,7 @@ fires:
     - redis2 REDIS_RESTART_PENDING
   finding:
     evidence: [7.0.15, 7.0.15]
-    fix: ansible-playbook -i inventories/staging playbooks/redis_restart.yml -e cistern_target=cache
+    fix: ansible-playbook -i inventories/staging cistern.core.redis_restart -e cistern_target=cache
 quiet:
   have:
     redis2:

@@ -12,7 +12,7 @@ fires:
   finding:
     severity: warning
     evidence: [REDIS_START_BLOCKED]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --check --limit redis1,redis2,redis3
+    fix: ansible-playbook -i inventories/staging cistern.core.redis --check --limit redis1,redis2,redis3
 quiet:
   have:
     redis2:

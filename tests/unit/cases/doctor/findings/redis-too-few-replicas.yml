@@ -10,7 +10,7 @@ fires:
     - redis1 REDIS_TOO_FEW_REPLICAS
   finding:
     message: [redis1, 0, min-replicas-to-write, 1]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3
+    fix: ansible-playbook -i inventories/staging cistern.core.redis --limit redis1,redis2,redis3
 quiet:
   have:
     redis1:

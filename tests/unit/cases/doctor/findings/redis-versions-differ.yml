@@ -12,7 +12,7 @@ fires:
   finding:
     message: [cache, redis2]
     evidence: [[redis1, 7.0.15], [redis2, 7.0.11], [redis3, 7.0.15]]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml
+    fix: ansible-playbook -i inventories/staging cistern.core.redis
 quiet:
   have:
     redis1:

@@ -8,7 +8,7 @@ fires:
     - redis2 SENTINEL_AUTH_DISABLED
   finding:
     evidence: [ERR AUTH <password> called without any password configured]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3
+    fix: ansible-playbook -i inventories/staging cistern.core.redis --limit redis1,redis2,redis3
 quiet:
   have:
     redis2:

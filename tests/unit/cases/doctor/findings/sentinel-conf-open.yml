@@ -9,7 +9,7 @@ fires:
   finding:
     message: [/etc/redis/sentinel.conf]
     evidence: ['0644']
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3
+    fix: ansible-playbook -i inventories/staging cistern.core.redis --limit redis1,redis2,redis3
 quiet:
   have:
     redis2:

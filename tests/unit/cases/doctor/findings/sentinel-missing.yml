@@ -27,7 +27,7 @@ fires:
     - redis2 SENTINEL_MISSING
   finding:
     evidence: [redis-sentinel.service]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3
+    fix: ansible-playbook -i inventories/staging cistern.core.redis --limit redis1,redis2,redis3
 quiet:
   have:
     redis2:

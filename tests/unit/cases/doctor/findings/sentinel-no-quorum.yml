@@ -62,7 +62,7 @@ fires:
   finding:
     message: [cache]
     evidence: [[1, 3], 2, NOQUORUM 1 usable Sentinels.]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --tags redis_sentinel
+    fix: ansible-playbook -i inventories/staging cistern.core.redis --tags redis_sentinel
 quiet:
   have:
     redis2:

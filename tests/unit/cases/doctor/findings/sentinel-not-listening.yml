@@ -17,7 +17,7 @@ fires:
   finding:
     message: [192.0.2.12, 26379]
     evidence: [[127.0.0.1, 26379]]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3
+    fix: ansible-playbook -i inventories/staging cistern.core.redis --limit redis1,redis2,redis3
 quiet:
   have:
     redis2:

@@ -8,7 +8,7 @@ fires:
     - redis2 SENTINEL_NOT_MONITORING
   finding:
     message: [cache]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --tags redis_sentinel
+    fix: ansible-playbook -i inventories/staging cistern.core.redis --tags redis_sentinel
 # Additional monitors are harmless.
 quiet:
   have:

@@ -19,7 +19,7 @@ fires:
   finding:
     message: [redis_sentinel_password]
     evidence: [WRONGPASS invalid username-password pair or user is disabled., /etc/redis/sentinel.conf]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --limit redis1,redis2,redis3
+    fix: ansible-playbook -i inventories/staging cistern.core.redis --limit redis1,redis2,redis3
 # The Sentinel accepts the password. A different password in its file is configuration drift.
 quiet:
   have:

@@ -10,7 +10,7 @@ fires:
   finding:
     message: [cache, redis3]
     evidence: [[redis1, 2], [redis2, 2], [redis3, 1], 2]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml --tags redis_sentinel
+    fix: ansible-playbook -i inventories/staging cistern.core.redis --tags redis_sentinel
 quiet:
   want:
     hosts:

@@ -24,7 +24,7 @@ fires:
     - redis1 SENTINEL_TOO_FEW
   finding:
     message: [cache, 2]
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml
+    fix: ansible-playbook -i inventories/staging cistern.core.redis
 quiet:
   have:
     redis1:

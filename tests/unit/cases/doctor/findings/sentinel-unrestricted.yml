@@ -6,7 +6,7 @@ fires:
   findings:
     - redis2 SENTINEL_UNRESTRICTED
   finding:
-    fix: ansible-playbook -i inventories/staging playbooks/redis.yml
+    fix: ansible-playbook -i inventories/staging cistern.core.redis
 quiet:
   have:
     redis2:

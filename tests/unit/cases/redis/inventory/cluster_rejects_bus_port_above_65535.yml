@@ -21,4 +21,4 @@ hosts:
 errors:
   - [CLUSTER_BUS_PORT_INVALID, cache, redis_port, a1, 70000, 10000, 55535, cluster-port, '7.0']
 warnings:
-  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 70000, 'cistern_firewall: true', docs/firewall.md]
+  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 70000, 'cistern_firewall: true', docs/infrastructure/firewall.md]

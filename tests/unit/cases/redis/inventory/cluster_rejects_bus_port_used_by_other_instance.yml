@@ -21,4 +21,4 @@ hosts:
 errors:
   - [REDIS_PORT_DUPLICATE, redis_port, cluster-port, [16379, a1, 10.0.0.1], '[a1, a2]']
 warnings:
-  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 26379, 'cistern_firewall: true', docs/firewall.md]
+  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 26379, 'cistern_firewall: true', docs/infrastructure/firewall.md]

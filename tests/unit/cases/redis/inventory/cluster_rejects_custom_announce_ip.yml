@@ -24,4 +24,4 @@ hosts:
 errors:
   - [REDIS_DIRECTIVE_MANAGED, cluster-announce-ip, redis_config, redis_address]
 warnings:
-  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'cistern_firewall: true', docs/firewall.md]
+  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'cistern_firewall: true', docs/infrastructure/firewall.md]

@@ -21,4 +21,4 @@ hosts:
 errors:
   - [VAR_DIFFERS_BETWEEN_HOSTS, cache, redis_password, group_vars]
 warnings:
-  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'cistern_firewall: true', docs/firewall.md]
+  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'cistern_firewall: true', docs/infrastructure/firewall.md]

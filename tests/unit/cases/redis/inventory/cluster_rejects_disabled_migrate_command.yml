@@ -24,4 +24,4 @@ hosts:
 errors:
   - [REDIS_RENAME_REQUIRED_COMMAND, rename-command, redis_group_config, MIGRATE]
 warnings:
-  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'cistern_firewall: true', docs/firewall.md]
+  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'cistern_firewall: true', docs/infrastructure/firewall.md]

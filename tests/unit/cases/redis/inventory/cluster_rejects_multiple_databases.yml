@@ -24,4 +24,4 @@ hosts:
 errors:
   - [CLUSTER_MULTIPLE_DATABASES, cache, databases, redis_config, 0]
 warnings:
-  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'cistern_firewall: true', docs/firewall.md]
+  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'cistern_firewall: true', docs/infrastructure/firewall.md]

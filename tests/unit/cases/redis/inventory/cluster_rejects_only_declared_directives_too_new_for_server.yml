@@ -10,5 +10,5 @@ hosts:
 errors:
   - [REDIS_DIRECTIVE_TOO_NEW, cluster-ping-interval, redis_host_config, ['7.2', '7.0'], '[c]']
 warnings:
-  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 'cistern_firewall: true', docs/firewall.md]
+  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 'cistern_firewall: true', docs/infrastructure/firewall.md]
   - [CLUSTER_NO_REPLICAS, cache, redis_cluster_replicas, 0, 3, 1/3]

@@ -21,4 +21,4 @@ hosts:
 errors:
   - [CLUSTER_REPLACED_HOST_UNKNOWN, cache, redis_cluster_replaces, z9, a1]
 warnings:
-  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'cistern_firewall: true', docs/firewall.md]
+  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'cistern_firewall: true', docs/infrastructure/firewall.md]

@@ -21,4 +21,4 @@ hosts:
 errors:
   - [CLUSTER_TOO_FEW_MACHINES, cache, [3, 2, 10.0.0.1]]
 warnings:
-  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 16381, 'cistern_firewall: true', docs/firewall.md]
+  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 16381, 'cistern_firewall: true', docs/infrastructure/firewall.md]

@@ -24,4 +24,4 @@ hosts:
 errors:
   - [REDIS_MIN_REPLICAS_UNSATISFIABLE, cache, min-replicas-to-write, redis_group_config, redis_cluster_replicas, [2, 1]]
 warnings:
-  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'cistern_firewall: true', docs/firewall.md]
+  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'cistern_firewall: true', docs/infrastructure/firewall.md]

@@ -23,4 +23,4 @@ hosts:
     says: {redis_address: 10.0.0.3, redis_instance: second, redis_port: 6380}
 warnings:
   - [REDIS_PERSISTENCE_DISABLED, cache, appendonly, cluster-node-timeout]
-  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'cistern_firewall: true', docs/firewall.md]
+  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'cistern_firewall: true', docs/infrastructure/firewall.md]

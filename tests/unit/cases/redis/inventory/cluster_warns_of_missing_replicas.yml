@@ -10,5 +10,5 @@ hosts:
     machine: 10.0.0.3
     says: {redis_address: 10.0.0.3}
 warnings:
-  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 'cistern_firewall: true', docs/firewall.md]
+  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 'cistern_firewall: true', docs/infrastructure/firewall.md]
   - [CLUSTER_NO_REPLICAS, cache, redis_cluster_replicas, 0, 3, 1/3]

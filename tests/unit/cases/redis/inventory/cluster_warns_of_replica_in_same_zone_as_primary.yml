@@ -20,4 +20,4 @@ hosts:
     says: {redis_address: 10.0.0.3, redis_instance: second, redis_port: 6380, redis_zone: y}
 warnings:
   - [CLUSTER_REPLICA_SAME_ZONE, cache, redis_zone, [b2, a1, 33 %]]
-  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'cistern_firewall: true', docs/firewall.md]
+  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'cistern_firewall: true', docs/infrastructure/firewall.md]

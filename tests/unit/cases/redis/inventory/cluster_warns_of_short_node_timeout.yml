@@ -5,5 +5,5 @@ hosts:
   c: {machine: 10.0.0.3}
 warnings:
   - [REDIS_FAILURE_TIMEOUT_SHORT, cache, cluster-node-timeout, redis_config, 10, 1000]
-  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 'cistern_firewall: true', docs/firewall.md]
+  - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 'cistern_firewall: true', docs/infrastructure/firewall.md]
   - [CLUSTER_NO_REPLICAS, cache, redis_cluster_replicas, 0, 3, 1/3]
