@@ -52,13 +52,14 @@ nav:
       - getting-started/quickstart-sentinel.md
       - getting-started/production-checklist.md
   - How-to guides:
-      - Set up Redis:
+      - playbooks.md
+      - Redis:
           - redis/configure.md
           - redis/replication.md
           - redis/cluster.md
           - redis/tls.md
           - redis/proxy.md
-      - Operate Redis:
+          - redis/modules.md
           - redis/switchover.md
           - redis/restart.md
           - redis/upgrade.md
@@ -77,7 +78,7 @@ nav:
           - citus/pgbouncer.md
           - citus/remove.md
           - citus/etcd.md
-      - Backup and recovery:
+      - Recovery:
           - recovery/redis-backup.md
           - recovery/redis-restore.md
           - recovery/citus-backup.md
@@ -98,7 +99,10 @@ nav:
           - infrastructure/certificate-authority.md
       - Integration:
           - integration/own-project.md
+          - integration/environments.md
+          - integration/molecule.md
           - integration/awx-ci.md
+          - integration/mirrors.md
           - integration/adopt.md
           - integration/migrating.md
       - Diagnosis:
@@ -106,6 +110,7 @@ nav:
           - diagnosis/troubleshooting.md
   - Concepts:
       - concepts/architecture.md
+      - concepts/installed.md
       - concepts/redis-modes.md
       - concepts/data-safety.md
       - concepts/start-guard.md
@@ -113,6 +118,7 @@ nav:
       - concepts/security.md
       - concepts/reliability.md
       - concepts/performance.md
+      - concepts/ubuntu.md
       - concepts/limitations.md
       - concepts/setup-guide.md
   - Reference:
@@ -131,9 +137,10 @@ nav:
       - reference/modules.md
       - Filters: reference/filters.md
       - reference/codes.md
+      - changes.md
+  - Alerts:
       - alerts.md
       - Runbooks: [alerts/*]
-      - changes.md
   - Development:
       - Contributing: contributing.md
       - development/how-to-add.md

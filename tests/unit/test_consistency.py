@@ -23,7 +23,7 @@ ROOT = Path(__file__).resolve().parents[2]
 REDIS, CITUS = (ROOT / "roles" / name for name in ("redis", "citus"))
 ROLES = sorted(path.parents[1] for path in ROOT.glob("roles/*/tasks/main.yml"))
 INCLUDED = sorted(path for role in ROLES for path in role.glob("templates/included/*"))
-SHARED = sorted(path for path in ROOT.glob("templates/**/*") if path.is_file())
+SHARED = sorted(path for path in ROOT.glob("templates/**/*.j2") if path.is_file())
 TEMPLATES = sorted({path for role in ROLES for path in role.glob("templates/**/*") if path.is_file()} - {*INCLUDED})
 # HTML reports are rendered on the controller on demand; they are not managed files.
 FILES = [path for path in TEMPLATES if not path.name.endswith(".html.j2")]

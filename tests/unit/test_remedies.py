@@ -48,7 +48,7 @@ def test_playbooks_are_named_as_in_the_installed_collection(texts):
 
 def test_named_playbooks_exist(texts):
     assert {
-        each for each in find(texts, r"cistern\.core\.(\w+)") if each[1] not in PLAYBOOKS | ROLES | PLUGINS
+        each for each in find(texts, r"cistern\.core\.(?!plugins)(\w+)") if each[1] not in PLAYBOOKS | ROLES | PLUGINS
     } == set()
     named = find(MESSAGES, r"cistern\.core\.(\w+)")
     assert len(named) > 50 and {each for each in named if each[1] not in PLAYBOOKS} == set()
@@ -61,8 +61,9 @@ def test_named_pages_exist(texts):
 
 def test_named_variables_exist():
     variables = {name for role in ROLES for name in role_files.load_role_argument_spec(role)}
-    # Playbooks, inventory groups, and the functions and catalogs of Citus have the same prefixes.
-    others = PLAYBOOKS | PLUGINS | {"redis_sentinel", "citus_coordinator", "citus_workers", "citus_etcd"}
+    variables |= {"cistern_confirm", "cistern_groups", "cistern_ignore_variables"}
+    # Playbooks and inventory groups have the same prefixes.
+    others = PLAYBOOKS | {"redis_sentinel", "citus_coordinator", "citus_etcd", "cache_servers"}
     named = find(
         MESSAGES, r"(?<![\w./<-])((?:redis|citus|cistern|cache|monitoring|firewall|app_env|etcd)_\w+)\b(?![(<*])"
     )

@@ -84,7 +84,8 @@ def check_controller_has_ca(
                 "TLS_CA_LOST",
                 f"is not the CA that signed the certificates of {holders}, so clients and peers would be locked out",
                 f"Set the variable to the certificate of the signing CA; these hosts have a copy in {host_copy}. To "
-                f"replace the CA, keep the previous one in {directory}/trusted (docs/infrastructure/certificate-authority.md)",
+                f"replace the CA, keep the previous one in {directory}/trusted "
+                "(docs/infrastructure/certificate-authority.md)",
                 subject=variable.replace("_dir", "_certificate"),
             )
         ]

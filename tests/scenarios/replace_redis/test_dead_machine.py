@@ -1,4 +1,4 @@
-"""The procedures of docs/recovery/replace-machine.md for Redis. The tests run in order, and each continues from the last."""
+"""The procedures of docs/recovery/replace-machine.md for Redis. Each test continues from the previous one."""
 
 import re
 import subprocess

@@ -83,7 +83,7 @@ def test_default_redis_settings_match_the_redis_setup_guide():
 
 
 def test_default_sentinel_settings_match_the_documentation():
-    """docs/redis/replication.md shows these values, and the measurements in docs/concepts/reliability.md depend on them."""
+    """docs/redis/replication.md shows these values, and the measurements of reliability depend on them."""
     baseline = role_files.load_vars("redis")["__redis_monitor_baseline"]
     text = (PLUGINS.parent / "docs/redis/replication.md").read_text(encoding="utf-8")
     assert baseline == {"down-after-milliseconds": 5000, "failover-timeout": 60000, "parallel-syncs": 1}

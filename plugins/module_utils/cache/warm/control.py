@@ -117,7 +117,11 @@ def _write_ca_file(job: Job, get_directory: Callable[[], str]) -> Job:
 
 
 def _skip_replica(request: Request) -> Result:
-    note = f"[CACHE_WARM_REPLICA_SKIPPED] skipped this replica of {request.deployment}; only primaries are warmed"
+    note = str(
+        Finding(
+            "CACHE_WARM_REPLICA_SKIPPED", f"skipped this replica of {request.deployment}; only primaries are warmed"
+        )
+    )
     return Result(notes=[note], primary=False, slots=[])
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
+from ...host.findings import Finding
 from .spec import Estimate, Job, Report
 
 OUTCOMES = {"full": "stopped", "warm": "skipped", "interrupted": "interrupted", "failed": "failed"}
@@ -77,4 +78,4 @@ def describe_result(report: Report) -> str:
 
 
 def describe_evictions(count: int) -> str:
-    return f"[CACHE_WARM_KEYS_EVICTED] the server evicted {count} keys during warming"
+    return str(Finding("CACHE_WARM_KEYS_EVICTED", f"the server evicted {count} keys during warming"))

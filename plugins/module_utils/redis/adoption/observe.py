@@ -47,7 +47,7 @@ def inspect_host(spec: InspectionSpec) -> HostInspection:
             Finding(
                 "ADOPT_SERVICE_UNSUPPORTED",
                 f"{unit} is not running",
-                "Set redis_instance for a redis-server@ unit. For other installations, see docs/integration/migrating.md",
+                "Set redis_instance for a redis-server@ unit. Otherwise, see docs/integration/migrating.md",
             )
         )
     installed = packages.query_installed_packages(["redis-server", "redis-sentinel", "redis-tools"])

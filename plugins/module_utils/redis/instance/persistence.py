@@ -65,7 +65,8 @@ def check_data_left_by_other_flavor(text: str, unit: str) -> list[Finding]:
                         "REDIS_FLAVOR_DATA_LEFT",
                         f"{directory} contains the data of a previous {other.title} server, which {own.title} would "
                         "not load",
-                        f"To keep the data, set redis_flavor: {other.name} and then migrate (docs/redis/valkey.md). To start "
+                        f"To keep the data, set redis_flavor: {other.name} and then migrate "
+                        "(docs/redis/valkey.md). To start "
                         f"empty, move {directory} to another path",
                     )
                 ]
