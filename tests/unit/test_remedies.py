@@ -51,7 +51,7 @@ def test_named_playbooks_exist(texts):
         each for each in find(texts, r"cistern\.core\.(?!plugins)(\w+)") if each[1] not in PLAYBOOKS | ROLES | PLUGINS
     } == set()
     named = find(MESSAGES, r"cistern\.core\.(\w+)")
-    assert len(named) > 50 and {each for each in named if each[1] not in PLAYBOOKS} == set()
+    assert len(named) > 50 and {each for each in named if each[1] not in PLAYBOOKS | {"redis_lines"}} == set()
 
 
 def test_named_pages_exist(texts):

@@ -4,4 +4,4 @@ watched:
     instance: true
     found: {missing_prerequisites: [/etc/cistern/cistern-exporter.password]}
 errors:
-  - [HOST_PREREQUISITE_MISSING, a, /etc/cistern/cistern-exporter.password, playbooks/redis.yml]
+  - [HOST_PREREQUISITE_MISSING, a, /etc/cistern/cistern-exporter.password, cistern.core.redis]
