@@ -8,6 +8,8 @@ tests:
     input_series:
       - {series: 'cistern:threshold:memory_ratio', values: '1x2 stale'}
       - {series: 'cistern:threshold:hit_rate', values: '1x30'}
+      - {series: 'cistern:threshold:xid_age', values: '1x30'}
+      - {series: 'cistern:threshold:etcd_space_ratio', values: '1x30'}
       - {series: 'cistern:threshold:hit_rate_lookups', values: '1x30'}
       - {series: 'cistern:threshold:evictions', values: '1x30'}
       - {series: 'cistern:threshold:connections_ratio', values: '1x30'}
@@ -38,7 +40,7 @@ tests:
         alertname: MonitoringThresholdsMissing
         exp_alerts:
           - exp_labels: {severity: critical}
-            exp_annotations: {values: '<25>'}
+            exp_annotations: {values: '<27>'}
   - name: 'MonitoringThresholdsMissing: fires if all thresholds are missing'
     interval: 1m
     alert_rule_test:
@@ -53,6 +55,8 @@ tests:
     input_series:
       - {series: 'cistern:threshold:memory_ratio', values: '1x30'}
       - {series: 'cistern:threshold:hit_rate', values: '1x30'}
+      - {series: 'cistern:threshold:xid_age', values: '1x30'}
+      - {series: 'cistern:threshold:etcd_space_ratio', values: '1x30'}
       - {series: 'cistern:threshold:hit_rate_lookups', values: '1x30'}
       - {series: 'cistern:threshold:evictions', values: '1x30'}
       - {series: 'cistern:threshold:connections_ratio', values: '1x30'}
