@@ -92,11 +92,13 @@ class Cluster:
         return retry(self._check_redundancy)
 
     def _check_redundancy(self):
+        for node in self.nodes.values():
+            # A rewound standby accepts connections only after the primary has written more WAL.
+            with contextlib.suppress(AssertionError):
+                node.value("SELECT CASE WHEN NOT pg_is_in_recovery() THEN txid_current() END AS v", "postgres")
         roles = {group: self.find_roles(group) for group in self.groups}
         for primary, standby in roles.values():
             streams = primary.rows("SELECT application_name FROM pg_stat_replication WHERE sync_state = 'sync'")
-            # A rewound standby starts to stream only after the primary has written more WAL.
-            primary.value("SELECT txid_current() AS v", "postgres")
             assert streams == [{"application_name": standby.name}], f"{standby} is not a synchronous standby"
         for node in self.nodes.values():
             # Shard moves connect to this address, and Patroni overrides it when it starts.
