@@ -58,6 +58,8 @@ class Source:
                 return self.render(value)
             case ast.BinOp(left, ast.Add(), right):
                 return self.render(left) + self.render(right)
+            case ast.IfExp(_, ast.Constant(int(first)), ast.Constant(int(second))):
+                return f"<{first} or {second}>"
             case ast.IfExp(_, body, orelse):
                 return self.render(body) or self.render(orelse)
             case ast.Name() if value := self._find_text(node):
@@ -99,6 +101,7 @@ def _read_python(text: str) -> Iterator[tuple[str, Text]]:
                 each.arg: each.value for each in call.keywords
             }
             texts = [source.render(given.get(name)) for name in parameters] or ["<the underlying error>"]
+            texts[1:] = [re.sub(r"^<[^>]*>$", "Depends on the case", each) for each in texts[1:]]
             for code in re.findall(f"'({CODE})'", ast.unparse(call.args[0])):
                 yield code, Text(*texts)
 
@@ -132,7 +135,9 @@ def find_public_codes() -> dict[str, list[Text]]:
     for code, text in dict.fromkeys(pairs):
         found.setdefault(code, []).append(text)
     for code, each in doctor.load_findings().items():
-        found.setdefault(code, [Text(each["means"], "The doctor prints a command for the case at hand")])
+        found.setdefault(
+            code, [Text(each["means"], "Run the command that cistern.core.doctor prints below the finding")]
+        )
     return dict(sorted(found.items()))
 
 

@@ -165,7 +165,7 @@ def test_doctor_quotes_every_reported_value_in_its_fixes(path):
 
 @settings(SETTINGS, max_examples=150)
 @given(st.sampled_from(DOCTOR_CASES.paths), TEXT, st.data())
-def test_doctor_prints_reported_text_as_text(path, text, data):
+def test_doctor_escapes_hostile_text_from_hosts(path, text, data):
     want, evidence = load_doctor_case(path)
     shown = "\n".join(format_findings(want, evidence)[1])
     old = data.draw(st.sampled_from([each for each in list_scalars(evidence) if str(each) in shown]))

@@ -35,7 +35,7 @@ def load(record_type: type[T], data: object, ignore_unknown: bool = False) -> T:
     """Build a record, or a container of records, from plain data. Raises InvalidRecord.
 
     A missing or null field gets its default. `ignore_unknown` allows other keys at the top level, such as those that
-    Ansible adds to a result. The values of a `Mapping` field are loaded on access, and those of a `dict` at once.
+    Ansible adds to a result. A field typed `Mapping` is loaded lazily, and a field typed `dict` at once.
     """
     if ignore_unknown and isinstance(data, Mapping):
         data = {name: data[name] for name in _list_fields(record_type) if name in data}  # type: ignore[arg-type]

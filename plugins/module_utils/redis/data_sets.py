@@ -148,7 +148,7 @@ def lacks_most_keys_of(server: KeyCount, peer: KeyCount) -> bool:
 
 
 def build_missing_keys_risk(host: str, replica: KeyCount, primary: KeyCount, target: str | None = None) -> Risk:
-    """Return the risk of promoting the replica `host`. See lacks_most_keys_of()."""
+    """Return the Risk of promoting the replica `host`, which has less than half of the primary's keys."""
     return Risk(
         "REDIS_REPLICA_LACKS_KEYS",
         f"{host} reports that it is in sync, but it has {replica.keys} keys and its primary has {primary.keys}. "

@@ -48,11 +48,11 @@ class Packages:
     def find_missing(self, installed: Mapping[str, Package]) -> list[str]:
         return [name for name in self.required if name not in installed]
 
-    def find_hold_mismatches(self, installed: Mapping[str, Package]) -> list[str]:
+    def find_apt_hold_mismatches(self, installed: Mapping[str, Package]) -> list[str]:
         return [name for name, package in installed.items() if name in self.held and package.hold != self.hold]
 
     def has_drift(self, installed: Mapping[str, Package]) -> bool:
-        return bool(self.find_missing(installed) or self.find_hold_mismatches(installed))
+        return bool(self.find_missing(installed) or self.find_apt_hold_mismatches(installed))
 
 
 @dataclass(frozen=True)

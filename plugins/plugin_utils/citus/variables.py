@@ -191,7 +191,7 @@ def _validate_apt_repositories(node: Node) -> Iterator[Finding]:
         repository, label = node.declared.values.get(variable) or {}, node.declared.locate(variable)
         yield from repositories.validate_key(label, repository)
         if variable == "citus_apt_repository":
-            is_needed, condition = bool(repository) and not repositories.is_key_override(repository), ""
+            is_needed, condition = bool(repository) and not repositories.overrides_only_signing_key(repository), ""
         else:
             is_needed = node.postgresql_package_source == "repository"
             condition = " when postgresql_package_source is repository"

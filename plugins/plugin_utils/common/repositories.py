@@ -41,7 +41,7 @@ PGDG_KEY = Repository(
 CITUS_KEY = Repository(key="https://repos.citusdata.com/community/gpgkey")
 
 
-def is_key_override(declared: Variables) -> bool:
+def overrides_only_signing_key(declared: Variables) -> bool:
     """Whether a repository variable only replaces the key of the vendor's repository."""
     return bool(declared.get("fingerprints")) and not declared.get("uri")
 
@@ -50,7 +50,9 @@ def describe(variable: str, declared: Variables | None, vendor: Repository | Non
     """Return the repository that a variable declares, or the vendor's repository with any key that it declares."""
     found = {name: value for name, value in (declared or {}).items() if value}
     if vendor:
-        found = {name: found[name] for name in ("key", "fingerprints") if name in found and is_key_override(found)}
+        found = {
+            name: found[name] for name in ("key", "fingerprints") if name in found and overrides_only_signing_key(found)
+        }
     repository = dataclasses.replace(vendor or Repository(), **found, variable=variable)
     return dataclasses.replace(repository, fingerprints=[*map(_normalize, repository.fingerprints)])
 

@@ -150,7 +150,7 @@ class RestoreModel(ServerModel):
             )
 
     def build_restore_spec(self) -> RestoreSpec:
-        """Return the options of the module citus_restore, with secrets. Each task replaces the phase."""
+        """Return the options of the module citus_restore, with secrets. Each task sets its own `phase`."""
         node, plan = self.node, None
         if self.host in self.observations:
             own = self._plan_restore().nodes.get(self.host, RestorePlan())

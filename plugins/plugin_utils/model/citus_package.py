@@ -159,7 +159,7 @@ def plan_package_changes(model: ClusterModel) -> PackageChanges:
             *(offered.key_files if offered else []),
         ],
         install=[*candidates, *(name for name in missing if name not in packages.held)],
-        wrongly_held=packages.find_hold_mismatches(installed),
+        wrongly_held=packages.find_apt_hold_mismatches(installed),
         selection="hold" if packages.hold else "install",
         upgrades=upgrades,
         downgrades=find_downgrades(upgrades),

@@ -10,7 +10,7 @@
       vars: {__cistern_operation: citus_restore}
       tags: [always]
 
-    - name: Check the target and the prerequisites of the restore
+    - name: Check cistern_target and the prerequisites of the restore
       ansible.builtin.assert:
         that: __citus_restore_errors == []
         fail_msg: "{{ __citus_restore_errors | join('\n') }}. No host was touched."

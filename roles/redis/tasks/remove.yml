@@ -131,7 +131,7 @@
   when: __redis_check.leaving.deployments != {} and __redis_uninstall.is_needed
   tags: [redis, redis_remove]
 
-- name: Fail if an unreachable machine keeps a part of a removed deployment
+- name: Fail if the deployment could not be uninstalled from an unreachable machine
   ansible.builtin.fail:
     msg: >-
       [REDIS_REMOVAL_INCOMPLETE] {{ __redis_uninstall.unreachable | join(', ') }}: the machine is unreachable, and keeps its servers,

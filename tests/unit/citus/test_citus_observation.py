@@ -89,8 +89,8 @@ def test_detects_missing_packages_and_wrong_apt_hold_states(installed, held, hol
 
 def test_lists_packages_with_the_wrong_apt_hold_state():
     installed = {"a": Package("1", True), "b": Package("1", False), "c": Package("1", True)}
-    assert observation.Packages([], ["a", "b"], False).find_hold_mismatches(installed) == ["a"]
-    assert observation.Packages([], ["a", "b"], True).find_hold_mismatches(installed) == ["b"]
+    assert observation.Packages([], ["a", "b"], False).find_apt_hold_mismatches(installed) == ["a"]
+    assert observation.Packages([], ["a", "b"], True).find_apt_hold_mismatches(installed) == ["b"]
 
 
 @pytest.mark.parametrize("part", ["cluster", "tables"])

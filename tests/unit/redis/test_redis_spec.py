@@ -12,7 +12,7 @@ def test_defaults_follow_the_variables_that_they_refer_to():
 
 
 @pytest.mark.parametrize("value", ["many", [1], None, trust_as_template("{{ missing }}")], ids=repr)
-def test_invalid_variable_has_its_default(value):
+def test_spec_falls_back_to_the_default_of_an_invalid_variable(value):
     assert build_instance(redis_port=value).port == 6379
 
 

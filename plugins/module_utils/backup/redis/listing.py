@@ -84,7 +84,7 @@ def select_backup_of_any_member(
             Finding(
                 "RESTORE_MEMBER_NOT_LISTED",
                 f"this run did not read the backup repository on {', '.join(missing)}, which may contain a newer "
-                "backup; include all hosts of the deployment in the run, and replace a dead machine first "
+                "backup; include all hosts of the deployment in the run. If one is lost, replace it "
                 "(docs/recovery/replace-machine.md)",
             )
         )

@@ -92,7 +92,7 @@ def _find_host(case: Diagnosis, endpoint: str, part: Part) -> str:
 
 
 def _is_known_to_be_down(case: Diagnosis, endpoint: str, part: Part) -> bool:
-    """Whether the server at an endpoint does not respond on its own host either, which has its own finding."""
+    """Whether the doctor has found this server down on its own host, and so reports it there already."""
     return case.is_server_responding(_find_host(case, endpoint, part), part) is False
 
 
