@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import TypeVar
 
 from ansible.errors import AnsibleError
@@ -170,7 +170,13 @@ def describe_reach(variables: HostVariables) -> Reach:
     playing = {*variables["ansible_play_hosts_all"]}
     for name, each in targets.items():
         if (members := [host for host in each.instances if host in playing]) and {*members} <= {*down}:
-            return Reach(hosts, str(_refuse_unreachable(members, f"{name} has no other instance in this run")))
+            error = _refuse_unreachable(members, f"{name} has no other instance in this run")
+            if name in model.check.leaving.deployments:
+                remedy = (
+                    "Start the machines. If they are lost, delete them from the inventory and run cistern.core.site."
+                )
+                error = replace(error, remedy=remedy)
+            return Reach(hosts, str(error))
     return Reach(hosts, "")
 
 

@@ -4,5 +4,5 @@
     requests: "{{ query('cistern.core.spec', 'redis.observation', 'redis.firewall_observation') }}"
   register: __redis_observed
   # A host that redis_cluster_replaces names is usually dead.
-  ignore_unreachable: "{{ inventory_hostname not in __redis_check.instances and inventory_hostname not in __redis_check.sentinels }}"
+  ignore_unreachable: "{{ __redis_check is defined and inventory_hostname not in __redis_check.instances + __redis_check.sentinels | list }}"
   check_mode: false

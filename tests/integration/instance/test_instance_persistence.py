@@ -20,7 +20,8 @@ def test_switching_aof_on_and_off_keeps_all_keys(instance, reconfigure, save):
         assert Message("REDIS_SWITCH_AOF", appendonly) in reconfigure({"save": save, "appendonly": appendonly})
         assert instance.service.pid == pid and instance.call("DBSIZE") == KEYS
         instance.service.restart()
-        assert instance.call("DBSIZE") == KEYS
+        # Without any persistence, no leftover file may be loaded.
+        assert instance.call("DBSIZE") == (KEYS if save or appendonly == "yes" else 0)
 
 
 def test_enabling_aof_on_a_stopped_server_keeps_all_keys(instance, reconfigure):

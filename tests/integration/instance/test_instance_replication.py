@@ -61,7 +61,10 @@ def test_instance_with_keys_is_not_made_a_replica_of_an_unreachable_primary(depl
     detached.call("REPLICAOF", "NO", "ONE")
     detached.call("SET", "unique", 1)
     detached.call("CONFIG REWRITE")
-    detached.service.restart()  # Discards the replication ID that it shared with the primary.
+    with raises(RuntimeError, "REDIS_START_BLOCKED"):  # It would be a second primary.
+        detached.service.restart()
+    detached.host.path(f"/var/lib/cistern-start-guard/{detached.unit}.override").touch()
+    detached.service.start()  # Discards the replication ID that it shared with the primary.
     primary.service.kill()
     with raises(ModuleFailed, "REDIS_REPLICA_KEYS_UNVERIFIED", primary.name):
         detached.configure()

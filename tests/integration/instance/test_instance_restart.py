@@ -61,7 +61,7 @@ def test_config_rollback_after_a_failed_restart_preserves_keys_acl_users_and_run
     instance.variables.update(redis_config=change, redis_password=password)
     instance.configure()
     assert read_drop_ins(instance) != drop_ins
-    (instance.data_directory / "dump.rdb").unlink()
+    assert not (instance.data_directory / "dump.rdb").exists()
     write_keys(instance)
 
     with raises(ModuleFailed, "REDIS_CONFIG_ROLLED_BACK", "Unix socket"):

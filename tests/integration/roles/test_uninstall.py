@@ -1,10 +1,10 @@
 """Removing a whole deployment, through ansible-playbook. The hosts are unreachable, so only the controller acts."""
 
 import json
-import re
 
 import plays
 import pytest
+import yaml
 from instances import ROOT
 from messages import Message, extract_messages
 
@@ -21,7 +21,6 @@ VARIABLES = {
 }
 INVENTORY = {
     "all": {"vars": {**VARIABLES, "cistern_firewall": True, "cistern_monitoring": True}},
-    # The uninstall fails on all unreachable HOSTS. spare1 is not involved, so it can save the results.
     "redis": {"hosts": {**HOSTS, "spare1": {"ansible_host": "127.0.9.4", "redis_deployment": "spare"}}},
     "monitoring": {"hosts": {"watch1": {"ansible_host": "127.0.9.3"}}},
 }
@@ -33,11 +32,15 @@ def uninstall(tmp_path):
 
     def uninstall(*options, **variables):
         show = "{{ {'firewall': __firewall_check.machines, 'targets': __monitoring_check.targets} | to_json }}"
-        save = {"copy": {"content": show, "dest": f"{tmp_path}/result.json"}, "delegate_to": "localhost"}
-        playbook = [
-            {"import_playbook": f"{ROOT}/playbooks/redis_remove.yml"},
-            {"hosts": "spare1", "gather_facts": False, "tasks": [save]},
-        ]
+        save = {
+            "copy": {"content": show, "dest": f"{tmp_path}/result.json"},
+            "delegate_to": "localhost",
+            "run_once": True,
+            "become": False,
+        }
+        preflight, removal, *_rest = yaml.safe_load((ROOT / "playbooks/redis_remove.yml").read_text())
+        preflight["ansible.builtin.import_playbook"] = f"{ROOT}/playbooks/preflight.yml"
+        playbook = [preflight, {**removal, "tasks": [{"block": removal["tasks"], "always": [save]}]}]
         (tmp_path / "play.json").write_text(json.dumps(playbook))
         (tmp_path / "hosts.json").write_text(json.dumps(INVENTORY))
         variables = {"cistern_target": "cache", "cistern_confirm": "cache", **variables}
@@ -54,8 +57,8 @@ def test_firewall_rules_and_scrape_targets_omit_the_uninstalled_deployment(unins
     assert ports["cache1"] == ports["other1"] == [6390, 7390, 9100, 9121] and ports["cache2"] == []
     targets = {job: [each["labels"]["instance"] for each in entries] for job, entries in result["targets"].items()}
     assert targets == {"node": ["other1", "spare1", "watch1"], "redis": ["other1", "spare1"]}
-    assert set(re.findall(r"\[REDIS_REMOVAL_INCOMPLETE\] (\w+)", output)) == set(HOSTS), output
-    assert set(re.findall(r"^(\w+) +: ok=.* failed=1", output, re.MULTILINE)) == set(HOSTS), output
+    # With all of its machines down, the deployment is left alone.
+    assert Message("HOST_UNREACHABLE", "cache1", "cistern.core.site") in extract_messages(output), output
 
 
 @pytest.mark.parametrize(

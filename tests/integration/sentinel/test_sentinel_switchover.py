@@ -84,6 +84,8 @@ def test_switchover_proceeds_while_another_replica_is_down(cache):
             load.wait_steady()
     finally:
         stopped.service.start()
+    stopped.configure()
+    wait_for(lambda: stopped.is_replica_of(target), 60)
     cache.wait_until_healthy()
     assert load.verify() == []
     assert cache.primary is target
