@@ -29,9 +29,11 @@ def test_health_check_reports_a_dropped_shard_or_wiped_worker_and_cluster_change
     worker.sql(f"SET citus.enable_manual_changes_to_shards = on; DROP TABLE {table} CASCADE")
     with client.connect(Connection(**cluster.coordinator.module_params(DATABASE))) as session:
         assert find_restored_cluster_problems(session) == [Message("CITUS_SHARDS_MISSING", shard)]
-    assert_reported_and_refused(cluster, worker, "CITUS_SHARDS_MISSING", worker.name, shard, "citus_restore.yml")
+    assert_reported_and_refused(
+        cluster, worker, "CITUS_SHARDS_MISSING", worker.name, shard, "cistern.core.citus_restore"
+    )
     erase(worker)
-    assert_reported_and_refused(cluster, worker, "CITUS_NODE_DATA_LOST", worker.name, 10, "citus_restore.yml")
+    assert_reported_and_refused(cluster, worker, "CITUS_NODE_DATA_LOST", worker.name, 10, "cistern.core.citus_restore")
 
 
 def test_workers_are_not_added_to_a_coordinator_that_lost_its_data(cluster):

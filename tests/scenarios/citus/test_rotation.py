@@ -1,6 +1,5 @@
 """Rotation of citus_password while an application writes and rereads its .env file."""
 
-import re
 
 import citus_load
 import faults
@@ -64,7 +63,7 @@ def test_unreachable_node_blocks_config_changes_and_password_rotation(playbook, 
             ("citus_rotate", rotation(NEW_PASSWORD)),
         ):
             run = playbook.run(variables, fails=True, name=name)
-            assert re.search(r"worker1 +:.* unreachable=1", run.output) and run.changed == 0, run.output
+            assert Message("HOST_UNREACHABLE", "worker1") in run.messages and run.changed == 0, run.output
     finally:
         faults.power_on(worker)
     wait_for(
