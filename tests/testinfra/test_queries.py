@@ -30,7 +30,10 @@ EXPECTED_EMPTY = {
 # {optional component: (pattern of the queries that need it, query that detects it)}
 OPTIONAL_COMPONENTS = {
     "Citus": (r"\bpg_|citus_|postgresql", 'up{job="postgresql"}'),
-    "Citus standby": (r"citus_ha_|citus_group!=|patroni@", 'up{job="postgresql", citus_group!=""}'),
+    "Citus standby": (
+        r"citus_ha_|citus_group!=|patroni@|\b(patroni|etcd)_|job=~?.(patroni|etcd)",
+        'up{job="postgresql", citus_group!=""}',
+    ),
     "Sentinel": (r"sentinel", 'up{job="sentinel"}'),
     "Redis Cluster": (r"redis_(cluster|nodes|slots|shard)_|redis_nodes", "cistern:redis_nodes"),
     "replica": (r"slave|master_link_up|redis_lag|good_replicas", "cistern:redis_replicas > 0"),

@@ -1,6 +1,5 @@
 """Rotation of citus_password while an application writes and rereads its .env file."""
 
-
 import citus_load
 import faults
 import psycopg
