@@ -50,7 +50,7 @@ class ActionModule(ReportingAction):
                 reason = f"Cannot write {base}.html or {base}.json: {type(error).__name__}: {error}"
                 problem = f"The cache report was printed above, but not saved. {reason}"
                 return {"failed": True, "msg": str(Finding("CACHE_REPORT_WRITE_FAILED", problem))}
-            lines += ["", f"[CACHE_REPORT_WRITE] Wrote {base}.html and {base}.json"]
+            lines += ["", f"Wrote {base}.html and {base}.json"]
         return {"changed": False, "report": lines}
 
     def _write_report(self, data: report.Report, base: str, template: str) -> None:

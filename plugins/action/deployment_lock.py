@@ -87,7 +87,7 @@ class ActionModule(Action):
 
     def _display_lock_wait_message(self, lease: Lease) -> None:
         Display().display(
-            f"[LOCK_WAITING] {self._name} is locked by {locking.describe_lock_holder(lease.holder)}. "
+            f"{self._name} is locked by {locking.describe_lock_holder(lease.holder)}. "
             f"Waiting up to {lease.duration:g} s to find out whether that run is still active."
         )
 

@@ -170,11 +170,11 @@ def _is_user_in_sync(user: User, role: Role | None) -> bool:
 def describe_changes(changes: CatalogChanges) -> list[str]:
     """Describe the planned changes to database users, privileges and extensions for the operator."""
     return [
-        *(f"[CITUS_ROLE_CREATE] create role {name}" for name in changes.access_roles),
-        *(f"[CITUS_USER_SET] create or update user {name}" for name in changes.users),
-        *(f"[CITUS_USER_DROP] drop user {name} if it exists" for name in changes.dropped),
-        *(f"[CITUS_EXTENSION_CREATE] create extension {name}" for name in changes.extensions),
-        *(["[CITUS_PRIVILEGES_GRANT] grant access to the application's tables"] if changes.grants else []),
+        *(f"create role {name}" for name in changes.access_roles),
+        *(f"create or update user {name}" for name in changes.users),
+        *(f"drop user {name} if it exists" for name in changes.dropped),
+        *(f"create extension {name}" for name in changes.extensions),
+        *(["grant access to the application's tables"] if changes.grants else []),
     ]
 
 

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 
 from ..host import wait
 from ..host.errors import Failed
-from ..host.findings import Finding
+from ..host.findings import Finding, strip_code
 from ..host.formatting import format_pg_size
 from ..host.safety import HARMLESS, Step
 from . import cluster
@@ -167,7 +167,9 @@ def wait_for_rebalance(coordinator: Coordinator, job: int) -> MoveProgress | Non
             )
         )
     if time.monotonic() >= coordinator.deadline:
-        raise Failed(Finding("CITUS_MOVE_TIMEOUT", f"timed out waiting for shard moves: {progress.message}"))
+        raise Failed(
+            Finding("CITUS_MOVE_TIMEOUT", f"timed out waiting for shard moves: {strip_code(progress.message)}")
+        )
     return progress
 
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import dataclasses
 import enum
+import re
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import TypeVar
@@ -69,6 +70,11 @@ class Finding:
             return Finding(default_code, str(error))
         others = [each for each in error.args[1:] if isinstance(each, Finding)]
         return Finding(first.code, "; ".join([first.text, *map(str, others)])) if others else first
+
+
+def strip_code(message: object) -> str:
+    """Return the text of a step or a message without its leading code."""
+    return re.sub(r"^\[[A-Z0-9_]+\] ", "", str(message))
 
 
 def format_all(findings: Iterable[Finding]) -> list[str]:

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from . import files, systemd
-from .findings import Finding
+from .findings import Finding, strip_code
 from .safety import HARMLESS, Spec_contra, State_contra, Step, Target_contra
 
 
@@ -29,7 +29,8 @@ def require_convergence(remaining: Sequence[object]) -> None:
     """Raise RuntimeError if planning again after all changes still yields steps."""
     if remaining:
         problem = "The changes were applied, but the host still differs from the inventory"
-        raise RuntimeError(Finding("HOST_NOT_CONVERGED", f"{problem}. Still pending: {'; '.join(map(str, remaining))}"))
+        pending = "; ".join(map(strip_code, remaining))
+        raise RuntimeError(Finding("HOST_NOT_CONVERGED", f"{problem}. Still pending: {pending}"))
 
 
 @dataclass(frozen=True)

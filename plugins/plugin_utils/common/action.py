@@ -16,12 +16,12 @@ from ansible import constants
 from ansible.plugins.action import ActionBase
 
 from ...module_utils.host import fs
+from ...module_utils.host.findings import strip_code
 from ...module_utils.host.quoting import escape_unprintable
 from ..ansible_compat import TaskData, Unchecked, Variables
 from .results import list_reported_notes
 
 PROGRESS_INTERVAL_SECONDS = 20
-_STEP_CODE = re.compile(r"^\[[A-Z0-9_]+\] ")
 # Characters that control a terminal or change the direction of the text, apart from tabs and line ends.
 _CONTROL = re.compile("[\0-\x08\x0b-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069]")
 _JSON_ESCAPE = re.compile(r"\\(?:u[0-9a-fA-F]{4}|r(?!\\n)|[\\bf])")
@@ -38,14 +38,14 @@ def escape_module_output(text: str) -> str:
     return _CONTROL.sub(lambda found: escape(found[0], ""), text.replace("\r\n", "\n"))
 
 
-def format_task_result_lines(host: str, result: Variables) -> list[str]:
-    """Return the output lines for a module result: its changes, pending restarts, notes and report.
+def format_step(step: str) -> str:
+    """Return a step without its internal code. The tests set CISTERN_STEP_CODES to keep the code."""
+    return step if os.environ.get("CISTERN_STEP_CODES") else strip_code(step)
 
-    The codes of steps are internal. The tests set CISTERN_STEP_CODES to see them.
-    """
-    steps = result.get("steps", [])
-    if not os.environ.get("CISTERN_STEP_CODES"):
-        steps = [_STEP_CODE.sub("", step) for step in steps]
+
+def format_task_result_lines(host: str, result: Variables) -> list[str]:
+    """Return the output lines for a module result: its changes, pending restarts, notes and report."""
+    steps = map(format_step, result.get("steps", []))
     notes = [f"note: {note}" for note in result.get("notes", [])]
     lines = [f"  {host}: {line}" for line in [*steps, *result.get("pending", []), *notes]]
     return [escape_unprintable(line) for line in [*lines, *result.get("report", [])]]
@@ -87,6 +87,8 @@ class ReportingAction(Action):
     def run(self, tmp: None = None, task_vars: Unchecked = None) -> TaskData:
         with self._report_progress(task_vars):
             result = super().run(tmp, task_vars)
+        if result.get("steps"):  # Ansible prints the whole result of a failed task
+            result["steps"] = [*map(format_step, result["steps"])]
         if result.get("notes"):
             reported = list_reported_notes(task_vars)
             result["notes"] = [note for note in result["notes"] if note not in reported]

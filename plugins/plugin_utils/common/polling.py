@@ -11,7 +11,7 @@ import time
 
 from ...module_utils.host.quoting import escape_unprintable
 from ..ansible_compat import TaskData, Variables
-from .action import ReportingAction
+from .action import ReportingAction, format_step
 
 
 class PollingAction(ReportingAction):
@@ -43,7 +43,8 @@ class PollingAction(ReportingAction):
             args.update(moving.get("follow", {}))
             if moving["message"] != last_message:
                 last_message = moving["message"]
-                self._display.display(f"  {task_vars['inventory_hostname']}: {escape_unprintable(last_message)}")
+                line = f"  {task_vars['inventory_hostname']}: {format_step(last_message)}"
+                self._display.display(escape_unprintable(line))
 
 
 def merge_module_results(total: Variables, result: Variables) -> TaskData:

@@ -13,7 +13,7 @@
 
 - name: Report the changes in check mode
   ansible.builtin.debug:
-    msg: "[CITUS_DATABASE_CREATE] create the database {{ citus_database }}, the citus extension and the monitoring roles if missing"
+    msg: "create the database {{ citus_database }}, the citus extension and the monitoring roles if missing"
   changed_when: true
   when: __citus_changes.needs_database and ansible_check_mode
 

@@ -100,7 +100,7 @@
             fail_msg: >-
               [CITUS_NODE_VERSION_MISMATCH] The nodes have different versions: {{ __citus_versions.query_result | map(attribute='nodename')
               | zip(__citus_versions.query_result | map(attribute='result')) | map('join', ' ') | join('; ') }}. Run the upgrade again.
-            success_msg: "[CITUS_NODE_VERSIONS] All nodes have {{ __citus_versions.query_result[0].result }}"
+            success_msg: "All nodes have {{ __citus_versions.query_result[0].result }}"
 
     - name: Check the health of the cluster
       ansible.builtin.import_tasks: health.yml

@@ -70,6 +70,6 @@ def test_redis_restore_test_playbook_refuses_to_overwrite_a_deployment_not_marke
     assert Message("RESTORE_TARGET_NOT_DISPOSABLE", "sessions1") in refused.messages
 
     run = playbook.run(request, ["--inventory", "tests/scenarios/backup/drill.yml"], name="redis_restore_test")
-    assert Message("RESTORE_TEST_SUCCEEDED", backup, len(expected), "sessions") in run.messages
+    assert any(backup in line and f"({len(expected)} keys" in line for line in run.output.splitlines())
     assert dump_keys(sessions.instance.redis()) == dump_keys(client) == expected
     assert client.set("writable", 1)

@@ -91,10 +91,8 @@ def test_all_users_extensions_and_grants_are_planned_if_the_database_does_not_ex
     report = records.dump(
         detect_catalog_drift(records.load(host_catalog.CatalogSpec, {**request, "socket_dir": str(tmp_path)}))
     )
-    assert extract_codes(citus_specs.derive("catalog", resolve({"catalog": report}, **declared))["steps"]) == [
-        *["CITUS_ROLE_CREATE"] * 2,
-        *("CITUS_USER_SET", "CITUS_EXTENSION_CREATE", "CITUS_PRIVILEGES_GRANT"),
-    ]
+    *roles, user, extension, grants = citus_specs.derive("catalog", resolve({"catalog": report}, **declared))["steps"]
+    assert len(roles) == 2 and USER["name"] in user and "pg_trgm" in extension and "grant" in grants
 
 
 def test_no_user_or_extension_task_runs_if_the_inventory_declares_none():

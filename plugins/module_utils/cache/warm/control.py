@@ -8,7 +8,7 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
-from ...host.findings import Finding
+from ...host.findings import Finding, strip_code
 from ...host.records import FilePath, Secret
 from ..policy import Family
 from . import checkpoint, describe, worker
@@ -175,7 +175,8 @@ def _summarize_ended_job(state: worker.JobState) -> Result:
     reports, error = state.result.reports, None
     steps = [describe.describe_result(report) for report in reports]
     if names := [report.family for report in reports if report.is_incomplete]:
-        problem = f"Warming did not finish for the key families {', '.join(names)}. {'. '.join(steps)}."
+        details = ". ".join(step if report.reason else strip_code(step) for step, report in zip(steps, reports))
+        problem = f"Warming did not finish for the key families {', '.join(names)}. {details}."
         error = Finding("CACHE_WARM_INCOMPLETE", problem)
     return Result(
         changed=any(report.written for report in reports),

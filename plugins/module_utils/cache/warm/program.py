@@ -66,9 +66,7 @@ class Signals:
 def warm_cache_and_log_result(job: Job, directory: str, signals: Signals, why: str = "", wait: float = 0) -> bool:
     """Warm the cache and log the result. Return False if warming failed or was interrupted."""
     if why:
-        log_message(
-            INFO, f"[CACHE_WARM_START] {job.deployment} {why}: warming the key families {', '.join(job.families)}"
-        )
+        log_message(INFO, f"{job.deployment} {why}: warming the key families {', '.join(job.families)}")
     subject = f"{job.deployment} was not warmed"
     try:
         fs.makedirs(directory)

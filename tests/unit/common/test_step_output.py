@@ -1,0 +1,31 @@
+"""Operators see steps as plain sentences: in progress lines, in failed results and inside error messages."""
+
+from unittest import mock
+
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host.steps import EnableUnit, require_convergence
+from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import PollingAction
+from messages import extract_codes
+
+STEP = EnableUnit("a.service")
+
+
+def test_progress_and_failed_results_contain_no_step_code(monkeypatch):
+    monkeypatch.delenv("CISTERN_STEP_CODES", raising=False)
+    monkeypatch.setattr("gc.freeze", lambda: None)
+    task = mock.Mock(args={}, async_val=0, check_mode=False, no_log=False)
+    action = PollingAction(task, mock.Mock(), mock.Mock(), mock.Mock(), mock.Mock())
+    action._display = mock.Mock()
+    failure = {"failed": True, "msg": "[HOST_STEP_FAILED] no space", "steps": [str(STEP)]}
+    action._execute_module = mock.Mock(side_effect=[{"progress": {"message": str(STEP)}}, failure])
+
+    result = action.run(task_vars={"inventory_hostname": "a"})
+
+    assert (result["steps"], result["msg"]) == ([STEP.describe()], failure["msg"])
+    assert {call.args[0] for call in action._display.display.call_args_list} == {f"  a: {STEP.describe()}"}
+
+
+def test_error_for_remaining_steps_has_only_its_own_code():
+    with pytest.raises(RuntimeError, match=STEP.unit) as caught:
+        require_convergence([STEP])
+    assert extract_codes(str(caught.value)) == ["HOST_NOT_CONVERGED"]
