@@ -1,7 +1,7 @@
 # Metadata for `ansible-galaxy collection build`.
 namespace: cistern
 name: core
-version: 0.1.0
+version: 1.0.0
 readme: README.md
 authors:
   - Cistern
@@ -31,7 +31,9 @@ build_ignore:
   - .yamllint
   - ansible.cfg
   - bench
+  - changelogs/.plugin-cache.yaml
   - changelogs/fragments
+  - changelogs/releases.md
   - collections
   - docs/generate.py
   - docs/generator

@@ -1,5 +1,5 @@
 ---
-# How antsibull-changelog makes a release of the fragments; CHANGELOG.md is written by `make docs`.
+# `antsibull-changelog release` moves the fragments into changelog.yaml. `make docs` then writes CHANGELOG.md.
 title: Cistern
 changes_file: changelog.yaml
 changes_format: combined
@@ -10,8 +10,10 @@ prelude_section_name: summary
 prelude_section_title: Summary
 new_plugins_after_name: ''
 sanitize_changelog: true
+changelog_nice_yaml: true
 add_plugin_period: true
 use_fqcn: true
+# At least one output is required. Git ignores this one.
 output:
   - {file: changelogs/releases.md, format: md}
 sections:

@@ -4,6 +4,7 @@ import textwrap
 
 from generator.markdown import HEADER
 from generator.sources import ROOT, load_yaml
+from packaging.version import Version
 
 ABOUT = """# Changelog
 
@@ -12,24 +13,22 @@ Each entry describes one change that affects operators.
 """
 
 
-def render_changelog():
-    text = HEADER.format("changelogs/") + ABOUT + render_unreleased()
-    # antsibull-changelog creates this file at the first release.
-    releases = ROOT / "changelogs/releases.md"
-    written = releases.read_text(encoding="utf-8") if releases.exists() else ""
-    return text + ("\n<a id=" + written.partition("\n<a id=")[2] if written else "")
-
-
-def render_unreleased():
+def render_changelog() -> str:
     fragments = [load_yaml(path) for path in sorted(ROOT.glob("changelogs/fragments/*.yml"))]
-    text = "\n## [Unreleased]\n" if fragments else ""
-    for name, title in load_yaml("changelogs/config.yaml")["sections"]:
-        entries = [entry for fragment in fragments for entry in fragment.get(name, [])]
-        if entries:
-            text += f"\n### {title}\n\n" + "".join(map(_format_entry, entries))
+    text = HEADER.format("changelogs/") + ABOUT + (_render_release("Unreleased", fragments) if fragments else "")
+    releases = load_yaml("changelogs/changelog.yaml")["releases"]
+    for version in sorted(releases, key=Version, reverse=True):
+        text += _render_release(f"{version} - {releases[version]['release_date']}", [releases[version]["changes"]])
     return text
 
 
-def _format_entry(entry):
-    words = entry.replace("``", "`")
-    return textwrap.fill(words, 140, subsequent_indent="  ", initial_indent="* ", break_on_hyphens=False) + "\n"
+def _render_release(heading: str, fragments: list[dict]) -> str:
+    text = f"\n## {heading}\n" + "".join(f"\n{_wrap(each['summary'])}" for each in fragments if "summary" in each)
+    for name, title in load_yaml("changelogs/config.yaml")["sections"]:
+        if entries := [entry for fragment in fragments for entry in fragment.get(name, [])]:
+            text += f"\n### {title}\n\n" + "".join(_wrap(f"* {entry}", "  ") for entry in entries)
+    return text
+
+
+def _wrap(text: str, indent: str = "") -> str:
+    return textwrap.fill(text.replace("``", "`"), 140, subsequent_indent=indent, break_on_hyphens=False) + "\n"

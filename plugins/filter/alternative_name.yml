@@ -5,7 +5,7 @@ DOCUMENTATION:
   description:
     - Returns the subject alternative name (SAN) of a certificate for an IP address or a host name.
   author: Cistern (@cistern)
-  version_added: 0.1.0
+  version_added: 1.0.0
   options:
     _input:
       description: An IP address or a host name.

@@ -5,7 +5,7 @@ DOCUMENTATION:
   description:
     - Returns a path below C(.cistern-pki) in the inventory directory.
   author: Cistern (@cistern)
-  version_added: 0.1.0
+  version_added: 1.0.0
   positional: names
   options:
     _input:

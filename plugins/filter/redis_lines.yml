@@ -5,7 +5,7 @@ DOCUMENTATION:
   description:
     - Converts a dictionary of directives to redis.conf syntax. A directive whose value is null is omitted.
   author: Cistern (@cistern)
-  version_added: 0.1.0
+  version_added: 1.0.0
   options:
     _input:
       description: The settings by directive.

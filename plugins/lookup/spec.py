@@ -5,7 +5,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: spec
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 short_description: Return part of the desired state of the current host
 description:
   - Derives module arguments and task conditions from a role's variables and from the results registered so far.

@@ -16,7 +16,7 @@ description:
   - Packages that none of the repositories provides are also looked up in the host's package lists.
   - On failure, reports the available versions or the problem with the signing key.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 options:
   sources:
     description: The repositories.

@@ -9,7 +9,7 @@ description:
   - Validates all hosts in the group C(redis), even with C(--limit).
   - The source file of a family that is warmed from a file must exist on the controller.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 options:
   hash_tags:
     description: Whether to warn about events that delete keys in several Redis Cluster slots.

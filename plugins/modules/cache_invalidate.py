@@ -14,7 +14,7 @@ description:
   - Runs on every host of a deployment, and does nothing on replicas. In Redis Cluster, each primary deletes the keys of
     its slots.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 extends_documentation_fragment:
   - cistern.core.redis_connection
 options:

@@ -8,7 +8,7 @@ description:
   - Runs on the controller. Combines the results of M(cistern.core.cache_report) from all hosts into one report.
   - Writes C(<deployment>.json) and C(<deployment>.html), except in check mode.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 options:
   check: {description: The result of M(cistern.core.cache_check)., type: dict, required: true}
   deployment:

@@ -12,7 +12,7 @@ description:
     scanned with C(SCAN). No keys are written and no values are read.
   - The action plugin of the same name selects the deployment and calls this module.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 extends_documentation_fragment:
   - cistern.core.redis_connection
 options:

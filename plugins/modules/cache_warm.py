@@ -18,7 +18,7 @@ description:
   - In check mode, reports the rows that would be read and how many sampled keys are missing from the cache.
   - The action plugin of the same name calls this module every O(poll) seconds and prints the progress.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 options:
   deployment: {description: Name of the deployment., type: str, required: true}
   name: {description: Name of the instance on its machine., type: str, required: true}

@@ -12,7 +12,7 @@ description:
   - The files belong to root and are readable only by O(group), or only by root if that group does not exist.
   - Files of other families are removed.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 options:
   directory: {description: Destination directory on the host., type: path, required: true}
   files:

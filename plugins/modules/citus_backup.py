@@ -15,7 +15,7 @@ description:
   - If O(confirm) names the database, a restore point is accepted as good even if the data has shrunk sharply.
 extends_documentation_fragment: [cistern.core.confirm]
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 options:
   unit: {description: Name prefix of the node's backup units., type: str, required: true}
   state: {description: State directory of the backup units., type: path, required: true}

@@ -12,7 +12,7 @@ description:
   - Validates C(cistern_target) during an operation, and rejects it otherwise. During a removal, the selected nodes are
     returned as absent.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 options:
   machines:
     description: Whether to also validate the inventory against the observed state of the hosts.

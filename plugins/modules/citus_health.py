@@ -14,7 +14,7 @@ description:
   - Queries all nodes through the local server, which may be the coordinator or a worker. Changes nothing.
   - Returns problems without failing. M(cistern.core.health) decides whether they fail the run.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 extends_documentation_fragment:
   - cistern.core.postgres_connection
 options:

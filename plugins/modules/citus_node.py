@@ -20,7 +20,7 @@ description:
   - Runs on the coordinator as root or O(user). The action plugin of the same name calls the module every O(poll)
     seconds and prints the progress.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 extends_documentation_fragment:
   - cistern.core.postgres_connection
   - cistern.core.postgres_connection.moves

@@ -14,7 +14,7 @@ description:
     that module renders the files and calls this one.
   - The module is read-only. A standby skips O(cluster), O(tables) and O(catalog).
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 extends_documentation_fragment: [cistern.core.observe]
 options:
   node: {description: A Citus node. Takes the options of M(cistern.core.citus_server)., type: dict}

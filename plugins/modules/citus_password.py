@@ -14,7 +14,7 @@ description:
     second role acts as the first.
   - Runs on each node, as root or as O(user).
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 extends_documentation_fragment:
   - cistern.core.postgres_connection
 options:

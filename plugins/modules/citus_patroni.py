@@ -13,7 +13,7 @@ description:
   - Starts and stops Patroni, and sends requests to its REST API. M(cistern.core.citus_server) writes its configuration.
   - The action plugin of the same name renders the files.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 options:
   node: {description: The node. Takes the options of M(cistern.core.citus_server)., type: dict, required: true}
   operation:

@@ -16,7 +16,7 @@ description:
   - Errors are returned in C(problems), so that the play can roll back all nodes before it fails.
   - The action plugin of the same name renders the files.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 options:
   phase:
     description:

@@ -18,7 +18,7 @@ description:
   - Replacing a lost data directory, reducing durability and blocking writes require O(confirm).
   - The action plugin of the same name renders the files.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 extends_documentation_fragment:
   - cistern.core.file.server
   - cistern.core.confirm

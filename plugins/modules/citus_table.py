@@ -18,7 +18,7 @@ description:
   - Tables that do not exist yet are reported in C(notes).
   - Runs on the coordinator as root or O(user).
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 extends_documentation_fragment:
   - cistern.core.postgres_connection
 options:

@@ -16,7 +16,7 @@ description:
   - With O(content), installs the certificate together with its key, which must exist at O(key) with the suffix C(.new).
     The two files are replaced in immediate succession, because the client may connect at any time.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 options:
   certificate: {description: Path of the certificate., type: path, required: true}
   key: {description: Path of the private key., type: path, required: true}

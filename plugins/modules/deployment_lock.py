@@ -19,7 +19,7 @@ description:
   - A background process on the controller renews each lease and deletes it when C(ansible-playbook) exits.
   - Fails if another active run holds the lock. Never reports a change, and does nothing in check mode.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 options:
   name: {description: Name of the lock., type: str, required: true}
   directory: {description: Directory of the locks on the host., type: path, default: /run/cistern/locks}

@@ -9,7 +9,7 @@ description:
     C(__doctor_probe_result) of each host, and the topology from C(__redis_check) and C(__citus_check).
   - Changes no host. Findings do not make this task fail.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 options:
   thresholds: {description: "Overrides the default thresholds, by name.", type: dict, required: true}
   json:

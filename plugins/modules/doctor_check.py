@@ -8,7 +8,7 @@ description:
   - Validates the C(doctor_*) variables of all hosts in the play and reports all errors together.
   - Runs on the controller and contacts no host.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 """
 EXAMPLES = r"""
 - name: Validate the variables of the doctor

@@ -20,7 +20,7 @@ description:
   - The C(.env) checks need python-dotenv and psycopg2 on the host. A missing library is reported, not installed.
   - The action plugin of the same name derives the options from the inventory.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 options:
   directories: {description: Directories whose disk usage is reported., type: list, elements: path, default: []}
   redis:

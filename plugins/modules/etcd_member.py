@@ -13,7 +13,7 @@ description:
   - Applies one phase of the changes to an etcd member. Each phase must end on all members before the next one starts.
   - The action plugin of the same name renders the files.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 options:
   member:
     description: The member and its cluster.

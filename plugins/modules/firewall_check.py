@@ -8,7 +8,7 @@ description:
   - Runs on the controller, before any host is changed. All errors are reported together.
   - Covers all Redis, Sentinel, Citus and application hosts, regardless of C(--limit).
 author: Cistern (@cistern)
-version_added: 0.2.0
+version_added: 1.0.0
 options: {}
 """
 EXAMPLES = r"""

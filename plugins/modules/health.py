@@ -7,7 +7,7 @@ short_description: Report health problems at the end of a run
 description:
   - Runs on the controller and evaluates the results of earlier tasks. No host is contacted.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 options:
   strict: {description: Whether warnings also fail the run. Critical problems always do., type: bool, default: false}
 """

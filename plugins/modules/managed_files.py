@@ -14,7 +14,7 @@ short_description: Manage several files and directories in one module call
 description:
   - The action plugin of the same name renders the templates and calls this module.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 extends_documentation_fragment: [cistern.core.file]
 options:
   libraries: {description: "Python libraries to look for, as import name and APT package.", type: dict, default: {}}

@@ -9,7 +9,7 @@ description:
   - Validates all hosts in the groups C(redis), C(redis_sentinel), C(citus) and C(monitoring).
   - Fails unless C(cistern_monitoring) is true for all of them.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 options:
   removing: {description: Whether to accept an empty group C(monitoring)., type: bool, default: false}
 """

@@ -17,7 +17,7 @@ description:
   - If Redis cannot be inspected because C(python3-redis) is missing, the action installs that package and repeats the
     inspection. In check mode it fails instead.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 extends_documentation_fragment: [cistern.core.observe]
 """
 EXAMPLES = r"""

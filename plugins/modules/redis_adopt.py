@@ -9,7 +9,7 @@ description:
     one deployment, and encrypts its secrets with the run's Vault password.
   - Fails after writing the inventory if validation requires the operator to edit it.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 options:
   deployment: {description: Name of the new deployment., type: str, required: true}
   directory: {description: The inventory directory to create. It must not exist., type: str, required: true}

@@ -23,7 +23,7 @@ description:
   - If O(confirm) names the deployment, the backup is accepted as good even if the data has shrunk sharply.
 extends_documentation_fragment: [cistern.core.confirm]
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 options:
   unit: {description: The systemd unit that takes the backup., type: str, required: true}
   result: {description: The file to which the unit writes its result., type: path, required: true}

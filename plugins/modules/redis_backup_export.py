@@ -22,7 +22,7 @@ description:
   - Verifies the backup in a temporary server first. The file is not encrypted.
   - The role uses it to transfer a backup to the primary when each member has its own repository.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 options:
   unit: {description: "Name of the instance's backup units, without the operation.", type: str, required: true}
   state: {description: The state directory of the backup units., type: path, required: true}

@@ -10,7 +10,7 @@ description:
   - Validates C(cistern_target) during an operation, and rejects it otherwise. During a removal, the selected hosts are
     returned in RV(leaving), and the inventory is validated and returned as it will be without them.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 options:
   applications:
     description: Whether to warn about applications that log in as an administrator.

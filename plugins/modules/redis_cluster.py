@@ -26,7 +26,7 @@ description:
   - Runs on one host and connects to all nodes over the network. The action plugin of the same name repeats the module
     during a slot migration and prints the progress.
 author: Cistern (@cistern)
-version_added: 0.2.0
+version_added: 1.0.0
 extends_documentation_fragment:
   - cistern.core.confirm
 options:

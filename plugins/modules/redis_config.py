@@ -24,7 +24,7 @@ description:
   - A restart requires a successful save. A configuration with which the server does not start is rolled back.
   - Used through the action plugin of the same name, which renders the files.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 extends_documentation_fragment:
   - cistern.core.confirm
   - cistern.core.file.server

@@ -23,7 +23,7 @@ description:
   - The next run completes an interrupted run.
   - Runs on one host and connects to all instances and Sentinels over the network.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 extends_documentation_fragment:
   - cistern.core.confirm
 options:

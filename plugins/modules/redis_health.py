@@ -12,7 +12,7 @@ description:
   - Queries all instances and Sentinels of a deployment from one of its hosts. Writes no keys and changes nothing.
   - Returns problems without failing. M(cistern.core.health) combines the results of all hosts.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 options:
   host: {description: Inventory name of the local instance., type: str, required: true}
   addresses: {description: Addresses of the local instance., type: list, elements: str, required: true}

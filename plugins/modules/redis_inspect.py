@@ -20,7 +20,7 @@ description:
   - The state includes passwords, so the task needs C(no_log). The action plugin encrypts the state with the run's
     Vault password, and returns a failure as RV(error), because C(no_log) would hide it.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 options:
   instance: {description: Name of the instance. Empty selects C(redis-server.service)., type: str, default: ''}
   directory: {description: Directory of the configuration files., type: path, default: /etc/redis}

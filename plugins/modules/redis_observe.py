@@ -16,7 +16,7 @@ description:
   - A component whose changes cannot be planned is reported as different. The module that changes it reports the reason.
   - Used through the action plugin M(cistern.core.observe), which renders the files.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 extends_documentation_fragment: [cistern.core.observe]
 options:
   instance: {description: A Redis instance. Takes the options of M(cistern.core.redis_config)., type: dict}

@@ -16,7 +16,7 @@ description:
   - V(wait) gives clients time to switch. Redis does not record which password a client used, so this takes the full
     O(grace_seconds). With O(restarted), it ends once all connections that predate the new passwords have closed.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 extends_documentation_fragment:
   - cistern.core.redis_connection.users
 options:

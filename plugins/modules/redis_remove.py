@@ -19,7 +19,7 @@ description:
   - If the rest of a cluster remains, the node's nodes.conf and data files are renamed to C(*.removed), so that the host
     can rejoin as a new node.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 extends_documentation_fragment:
   - cistern.core.confirm
 options:

@@ -37,7 +37,7 @@ description:
   - A backup that follows a sharp drop in the amount of data is refused unless O(confirm) names the deployment.
 extends_documentation_fragment: [cistern.core.confirm]
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 options:
   deployment:
     description:

@@ -21,7 +21,7 @@ description:
   - A monitor is not changed during a failover of its deployment.
   - Used through the action plugin of the same name, which renders the files.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 extends_documentation_fragment:
   - cistern.core.file.server
   - cistern.core.redis_connection.users

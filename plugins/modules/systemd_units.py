@@ -16,7 +16,7 @@ description:
   - Runs the O(checks) on the new files before replacing any file.
   - The action plugin of the same name renders the templates and calls this module.
 author: Cistern (@cistern)
-version_added: 0.1.0
+version_added: 1.0.0
 extends_documentation_fragment:
   - cistern.core.file
 options:

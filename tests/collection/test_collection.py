@@ -144,8 +144,8 @@ def test_changelog_fragments_are_merged_into_a_release(tmp_path):
     run("antsibull-changelog", "lint", cwd=tmp_path, home=tmp_path)
     run("antsibull-changelog", "release", "--version", "99.0.0", cwd=tmp_path, home=tmp_path)
     assert not fragment.exists()
-    changelog = (tmp_path / "changelogs/releases.md").read_text(encoding="utf-8").replace("\\", "")
-    assert "## v99.0.0" in changelog and "* A change that is only here." in changelog
+    releases = yaml.safe_load((tmp_path / "changelogs/changelog.yaml").read_text(encoding="utf-8"))["releases"]
+    assert "A change that is only here." in releases["99.0.0"]["changes"]["added"]
 
 
 def test_changelog_lint_rejects_unknown_section(tmp_path):
