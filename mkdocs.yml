@@ -66,17 +66,15 @@ nav:
           - redis/valkey.md
           - redis/rotate.md
           - redis/remove.md
-          - redis/uninstall.md
       - Citus:
           - citus/setup.md
           - citus/ha.md
           - citus/ha-operations.md
-          - citus/rebalance.md
+          - citus/workers.md
           - citus/upgrade.md
           - citus/users.md
           - citus/rotate.md
           - citus/pgbouncer.md
-          - citus/remove.md
           - citus/etcd.md
       - Recovery:
           - recovery/redis-backup.md
@@ -90,7 +88,6 @@ nav:
           - applications/app-env.md
           - applications/cache.md
           - applications/cache-warm.md
-          - applications/cache-invalidate.md
           - applications/cache-report.md
           - applications/example.md
       - Infrastructure:
@@ -111,7 +108,6 @@ nav:
   - Concepts:
       - concepts/architecture.md
       - concepts/installed.md
-      - concepts/redis-modes.md
       - concepts/data-safety.md
       - concepts/start-guard.md
       - concepts/locking.md

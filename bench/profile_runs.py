@@ -1,6 +1,6 @@
 """Show where the time of redis.yml goes on four hosts: in a first run, an unchanged run, and after one changed setting.
 
-python bench/profile_runs.py        prints a table, and updates it in docs/concepts/performance.md
+python bench/profile_runs.py        prints a table
 """
 
 import datetime
@@ -17,7 +17,6 @@ HOSTS, ROUNDS = 4, 3
 # Shorter tasks share one row.
 MIN_SECONDS = 0.2
 START, OTHERS = "Start Ansible and load the roles", "Other tasks"
-BEGIN, END = "<!-- written by bench/profile_runs.py -->\n", "<!-- end of the profile -->"
 
 
 class Profiled(provisioners.Cistern):
@@ -69,9 +68,7 @@ def main():
         }
     finally:
         run.manage_hosts("down", cistern.hosts(HOSTS))
-    print(table := format_table(profiles))
-    before, _begin, rest = report.PAGE.read_text().partition(BEGIN)
-    report.PAGE.write_text(before + BEGIN + table + rest[rest.index(END) :])
+    print(format_table(profiles))
 
 
 if __name__ == "__main__":

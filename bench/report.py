@@ -130,8 +130,8 @@ def format_three_host_summary(data):
 
 
 def format_ratio_table(data):
-    rows = [f"| {label} | {ratio:.2f} | {limit or '-'} |" for label, ratio, limit in compute_ratios(data)]
-    return ["| Comparison | Time ratio | Limit |", "|---|---:|---:|", *rows, ""] if rows else []
+    rows = [f"| {label} | {ratio:.2f} |" for label, ratio, _limit in compute_ratios(data)]
+    return ["| Comparison | Time ratio |", "|---|---:|", *rows, ""] if rows else []
 
 
 def save_and_print_results(data, path, is_complete):

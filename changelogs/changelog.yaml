@@ -4,33 +4,33 @@ releases:
   1.0.0:
     changes:
       added:
-        - A generated ``.env`` file for applications, and cache warming, invalidation
-          and reports.
-        - A health check, ``cistern.core.doctor``, that reports each problem with
-          evidence and a remedy.
-        - A proxy on each application host, which provides one Redis address that
-          follows the primary.
-        - Adoption of existing Redis servers and Sentinels, and migration from Redis
-          7.2 or earlier to Valkey.
-        - Backup and restore with restic for Redis and pgBackRest for Citus, verified
-          by scheduled test restores.
-        - Citus clusters with workers, distributed tables, users and extensions from
-          the inventory, and with PgBouncer, shard rebalancing and upgrades.
-        - Citus high availability with Patroni and etcd, including synchronous standbys,
-          automatic failover and planned switchover.
         - Idempotent roles and playbooks for Debian and Ubuntu, which validate the
           inventory before any change, report drift in check mode, and refuse to destroy
           data without a confirmation. Real Ubuntu hosts are untested; see the support
           table in the README.
-        - Live Redis configuration changes, rolling restarts, planned switchover,
-          upgrades, online resharding and removal.
-        - Prometheus, Alertmanager, exporters, alert rules with runbooks, and Grafana
-          dashboard files.
         - Redis and Valkey in standalone, replication, Sentinel and Cluster mode,
           with Redis modules and several instances per machine.
+        - Live Redis configuration changes, rolling restarts, planned switchover,
+          upgrades, online resharding and removal.
+        - A proxy on each application host, which provides one Redis address that
+          follows the primary.
+        - Adoption of existing Redis servers and Sentinels, and migration from Redis
+          7.2 or earlier to Valkey.
+        - Citus clusters with workers, distributed tables, users and extensions from
+          the inventory, and with PgBouncer, shard rebalancing and upgrades.
+        - Citus high availability with Patroni and etcd, including synchronous standbys,
+          automatic failover and planned switchover.
+        - Backup and restore with restic for Redis and pgBackRest for Citus, verified
+          by scheduled test restores.
         - Replacement of a dead Redis or Citus machine.
         - TLS and mTLS, Redis ACL users, password and certificate rotation, systemd
           sandboxes and an nftables firewall.
+        - Prometheus, Alertmanager, exporters, alert rules with runbooks, and Grafana
+          dashboard files.
+        - A health check, ``cistern.core.doctor``, that reports each problem with
+          evidence and a remedy.
+        - A generated ``.env`` file for applications, and cache warming, invalidation
+          and reports.
       summary: 'The first release of ``cistern.core``. Variables, playbook names,
         public codes (of errors, warnings and health findings) and metrics are stable:
         an incompatible change needs a new major version. Module options and the text

@@ -8,7 +8,7 @@
 #   ... --check                          reports the keys and deletes nothing
 #
 # It runs SCAN and UNLINK on the primary in bounded batches. The inventory defines the events and families.
-# Page: docs/applications/cache-invalidate.md.
+# Page: docs/applications/cache.md.
 # Tags: cache, cache_invalidate. Validation runs with every tag.
 
 - name: Check the inventory groups

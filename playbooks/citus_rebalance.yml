@@ -6,7 +6,7 @@
 #   ... --check                        lists the moves and changes nothing
 #   ... -e citus_rebalance_stop=true   stops a running rebalance
 #
-# Variables: citus_rebalance_stop, citus_rebalance_strategy, citus_shard_move_timeout. Page: docs/citus/rebalance.md.
+# Variables: citus_rebalance_stop, citus_rebalance_strategy, citus_shard_move_timeout. Page: docs/citus/workers.md.
 # Tags: citus, citus_rebalance. Validation runs with every tag.
 
 - name: Check the inventory groups

@@ -4,7 +4,7 @@
 #   ansible-playbook -i inventories/<environment> cistern.core.citus_remove -e cistern_target=<host or database>
 #   ... -e cistern_confirm=<database>   required to remove the whole cluster
 #
-# Afterwards remove the host from the inventory, or citus.yml adds it again. Page: docs/citus/remove.md.
+# Afterwards remove the host from the inventory, or citus.yml adds it again. Page: docs/citus/workers.md.
 # Tags: citus, citus_remove. Validation runs with every tag.
 
 - name: Check the inventory groups

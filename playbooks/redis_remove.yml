@@ -7,7 +7,7 @@
 #   ... -e cistern_target=<host>,<host>   removes several hosts, such as a Cluster shard
 #   ... -e cistern_confirm=<deployment>   required to remove all instances of a deployment
 #
-# Afterwards remove the host from the inventory, or redis.yml adds it again. Pages: docs/redis/remove.md, docs/redis/uninstall.md.
+# Afterwards remove the host from the inventory, or redis.yml adds it again. Page: docs/redis/remove.md.
 # Tags: redis, redis_remove, redis_proxy, monitoring. Validation runs with every tag.
 
 - name: Check the inventory groups

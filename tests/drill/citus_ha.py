@@ -171,9 +171,9 @@ def measure(event, cluster):
 
 
 def format_table(rows, node):
-    head = ["Event", "Acknowledged commits lost", "Total", "Longest write outage", "Client errors", "Limits", "Result"]
-    lines = ["| " + " | ".join(row) + " |" for row in (head, *rows)]
-    lines.insert(1, "|---|---:|---|---:|---:|---|---|")
+    head = ["Event", "Acknowledged commits lost", "Total", "Longest write outage", "Client errors"]
+    lines = ["| " + " | ".join(row[: len(head)]) + " |" for row in (head, *rows)]
+    lines.insert(1, "|---|---:|---|---:|---:|")
     memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") / 1024**3
     citus = " ".join(node.value("SELECT citus_version() AS v").split()[:2])
     patroni = node.host.package("patroni").version.partition("-")[0]

@@ -96,7 +96,8 @@ def measure(proxied, title, action, limit=None):
     has_passed = max(gaps[:2]) <= (limit or gaps[2] + 2) and not (limit and any(lost[:2]))
     cells = [f"{count} lost, {gap:.1f} s" for count, gap in zip(lost, gaps)]
     limits = f"0 lost, {limit} s" if limit else "Sentinel client's gap + 2 s"
-    print(row := f"| {' | '.join([title, *cells, limits, 'passed' if has_passed else '**failed**'])} |", flush=True)
+    row = f"| {' | '.join([title, *cells])} |"
+    print(row, "passed" if has_passed else "FAILED", f"(limits: {limits})", flush=True)
     return row, has_passed
 
 
@@ -161,8 +162,8 @@ def main():
         manage_hosts("down")
     memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") / 2**30
     lines = [
-        "| Event | redis-py | redis-cli | Sentinel-aware client | Limits | Result |",
-        "|---|---:|---:|---:|---|---|",
+        "| Event | redis-py | redis-cli | Sentinel-aware client |",
+        "|---|---:|---:|---:|",
         *rows,
         f"\nMeasured on {datetime.date.today()}, on one machine ({os.cpu_count()} cores, {memory:.0f} GB).\n",
     ]

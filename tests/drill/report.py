@@ -11,8 +11,6 @@ from event import NO_GAP, Event
 
 PAGE = instances.ROOT / "docs/concepts/reliability.md"
 BEGIN, END = "<!-- written by `make drill`: {} -->\n", "<!-- end of what `make drill` writes -->"
-# Left-aligned columns. The others are numeric.
-TEXT_COLUMNS = ("Event", "Change", "Limits", "Result")
 # Stalls of the test machine that are shorter than this are not reported.
 MIN_STALL_SECONDS = 0.05
 
@@ -31,7 +29,7 @@ class EventResult:
     timeout: float
     details: str = ""
     problems: list = dataclasses.field(default_factory=list)
-    head = ("Event", "Acknowledged writes lost", "Longest write gap", "Longest read gap", "Limits", "Result")
+    head = ("Event", "Acknowledged writes lost", "Longest write gap", "Longest read gap")
 
     def failures(self):
         """Return the reasons why the event failed; an empty list means that it passed."""
@@ -89,7 +87,7 @@ class EventResult:
 class TransitionResult(EventResult):
     """The measurements of a change during which no request may fail. `details` is the number of playbook runs."""
 
-    head = ("Change", "Playbook runs", "Failed requests", "Longest write gap", "Result")
+    head = ("Change", "Playbook runs", "Failed requests", "Longest write gap")
 
     def failed(self):
         return sum(each["count"] for each in self.result.errors.values())
@@ -117,8 +115,9 @@ def format_markdown(results, settings):
     with open("/proc/meminfo", encoding="utf-8") as file:
         memory = int(re.search(r"MemTotal:\s+(\d+)", file.read()).group(1)) / 1024**2
     head = results[0].head
-    lines = ["| " + " | ".join(row) + " |" for row in (head, *(each.row() for each in results))]
-    lines.insert(1, "|" + "|".join("---" if name in TEXT_COLUMNS else "---:" for name in head) + "|")
+    # A row ends with the limits and the result, which only the terminal shows. The notes list any failure.
+    lines = ["| " + " | ".join(row[: len(head)]) + " |" for row in (head, *(each.row() for each in results))]
+    lines.insert(1, "|---|" + "---:|" * (len(head) - 1))
     notes = [f"* {each.event.title}: {each.note()}." for each in results if each.note()]
     server = f"{settings.get('flavor', 'redis').title()} {settings['redis']}"
     in_effect = ", ".join(f"`{name} {value}`" for name, value in settings.items() if name not in ("redis", "flavor"))
