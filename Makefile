@@ -5,7 +5,7 @@ export PATH := $(CURDIR)/.venv/bin:$(PATH)
 
 .DEFAULT_GOAL := help
 .PHONY: help setup setup-lab setup-test hosts up down test test-all lint unit integration alerts conformance molecule
-.PHONY: test-vm verify drill bench docs site
+.PHONY: test-vm verify drill bench docs pictures site
 
 help:                   ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -75,6 +75,10 @@ bench: setup-test       ## Measure speed and scaling against their limits
 
 docs: setup             ## Regenerate docs/reference, the changelog and the dashboards
 	@docs/generate.py
+
+pictures: up            ## Regenerate the screenshots in docs/images from the lab
+	@examples/chat/tests/run -q tests/test_page.py  # also installs Playwright and Chromium
+	@examples/chat/.venv/bin/python docs/pictures.py
 
 site: setup             ## Build the documentation site in site/
 	@tests/run site

@@ -37,6 +37,7 @@ build_ignore:
   - collections
   - docs/generate.py
   - docs/generator
+  - docs/pictures.py
   - examples
   - execution-environment.yml
   - inventories
