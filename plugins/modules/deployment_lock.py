@@ -61,7 +61,8 @@ def main() -> None:
         current = lock.acquire_lease(directory, options.holder, options.duration, options.replace)
     except OSError as error:
         problem = f"Cannot write the deployment lock in {directory}: {error.strerror}."
-        module.fail_json(Finding("LOCK_NOT_WRITABLE", problem))
+        remedy = "Check that the file system is writable and has free space."
+        module.fail_json(Finding("LOCK_NOT_WRITABLE", problem, remedy))
     module.exit_json(changed=False, lease=current, path=lock.get_lease_path(directory, current.holder))
 
 

@@ -34,12 +34,14 @@ METADATA_QUERY = """SELECT pg_catalog.json_build_object(
         FROM pg_catalog.pg_type WHERE typtype OPERATOR(pg_catalog.=) 'c')
 ) FROM pg_catalog.pg_dist_local_group own"""
 RESTORE = (
-    "Restore the cluster to a restore point from before the loss with cistern.core.citus_restore. "
+    "Restore the cluster to a restore point from before the loss; "
+    "cistern.core.citus_restore -e cistern_target=<database> lists the restore points. "
     "docs/recovery/citus-recovery.md has the steps, with and without a backup."
 )
 REBUILD = (
     "If the data still exists, mount its volume or correct the inventory. Otherwise, run cistern.core.citus with "
-    "confirmation to prepare an empty node, then restore the cluster with cistern.core.citus_restore. "
+    "confirmation to prepare an empty node, then restore the cluster with cistern.core.citus_restore "
+    "-e cistern_target=<database> -e citus_restore_to=latest. "
     "docs/recovery/citus-recovery.md has the steps, with and without a backup."
 )
 

@@ -63,8 +63,8 @@ def find_blockers(state: ClusterState, mode: TransferMode, hosts: Mapping[str, s
         if probe.reachable and probe.wal_level != "logical":
             yield Finding(
                 "CITUS_WAL_LEVEL_NOT_LOGICAL",
-                f"{hosts.get(endpoint, endpoint)} has wal_level {probe.wal_level}; set it to logical and restart, or "
-                "set shard_transfer_mode to `block_writes`",
+                f"{hosts.get(endpoint, endpoint)} has wal_level {probe.wal_level}; set it to logical and restart. "
+                "If you call the module directly, you can instead set shard_transfer_mode to `block_writes`",
             )
     tables = state.tables_without_replica_identity
     if tables and mode == "auto":
@@ -72,7 +72,8 @@ def find_blockers(state: ClusterState, mode: TransferMode, hosts: Mapping[str, s
         yield Finding(
             "CITUS_REPLICA_IDENTITY_MISSING",
             f"{', '.join(tables)} {verb} no primary key or replica identity, which shard moves require; add one to "
-            f"{each} (ALTER TABLE {tables[0]} REPLICA IDENTITY FULL), or set shard_transfer_mode to `block_writes`",
+            f"{each} (ALTER TABLE {tables[0]} REPLICA IDENTITY FULL). "
+            "If you call the module directly, you can instead set shard_transfer_mode to `block_writes`",
         )
 
 
@@ -168,7 +169,11 @@ def wait_for_rebalance(coordinator: Coordinator, job: int) -> MoveProgress | Non
         )
     if time.monotonic() >= coordinator.deadline:
         raise Failed(
-            Finding("CITUS_MOVE_TIMEOUT", f"timed out waiting for shard moves: {strip_code(progress.message)}")
+            Finding(
+                "CITUS_MOVE_TIMEOUT",
+                f"timed out waiting for shard moves: {strip_code(progress.message)}",
+                "If the moves need more time, raise citus_shard_move_timeout",
+            )
         )
     return progress
 
@@ -181,7 +186,8 @@ def cancel_rebalance(session: Session, seconds: float = 60) -> None:
     session.execute("SELECT pg_catalog.citus_job_cancel(%s)", (job.id,))
     if not wait.until(lambda: read_rebalance_progress(session, job.id, {}).state in ENDED, seconds, 0.2):
         problem = f"the cancelled rebalance job {job.id} did not stop within {seconds} s"
-        raise Failed(Finding("CITUS_MOVE_CANCEL_TIMEOUT", problem))
+        remedy = "Check its state with `SELECT * FROM citus_rebalance_status()` on the coordinator"
+        raise Failed(Finding("CITUS_MOVE_CANCEL_TIMEOUT", problem, remedy))
 
 
 def set_should_have_shards(session: Session, endpoint: str, value: bool) -> None:

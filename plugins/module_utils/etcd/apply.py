@@ -40,7 +40,8 @@ def _postpone_restart(spec: EtcdSpec) -> EtcdResult:
             )
         )
     problem = "etcd was not restarted: it would lose its quorum, because another member is down"
-    return EtcdResult(pending=[str(Finding("ETCD_RESTART_POSTPONED", problem, severity=Severity.WARNING))])
+    remedy = "Start or replace that member (docs/citus/etcd.md), and rerun"
+    return EtcdResult(pending=[str(Finding("ETCD_RESTART_POSTPONED", problem, remedy, severity=Severity.WARNING))])
 
 
 def wait_until_restart_is_safe(spec: EtcdSpec) -> bool:

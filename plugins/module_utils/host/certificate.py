@@ -258,7 +258,13 @@ def _read_text_or_none(path: str) -> str | None:
 def install_certificate_and_key(tls: Certificate, user: str) -> None:
     """Install a new TLS key and certificate in quick succession, so that the two files mismatch only briefly."""
     if not tls.certificate_content:
-        raise RuntimeError(Finding("TLS_CERT_NOT_SIGNED", "no signed certificate is available to install"))
+        raise RuntimeError(
+            Finding(
+                "TLS_CERT_NOT_SIGNED",
+                f"no signed certificate is available for the key {tls.key}",
+                "Rerun without --tags and --skip-tags, so that the controller signs one",
+            )
+        )
     with fs.open(f"{tls.key}.new", encoding="utf-8") as file:
         key = file.read()
     # libpq reads both files for each connection, so both are flushed to disk before the first one is replaced.

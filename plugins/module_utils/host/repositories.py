@@ -86,7 +86,11 @@ def fetch_signing_key(source: Source) -> str:
                 break
             url = urljoin(url, error.headers["Location"])
     raise Missing(
-        Finding("APT_KEY_UNAVAILABLE", f"cannot download the key {source.key_url} for {source.uri}: {problem}")
+        Finding(
+            "APT_KEY_UNAVAILABLE",
+            f"cannot download the key {source.key_url} for {source.uri}: {problem}",
+            "Check the URL and the host's network access, or use a mirror (docs/integration/mirrors.md)",
+        )
     )
 
 

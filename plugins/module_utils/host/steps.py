@@ -30,7 +30,13 @@ def require_convergence(remaining: Sequence[object]) -> None:
     if remaining:
         problem = "The changes were applied, but the host still differs from the inventory"
         pending = "; ".join(map(strip_code, remaining))
-        raise RuntimeError(Finding("HOST_NOT_CONVERGED", f"{problem}. Still pending: {pending}"))
+        raise RuntimeError(
+            Finding(
+                "HOST_NOT_CONVERGED",
+                f"{problem}. Still pending: {pending}",
+                "Check whether another program reverts these changes, and rerun",
+            )
+        )
 
 
 @dataclass(frozen=True)

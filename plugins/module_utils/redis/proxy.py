@@ -79,7 +79,7 @@ def evaluate_deployment(deployment: ProxiedDeployment, servers: Sequence[Server]
     name = deployment.name
     instances = [each for each in servers if each.backend.startswith(f"{name}:primary:")]
     if {each.name for each in instances} != {*deployment.servers}:
-        problem = f"the proxy's servers of {name} differ from the inventory, so it may not follow a failover"
+        problem = f"the proxy's server list for {name} differs from the inventory, so it may not follow a failover"
         yield Finding("REDIS_PROXY_OUTDATED", problem, "Run cistern.core.redis_proxy").as_warning()
     elected = [each for each in instances if _has_majority(f"{name}:votes:{each.name}", servers)]
     if [each.is_up for each in elected] != [True]:
@@ -89,8 +89,8 @@ def evaluate_deployment(deployment: ProxiedDeployment, servers: Sequence[Server]
         yield Finding(
             "REDIS_PROXY_NO_PRIMARY",
             f"the proxy refuses connections to {name}, because it finds no single primary ({checks})",
-            "If the step `login` fails, run cistern.core.redis, which creates the proxy's user. Otherwise check the "
-            "deployment and the network with cistern.core.doctor",
+            "If HAProxy's health check fails at `login`, run cistern.core.redis, which creates the "
+            "proxy's user. Otherwise check the deployment and the network with cistern.core.doctor",
         )
     elif deployment.has_read_listener and not any(each.is_up for each in servers if each.backend == f"{name}:replicas"):
         problem = f"the proxy refuses connections to the read port of {name}, because no replica is synchronized"

@@ -153,7 +153,11 @@ def _wait_for_background_save(client: Client, busy: str, scheduled: str, status:
                 )
             return
     raise TimeoutError(
-        Finding("REDIS_SAVE_TIMEOUT", f"The server is still writing its data after {seconds} s ({busy})")
+        Finding(
+            "REDIS_SAVE_TIMEOUT",
+            f"The server is still writing its data after {seconds} s ({busy})",
+            "Rerun when INFO persistence shows that it has finished",
+        )
     )
 
 

@@ -318,8 +318,8 @@ class _Hosts:
                 yield Finding(
                     "CITUS_UPGRADE_REQUIRED",
                     f"is {node.citus_version}, but {node.host} has {other}",
-                    "Run cistern.core.citus_upgrade to upgrade all nodes, or set `citus_version` to the installed "
-                    "version",
+                    f"Run cistern.core.citus_upgrade -e cistern_target={self.cluster.database} to upgrade all nodes, "
+                    "or set `citus_version` to the installed version",
                     node.declared.locate("citus_version"),
                 )
 

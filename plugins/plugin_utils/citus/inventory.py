@@ -115,7 +115,10 @@ def _validate_topology(cluster: Cluster) -> Iterator[tuple[Finding, list[str]]]:
     has_coordinator = any(node.is_coordinator and node.is_present for node in nodes)
     for node in nodes:
         if node.is_coordinator and not has_coordinator:
-            remedy = "To remove the whole cluster, run cistern.core.citus_remove"
+            remedy = (
+                "Remove this variable. You can then remove the whole cluster with cistern.core.citus_remove -e "
+                f"cistern_target={cluster.database} -e cistern_confirm={cluster.database}"
+            )
             error = Finding("CITUS_COORDINATOR_NOT_REMOVABLE", "the coordinator cannot be absent", remedy)
             yield error.about(node.declared.locate("citus_node_state")), [node.host]
         if len(nodes) > 1 and is_loopback(convert_to_connect_address(node.address)):

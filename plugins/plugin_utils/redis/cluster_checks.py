@@ -70,6 +70,7 @@ def _find_risks(deployment: Deployment, spec: DeploymentSpec) -> Iterator[Findin
         yield Finding(
             "CLUSTER_NO_REPLICAS",
             f"with 0 replicas, the failure of one of the {machines} machines loses about 1/{machines} of the keys",
+            "For automatic failover, set it to 1 and add one host per primary",
             subject=first.locate("redis_cluster_replicas"),
         )
 
@@ -112,6 +113,7 @@ def _validate_instance(deployment: Deployment, instance: Instance, node: Member)
             "REDIS_MIN_REPLICAS_UNSATISFIABLE",
             f"is {min_replicas}, but each primary has {format_count(deployment.replicas, 'replica')} "
             "(redis_cluster_replicas), so all writes would be rejected",
+            "Lower the setting, or add hosts and raise redis_cluster_replicas",
             subject=instance.locate("min-replicas-to-write"),
         )
     if instance.cluster_replaces and instance.cluster_replaces not in deployment.gone:
@@ -168,7 +170,8 @@ def find_cluster_variables_on_non_cluster_hosts(instances: Iterable[Instance]) -
             error = Finding(
                 "REDIS_REPLACE_NEEDS_CLUSTER",
                 "requires redis_mode: cluster",
-                "In other modes, add the new host and remove the old one with cistern.core.redis_remove",
+                "In other modes, add the new host and remove the old one with cistern.core.redis_remove "
+                "-e cistern_target=<old host>",
                 each.locate("redis_cluster_replaces"),
             )
             yield affect(error, [each.name])

@@ -87,7 +87,7 @@ def _find_warnings(spec: ClusterSpec, state: ClusterState) -> Iterator[Finding]:
 def _describe_unknown_node(node: UnknownNode) -> Finding:
     unknown = f"the cluster node {':'.join(node.endpoint.rsplit(' ', 1))} is not in the inventory"
     if node.lost:
-        remedy = "Add its host to the inventory, then remove it with cistern.core.redis_remove"
+        remedy = "Add its host to the inventory, then remove it with cistern.core.redis_remove -e cistern_target=<host>"
         return Finding("CLUSTER_UNKNOWN_NODE_DOWN", f"{unknown} and does not respond", remedy)
     return Finding(
         "CLUSTER_UNKNOWN_NODE",

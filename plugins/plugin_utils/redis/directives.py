@@ -258,6 +258,7 @@ def _find_invalid_settings_for_version(
             error = Finding(
                 "REDIS_DIRECTIVE_NEEDS_JEMALLOC",
                 "is not supported by the distribution's package, which is built without Redis's bundled jemalloc",
+                "Remove the directive or, for Redis, set redis_package_source: redis.io",
             )
         if not error and canonical in valid:
             other = next(other for other in config if get_canonical_name(other, schema) == canonical)

@@ -170,7 +170,8 @@ class _Rollout:
                     "REDIS_ADDRESS_CHANGE_NEEDS_RESTART",
                     f"this Redis version must restart to change the address or port of {host}",
                     "Change the address or port of only one replica per run, while no other restart is pending. If "
-                    "the host is the primary, first make it a replica with cistern.core.redis_failover.",
+                    "the host is the primary, first make it a replica with cistern.core.redis_failover "
+                    f"-e cistern_target={self.name}.",
                 )
 
     def check_switchover_before_primary_restart(self, spec: Spec, restarted: str) -> Iterator[Finding]:

@@ -39,7 +39,8 @@ def _validate_quorum(spec: DeploymentSpec) -> Finding | None:
         )
     if spec.quorum == 1 < count:
         problem = "with a quorum of 1, a single Sentinel that cannot reach the primary starts a failover"
-        return Finding("SENTINEL_QUORUM_ONE", problem, subject=where, severity=Severity.WARNING)
+        remedy = "Remove the variable to use a majority of the Sentinels"
+        return Finding("SENTINEL_QUORUM_ONE", problem, remedy, subject=where, severity=Severity.WARNING)
     return None
 
 

@@ -55,6 +55,7 @@ def validate_tls(instance: Instance, version: str | None = None) -> Iterator[Fin
             "TLS_CLUSTER_UNSUPPORTED",
             "TLS in a cluster requires Redis 7.0 or later (for the directive cluster-port), but the server is "
             f"{version}",
+            "Upgrade Redis first (docs/redis/upgrade.md), or set `redis_tls: off`",
             subject=instance.locate("redis_tls"),
         )
 

@@ -28,6 +28,7 @@
           [CITUS_DOWNGRADE_REFUSED]
           {{ inventory_hostname }} has {{ __citus_packages.downgrades | join(', ') }}, which is newer than the version in the repositories.
           An older server may be unable to read its data. Nothing was changed.
+          Check that citus_version and the package repositories provide the installed versions or later ones.
         quiet: true
       tags: [citus, citus_upgrade]
 

@@ -54,7 +54,10 @@ def _require_unpaused_group(spec: OperationSpec, patroni: PatroniSpec, state: Op
         problem = f"Patroni is not running on {spec.node.host}"
         raise Refused(Finding("CITUS_PATRONI_NOT_RUNNING", problem, "Run cistern.core.citus"))
     if state.group.is_paused:
-        remedy = f"Run patronictl resume --group {patroni.group} first"
+        remedy = (
+            f"First run as root on {spec.node.host}: "
+            f"runuser --pty -u postgres -- patronictl -c {patroni.config} resume --group {patroni.group}"
+        )
         raise Refused(Finding("CITUS_PATRONI_PAUSED", "Patroni is paused for this node group", remedy))
     return state.group
 
@@ -78,6 +81,7 @@ def _plan_switchover(spec: OperationSpec, patroni: PatroniSpec, group: Group) ->
                 "CITUS_SWITCHOVER_NO_CANDIDATE",
                 f"{host} has no up-to-date standby{f' named {candidate}' if candidate else ''}. Standbys that can be "
                 f"promoted now: {', '.join(group.candidates) or 'none'}",
+                "Run cistern.core.doctor to check the standbys",
             )
         )
     return [SwitchOver(host, candidate, group.candidates)]

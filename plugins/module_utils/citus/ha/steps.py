@@ -90,7 +90,7 @@ class FailOver(OperationStep):
             "failed. Promoting it loses the commits that reached neither it nor the WAL archive, and distributed "
             "transactions from that period remain committed on the other groups only."
         )
-        alternative = "Start the primary, or restore all groups to a restore point with cistern.core.citus_restore."
+        alternative = "Start the primary, or restore all groups to a restore point (docs/recovery/citus-restore.md)."
         return [Risk("CITUS_FAILOVER_LOSES_COMMITS", loss, alternative, self.lost)]
 
     def apply(self, target: Patroni) -> None:

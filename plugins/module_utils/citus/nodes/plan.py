@@ -207,6 +207,7 @@ def _check_disk_space(spec: NodesSpec, state: ClusterState, drained: list[str]) 
                 "CITUS_DISK_SPACE_INSUFFICIENT",
                 f"{hosts.get(endpoint, endpoint)} has {format_pg_size(free)} free, but needs about "
                 f"{format_pg_size(needs)} for the shards of {leaving}",
+                "Add disk space or another worker first",
             )
 
 

@@ -176,4 +176,5 @@ def wait_for_metadata_sync(session: Session) -> None:
 
     if late := wait.until_empty(list_unsynced_nodes, SYNC_SECONDS, 0.2):
         problem = f"metadata did not sync to {', '.join(late)} within {SYNC_SECONDS} s"
-        raise Failed(Finding("CITUS_METADATA_SYNC_TIMEOUT", problem))
+        remedy = "See the coordinator's PostgreSQL log for the cause"
+        raise Failed(Finding("CITUS_METADATA_SYNC_TIMEOUT", problem, remedy))

@@ -38,9 +38,7 @@ def evaluate_group_health(group: Group, number: int, members: Iterable[str]) -> 
         if name not in (group.leader, *group.streaming)
     ]
     if group.is_paused:
-        found.append(
-            _describe_no_failover(number, "paused", f"Patroni is paused; run patronictl resume --group {number}")
-        )
+        found.append(_describe_no_failover(number, "paused", "Patroni is paused; see docs/alerts/PatroniPaused.md"))
     elif not group.candidates:
         found.append(_describe_no_failover(number, "no_candidate", "it has no up-to-date standby"))
     return found

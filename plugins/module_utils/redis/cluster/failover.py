@@ -167,6 +167,7 @@ def fail_over_to_best_replica(deployment: Deployment, passwords: Sequence[str]) 
                 "CLUSTER_NO_FAILOVER_CANDIDATE",
                 f"cannot fail over: {nodes.hosts[me]} has no synchronized replica that "
                 "has its keys and enough maxmemory for them",
+                "Check INFO replication, DBSIZE and maxmemory on its replicas",
             )
         )
     promote_replica(nodes, max(replicas, key=lambda endpoint: views[endpoint].offset), me)

@@ -148,7 +148,8 @@ def validate_joining_nodes(
                     "CLUSTER_FOREIGN_NODE",
                     f"{hosts[endpoint]} belongs to another cluster, which includes {', '.join(sorted(foreign)[:3])}. "
                     "Joining would merge the two clusters",
-                    f"Run CLUSTER RESET HARD on {hosts[endpoint]}, or remove it from the inventory group",
+                    f"Remove {hosts[endpoint]} from the inventory group. If the other cluster no longer needs the "
+                    "node, you can instead run CLUSTER RESET HARD on it, which requires a primary to be empty",
                     values={"host": hosts[endpoint]},
                 )
             )

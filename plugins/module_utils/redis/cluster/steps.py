@@ -98,7 +98,7 @@ class ForgetNode(ClusterStep):
                 "is gone or has lost its nodes.conf. It has no replica. If its slots are reassigned, their keys are "
                 "lost, except for keys that a running node still holds.",
                 "Bring the node back with its data directory, or reassign the slots and run "
-                "cistern.core.redis_restore.",
+                f"cistern.core.redis_restore -e cistern_target={spec.name} to list the backups to restore from.",
                 spec.name,
             )
 
@@ -269,7 +269,11 @@ class MoveSlots(ClusterStep):
                 if not evicted and self._count_evictions(run):
                     # The guard's estimate may have been too low. It must assess the remaining moves again.
                     problem = f"{self.target} reached maxmemory and started to evict keys while it received slots"
-                    run.notes.append(Finding("CLUSTER_KEYS_EVICTED", problem))
+                    run.notes.append(
+                        Finding(
+                            "CLUSTER_KEYS_EVICTED", problem, "Raise maxmemory. Only a backup can restore evicted keys"
+                        )
+                    )
                     raise Postponed
                 del slots[: len(chunk)]
         except RedisError:

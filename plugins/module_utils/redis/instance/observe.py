@@ -233,7 +233,8 @@ def _add_running_server(spec: InstanceSpec, state: InstanceState, link: Link) ->
     info = client.info()
     if (pid := info.get_int("process_id")) != state.unit.pid:
         problem = f"port {spec.port} is served by process {pid}, which does not belong to the unit {spec.unit}"
-        raise ConnectionError(Finding("REDIS_WRONG_PROCESS", problem))
+        remedy = "Identify the listener with `ss -ltnp`, and stop it or move it to another port"
+        raise ConnectionError(Finding("REDIS_WRONG_PROCESS", problem, remedy))
     link.client = client
     wanted = _omit_users(state.wanted)
     running = runtime.read_running_settings(client, wanted)

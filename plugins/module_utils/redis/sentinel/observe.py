@@ -116,7 +116,8 @@ def _add_running_sentinel(
     info = client.info()
     if (pid := info.get_int("process_id")) != state.unit.pid:
         problem = f"the Sentinel port is served by process {pid}, which does not belong to the unit {spec.unit}"
-        raise ConnectionError(Finding("SENTINEL_WRONG_PROCESS", problem))
+        remedy = "Identify the listener with `ss -ltnp`, and stop it or move it to another port"
+        raise ConnectionError(Finding("SENTINEL_WRONG_PROCESS", problem, remedy))
     link.client = client
     addresses = conf.parse_config(spec.conf_text).settings["bind"]
     ports = runtime.list_ports({name: words[0] for name, words in in_file.settings.items() if words})

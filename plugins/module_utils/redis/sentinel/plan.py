@@ -366,7 +366,7 @@ def explain_deferral(step: SentinelStep, spec: SentinelSpec, state: LocalSentine
         return Finding(
             "SENTINEL_LOGIN_CHANGE_DEFERRED",
             f"the Sentinel's previous logins stay valid, with their permissions, until the login {ADMIN_USER} is "
-            f"current on {', '.join(waiting)}",
+            f"up to date on {', '.join(waiting)}",
             "Run cistern.core.redis on all Sentinels",
         )
     is_protected = state.settings.get("protected-mode") == ["yes"] and not state.is_check_mode

@@ -249,7 +249,8 @@ class Restart(LaterStep):
             if not any(topology.check_quorum(target.client, name) for name in quorate):
                 return
         problem = f"the Sentinel cannot reach enough peers for a failover {QUORUM_TIMEOUT_SECONDS} s after its restart"
-        raise RuntimeError(Finding("SENTINEL_QUORUM_TIMEOUT", problem))
+        remedy = "Check that the other Sentinels are running and reachable from this host"
+        raise RuntimeError(Finding("SENTINEL_QUORUM_TIMEOUT", problem, remedy))
 
 
 @dataclass(frozen=True)
@@ -553,6 +554,7 @@ def reset_monitor(
                 "SENTINEL_RESET_UNSAFE",
                 f"Cannot run SENTINEL RESET {name} while the primary is down or failing over: {primary} has the flags "
                 f"{', '.join(flags)}",
+                "Rerun when the primary is up or the failover has finished",
             )
         )
     client.execute_command("SENTINEL", "RESET", name)

@@ -72,10 +72,12 @@ def _list_candidates(deployment: Deployment, target: Node | None, state: Switcho
         raise Refused(Finding("REDIS_REPLICA_UNREACHABLE", problem))
     if target and target not in candidates:
         problem = f"{target.host} has replica-priority 0, which excludes it from promotion"
-        raise Refused(Finding("SWITCHOVER_TARGET_PRIORITY_ZERO", problem))
+        remedy = "Choose another replica, or raise the priority in the inventory and run cistern.core.redis"
+        raise Refused(Finding("SWITCHOVER_TARGET_PRIORITY_ZERO", problem, remedy))
     if not candidates:
         problem = f"{deployment.name} has no running replica that may become primary"
-        raise Refused(Finding("SWITCHOVER_NO_CANDIDATE", problem))
+        remedy = "Start or add a replica whose replica-priority is above 0"
+        raise Refused(Finding("SWITCHOVER_NO_CANDIDATE", problem, remedy))
     return candidates
 
 
@@ -210,7 +212,7 @@ def _check_coordinator(
         return Finding(
             "SENTINEL_UNKNOWN_REPLICA",
             f"{name} could promote {', '.join(unknown)}, which is not in the inventory; stop that replica and run "
-            "SENTINEL RESET, or add the replica to the inventory",
+            "SENTINEL RESET <master name>, or add the replica to the inventory",
         )
     if hidden := [deployment.hosts[endpoint] for endpoint in healthy if endpoint in state.down]:
         problem = f"{name} could promote {', '.join(hidden)}, which does not respond"
