@@ -113,6 +113,18 @@ def _read_python(text: str) -> Iterator[tuple[str, Text]]:
                 yield code, Text(*texts)
 
 
+def _read_script(text: str) -> Iterator[tuple[str, Text]]:
+    """Yield the errors that a role's standalone script prints."""
+    tree = ast.parse(text)
+    source = Source(tree)
+    for function in source.functions:
+        calls = [
+            node for node in ast.walk(function) if isinstance(node, ast.Call) and ast.unparse(node.func) == "print"
+        ]
+        calls.sort(key=lambda call: call.lineno)
+        yield from _split_coded_text(" ".join(source.render(each) for call in calls for each in call.args))
+
+
 def _read_tasks(value: object) -> Iterator[tuple[str, Text]]:
     if isinstance(value, (dict, list)):
         for each in value.values() if isinstance(value, dict) else value:
@@ -138,6 +150,8 @@ def find_public_codes() -> dict[str, list[Text]]:
     pairs = [pair for path in sorted(ROOT.glob("plugins/**/*.py")) for pair in _read_python(path.read_text("utf-8"))]
     for path in sorted([*ROOT.glob("roles/*/tasks/*.yml"), *ROOT.glob("playbooks/*.yml")]):
         pairs += _read_tasks(yaml.safe_load(path.read_text("utf-8")))
+    for path in sorted(ROOT.glob("roles/*/files/**/*.py")):
+        pairs += _read_script(path.read_text("utf-8"))
     found: dict[str, list[Text]] = {}
     for code, text in dict.fromkeys(pairs):
         found.setdefault(code, []).append(text if text.remedy else Text(*REMEDY_START.split(text.message, maxsplit=1)))
@@ -149,7 +163,7 @@ def find_public_codes() -> dict[str, list[Text]]:
 
 def find_step_codes() -> set[str]:
     """Return the internal codes that identify steps in tests."""
-    pattern = re.compile(rf'\bcode(?:, \w+)*(?:: \S+)? = \(?\s*"({CODE})"')
+    pattern = re.compile(rf'\b(?:code(?:, \w+)*(?:: \S+)? = \(?|Finding\.step\()\s*"({CODE})"')
     return {code for path in ROOT.glob("plugins/**/*.py") for code in pattern.findall(path.read_text("utf-8"))}
 
 

@@ -38,7 +38,10 @@ class ActionModule(ReportingAction):
             data = report.build_report(check.policies[deployment], reported)
         except report.NothingScanned as error:
             problem = f"No instance of {deployment} could be scanned. {error}."
-            return {"failed": True, "msg": str(Finding("CACHE_NO_INSTANCE_SCANNED", problem))}
+            return {
+                "failed": True,
+                "msg": str(Finding("CACHE_NO_INSTANCE_SCANNED", problem, "Run cistern.core.doctor to find the cause")),
+            }
         lines = list(report.format_report(data))
         if not self._task.check_mode:
             base = os.path.join(os.path.realpath(args["dir"]), deployment)

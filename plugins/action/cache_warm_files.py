@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from ..module_utils.cache.warm.sources import hash_file
+from ..module_utils.host.findings import Finding
 from ..plugin_utils.ansible_compat import TaskData, Variables
 from ..plugin_utils.common.action import ReportingAction
 
@@ -21,7 +22,11 @@ class ActionModule(ReportingAction):
             problem = f"{error.filename} cannot be read: {error.strerror}"
             return {
                 "failed": True,
-                "msg": f"[CACHE_WARM_FILE_UNREADABLE] Cache warming cannot start: {problem}. No host was touched.",
+                "msg": str(
+                    Finding(
+                        "CACHE_WARM_FILE_UNREADABLE", f"Cache warming cannot start: {problem}. No host was touched."
+                    )
+                ),
             }
         result = self._execute_module(module_args=args, task_vars=task_vars)
         if result.get("failed") or self._task.check_mode or not result.get("to_transfer"):

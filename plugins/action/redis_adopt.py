@@ -58,7 +58,7 @@ class ActionModule(ReportingAction):
         if errors := adoption.validate_variables(adopted, inventory.source):
             heading = Finding("ADOPT_INVENTORY_INCOMPLETE", f"Edit the inventory in {directory} before the first run:")
             return {**_fail(heading, [*errors, *adopted.notes]), "changed": True}
-        report = [*(Finding("FILE_WRITE", f"write {os.path.join(directory, path)}") for path in files), *adopted.notes]
+        report = [*(f"write {os.path.join(directory, path)}" for path in files), *adopted.notes]
         diff = [{"before": "", "after": text, "after_header": path} for path, text in files.items()]
         return {"changed": True, "report": [f"  {line}" for line in report], "diff": diff}
 

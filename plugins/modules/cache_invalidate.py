@@ -63,7 +63,14 @@ def main() -> None:
     try:
         module.exit_json(invalidate.invalidate_keys(module.options, module.check_mode, module.begin_changes))
     except (connection.redis.RedisError, OSError) as error:
-        module.fail_json(Finding("CACHE_SERVER_UNAVAILABLE", f"Cannot query the Redis server: {error}"), steps=[])
+        module.fail_json(
+            Finding(
+                "CACHE_SERVER_UNAVAILABLE",
+                f"Cannot query the Redis server: {error}",
+                "Run cistern.core.doctor to find the cause, then repeat the invalidation",
+            ),
+            steps=[],
+        )
 
 
 if __name__ == "__main__":

@@ -71,7 +71,7 @@ def main() -> None:
     unit, path = module.options.unit, module.options.result
     if module.check_mode:
         step = f"start {unit}, which takes a backup unless another instance of the deployment is chosen to take it"
-        module.exit_json(Result(True, [str(Finding("BACKUP_CREATE", step))]))
+        module.exit_json(Result(True, [str(Finding.step("BACKUP_CREATE", step))]))
     before, failure = read_result_file(path), None
     request = TakeRequest(module.options.timestamp, [target.strip() for target in module.options.confirm])
     BackupJobRunner(unit, os.path.dirname(path)).write_file("request.json", json.dumps(records.dump(request)).encode())

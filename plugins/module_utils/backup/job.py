@@ -108,7 +108,14 @@ class Job(Generic[Config, State]):
                     fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
                     break
             else:
-                raise BackupFailed(Finding("BACKUP_LOCK_TIMEOUT", "timed out waiting for another backup job"))
+                raise BackupFailed(
+                    Finding(
+                        "BACKUP_LOCK_TIMEOUT",
+                        "timed out waiting for another backup job",
+                        "Find the job with `systemctl list-units 'cistern-*-backup-*.service'`, and retry when it has"
+                        " finished",
+                    )
+                )
             yield
 
 

@@ -33,35 +33,76 @@ KNOWN_ERRORS = (
         # A single corrupt backup file would leave the stanza's info files readable.
         r"key/value found outside of section|unable to load info file[\s\S]*unable to flush",
         NotReachable,
-        Finding("BACKUP_WRONG_PASSWORD", "the repository password is wrong"),
+        Finding(
+            "BACKUP_WRONG_PASSWORD",
+            "the repository password is wrong",
+            "Set `password` in citus_backup to the password that the repository was created with, then "
+            "run cistern.core.citus",
+        ),
     ),
-    (r"failed with 404", NotReachable, Finding("BACKUP_BUCKET_MISSING", "the bucket does not exist")),
+    (
+        r"failed with 404",
+        NotReachable,
+        Finding(
+            "BACKUP_BUCKET_MISSING",
+            "the bucket does not exist",
+            "Create the bucket, or correct its name in citus_backup",
+        ),
+    ),
     (
         r"failed with 403|authentication failed",
         NotReachable,
-        Finding("BACKUP_ACCESS_DENIED", "the repository denied access"),
+        Finding(
+            "BACKUP_ACCESS_DENIED",
+            "the repository denied access",
+            "Check the credentials in citus_backup and their permissions on the repository",
+        ),
     ),
     (
         r"certificate|TLS error",
         NotReachable,
-        Finding("BACKUP_CERTIFICATE_UNTRUSTED", "the repository's certificate is not trusted"),
+        Finding(
+            "BACKUP_CERTIFICATE_UNTRUSTED",
+            "the repository's certificate is not trusted",
+            "Check that the certificate is valid for the repository's host name, and that this node trusts its CA",
+        ),
     ),
     (
         r"unable to connect|unable to get address|timeout after \d+ms waiting|\[11[013]\]|init libssh2",
         NotReachable,
-        Finding("BACKUP_REPOSITORY_UNREACHABLE", "cannot reach the repository"),
+        Finding(
+            "BACKUP_REPOSITORY_UNREACHABLE",
+            "cannot reach the repository",
+            "See docs/alerts/CitusBackupRepositoryUnreachable.md",
+        ),
     ),
-    (r"No space left|quota|failed with 507", BackupFailed, Finding("BACKUP_REPOSITORY_FULL", "the repository is full")),
+    (
+        r"No space left|quota|failed with 507",
+        BackupFailed,
+        Finding(
+            "BACKUP_REPOSITORY_FULL",
+            "the repository is full",
+            "Add space to the repository, or reduce `keep` in citus_backup",
+        ),
+    ),
     (
         r"do not match (the database|stanza version)",
         OtherCluster,
-        Finding("BACKUP_STANZA_MISMATCH", "the stanza contains backups of a different database cluster"),
+        Finding(
+            "BACKUP_STANZA_MISMATCH",
+            "the stanza contains backups of a different database cluster",
+            "If the node was reinstalled, restore its data: see docs/recovery/citus-restore.md",
+        ),
     ),
     (
         r"checksum|unable to flush|cipher header missing|(threw|lz4|zst|bz2) error|unexpected eof|invalid JSON"
         r"|protocol: unable to open missing",
         Damaged,
-        Finding("BACKUP_REPOSITORY_CORRUPT", "the repository is corrupt"),
+        Finding(
+            "BACKUP_REPOSITORY_CORRUPT",
+            "the repository is corrupt",
+            "Do not delete anything from it; see docs/alerts/CitusBackupFailed.md",
+        ),
     ),
 )
 
@@ -96,7 +137,11 @@ class PgBackRest:
             )
         except subprocess.TimeoutExpired as error:
             raise NotReachable(
-                Finding("BACKUP_REPOSITORY_TIMEOUT", f"the repository did not respond within {seconds} s")
+                Finding(
+                    "BACKUP_REPOSITORY_TIMEOUT",
+                    f"the repository did not respond within {seconds} s",
+                    "See docs/alerts/CitusBackupRepositoryUnreachable.md",
+                )
             ) from error
         if done.returncode:
             raise classify_error(done.stderr.decode("utf-8", "replace"), command, done.returncode)
@@ -194,12 +239,13 @@ def classify_error(text: str, command: str, code: int = 0) -> BackupFailed:
         return BackupFailed(Finding("RESTORE_DISK_FULL", f"this node's disk is full (pgbackrest {command}: {detail})"))
     for pattern, kind, meaning in KNOWN_ERRORS:
         if re.search(pattern, searchable, re.IGNORECASE):
-            return kind(Finding(meaning.code, f"{meaning.problem} (pgbackrest {command}: {detail})"))
+            return kind(Finding(meaning.code, f"{meaning.problem} (pgbackrest {command}: {detail})", meaning.remedy))
     if re.search("unable to load info file", text):
         return NoRepository(
             Finding(
                 "BACKUP_STANZA_MISSING",
                 f"the backup repository has no pgBackRest stanza for this node (pgbackrest {command}: {detail})",
+                "Check the repository's location. If it is new, run cistern.core.citus to initialize it",
             )
         )
     found = Failure(Finding("BACKUP_PGBACKREST_FAILED", f"pgbackrest {command}: {detail}"))

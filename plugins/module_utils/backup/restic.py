@@ -35,13 +35,30 @@ KNOWN_ERRORS = (
     (
         r"wrong password or no key found",
         NotReachable,
-        Finding("BACKUP_WRONG_PASSWORD", "the repository password is wrong"),
+        Finding(
+            "BACKUP_WRONG_PASSWORD",
+            "the repository password is wrong",
+            "Set `password` in redis_backup to the password that the repository was created with, then "
+            "run cistern.core.redis",
+        ),
     ),
-    (r"already locked", Locked, Finding("BACKUP_REPOSITORY_LOCKED", "the repository is locked by another job")),
+    (
+        r"already locked",
+        Locked,
+        Finding(
+            "BACKUP_REPOSITORY_LOCKED",
+            "the repository is locked by another job",
+            "Retry when that job has finished; the next backup removes a stale lock",
+        ),
+    ),
     (
         r"no space left|disk quota|507 Insufficient",
         BackupFailed,
-        Finding("BACKUP_REPOSITORY_FULL", "the repository is full"),
+        Finding(
+            "BACKUP_REPOSITORY_FULL",
+            "the repository is full",
+            "Add space to the repository, or reduce `keep` in redis_backup",
+        ),
     ),
     # OpenSSH reports a full disk only with this generic error.
     (
@@ -52,13 +69,21 @@ KNOWN_ERRORS = (
     (
         r"read-only file system|permission denied|403 Forbidden|Access Denied",
         NotReachable,
-        Finding("BACKUP_ACCESS_DENIED", "the repository denied access"),
+        Finding(
+            "BACKUP_ACCESS_DENIED",
+            "the repository denied access",
+            "Check the credentials in redis_backup and their permissions on the repository",
+        ),
     ),
     (r"no snapshot found|no matching ID", BackupFailed, Finding("BACKUP_NOT_FOUND", "the snapshot does not exist")),
     (
         r"ciphertext verification failed|invalid data returned|does not match|hash mismatch|contains (\d+ )?errors",
         Damaged,
-        Finding("BACKUP_REPOSITORY_CORRUPT", "the repository is corrupt"),
+        Finding(
+            "BACKUP_REPOSITORY_CORRUPT",
+            "the repository is corrupt",
+            "Do not delete anything from it; see docs/alerts/RedisBackupFailed.md",
+        ),
     ),
 )
 OWNER = re.compile(r": lchown \S+: invalid argument$")
@@ -136,7 +161,11 @@ class Restic:
                     )
                 ) from error
             raise NotReachable(
-                Finding("BACKUP_REPOSITORY_TIMEOUT", f"the repository did not respond within {seconds} s ({detail})")
+                Finding(
+                    "BACKUP_REPOSITORY_TIMEOUT",
+                    f"the repository did not respond within {seconds} s ({detail})",
+                    "See docs/alerts/RedisBackupRepositoryUnreachable.md",
+                )
             ) from error
         if done.returncode and not (words[0] == "restore" and _has_only_ownership_errors(done.stderr)):
             raise _classify_error(done.stderr, words[0])
@@ -189,15 +218,21 @@ def _classify_error(text: str, operation: str) -> BackupFailed:
         return AlreadyInitialized(Finding("BACKUP_RESTIC_FAILED", f"restic init failed: {detail}"))
     if ABSENT.search(text) and not UNREACHABLE.search(text):
         return NoRepository(
-            Finding("BACKUP_REPOSITORY_MISSING", f"the repository does not exist (restic {operation}: {detail})")
+            Finding(
+                "BACKUP_REPOSITORY_MISSING",
+                f"the repository does not exist (restic {operation}: {detail})",
+                "Check the repository's location. If it is new, run cistern.core.redis to initialize it",
+            )
         )
     for pattern, kind, meaning in KNOWN_ERRORS:
         if re.search(pattern, text, re.IGNORECASE):
-            return kind(Finding(meaning.code, f"{meaning.problem} (restic {operation}: {detail})"))
+            return kind(Finding(meaning.code, f"{meaning.problem} (restic {operation}: {detail})", meaning.remedy))
     if UNREACHABLE.search(text) or "unable to open" in text:
         return NotReachable(
             Finding(
-                "BACKUP_REPOSITORY_UNREACHABLE", f"cannot reach the backup repository (restic {operation}: {detail})"
+                "BACKUP_REPOSITORY_UNREACHABLE",
+                f"cannot reach the backup repository (restic {operation}: {detail})",
+                "See docs/alerts/RedisBackupRepositoryUnreachable.md",
             )
         )
     return BackupFailed(Finding("BACKUP_RESTIC_FAILED", f"restic {operation} failed: {detail}"))

@@ -25,7 +25,13 @@ def parse_timestamp(wanted: str) -> float | None:
     try:
         return datetime.fromisoformat(f"{found[1]}T{found[2]}{zone}").timestamp()
     except ValueError as error:
-        raise BackupFailed(Finding("RESTORE_TIME_INVALID", f"{wanted} is not a valid time: {error}")) from error
+        raise BackupFailed(
+            Finding(
+                "RESTORE_TIME_INVALID",
+                f"{wanted} is not a valid time: {error}",
+                "Use a UTC time such as 2026-11-28 20:15",
+            )
+        ) from error
 
 
 def format_timestamp(at: float) -> str:

@@ -26,9 +26,9 @@ CA_MISSING = Finding("TLS_CA_MISSING", "the CA is missing on the controller")
 OTHER_CA = Finding("TLS_CERT_OTHER_CA", "the certificate was issued by a different CA")
 # Clients that trust only the configured CAs, including Cistern, can no longer connect.
 UNTRUSTED = Finding("TLS_CERT_UNTRUSTED", "the certificate was issued by a CA that is no longer trusted")
-ROTATION_REQUESTED = Finding("TLS_CERT_ROTATION_REQUESTED", "certificate rotation was requested")
+ROTATION_REQUESTED = Finding.step("TLS_CERT_ROTATION_REQUESTED", "certificate rotation was requested")
 CERTIFICATE_MISSING = Finding("TLS_CERT_MISSING", "no certificate is installed")
-REISSUED = Finding("TLS_CERT_REISSUED", "the controller has a different certificate")
+REISSUED = Finding.step("TLS_CERT_REISSUED", "the controller has a different certificate")
 EXPIRED = Finding("TLS_CERT_EXPIRED", "the certificate has expired")
 KEY_MISMATCH = Finding("TLS_CERT_KEY_MISMATCH", "the certificate does not match the private key")
 

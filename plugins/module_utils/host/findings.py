@@ -60,6 +60,14 @@ class Finding:
         return dataclasses.replace(self, severity=Severity.WARNING)
 
     @staticmethod
+    def step(code: str, text: str) -> Finding:
+        """Return a report of progress or success. Its code is internal, so the reference omits it.
+
+        The action plugins remove the code from a result's `steps` and progress. Use plain text in `notes` and `report`.
+        """
+        return Finding(code, text, severity=Severity.NOTE)
+
+    @staticmethod
     def from_error(default_code: str, error: BaseException) -> Finding:
         """Return the finding that an exception carries, or else its message with `default_code`.
 
@@ -77,6 +85,6 @@ def strip_code(message: object) -> str:
     return re.sub(r"^\[[A-Z0-9_]+\] ", "", str(message))
 
 
-def format_all(findings: Iterable[Finding]) -> list[str]:
+def format_all(findings: Iterable[Finding | str]) -> list[str]:
     """Return the messages of findings, in order and without duplicates."""
     return list(dict.fromkeys(map(str, findings)))

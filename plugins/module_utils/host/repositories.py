@@ -198,5 +198,9 @@ def find_candidates(query: Query) -> Candidates:
     return Candidates(
         install,
         [File(source.key_path, "root", "root", "0644", keys[source.name]) for source in query.sources],
-        [str(Finding("APT_INSTALL", f"install {each.replace('=', ' ')}")) for each in install if each not in installed],
+        [
+            str(Finding.step("APT_INSTALL", f"install {each.replace('=', ' ')}"))
+            for each in install
+            if each not in installed
+        ],
     )

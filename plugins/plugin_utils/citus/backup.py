@@ -131,7 +131,9 @@ def find_backup_warnings(node: Node, reports: Mapping[str, NodeDrift]) -> Iterat
     uids = {host: each.postgres_uid for host, each in reports.items() if each.postgres_uid is not None}
     if local := ", ".join(host for host, each in reports.items() if not each.has_network_repository):
         problem = f"{path} is not a network mount on {local}, so losing a machine would also lose its backups"
-        yield Finding("BACKUP_REPOSITORY_LOCAL", problem, subject="citus_backup").as_warning()
+        yield Finding(
+            "BACKUP_REPOSITORY_LOCAL", problem, "Use a remote repository, such as S3 or SFTP", subject="citus_backup"
+        ).as_warning()
         if node.has_ha:
             problem = (
                 f"with citus_ha, {path} must be the same network mount on all nodes. Otherwise, a failover separates "

@@ -181,7 +181,13 @@ def _assign_groups(point: RestorePoint, nodes: Sequence[Target]) -> dict[str, Ta
             f"restore point {point.name} has {len(point.nodes)} nodes ({_list_stanzas(point)}), but the inventory has "
             f"{len(nodes)} ({', '.join(node.host for node in nodes)}); a restore needs the same number of nodes"
         )
-        raise BackupFailed(Finding("RESTORE_NODE_COUNT_MISMATCH", problem))
+        raise BackupFailed(
+            Finding(
+                "RESTORE_NODE_COUNT_MISMATCH",
+                problem,
+                "Select another restore point, or see the errors in docs/recovery/citus-restore.md",
+            )
+        )
     if any(node.group is not None and str(node.group) != group for group, node in groups.items()):
         problem = (
             f"{point.name} has the Citus node groups {', '.join(sorted(groups, key=int))}, but the inventory has "
@@ -222,7 +228,9 @@ def _select_base_backups(
         backup = find_base_backup(position, repository.backups.get(position.stanza, []), point.at)
         if not backup:
             problem = f"the repository has no backup of {position.stanza} that can be recovered to {point.name}"
-            errors.append(Finding("RESTORE_BASE_BACKUP_MISSING", problem, subject=VARIABLE))
+            errors.append(
+                Finding("RESTORE_BASE_BACKUP_MISSING", problem, "Select another restore point", subject=VARIABLE)
+            )
             continue
         plans[node.host] = RestorePlan(
             point=point.name,

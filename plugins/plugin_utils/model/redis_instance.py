@@ -12,6 +12,7 @@ from functools import cached_property
 from ...module_utils.host.certificate import Certificate, CertificateState
 from ...module_utils.host.facts import Facts
 from ...module_utils.host.files import File
+from ...module_utils.host.findings import strip_code
 from ...module_utils.host.repositories import Source
 from ...module_utils.redis import acl, flavors, modes, topology
 from ...module_utils.redis.cluster.spec import ClusterSpec
@@ -271,7 +272,7 @@ class RedisHost(Model):
         return CertificateTasks(
             # A server that does not respond may be rejecting connections because it trusts the wrong CAs.
             is_needed=bool(state.renewal or client or not state.is_bundle_current),
-            reason=str(state.renewal or (client and state.client_renewal) or ""),
+            reason=strip_code(state.renewal or (client and state.client_renewal) or ""),
             authority=authority,
             trust_files=[
                 file

@@ -180,6 +180,7 @@ def _describe_local_repository(deployment: DeploymentSpec, path: str) -> Finding
     return Finding(
         "BACKUP_REPOSITORY_LOCAL",
         f"{path} is a local directory. Unless it is a network mount, losing a machine also loses its backups",
+        "Use a remote repository, such as S3 or SFTP",
     ).as_warning()
 
 

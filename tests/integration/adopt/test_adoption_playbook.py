@@ -2,6 +2,7 @@
 
 import base64
 import json
+import re
 
 import plays
 import pytest
@@ -91,7 +92,7 @@ def test_writes_a_valid_inventory_with_encrypted_secrets_and_never_replaces_it(a
 
 def test_check_mode_writes_nothing(adopt, vault, tmp_path):
     code, output = adopt(*vault, "--check")
-    assert code == 0 and Message("FILE_WRITE", "hosts.yml") in extract_messages(output), output
+    assert code == 0 and re.search(r"write \S+/hosts\.yml", output), output
     assert not (tmp_path / "new").exists()
 
 

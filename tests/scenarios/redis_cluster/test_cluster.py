@@ -82,7 +82,7 @@ def test_rebalance_of_a_balanced_cluster_only_reports_shard_usage(playbook, clus
     run = playbook.run({"cistern_target": "feed"}, name="redis_rebalance")
     assert run.changed == 0
     for primary in cluster.primaries():
-        assert Message("CLUSTER_SHARD_USAGE", primary.name, len(cluster.slots(primary))) in run.messages
+        assert f"{primary.name} serves {len(cluster.slots(primary))} slots" in run.output
 
 
 def test_rolling_restart_loses_no_writes(playbook, cluster):

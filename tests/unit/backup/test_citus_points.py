@@ -11,7 +11,7 @@ from ansible_collections.cistern.core.plugins.module_utils.backup.pgbackrest imp
 from ansible_collections.cistern.core.plugins.module_utils.citus import client
 from fake_backup_job import Job
 from fake_session import Clock, FakeSession
-from messages import Message, extract_codes, raises
+from messages import Message, raises
 from pgbackrest_fakes import Repository, make_backup, make_stanza
 
 ONE, TWO, THREE = (f"10.0.0.{number}" for number in (1, 2, 3))
@@ -131,7 +131,7 @@ def test_saving_a_restore_point_to_the_repository_is_deferred_while_a_backup_is_
     locked.code = LOCKED
     job = Job(tmp_path, Repository("db1", make_stanza("db1", FULL), annotate=locked))
     write_request(job, name="noon")
-    assert "BACKUP_POINT_LISTING_DEFERRED" in extract_codes(point.main(job).message)
+    assert "will be listed" in point.main(job).message.text
     assert [each.name for each in job.load_state().unlisted_points] == ["noon"]
     job.pgbackrest.fails, job.pgbackrest.calls = {}, []
     assert (
@@ -145,10 +145,7 @@ def test_saving_a_restore_point_to_the_repository_is_deferred_while_a_backup_is_
 
 def test_saving_a_restore_point_to_the_repository_is_deferred_until_the_first_backup_exists(tmp_path, cluster):
     job = Job(tmp_path, Repository("db1"))
-    assert (
-        "BACKUP_POINT_LISTING_DEFERRED" in extract_codes(point.main(job).message)
-        and len(job.load_state().unlisted_points) == 1
-    )
+    assert "will be listed" in point.main(job).message.text and len(job.load_state().unlisted_points) == 1
 
 
 # -- Names

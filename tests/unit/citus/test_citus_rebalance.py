@@ -58,9 +58,7 @@ def test_rebalance_does_not_start_on_a_worker_that_poses_as_the_coordinator():
 def test_rebalance_reports_shard_count_and_size_per_node():
     want, have = load_rebalance_case({"have": {"shards": {"w2": {"count": 0, "bytes": None}}}})
     found = list(describe_shard_distribution(have, want.hosts))
-    assert found == [
-        Message("CITUS_NODE_SHARD_COUNT", *values) for values in (("w1", 8, "80 MB"), ("w2", 0), ("w3", 8, "80 MB"))
-    ]
+    assert found == ["w1 holds 8 shards, 80 MB", "w2 holds 0 shards", "w3 holds 8 shards, 80 MB"]
 
 
 # -- Progress

@@ -160,7 +160,7 @@ def test_restore_allows_clients_to_connect_again_even_if_backups_cannot_resume(n
     restore = node.restore()
     restore.finish()
     [where, why] = restore.notes
-    assert where == Message("RESTORE_PREVIOUS_DATA_KEPT", "/citus.before-")
+    assert "/citus.before-" in where
     assert why == Message("RESTORE_BACKUPS_NOT_RESUMED", "the repository does not answer")
     assert node.serves() and node.restore().journal.state == "done"
 

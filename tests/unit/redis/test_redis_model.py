@@ -155,7 +155,7 @@ def test_expired_certificate_is_not_renewed_after_another_host_has_failed():
     hosts = dict.fromkeys("ab", {"redis_mode": "replication", "redis_tls": "required"})
     registers = {"a": {"__redis_observed": {"facts": {}, "instance": {"certificate": {"renewal": EXPIRED}}}}}
     issuing = SPECS["certificates"](resolve_checked(hosts, registers=registers, ansible_play_hosts=["a"]))
-    assert (issuing.is_needed, issuing.reason) == (False, Message("TLS_CERT_EXPIRED"))
+    assert (issuing.is_needed, issuing.reason) == (False, "the certificate has expired")
 
 
 def test_redis_role_ignores_the_deployment_list_left_over_from_an_earlier_play():

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from ...citus import client
 from ...citus.restore.points import FetchRequest, FetchResult
 from ...host import fs
-from ...host.findings import Finding, Severity
+from ...host.findings import Finding
 from ..errors import BackupFailed
 from ..pgbackrest import PgBackRest
 from .job import Job
@@ -31,7 +31,7 @@ def main(job: Job) -> FetchResult:
         tables = restore_and_verify(job, open_repository(job, request.source, request.stanza), request)
     counts = f"{len(tables)} tables, {sum(tables.values())} rows"
     text = f"restored this node's data to restore point {request.point}: {counts}"
-    return FetchResult(Finding("RESTORE_FETCH", text, severity=Severity.NOTE), tables)
+    return FetchResult(Finding.step("RESTORE_FETCH", text), tables)
 
 
 def restore_and_verify(job: Job, pgbackrest: PgBackRest, request: FetchRequest) -> dict[str, int]:
@@ -99,6 +99,8 @@ def _check_restored_node(restored: RestoredData, group: int | None) -> None:
             Finding(
                 "BACKUP_SHARDS_MISSING",
                 f"the backup lacks {len(restored.missing_shards)} shards of this node, including {examples}",
+                "To restore, select another restore point. After a test restore, see "
+                "docs/alerts/CitusBackupVerificationFailed.md",
             )
         )
 

@@ -70,5 +70,9 @@ class Job(job.Job[CitusJobConfig, JobState]):
                 yield session
         except (client.Error, client.Absent) as error:
             raise BackupFailed(
-                Finding("BACKUP_QUERY_FAILED", f"cannot query the local node: {client.format_error(error)}")
+                Finding(
+                    "BACKUP_QUERY_FAILED",
+                    f"cannot query the local node: {client.format_error(error)}",
+                    "Run cistern.core.doctor to find the cause",
+                )
             ) from error

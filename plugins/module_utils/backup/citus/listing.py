@@ -9,7 +9,7 @@ from dataclasses import astuple, dataclass, field
 
 from ...citus.restore.points import Listing, ListRequest, NodeSize, RestorePoint, WalPosition
 from ...host import fs, records
-from ...host.findings import Finding, Severity
+from ...host.findings import Finding
 from ..pgbackrest import PgBackRest, Stanza
 from .job import Job
 
@@ -35,7 +35,7 @@ def main(job: Job) -> Listing:
     points = list_restore_points(stanzas)
     text = f"the backup repository contains {len(points)} restore points"
     backups = {name: stanza.backups for name, stanza in stanzas.items()}
-    return Listing(Finding("BACKUP_LIST", text, severity=Severity.NOTE), points, backups)
+    return Listing(Finding.step("BACKUP_LIST", text), points, backups)
 
 
 def open_repository(job: Job, source: Mapping[str, str], stanza: str = "") -> PgBackRest:

@@ -65,7 +65,14 @@ def hold_cluster_backup_lock(job: Job) -> Iterator[Finding | None]:
 def _acquire_backup_lock(coordinator: Session) -> None:
     query = f"SELECT pg_catalog.pg_try_advisory_lock({BACKUP_LOCK})"
     if not wait.until(lambda: coordinator.fetch_value(bool, query), BACKUP_LOCK_TIMEOUT_SECONDS, 2):
-        raise BackupFailed(Finding("BACKUP_CLUSTER_LOCK_TIMEOUT", "timed out waiting for the backup of another node"))
+        raise BackupFailed(
+            Finding(
+                "BACKUP_CLUSTER_LOCK_TIMEOUT",
+                "timed out waiting for the backup of another node",
+                "Run `systemctl status 'cistern-citus-backup-*'` on the other nodes, and retry when that "
+                "backup has finished",
+            )
+        )
 
 
 def query_all_nodes(session: Session, value_type: type[T], query: str) -> dict[str, NodeValue[T]]:
@@ -74,7 +81,7 @@ def query_all_nodes(session: Session, value_type: type[T], query: str) -> dict[s
     for reply in replies:
         if not reply.success:
             problem = f"cannot query the Citus node {reply.address} port {reply.port}: {' '.join(reply.result.split())}"
-            raise BackupFailed(Finding("BACKUP_NODE_UNREACHABLE", problem))
+            raise BackupFailed(Finding("BACKUP_NODE_UNREACHABLE", problem, "Run cistern.core.doctor to find the cause"))
     return {
         reply.endpoint: NodeValue(reply.group, records.load(value_type, json.loads(reply.result))) for reply in replies
     }

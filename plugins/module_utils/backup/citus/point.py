@@ -16,7 +16,7 @@ from ...citus.client import Session
 from ...citus.restore.points import NodeSize, RestorePoint, WalPosition
 from ...citus.spec import split_endpoint
 from ...host import wait
-from ...host.findings import Finding, Severity
+from ...host.findings import Finding
 from ..errors import BackupFailed
 from ..pgbackrest import LOCKED, Failure
 from . import metrics, nodes, retention
@@ -85,10 +85,9 @@ def main(job: Job) -> CitusBackupResult:
         )
     text = f"created restore point {name} on {len(point.nodes)} nodes in {time.time() - at:.1f} s"
     if not is_listed:
-        deferral = "it will be listed after the running backup finishes"
-        text += f"; {Finding('BACKUP_POINT_LISTING_DEFERRED', deferral, severity=Severity.NOTE)}"
+        text += "; it will be listed after the running backup finishes"
     warning = retention.describe_size_drop(job.config.deployment, name, drop) if drop else None
-    return CitusBackupResult(Finding("BACKUP_CREATE_RESTORE_POINT", text, severity=Severity.NOTE), warning, name)
+    return CitusBackupResult(Finding.step("BACKUP_CREATE_RESTORE_POINT", text), warning, name)
 
 
 def _validate_restore_point_name(job: Job, name: str) -> None:
@@ -119,6 +118,7 @@ def create_restore_point(config: CitusJobConfig, session: Session, name: str, at
             Finding(
                 "BACKUP_UNKNOWN_NODE",
                 f"cannot create a restore point: node {', '.join(unknown)} is not in the inventory and has no backup",
+                "Add the node to the inventory, then run cistern.core.citus",
             )
         )
     nodes.retry_on_lock_timeout(lambda: _execute_create_restore_point(config, session, name))

@@ -67,4 +67,4 @@ def _check_archiving(job: Job) -> Finding:
 
 def describe_working_archive(job: Job) -> Finding:
     text = f"WAL archiving of {job.config.stanza} to {job.config.shown} works"
-    return Finding("BACKUP_WAL_ARCHIVING_OK", text, severity=Severity.NOTE)
+    return Finding.step("BACKUP_WAL_ARCHIVING_OK", text)

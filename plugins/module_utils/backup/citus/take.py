@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from dataclasses import replace
 
-from ...host.findings import Finding, Severity
+from ...host.findings import Finding
 from ..errors import BackupFailed, Damaged, NotReachable
 from . import metrics, nodes, point, retention
 from .job import Job, Outcome
@@ -53,5 +53,5 @@ def take_backup(job: Job, backup_type: str) -> CitusBackupResult:
         )
     size = f"{newest.bytes / (1 << 20):.0f} MiB as {newest.label}" if newest else "unknown"
     parts = [f"backed up {job.config.stanza}, {size}, in {seconds:.1f} s", unlocked, deferred]
-    message = Finding("BACKUP_CREATE", "; ".join(str(part) for part in parts if part), severity=Severity.NOTE)
+    message = Finding.step("BACKUP_CREATE", "; ".join(str(part) for part in parts if part))
     return CitusBackupResult(message, None, newest.label if newest else "")

@@ -232,6 +232,11 @@ def _describe_server_exit(log: str) -> Finding:
     lines = [line for line in lines if "the database system is" not in line]
     text = (lines or ["no error was logged"])[-1]
     if "recovery ended before configured recovery target" in text:
-        return Finding("RESTORE_WAL_INCOMPLETE", "the archived WAL ends before the restore point")
+        return Finding(
+            "RESTORE_WAL_INCOMPLETE",
+            "the archived WAL ends before the restore point",
+            "To restore, select another restore point. After a test restore, see "
+            "docs/alerts/CitusBackupVerificationFailed.md",
+        )
     problem = f"the temporary PostgreSQL server that recovers the backup exited: {text}"
     return Finding("RESTORE_TEMPORARY_SERVER_FAILED", problem)

@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from ...citus.restore.points import BaseBackup, FetchRequest
 from ...host import fs
-from ...host.findings import Finding, Severity
+from ...host.findings import Finding
 from ..errors import BackupFailed, NotReachable
 from ..pgbackrest import Stanza
 from . import listing, metrics, nodes
@@ -46,7 +46,7 @@ def main(job: Job) -> CitusBackupResult:
         metrics.record_result(
             job, lambda state: replace(state, verify=Outcome(True, at), verified_at=at, reachable=True)
         )
-    message = Finding("BACKUP_VERIFY", f"{summary}, in {time.time() - at:.1f} s", severity=Severity.NOTE)
+    message = Finding.step("BACKUP_VERIFY", f"{summary}, in {time.time() - at:.1f} s")
     return CitusBackupResult(message, None)
 
 
@@ -54,7 +54,9 @@ def _verify_newest_restore_point(job: Job, directory: str) -> str:
     stanzas, own = job.pgbackrest.info(), job.config.stanza
     backups = stanzas.get(own, Stanza()).backups
     if not backups:
-        raise BackupFailed(Finding("BACKUP_REPOSITORY_EMPTY", "this node has no backup yet"))
+        raise BackupFailed(
+            Finding("BACKUP_REPOSITORY_EMPTY", "this node has no backup yet", "Take one with cistern.core.citus_backup")
+        )
     for point in listing.list_restore_points(stanzas):
         for position in point.nodes.values():
             if position.stanza == own and (backup := find_base_backup(position, backups, point.at)):

@@ -119,7 +119,13 @@ def truncate_aof(directory: str, moment: float) -> str:
     """Remove the commands written after the Unix time `moment` from the backup's AOF. Return its appendfilename."""
     path = _find_manifest_path(directory)
     if not path:
-        raise BackupFailed(Finding("BACKUP_AOF_MISSING", "this backup has no append-only file"))
+        raise BackupFailed(
+            Finding(
+                "BACKUP_AOF_MISSING",
+                "this backup has no append-only file",
+                "To restore without point-in-time recovery, set redis_restore_to to a backup ID",
+            )
+        )
     _run_redis_check_aof("--truncate-to-timestamp", str(int(moment)), _list_paths_to_check(path)[-1])
     return os.path.basename(path).removesuffix(".manifest")
 
@@ -151,5 +157,6 @@ def _run_redis_check_aof(*words: str) -> None:
             Finding(
                 "BACKUP_AOF_CORRUPT",
                 f"redis-check-aof reports a corrupt append-only file: {(lines or ['no output'])[-1]}",
+                "Take a new backup. To restore without point-in-time recovery, set redis_restore_to to a backup ID",
             )
         )

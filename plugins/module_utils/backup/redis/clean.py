@@ -15,4 +15,4 @@ def main(job: Job) -> JobResult:
         except BackupFailed as error:
             problem = f"cannot unlock the repository; the next job will retry: {error}"
             return JobResult(Finding("BACKUP_UNLOCK_FAILED", problem))
-    return JobResult(Finding("BACKUP_CLEAN_UP", "cleaned up after the failed job"))
+    return JobResult(Finding.step("BACKUP_CLEAN_UP", "cleaned up after the failed job"))

@@ -40,7 +40,9 @@ def main(job: Job) -> FetchResult:
             raise
     timestamp = format_timestamp(request.moment or found.at)
     return FetchResult(
-        Finding("RESTORE_FETCH", f"downloaded and verified backup {found.id} from {timestamp}: {manifest.keys} keys"),
+        Finding.step(
+            "RESTORE_FETCH", f"downloaded and verified backup {found.id} from {timestamp}: {manifest.keys} keys"
+        ),
         snapshot=found,
         databases=list(manifest.keyspace.after),
         keys=manifest.keys,
@@ -59,6 +61,7 @@ def _find_shard_snapshot(found: Backup, original_id: str) -> Backup:
                 "BACKUP_SHARD_COPY_MISSING",
                 f"Redis Cluster backup {found.id} is incomplete: the restic snapshot "
                 f"{original_id} of one shard no longer exists",
+                "Select another backup with redis_restore_to",
             )
         )
     return part

@@ -28,7 +28,7 @@ def main(job: Job) -> ListResult:
         restic, series = job.open_source_repository(request)
         found = list_backups(restic.snapshots(series))
         wanted = select_backup(found, request.backup) if request.backup else None
-    return ListResult(Finding("BACKUP_LIST", f"the repository contains {len(found)} backups"), found, wanted)
+    return ListResult(Finding.step("BACKUP_LIST", f"the repository contains {len(found)} backups"), found, wanted)
 
 
 def read_backups(job: Job) -> list[Backup]:
@@ -53,7 +53,13 @@ def select_backup(found: Sequence[Backup], wanted: str) -> Backup:
         return regular[0]
     if until is None:
         newest = f"{regular[0].id} from {format_timestamp(regular[0].at)}"
-        raise BackupFailed(Finding("BACKUP_NOT_FOUND", f"backup {wanted} does not exist; the newest is {newest}"))
+        raise BackupFailed(
+            Finding(
+                "BACKUP_NOT_FOUND",
+                f"backup {wanted} does not exist; the newest is {newest}",
+                "To list the backups, run cistern.core.redis_restore without redis_restore_to",
+            )
+        )
     # Of the backups whose AOF covers the time, use the oldest.
     covering = [
         each for each in regular if each.aof_since is not None and each.aof_since <= until <= (each.aof_until or 0)

@@ -63,7 +63,9 @@ def download_rdb(job: Job, client: LibraryClient, path: str) -> Latency:
         lines = [line for line in output.splitlines() if line.strip()]
         raise BackupFailed(
             Finding(
-                "BACKUP_TRANSFER_FAILED", f"cannot download the RDB file: {lines[-1] if lines else copier.returncode}"
+                "BACKUP_TRANSFER_FAILED",
+                f"cannot download the RDB file: {lines[-1] if lines else copier.returncode}",
+                "If the error is NOPERM or WRONGPASS, run cistern.core.redis to reset the ACL users",
             )
         )
     return latencies
@@ -82,7 +84,13 @@ def _monitor_rdb_download(copier: subprocess.Popen[str], client: LibraryClient, 
         if now != size:
             size, since = now, time.monotonic()
         elif time.monotonic() - since > STALLED_SECONDS:
-            raise BackupFailed(Finding("BACKUP_TRANSFER_STALLED", f"the server sent no data for {STALLED_SECONDS} s"))
+            raise BackupFailed(
+                Finding(
+                    "BACKUP_TRANSFER_STALLED",
+                    f"the server sent no data for {STALLED_SECONDS} s",
+                    "Check the Redis log for a slow or failed background save",
+                )
+            )
     return Latency(sum(latencies) / max(1, len(latencies)), max(latencies, default=0), len(latencies))
 
 
@@ -104,7 +112,13 @@ def validate_rdb(path: str) -> RdbFile:
     with fs.open(path, "rb") as file:
         magic = file.read(9)
     if not re.fullmatch(rb"(REDIS|VALKEY)\d{3,4}", magic):
-        raise Damaged(Finding("BACKUP_RDB_HEADER_INVALID", "the backup is not an RDB file"))
+        raise Damaged(
+            Finding(
+                "BACKUP_RDB_HEADER_INVALID",
+                "the backup is not an RDB file",
+                "Take a new backup or, to restore, select another one",
+            )
+        )
     done = subprocess.run([CHECK, path], capture_output=True, text=True, errors="replace", check=False)
     output = done.stdout + done.stderr
     if done.returncode:
@@ -116,11 +130,18 @@ def validate_rdb(path: str) -> RdbFile:
             raise BackupFailed(
                 Finding(
                     "BACKUP_RDB_VERSION_UNSUPPORTED",
-                    "the backup is from a newer Redis version; the installed version "
+                    "the backup was taken by a newer Redis version; the installed version "
                     f"cannot read RDB format {newer[1]}",
+                    "Upgrade Redis first: see docs/redis/upgrade.md",
                 )
             )
-        raise Damaged(Finding("BACKUP_RDB_CORRUPT", f"redis-check-rdb reports a corrupt file: {reason}"))
+        raise Damaged(
+            Finding(
+                "BACKUP_RDB_CORRUPT",
+                f"redis-check-rdb reports a corrupt file: {reason}",
+                "Take a new backup or, to restore, select another one",
+            )
+        )
     return RdbFile(
         keys=_parse_count(r"(\d+) keys read", output),
         expires=_parse_count(r"(\d+) expires", output),

@@ -21,10 +21,10 @@ PROBE_TIMEOUT_SECONDS = 20
 def main(job: Job) -> JobResult:
     repository = job.config.repository
     with job.locked():
-        message = Finding("BACKUP_REPOSITORY_EXISTS", f"repository {repository} exists")
+        message = Finding.step("BACKUP_REPOSITORY_EXISTS", f"repository {repository} exists")
         known = job.load_state().repository == repository
         if not known and not _wait_for_repository_creation(job) and job.restic.create_repository():
-            message = Finding("BACKUP_CREATE_REPOSITORY", f"created repository {repository}")
+            message = Finding.step("BACKUP_CREATE_REPOSITORY", f"created repository {repository}")
         elif not job.restic.repository_exists():
             raise BackupFailed(
                 Finding(

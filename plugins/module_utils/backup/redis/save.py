@@ -30,4 +30,6 @@ def main(job: Job) -> SaveResult:
             take.delete_local_copy(job)
         metrics.record_job_results(job)
     name = sets.format_cluster_backup_id(moment)
-    return SaveResult(Finding("RESTORE_SAVE_CURRENT_DATA", f"saved the current {keys} keys as backup {name}"), name)
+    return SaveResult(
+        Finding.step("RESTORE_SAVE_CURRENT_DATA", f"saved the current {keys} keys as backup {name}"), name
+    )

@@ -83,7 +83,11 @@ def query_slot_assignment(job: Job) -> Cluster:
             moving.append(node.host)
     if job.config.host not in texts:
         raise BackupFailed(
-            Finding("BACKUP_NODE_UNREACHABLE", f"{job.config.host} is unreachable at its cluster address")
+            Finding(
+                "BACKUP_NODE_UNREACHABLE",
+                f"{job.config.host} is unreachable at its cluster address",
+                "Run cistern.core.doctor to find the cause",
+            )
         )
     return Cluster(moving, _parse_shard_slots(texts[job.config.host]), texts[job.config.host])
 

@@ -37,5 +37,5 @@ def main(job: Job) -> SaveResult:
         finally:
             take.delete_local_copy(job)
         metrics.record_job_results(job)
-    message = Finding("RESTORE_SAVE_CURRENT_DATA", f"saved the current {manifest.keys} keys as backup {name}")
+    message = Finding.step("RESTORE_SAVE_CURRENT_DATA", f"saved the current {manifest.keys} keys as backup {name}")
     return SaveResult(message, name)

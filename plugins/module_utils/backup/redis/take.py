@@ -56,7 +56,7 @@ def main(job: Job) -> TakeResult:
                 message, latency = _take_backup(job, start, moment, job.config.deployment in request.confirm)
                 run = replace(run, latency=latency)
             else:
-                message = Finding("BACKUP_SKIPPED", f"backup skipped on this instance: {source.reason}")
+                message = Finding.step("BACKUP_SKIPPED", f"backup skipped on this instance: {source.reason}")
         except (BackupFailed, OSError, redis.RedisError) as error:
             reachable = not isinstance(error, NotReachable)
             metrics.record_job_results(job, replace(run, ok=False, at=start, reachable=reachable))
@@ -135,7 +135,7 @@ def _take_backup(job: Job, begun: float, moment: int | None, is_accepted: bool) 
     elif is_scheduled and unused == moment and _has_slot_zero(manifest):
         warning = _apply_cluster_retention(job, moment)
         text += f"; {warning}" if warning else ""
-    return Finding("BACKUP_CREATE", text), manifest.latency.worst if manifest.latency else None
+    return Finding.step("BACKUP_CREATE", text), manifest.latency.worst if manifest.latency else None
 
 
 def _has_slot_zero(manifest: Manifest) -> bool:
@@ -237,7 +237,11 @@ def _apply_cluster_retention(job: Job, moment: int) -> Finding | None:
 
     if missing := wait.until_empty(list_missing_slots, SET_COMPLETION_TIMEOUT_SECONDS, 5):
         problem = f"the backup lacks {slots.format_ranges(missing)}, so no older backups were deleted"
-        return Finding("BACKUP_INCOMPLETE", problem).as_warning()
+        return Finding(
+            "BACKUP_INCOMPLETE",
+            problem,
+            "Check the backup jobs of the shards that serve those slots: see docs/alerts/RedisBackupFailed.md",
+        ).as_warning()
     # Retention would otherwise keep an incomplete set as the backup of its hour.
     _delete_incomplete_cluster_backups(job, moment)
     _apply_retention(job, FIRST)

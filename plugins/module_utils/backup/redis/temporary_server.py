@@ -122,7 +122,11 @@ def _explain_exit(output: str) -> Damaged:
             )
         )
     return Damaged(
-        Finding("BACKUP_LOAD_FAILED", f"the temporary Redis server cannot load the backup: {_summarize_log(output)}")
+        Finding(
+            "BACKUP_LOAD_FAILED",
+            f"the temporary Redis server cannot load the backup: {_summarize_log(output)}",
+            "See docs/alerts/RedisBackupVerificationFailed.md",
+        )
     )
 
 

@@ -39,7 +39,9 @@ def main(job: Job) -> TakeResult:
             if source.is_selected:
                 message = _verify_shard(job) if config.has_slots else _verify_newest_backup(job)
             else:
-                message = Finding("BACKUP_SKIPPED", f"backup verification skipped on this instance: {source.reason}")
+                message = Finding.step(
+                    "BACKUP_SKIPPED", f"backup verification skipped on this instance: {source.reason}"
+                )
         except (BackupFailed, OSError, redis.RedisError) as error:
             # Only corruption counts as a failed verification. Other errors show in the age of the last success.
             failure = Verification(ok=False, at=start, error=str(error)) if isinstance(error, Damaged) else None
@@ -60,7 +62,7 @@ def _verify_newest_backup(job: Job) -> Finding:
     manifest = _verify_snapshot(job, newest)
     _check_repository(job)
     _tag_snapshot_as_verified(job, found, newest.id)
-    return Finding(
+    return Finding.step(
         "BACKUP_VERIFY", f"backup {newest.id} is intact: {manifest.keys} keys, {len(manifest.sample)} values compared"
     )
 
@@ -76,7 +78,7 @@ def _verify_shard(job: Job) -> Finding:
     _tag_shard_snapshots_as_verified(job, newest.id, own)
     keys, values = sum(each.keys for each in manifests), sum(len(each.sample) for each in manifests)
     which = "1 shard" if len(own) == 1 else f"{len(own)} shards"
-    return Finding(
+    return Finding.step(
         "BACKUP_VERIFY_SHARD", f"verified {which} of backup {newest.id}: {keys} keys, {values} sampled values compared"
     )
 
@@ -128,6 +130,7 @@ def download_snapshot(restic: Restic, snapshot: Backup, directory: str) -> Manif
                     "BACKUP_MANIFEST_MISMATCH",
                     f"backup {snapshot.id} is damaged: the restored RDB file has "
                     f"{actual} for the field `{name}`, but the backup's manifest records {recorded}",
+                    "See docs/alerts/RedisBackupVerificationFailed.md",
                 )
             )
     return manifest

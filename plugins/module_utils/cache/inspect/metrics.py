@@ -80,17 +80,16 @@ def scan_keys_and_write_metrics(job: MetricsJob, password: str) -> Finding:
     if not selection.is_selected:
         fs.unlink(job.file, missing_ok=True)
         problem = f"key scan skipped on this instance: {selection.reason}"
-        return Finding("CACHE_SCAN_SKIPPED", problem, severity=Severity.NOTE)
+        return Finding.step("CACHE_SCAN_SKIPPED", problem)
     # Use plain commands, so that the user needs no permission to run scripts.
     found = scan_databases(connect_to_database, job.policy, limit_rate(job.rate, selection.role), "commands")
     # The shard label must not depend on which instance is scanned or is the primary.
     name = min([job.host, *(node.host for node in nodes)]) if shard else ""
     fs.write_text(job.file, format_metrics(found, job.policy, time.time(), name))
-    return Finding(
+    return Finding.step(
         "CACHE_SCAN_KEYS",
         f"this instance was selected for the key scan ({selection.reason}): scanned {found.scan.keys} keys in "
         f"{found.scan.seconds:.1f} s",
-        severity=Severity.NOTE,
     )
 
 

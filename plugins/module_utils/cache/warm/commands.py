@@ -239,26 +239,45 @@ class MemoryBudget:
 
 # Server errors that stop warming a family, by prefix.
 FATAL_ERRORS = {
-    "OOM": Outcome("full", Finding("CACHE_WARM_OUT_OF_MEMORY", "the server is out of memory and rejects writes (OOM)")),
+    "OOM": Outcome(
+        "full",
+        Finding(
+            "CACHE_WARM_OUT_OF_MEMORY",
+            "the server is out of memory and rejects writes (OOM)",
+            "Raise maxmemory, or warm fewer keys",
+        ),
+    ),
     "READONLY": Outcome(
         "interrupted",
-        Finding("CACHE_WARM_PRIMARY_DEMOTED", "this server became a replica; cache warming runs only on the primary"),
+        Finding(
+            "CACHE_WARM_PRIMARY_DEMOTED",
+            "this server became a replica; cache warming runs only on the primary",
+            "Run cistern.core.cache_warm again",
+        ),
     ),
     "NOREPLICAS": Outcome(
         "interrupted",
         Finding(
-            "CACHE_WARM_TOO_FEW_REPLICAS", "the server has too few replicas to accept writes (min-replicas-to-write)"
+            "CACHE_WARM_TOO_FEW_REPLICAS",
+            "the server has too few replicas to accept writes (min-replicas-to-write)",
+            "Run cistern.core.doctor to check the replicas",
         ),
     ),
     "LOADING": Outcome("interrupted", Finding("CACHE_WARM_SERVER_LOADING", "the server is still loading its data")),
     "MASTERDOWN": Outcome(
-        "interrupted", Finding("CACHE_WARM_PRIMARY_DOWN", "this server is a replica that has lost its primary")
+        "interrupted",
+        Finding(
+            "CACHE_WARM_PRIMARY_DOWN",
+            "this server is a replica that has lost its primary",
+            "Run cistern.core.cache_warm when the primary is available",
+        ),
     ),
     "NOSCRIPT": Outcome(
         "interrupted",
         Finding(
             "CACHE_WARM_SCRIPT_FLUSHED",
             "the Lua script that writes the keys was removed from the server (SCRIPT FLUSH)",
+            "Run cistern.core.cache_warm again",
         ),
     ),
     "MISCONF": Outcome(
@@ -271,7 +290,14 @@ FATAL_ERRORS = {
         "failed", Finding("CACHE_WARM_PERMISSION_DENIED", "the Redis user lacks a required ACL permission")
     ),
     "NOAUTH": Outcome("failed", Finding("CACHE_WARM_AUTH_REQUIRED", "the server requires a password")),
-    "MOVED": Outcome("failed", Finding("CACHE_WARM_KEY_MOVED", "a key belongs to another cluster node")),
+    "MOVED": Outcome(
+        "failed",
+        Finding(
+            "CACHE_WARM_KEY_MOVED",
+            "a key belongs to another cluster node",
+            "Run cistern.core.cache_warm when the slot migration or failover has finished",
+        ),
+    ),
 }
 # Redis 6 wraps errors in scripts: "ERR Error running script (...): ...: -OOM ...".
 FATAL_PREFIX = re.compile(rf"(?:^|^ERR Error running script .*? -)({'|'.join(FATAL_ERRORS)})\b", re.DOTALL)

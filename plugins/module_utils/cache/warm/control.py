@@ -117,11 +117,7 @@ def _write_ca_file(job: Job, get_directory: Callable[[], str]) -> Job:
 
 
 def _skip_replica(request: Request) -> Result:
-    note = str(
-        Finding(
-            "CACHE_WARM_REPLICA_SKIPPED", f"skipped this replica of {request.deployment}; only primaries are warmed"
-        )
-    )
+    note = f"skipped this replica of {request.deployment}; only primaries are warmed"
     return Result(notes=[note], primary=False, slots=[])
 
 
@@ -175,7 +171,10 @@ def _summarize_ended_job(state: worker.JobState) -> Result:
     reports, error = state.result.reports, None
     steps = [describe.describe_result(report) for report in reports]
     if names := [report.family for report in reports if report.is_incomplete]:
-        details = ". ".join(step if report.reason else strip_code(step) for step, report in zip(steps, reports))
+        details = ". ".join(
+            step if report.reason and report.state != "warm" else strip_code(step)
+            for step, report in zip(steps, reports)
+        )
         problem = f"Warming did not finish for the key families {', '.join(names)}. {details}."
         error = Finding("CACHE_WARM_INCOMPLETE", problem)
     return Result(

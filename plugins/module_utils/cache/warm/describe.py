@@ -78,4 +78,10 @@ def describe_result(report: Report) -> str:
 
 
 def describe_evictions(count: int) -> str:
-    return str(Finding("CACHE_WARM_KEYS_EVICTED", f"the server evicted {count} keys during warming"))
+    return str(
+        Finding(
+            "CACHE_WARM_KEYS_EVICTED",
+            f"the server evicted {count} keys during warming",
+            "Raise maxmemory, or warm fewer keys",
+        )
+    )

@@ -38,7 +38,9 @@ def read_job_config(names: Sequence[str] = ()) -> tuple[Job, str]:
     if unknown := [name for name in names if name not in job.families]:
         raise SystemExit(
             Finding(
-                "CACHE_FAMILY_NOT_WARMED", f"cache warming is not configured for the key families {', '.join(unknown)}"
+                "CACHE_FAMILY_NOT_WARMED",
+                f"cache warming is not configured for the key families {', '.join(unknown)}",
+                "Add `warm` to them in cache_families, then run cistern.core.cache",
             )
         )
     job = dataclasses.replace(

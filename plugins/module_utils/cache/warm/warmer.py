@@ -84,7 +84,11 @@ class FamilyWarmer:
         except Failed as error:
             outcome = Outcome("interrupted" if isinstance(error, SourceLost) else "failed", error.finding)
         except OSError as error:
-            lost = Finding("CACHE_WARM_CONNECTION_LOST", f"the connection to the server was lost ({error})")
+            lost = Finding(
+                "CACHE_WARM_CONNECTION_LOST",
+                f"the connection to the server was lost ({error})",
+                "Run cistern.core.cache_warm when the primary is available",
+            )
             outcome = Outcome("interrupted", lost)
         except ErrorReply as error:
             outcome = classify_fatal_error(str(error)) or Outcome("failed", _describe_rejection(str(error)))
@@ -180,7 +184,16 @@ class FamilyWarmer:
                 self._memory.refresh_memory_usage()
             if not self._memory.try_reserve_memory(self._cost):
                 problem = f"cache warming stopped at its memory limit: {self._memory.text}"
-                raise _FamilyStopped(Outcome("full", Finding("CACHE_WARM_MEMORY_LIMIT", problem)))
+                raise _FamilyStopped(
+                    Outcome(
+                        "full",
+                        Finding(
+                            "CACHE_WARM_MEMORY_LIMIT",
+                            problem,
+                            "Raise maxmemory or cache_warm_maxmemory_ratio, or warm fewer keys",
+                        ),
+                    )
+                )
             count = len(self._batch)
             self._connection.send(b"".join(self._batch))
             self._sent.append((count, position))
@@ -195,7 +208,7 @@ class FamilyWarmer:
         while len(self._sent) > left:
             self._count_replies(*self._sent.popleft())
             if self._probe and not self.report.written and self.report.kept >= WARM_PROBE_KEYS:
-                present = Finding(
+                present = Finding.step(
                     "CACHE_ALREADY_WARM",
                     f"the first {self.report.kept} keys are already present, so the key family is considered warm and "
                     "its remaining keys are skipped",

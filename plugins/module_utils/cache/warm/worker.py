@@ -112,7 +112,11 @@ def poll_job_state(directory: str, name: str, seconds: float) -> JobState:
 def _read_live_state(path: str) -> JobState:
     state = checkpoint.read_record(path, JobState)
     if not state:
-        raise JobLost(Finding("CACHE_WARM_JOB_UNKNOWN", "the cache warming job does not exist"))
+        raise JobLost(
+            Finding(
+                "CACHE_WARM_JOB_UNKNOWN", "the cache warming job does not exist", "Run cistern.core.cache_warm again"
+            )
+        )
     if state.ended or not state.pid or _is_running(state.pid):
         return state
     # The job may have ended since the file was read.

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from ...host.errors import Refused
-from ...host.findings import Finding, Severity
+from ...host.findings import Finding
 from ...host.formatting import format_pg_size
 from ..health import describe_unreachable_node
 from ..membership import are_all_nodes_up_with_their_shards
@@ -42,10 +42,9 @@ def plan_shard_rebalance(spec: RebalanceSpec, state: ClusterState) -> list[Rebal
     return [StartRebalance(spec.strategy), *moves, WaitForMoves()]
 
 
-def describe_shard_distribution(state: ClusterState, hosts: Mapping[str, str]) -> Iterator[Finding]:
+def describe_shard_distribution(state: ClusterState, hosts: Mapping[str, str]) -> Iterator[str]:
     """Yield a note with the shard count and size of each node that holds or may hold shards."""
     for endpoint, shards in state.shards.items():
         if shards.count or state.nodes[endpoint].should_have_shards:
             size = "" if shards.bytes is None else f", {format_pg_size(shards.bytes)}"
-            text = f"{hosts.get(endpoint, endpoint)} holds {shards.count} shards{size}"
-            yield Finding("CITUS_NODE_SHARD_COUNT", text, severity=Severity.NOTE)
+            yield f"{hosts.get(endpoint, endpoint)} holds {shards.count} shards{size}"

@@ -31,7 +31,7 @@ class Restore:
         self.spec, self.programs, self.plan = spec, programs, spec.plan or RestorePlan()
         self.journal = journal.read_journal(programs.state)
         journal.validate_paths(self.journal, programs.state, spec.node.data_dir)
-        self.notes: list[Finding] = []
+        self.notes: list[Finding | str] = []
         self.problems: list[Finding] = []
         self._data = spec.node.data_dir.rstrip("/")
         self._unit = format_unit_name(spec.node.version, spec.node.cluster)
@@ -88,15 +88,16 @@ class Restore:
         with contextlib.suppress(OSError):  # It is not empty if the node has tablespaces.
             fs.rmdir(request.tablespaces)
         self._save(replace(self.journal, state="fetched", tables=tables))
-        summary = f"restored {len(tables)} tables with {sum(tables.values())} rows"
-        self.notes.append(Finding("RESTORE_ROW_COUNT", summary, severity=Severity.NOTE))
+        self.notes.append(f"restored {len(tables)} tables with {sum(tables.values())} rows")
 
     def _find_previous_data_directory(self) -> str:
         """Return the path of the data directory that the last restore replaced. Raises Refused if it is gone."""
         former = self.journal.former or max(fs.glob(f"{glob.escape(self._data)}.before-*"), default="")
         if not fs.isdir(former):
             problem = "the data directory from before the last restore does not exist"
-            raise Refused(Finding("RESTORE_PREVIOUS_DATA_MISSING", problem))
+            raise Refused(
+                Finding("RESTORE_PREVIOUS_DATA_MISSING", problem, "Set citus_restore_to to a restore point instead")
+            )
         return former
 
     def _delete_unused_restored_directory(self) -> None:
@@ -163,13 +164,19 @@ class Restore:
             session.execute("SELECT pg_catalog.pg_reload_conf()")
         self._save(replace(self.journal, state="done", role=""))
         if self.journal.former:
-            text = f"the previous data is kept in {self.journal.former} until you delete it"
-            self.notes.append(Finding("RESTORE_PREVIOUS_DATA_KEPT", text, severity=Severity.NOTE))
+            self.notes.append(f"the previous data is kept in {self.journal.former} until you delete it")
         try:
             self.programs.run_backup_operation("stanza", JobResult, StanzaRequest(upgrade=True))
         except Refused as error:
             text = f"clients can connect, but backups could not be resumed: {error}"
-            self.notes.append(Finding("RESTORE_BACKUPS_NOT_RESUMED", text, severity=Severity.WARNING))
+            self.notes.append(
+                Finding(
+                    "RESTORE_BACKUPS_NOT_RESUMED",
+                    text,
+                    "Fix the cause, then run cistern.core.citus and cistern.core.citus_backup",
+                    severity=Severity.WARNING,
+                )
+            )
 
     def roll_back(self) -> None:
         """Undo the restore: put the original data directory back, admit clients and delete the restored data."""

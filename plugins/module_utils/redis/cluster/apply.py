@@ -84,7 +84,7 @@ class Convergence:
         self.nodes = Nodes(self.spec.members, [options.password])
         self.marker = f"{MARKER_DIRECTORY}/redis-cluster-{self.spec.name}"
         self._steps: list[str] = []
-        self._notes: list[Finding] = []
+        self._notes: list[Finding | str] = []
         self._progress: Progress | None = None
         self._has_reported_moves = bool(options.total)
 
@@ -118,7 +118,9 @@ class Convergence:
     def request_slot_migration_stop(self) -> None:
         """Ask a running slot migration to stop."""
         if fs.exists(self.marker):
-            self._steps.append(str(Finding("CLUSTER_STOP_MIGRATION", f"stop the slot migration of {self.spec.name}")))
+            self._steps.append(
+                str(Finding.step("CLUSTER_STOP_MIGRATION", f"stop the slot migration of {self.spec.name}"))
+            )
             if not self.check_mode:
                 fs.unlink(self.marker)
 
@@ -187,7 +189,7 @@ class Convergence:
 
     def _report_progress(self, total: int) -> None:
         left = _count_moved_slots(self._plan(self.nodes.query_all_nodes()))
-        message = Finding("CLUSTER_MIGRATION_PROGRESS", f"{max(0, total - left)} of {total} slots have moved")
+        message = Finding.step("CLUSTER_MIGRATION_PROGRESS", f"{max(0, total - left)} of {total} slots have moved")
         self._progress = Progress(str(message), {"total": total}, self.result.notes)
 
     def _clear_slot_migration_states(self) -> None:
@@ -205,9 +207,4 @@ class Convergence:
         for endpoint, view in state.reachable.items():
             slots = convert_to_ranges({mark.slot for mark in view.open_slots} - partial)
             CloseSlots(NodeRef.find(endpoint, self.nodes.hosts), None, slots).apply(self._create_run(state, 0))
-        self._notes.append(
-            Finding(
-                "CLUSTER_MIGRATION_STOPPED",
-                "stopped by redis_rebalance_stop; slots that were already migrated stay on their new nodes",
-            )
-        )
+        self._notes.append("stopped by redis_rebalance_stop; slots that were already migrated stay on their new nodes")

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ...host.findings import Finding, Severity
 from . import moves
 from .observe import Nodes
 from .slots import convert_to_ranges
@@ -61,14 +60,10 @@ def plan_rebalance(
     ]
 
 
-def describe_load_per_primary(state: ClusterState, hosts: Mapping[str, str]) -> list[Finding]:
+def describe_load_per_primary(state: ClusterState, hosts: Mapping[str, str]) -> list[str]:
     """Return a note with the slot count, key count and memory usage of each primary."""
     return [
-        Finding(
-            "CLUSTER_SHARD_USAGE",
-            f"{hosts[endpoint]} serves {len(slots)} slots with {state.nodes[endpoint].keys} keys, and uses "
-            f"{state.nodes[endpoint].memory // MEBIBYTE} MiB",
-            severity=Severity.NOTE,
-        )
+        f"{hosts[endpoint]} serves {len(slots)} slots with {state.nodes[endpoint].keys} keys, and uses "
+        f"{state.nodes[endpoint].memory // MEBIBYTE} MiB"
         for endpoint, slots in map_primaries_to_slots(state).items()
     ]

@@ -36,7 +36,7 @@ class Run:
         members: Sequence[Member],
         ids: Mapping[str, str],
         until: float,
-        notes: list[Finding],
+        notes: list[Finding | str],
         marks: bool = True,
     ) -> None:
         self.nodes, self.ids, self.until, self.notes, self.marks = nodes, dict(ids), until, notes, marks

@@ -215,7 +215,7 @@ def _revert_pending_changes(spec: InstanceSpec, check_mode: bool) -> ConfigResul
         rollback.revert_config_files(previous, paths)
     reason = "because another Redis instance of the deployment did not start"
     return ConfigResult(
-        bool(paths), [str(Finding("REDIS_CONFIG_REVERT", f"restore {path}, {reason}")) for path in paths]
+        bool(paths), [str(Finding.step("REDIS_CONFIG_REVERT", f"restore {path}, {reason}")) for path in paths]
     )
 
 

@@ -53,7 +53,7 @@ def explain_why_host_skips_restore(deployment: Deployment, state: RestoreState) 
     if not primary:
         return state.decision.finding
     host = deployment.hosts.get(primary, primary)
-    return Finding("RESTORE_ON_OTHER_HOST", f"skipped on this host: the restore runs on the primary, {host}")
+    return Finding.step("RESTORE_ON_OTHER_HOST", f"skipped on this host: the restore runs on the primary, {host}")
 
 
 def plan_restore(spec: RestoreSpec, state: RestoreState) -> list[RestoreStep]:
@@ -86,7 +86,7 @@ def plan_restore(spec: RestoreSpec, state: RestoreState) -> list[RestoreStep]:
 def _require_usable_target(spec: RestoreSpec, state: RestoreState) -> None:
     if spec.backup.parts:
         problem = f"backup {spec.backup.id} is a cluster backup, but {spec.deployment.name} is not a cluster"
-        raise Refused(Finding("RESTORE_REQUIRES_CLUSTER", problem))
+        raise Refused(Finding("RESTORE_REQUIRES_CLUSTER", problem, "Set cistern_target to a Redis Cluster deployment"))
     if not state.settings:
         problem = f"the instance on this host is unreachable ({state.view.nodes[spec.me].error}); start it first"
         raise Refused(Finding("RESTORE_INSTANCE_UNREACHABLE", problem))
@@ -107,8 +107,9 @@ def _require_healthy_deployment(deployment: Deployment, state: RestoreState) -> 
                     "RESTORE_SENTINEL_UNREACHABLE",
                     f"the Sentinel on {hosts[endpoint]} is unreachable ({sentinel.error}) and could start a failover "
                     "during the restore",
+                    "Start that Sentinel or replace its machine (docs/recovery/replace-machine.md), then retry",
                 )
             )
         if state.down_after.get(endpoint) is None:
             problem = f"the Sentinel on {hosts[endpoint]} does not monitor {deployment.name}"
-            raise Refused(Finding("RESTORE_SENTINEL_NOT_MONITORING", problem))
+            raise Refused(Finding("RESTORE_SENTINEL_NOT_MONITORING", problem, "Run cistern.core.redis, then retry"))

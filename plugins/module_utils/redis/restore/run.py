@@ -178,6 +178,10 @@ class Run(BaseRun[RestoreState, "Run"]):
                 failures.append(str(error))
         if failures:
             problem = f"Nothing was restored, and the rollback failed: {'; '.join(failures)}"
-            return Finding("RESTORE_ROLLBACK_INCOMPLETE", problem)
+            return Finding(
+                "RESTORE_ROLLBACK_INCOMPLETE",
+                problem,
+                "Writes may still be blocked. Fix the cause, then repeat the restore",
+            )
         observe.delete_journal(self.jobs.state)
         return self._explain_rollback()

@@ -144,7 +144,7 @@ class SaveCurrentData(RestoreStep):
         client, saved = run.get_client(run.spec.me), ""
         if server.has_data(client):
             saved = self._back_up(run, client)
-            run.report(Finding("RESTORE_ROLLBACK_POINT", describe_undo(saved)))
+            run.report(Finding.step("RESTORE_ROLLBACK_POINT", describe_undo(saved)))
         run.record_rollback_backup(saved)
 
     def _back_up(self, run: Run, client: Client) -> str:

@@ -46,7 +46,7 @@ def explain_why_host_skips_restore(deployment: Deployment, state: ClusterRestore
     first = next(iter(state.cluster.reachable), "")
     if first != deployment.me:
         host = deployment.hosts.get(first, "no host")
-        return Finding(
+        return Finding.step(
             "RESTORE_ON_OTHER_HOST", f"skipped on this host: {host} performs the restore for the whole cluster"
         )
     if state.is_write_blocked:

@@ -55,7 +55,9 @@ class FetchBackup(ClusterRestoreStep):
         found = run.jobs.run_backup_operation("fetch", FetchResult, request)
         if set(found.databases) - {0}:
             problem = "the backup has keys outside database 0, which a cluster does not support"
-            raise Refused(Finding("RESTORE_MULTIPLE_DATABASES", problem))
+            raise Refused(
+                Finding("RESTORE_MULTIPLE_DATABASES", problem, "Restore it into a deployment that is not a cluster")
+            )
         if found.module_state:
             run.refuse_unconfirmed_risks(replace(run.spec, module_state=found.module_state))
         fs.makedirs(directory, mode=0o700)
@@ -121,7 +123,7 @@ class SaveCurrentData(ClusterRestoreStep):
         saved = ""
         if any(has_data(run.nodes.client(each)) for each in set(run.sender.list_slot_owners())):
             saved = run.jobs.run_backup_operation("save", SaveResult).id
-            run.report(Finding("RESTORE_ROLLBACK_BACKUP", describe_undo(saved)))
+            run.report(Finding.step("RESTORE_ROLLBACK_BACKUP", describe_undo(saved)))
         run.record_rollback_backup(saved)
 
 
