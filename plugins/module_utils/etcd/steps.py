@@ -50,7 +50,7 @@ class InstallCertificate(EtcdStep):
     reason: Finding
 
     def describe(self) -> str:
-        return f"install a new certificate: {self.reason}"
+        return f"install a new certificate: {self.reason.text}"
 
     def apply(self, target: EtcdSpec) -> None:
         certificate.install_certificate_and_key(target.tls, USER)

@@ -51,7 +51,7 @@ def test_citus_nodes_migrate_to_an_external_ca_and_back(playbook, cluster, coord
         assert certificate_values(nodes, "issuer") == issuers
 
         run = playbook.run({"citus_ca_dir": str(external)})
-        assert run.steps("worker1")[-2:] == [Message("TLS_INSTALL_CERTIFICATE", "TLS_CERT_OTHER_CA"), states.RELOAD]
+        assert run.steps("worker1")[-2:] == [Message("TLS_INSTALL_CERTIFICATE", "different CA"), states.RELOAD]
         [issuer] = certificate_values(nodes, "issuer")
         assert issuer.endswith("external") and states.is_fully_connected(coordinator, len(nodes))
 

@@ -105,7 +105,7 @@ class InstallCertificate(ServerStep):
     reason: Finding
 
     def describe(self) -> str:
-        return f"install a certificate from the CA: {self.reason}"
+        return f"install a certificate from the CA: {self.reason.text}"
 
     def apply(self, target: Server) -> None:
         certificate.install_certificate_and_key(target.spec.tls, SUPERUSER)

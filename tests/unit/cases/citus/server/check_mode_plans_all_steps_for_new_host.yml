@@ -13,7 +13,7 @@ have:
     /etc/postgresql/15/citus/conf.d/50-cistern.conf: null
 steps:
   - [CITUS_CLUSTER_CREATE, 15/citus, /var/lib/postgresql/15/citus]
-  - [TLS_INSTALL_CERTIFICATE, TLS_CERT_MISSING, details]
+  - [TLS_INSTALL_CERTIFICATE, details]
   - [FILE_WRITE, /etc/ssl/cistern-citus/ca.crt]
   - [FILE_WRITE, /etc/postgresql/15/citus/pg_hba.conf]
   - [FILE_WRITE, /etc/postgresql/15/citus/pg_ident.conf]

@@ -5,7 +5,7 @@ have:
   files: {/etc/postgresql/15/citus/pg_hba.conf: null}
   versions: {postgresql: ['15.19', '15.20']}
 steps:
-  - [TLS_INSTALL_CERTIFICATE, TLS_CERT_EXPIRED, details]
+  - [TLS_INSTALL_CERTIFICATE, details]
   - [FILE_WRITE, /etc/postgresql/15/citus/pg_hba.conf]
   - [FILE_WRITE, /etc/postgresql/15/citus/conf.d/50-cistern.conf]
   - [CITUS_RELOAD_CONFIG, 15/citus]

@@ -1,4 +1,4 @@
 have: {tls: {renewal: {code: TLS_CA_MISSING, problem: details}}}
 steps:
-  - [TLS_INSTALL_CERTIFICATE, TLS_CA_MISSING, details]
+  - [TLS_INSTALL_CERTIFICATE, details]
   - [CITUS_RELOAD_CONFIG, 15/citus]
