@@ -27,7 +27,7 @@ HEADER = """# Message codes
 
 Errors, warnings and health findings start with a code in square brackets. These codes are stable within a major
 version. The text may change, so scripts should match the code. `<name>` stands for a value, and most messages begin
-with the host or variable that they concern. If the last column is empty, the message contains the remedy or the cause.
+with the host or variable that they concern. If the last column is empty, the message states the broken rule or the cause.
 [Alerts](../alerts.md) have their own names.
 
 """
@@ -51,6 +51,8 @@ class Source:
                 is_tuple = isinstance(target, ast.Tuple) and isinstance(value, ast.Tuple)
                 for name, each in zip(target.elts, value.elts, strict=False) if is_tuple else [(target, value)]:
                     self.assignments.setdefault(ast.unparse(name), []).append((node.lineno, each))
+            elif isinstance(node, ast.NamedExpr):
+                self.assignments.setdefault(node.target.id, []).append((node.lineno, node.value))
 
     def render(self, node: ast.expr | None) -> str:
         """Return the text of an expression, with a placeholder for each computed part."""
@@ -63,9 +65,11 @@ class Source:
                 return "".join(map(self.render, values))
             case ast.FormattedValue(value):
                 return self.render(value)
-            case ast.BinOp(left, ast.Add(), right):
+            case ast.BinOp(left, ast.Add(), right) if not isinstance(getattr(right, "value", None), int):
                 return self.render(left) + self.render(right)
-            case ast.IfExp(_, ast.Constant(int(first)), ast.Constant(int(second))):
+            case ast.Call(ast.Name("format_extra_variable"), [name, value]):
+                return f"-e {self.render(name)}={self.render(value)}"
+            case ast.IfExp(_, ast.Constant(int() | "on" as first), ast.Constant(second)):
                 return f"<{first} or {second}>"
             case ast.IfExp(_, body, orelse):
                 return self.render(body) or self.render(orelse)
@@ -133,7 +137,7 @@ def _read_tasks(value: object) -> Iterator[tuple[str, Text]]:
         text = re.sub(r"(?s)\{\{[\s_(]*([\w.]*)(?:(?!\[[A-Z]).)*?\}\}", _name_jinja_value, str(value))
         # Within an expression, ~ joins strings and values.
         text = re.sub(r"'\s+~\s+(?:(\w+)\s+~\s+)?'", lambda found: f"<{found[1]}>" if found[1] else "", text)
-        yield from _split_coded_text(re.sub(r"(?s)\{%.*?%\}|'\s+\}\}|'\s+if [^']*'", "", text))
+        yield from _split_coded_text(re.sub(r"(?s)\{%.*?%\}|'\s+\}\}|'\s+if .*?\belse\s+'", "", text))
 
 
 def _name_jinja_value(found: re.Match[str]) -> str:

@@ -132,7 +132,7 @@ def find_backup_warnings(node: Node, reports: Mapping[str, NodeDrift]) -> Iterat
     if local := ", ".join(host for host, each in reports.items() if not each.has_network_repository):
         problem = f"{path} is not a network mount on {local}, so losing a machine would also lose its backups"
         yield Finding(
-            "BACKUP_REPOSITORY_LOCAL", problem, "Use a remote repository, such as S3 or SFTP", subject="citus_backup"
+            "BACKUP_REPOSITORY_LOCAL", problem, "Use a remote repository, such as S3", subject="citus_backup"
         ).as_warning()
         if node.has_ha:
             problem = (
