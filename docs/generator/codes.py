@@ -27,8 +27,8 @@ HEADER = """# Message codes
 
 Errors, warnings and health findings start with a code in square brackets. These codes are stable within a major
 version. The text may change, so scripts should match the code. `<name>` stands for a value, and most messages begin
-with the host or variable that they concern. If the last column is empty, the message states the broken rule or the cause.
-[Alerts](../alerts.md) have their own names.
+with the host or variable that they concern. If the last column is empty, the message states the broken rule or the
+cause. [Alerts](../alerts.md) have their own names.
 
 """
 
@@ -36,6 +36,10 @@ with the host or variable that they concern. If the last column is empty, the me
 class Text(NamedTuple):
     message: str
     remedy: str = ""
+
+
+# Stands for a message without any literal text.
+FORWARDED = Text("The error of the failed command, query or check")
 
 
 class Source:
@@ -182,5 +186,6 @@ def render_codes() -> str:
     for code, texts in find_public_codes().items():
         # Prefer the variants that have the most literal text.
         best = sorted(texts, key=lambda text: -len(re.sub("<.*?>", "", text.message + text.remedy)))[:MAX_VARIANTS]
-        rows += [(f"`{code}`", *map(_format_cell, text)) for text in texts if text in best and code not in steps]
+        best = [text for text in best if re.search(r"\w", re.sub("<.*?>", "", "".join(text)))] or [FORWARDED]
+        rows += [(f"`{code}`", *map(_format_cell, text)) for text in best if code not in steps]
     return HEADER + format_table(("Code", "Message", "Remedy"), *rows)

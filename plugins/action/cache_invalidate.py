@@ -18,7 +18,7 @@ class ActionModule(ReportingAction):
 
     def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
         check = records.load(CacheCheck, args.pop("check"), ignore_unknown=True)
-        names = {*invalidation.VARIABLES, *invalidation.list_event_arguments(check.policies)}
+        names = {*invalidation.VARIABLES, *invalidation.list_invalidation_arguments(check.policies)}
         variables = {name: self._templar.template(task_vars[name]) for name in names if name in task_vars}
         request = invalidation.resolve_key_patterns_to_delete(variables, check.policies)
         if request.errors:

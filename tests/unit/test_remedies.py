@@ -74,3 +74,14 @@ def test_documentation_names_no_step_code():
     pages = {str(path): path.read_text("utf-8") for path in [*ROOT.glob("docs/**/*.md"), ROOT / "README.md"]}
     internal = find_step_codes() - MESSAGES.keys()
     assert len(internal) > 100 and {each for each in find(pages, r"[A-Z_]{6,}") if each[1] in internal} == set()
+
+
+def test_remedies_pass_a_target_to_playbooks_that_require_one():
+    # The first command in a playbook's header has only the required options.
+    usage = {
+        name: re.search(r"ansible-playbook .*|$", read_strings(ROOT / f"playbooks/{name}.yml"))[0] for name in PLAYBOOKS
+    }
+    names = [name for name, command in usage.items() if "cistern_target" in command]
+    incomplete = rf"(?<!such as )cistern\.core\.({'|'.join(names)})\b(?!.*cistern_target| again)"
+    remedies = {(code, text): text.remedy for code, texts in find_public_codes().items() for text in texts}
+    assert len(names) > 10 and {(code, name) for (code, _text), name in find(remedies, incomplete)} == set()

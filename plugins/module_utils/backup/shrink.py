@@ -23,7 +23,7 @@ class Comparable(Protocol):
 
     @property
     def accepted(self) -> bool:
-        """Whether the operator has confirmed that its size is intended."""
+        """Whether the operator has confirmed that this backup's smaller size is intended."""
 
 
 B = TypeVar("B", bound=Comparable)

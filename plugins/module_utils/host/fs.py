@@ -182,7 +182,7 @@ def _refuse_foreign_file(entry: _Entry, descriptor: int, changes: bool) -> None:
             raise UnsafePath(
                 Finding(
                     "FILE_LINK_FOREIGN",
-                    f"The link {link!r} is in a directory of {user}, but {entry.path!r} belongs to "
+                    f"The link {link!r} is in a directory of {user}, but its target {entry.path!r} belongs to "
                     f"{get_user_name(found.st_uid)}. If that file is meant for {user}, run `chown {shlex.quote(user)}: "
                     f"{shlex.quote(entry.path)}`. Otherwise remove the link",
                 )

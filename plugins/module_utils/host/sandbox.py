@@ -162,7 +162,7 @@ class Process:
             self._files = [stack.enter_context(_create_memory_file(text)) for text in (self._stdin, "", "", "")]
             self._is_mounted = bool(self._unit) and _can_mount(self._user)
             if self._user and os.geteuid() == 0:
-                _hand_over(self._directory, pwd.getpwnam(self._user))
+                _chown_scratch_directory(self._directory, pwd.getpwnam(self._user))
                 fs.set_attributes(os.path.dirname(self._directory), mode=0o700 if self._is_mounted else 0o711)
             self._child = stack.enter_context(self._start_unit(stack) if self._unit else self._start_child())
             stack.callback(self._child.kill)
@@ -302,8 +302,8 @@ def _quote(path: str) -> str:
     return json.dumps(path, ensure_ascii=False)
 
 
-def _hand_over(directory: str, account: pwd.struct_passwd) -> None:
-    """Give a scratch directory and its content to the user, unless an earlier Process has had access to it."""
+def _chown_scratch_directory(directory: str, account: pwd.struct_passwd) -> None:
+    """Recursively chown a scratch directory. Skip one that `account` already owns, as it may contain planted links."""
     if fs.stat(directory).st_uid == account.pw_uid:
         return
     for _path, _directories, names, descriptor in os.fwalk(directory, topdown=False):

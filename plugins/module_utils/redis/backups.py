@@ -30,7 +30,7 @@ class Backup:
     verified: float = 0
     # Whether it was taken before a restore, so that it never expires.
     kept: bool = False
-    # Whether the operator has confirmed that its size is intended.
+    # Whether the operator has confirmed that this backup's smaller size is intended.
     accepted: bool = False
     # The server's version, and the inventory host that was copied.
     redis: str = ""

@@ -28,7 +28,7 @@ class Request:
     errors: list[Finding] = field(default_factory=list)
 
 
-def list_event_arguments(policies: Mapping[str, Policy]) -> set[str]:
+def list_invalidation_arguments(policies: Mapping[str, Policy]) -> set[str]:
     """Return the argument names that the cache invalidation events accept."""
     return {name for policy in policies.values() for event in policy.events.values() for name in event}
 
@@ -47,7 +47,7 @@ def _select_policy(name: str, policies: Mapping[str, Policy]) -> Policy | Findin
     elif policies:
         error = Finding("CACHE_DEPLOYMENT_REQUIRED", f"is required{remedy}")
     else:
-        error = Finding("CACHE_NO_FAMILIES", f"is required{remedy}")
+        error = Finding("CACHE_NO_FAMILIES", "no Redis deployment has a cache policy", "Define one in cache_families")
     return error.about("cistern_target")
 
 

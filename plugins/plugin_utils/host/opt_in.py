@@ -15,7 +15,7 @@ FEATURES = {"cistern_firewall": facts.FIREWALL, "cistern_monitoring": facts.EXPO
 
 
 def find_installed_service_paths(inventory: Inventory, host: str, registers: Sequence[Register]) -> list[str] | None:
-    """Return the paths of Cistern's service files on a host, or None if none of `registers` has inspected it."""
+    """Return the paths of Cistern's service files on a host, or None if the host has not been inspected."""
     found = inventory.results.get_first(registers, Facts, host, "facts")
     return found.programs if found else None
 

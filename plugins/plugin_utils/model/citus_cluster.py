@@ -159,7 +159,7 @@ class ClusterModel(Model):
 
     @cached_property
     def reports(self) -> dict[str, NodeDrift]:
-        """The nodes that were inspected earlier in the run."""
+        """The state that each node reported earlier in the run."""
         found = {
             node.host: self.results.get(Register.CITUS_OBSERVED, NodeDrift, node.host, "node") for node in self.nodes
         }

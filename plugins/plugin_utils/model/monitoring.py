@@ -204,7 +204,7 @@ class Monitoring(Model):
         return "\n".join([str(summary), *(f"- {text}" for text in errors)]) if errors else ""
 
     def build_uninstall_options(self) -> list[UnitsSpec]:
-        """Return the systemd_units options that uninstall each component, if cistern_target selects this host."""
+        """Return the units and files to remove for each monitoring component, or [] if this host is not a target."""
         target = self["cistern_target"]
         return REMOVALS if target == self.host or (target == "all" and self.is_owner) else []
 

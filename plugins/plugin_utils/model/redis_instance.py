@@ -156,7 +156,7 @@ class RedisHost(Model):
         return build_file_spec(self.flavor.config_directory, "2770", self.flavor.name)
 
     def is_custom_log(self, path: str, program: str) -> bool:
-        """Whether a log file is not covered by the logrotate rule in the package of `program`."""
+        """Whether a log file needs its own logrotate rule, because the packaged rule does not match its path."""
         return path != "" and not re.match(rf"{self.flavor.log_directory}/{program}[^/]*\.log$", path)
 
     @property

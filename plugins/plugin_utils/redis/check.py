@@ -128,7 +128,9 @@ class Check:
         if not self.request.machines:
             return result
         first = self.inventory.results.require(Register.REDIS_CHECK, CheckResult)
-        return dataclasses.replace(result, id=first.id, upgrades=self._upgrades.upgrades, selected=self._select_hosts())
+        return dataclasses.replace(
+            result, id=first.id, upgrades=self._upgrade_plan.upgrades, selected=self._select_hosts()
+        )
 
     def _validate_operation(self) -> Iterator[Finding]:
         operation, target, before = self.request.operation, self.request.target, self.removal.before
@@ -150,7 +152,7 @@ class Check:
 
     def _validate_against_hosts(self) -> Iterator[Finding]:
         observed, request = self._observed, self.request
-        yield from self._upgrades.findings
+        yield from self._upgrade_plan.findings
         yield from self._find_resource_problems()
         yield from self._clusters.findings
         yield from self._find_skipped_prerequisites()
@@ -232,7 +234,7 @@ class Check:
         return self._declared.hosts
 
     @cached_property
-    def _upgrades(self) -> upgrade.Plan:
+    def _upgrade_plan(self) -> upgrade.Plan:
         if self.request.operation == "redis_restart":
             return upgrade.Plan({}, [])
         return upgrade.plan_upgrades(self._declared, {name: self._latest[name] for name in self._scope})

@@ -301,11 +301,11 @@ def format_config_lines(config: Directives, schema: Schema) -> list[str]:
     Directives that the schema lacks come last, because one may be a new name for a directive of the baseline.
     """
 
-    def rank(name: str) -> tuple[bool, bool, bool, str]:
+    def position_in_file(name: str) -> tuple[bool, bool, bool, str]:
         return name != "save" or not config.get("include"), name != "include", name not in schema, name
 
     out = []
-    for name in sorted(config, key=rank):
+    for name in sorted(config, key=position_in_file):
         if config[name] is None:
             continue
         spec = get_schema_entry(name, schema, None) if name in schema else UNLISTED

@@ -53,7 +53,7 @@ def select_hosts(
         has_changes = not (
             changing.isdisjoint(deployment.instance_hosts) and sentinels.isdisjoint(deployment.sentinel_hosts)
         )
-        verify |= _select_verifiers(deployment, observed, applies and has_changes, deployment.name in clusters)
+        verify |= _select_health_check_hosts(deployment, observed, applies and has_changes, deployment.name in clusters)
     others = [name for name, result in observed.items() if result and any(result.needs_changes.values())]
     return dataclasses.replace(selected, verify=verify, active=sorted({*selected.hosts, *others, *verify}))
 
@@ -73,7 +73,7 @@ def select_hosts_to_upgrade(spec: Spec, deployments: Deployments, target: str) -
         hosts |= sentinels
 
 
-def _select_verifiers(
+def _select_health_check_hosts(
     deployment: Deployment, observed: Observed, changes: bool, changes_cluster: bool
 ) -> dict[str, int]:
     """Choose the hosts that run a deployment's final health check, and return {host: timeout in seconds}.

@@ -27,7 +27,7 @@
     loop_var: __citus_batch
   when: __citus_changes.restarts | length > 0
 
-- name: Find the primaries after switchovers and starts
+- name: Find the current primaries again
   ansible.builtin.include_tasks:
     file: machine.yml
     apply:

@@ -103,7 +103,7 @@ STORED = {"inventory/group_vars/all.yml": "cistern_confirm: cache\ncistern_firew
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", sorted({path.stem for path in ROOT.glob("playbooks/*.yml")} - {"preflight"}))
-def test_every_playbook_rejects_a_stored_confirmation(run, name):
+def test_every_playbook_rejects_cistern_confirm_in_the_inventory(run, name):
     assert_refused(run(f"playbooks/{name}.yml", STORED), ["cistern_confirm"])
 
 

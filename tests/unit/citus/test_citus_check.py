@@ -77,7 +77,7 @@ def test_refuses_a_worker_whose_observed_state_contradicts_the_inventory(observe
     assert validate({"w": observed})[0] == codes
 
 
-def test_only_an_upgrade_accepts_another_installed_version():
+def test_installed_citus_may_differ_from_citus_version_only_during_an_upgrade():
     observed = {"w": dump_observation({"metadata": Metadata()}, OLD_CITUS)}
     assert validate(observed, operation="citus_upgrade", target="chat")[0] == []
 

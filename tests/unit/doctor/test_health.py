@@ -278,7 +278,7 @@ def test_final_health_check_runs_only_for_changed_or_unavailable_deployments(ins
     observed = {host: each and build_observation(each) for host, each in zip("abc", instances, strict=False)}
     deployment = build_deployments(build_spec(dict.fromkeys("abc"), redis_mode="replication"))["cache"]
     changes = applies and instances != [STEADY] * 3
-    assert "".join(host_selection._select_verifiers(deployment, observed, changes, False)) == verifiers
+    assert "".join(host_selection._select_health_check_hosts(deployment, observed, changes, False)) == verifiers
 
 
 @pytest.mark.parametrize(

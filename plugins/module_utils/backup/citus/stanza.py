@@ -44,7 +44,7 @@ def _ensure_stanza(job: Job, upgrade: bool) -> None:
                 Finding(
                     "BACKUP_STANZA_MISMATCH",
                     f"the pgBackRest stanza {stanza} contains backups of a different database cluster",
-                    "Restore them with cistern.core.citus_restore, or keep them and start new backups with: sudo -u "
+                    "Restore them (docs/recovery/citus-restore.md), or keep them and start new backups with: sudo -u "
                     f"postgres pgbackrest --config={config} --stanza={stanza} stanza-upgrade",
                 )
             ) from error

@@ -55,7 +55,11 @@ def _verify_newest_restore_point(job: Job, directory: str) -> str:
     backups = stanzas.get(own, Stanza()).backups
     if not backups:
         raise BackupFailed(
-            Finding("BACKUP_REPOSITORY_EMPTY", "this node has no backup yet", "Take one with cistern.core.citus_backup")
+            Finding(
+                "BACKUP_REPOSITORY_EMPTY",
+                "this node has no backup yet",
+                "Take one with cistern.core.citus_backup -e cistern_target=<database>",
+            )
         )
     for point in listing.list_restore_points(stanzas):
         for position in point.nodes.values():

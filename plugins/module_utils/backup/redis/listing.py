@@ -57,7 +57,7 @@ def select_backup(found: Sequence[Backup], wanted: str) -> Backup:
             Finding(
                 "BACKUP_NOT_FOUND",
                 f"backup {wanted} does not exist; the newest is {newest}",
-                "To list the backups, run cistern.core.redis_restore without redis_restore_to",
+                "To list the backups, repeat the command without redis_restore_to",
             )
         )
     # Of the backups whose AOF covers the time, use the oldest.

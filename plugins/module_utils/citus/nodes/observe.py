@@ -20,11 +20,11 @@ def use_current_primaries(session: Session, spec: NodesSpec) -> NodesSpec:
     cluster.read_local_node(session)  # Raises Absent without the extension.
     registered = cluster.read_nodes(session)
 
-    def use_primary(worker: Worker) -> Worker:
+    def with_primary_address(worker: Worker) -> Worker:
         primary = next((member for member in worker.members if member.endpoint in registered), worker)
         return dataclasses.replace(worker, host=primary.host, address=primary.address, port=primary.port)
 
-    return dataclasses.replace(spec, nodes=[use_primary(worker) for worker in spec.nodes])
+    return dataclasses.replace(spec, nodes=[with_primary_address(worker) for worker in spec.nodes])
 
 
 def observe_nodes(session: Session, spec: NodesSpec) -> ClusterState:

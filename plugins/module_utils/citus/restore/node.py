@@ -173,7 +173,8 @@ class Restore:
                 Finding(
                     "RESTORE_BACKUPS_NOT_RESUMED",
                     text,
-                    "Fix the cause, then run cistern.core.citus and cistern.core.citus_backup",
+                    "Fix the cause, then run cistern.core.citus and "
+                    "cistern.core.citus_backup -e cistern_target=<database>",
                     severity=Severity.WARNING,
                 )
             )

@@ -50,7 +50,7 @@ class RestorePoint:
     nodes: dict[str, WalPosition]
     # By stanza.
     sizes: dict[str, NodeSize] = field(default_factory=dict)
-    # Whether the operator has confirmed that its size is intended.
+    # Whether the operator has confirmed that this backup's smaller size is intended.
     accepted: bool = False
 
 

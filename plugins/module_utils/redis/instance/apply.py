@@ -40,9 +40,10 @@ class Plan:
 def run_phase(
     spec: InstanceSpec, check_mode: bool, begin_changes: Callable[[], None], warn: Callable[[str], None]
 ) -> ConfigResult:
-    """Run the phase that `spec` selects. `warn` shows a message even if the module fails later.
+    """Configure the instance, wait for its replication, or revert its pending changes, depending on `spec.phase`.
 
-    Raises Refused before any change, and RuntimeError, rollback.StartFailed or FailedWithResult after one.
+    `warn` shows a message even if the module fails later. Raises Refused if nothing has changed yet, and otherwise
+    RuntimeError, rollback.StartFailed or FailedWithResult.
     """
     spec = adapt_to_host(spec)
     if spec.phase in ("join", "verify"):

@@ -93,6 +93,10 @@ class BaseRun(abc.ABC, Generic[State, Self]):
     def report(self, message: object) -> None:
         self.context.report(str(message))
 
+    def warn(self, finding: Finding) -> None:
+        """Report a problem among the steps. Only a leading code is omitted from the output, so this one is printed."""
+        self.report(f"warning: {finding}")
+
     def refuse_unconfirmed_risks(self, spec: RestoreSpec) -> None:
         """Run the guard again, with facts that only the fetched backup shows."""
         safety.refuse_unconfirmed_risks(self._steps, spec, self.state, spec.confirm)

@@ -299,9 +299,11 @@ def look_up_current_primaries(
     return state
 
 
-def _look_up_primary(spec: SentinelSpec, state: LocalSentinelState, each: MonitoredDeployment) -> LocalSentinelState:
-    name, deployment, monitor = each.name, _to_deployment(each), state.monitors.get(each.name, {})
-    passwords = list(dict.fromkeys([each.password, each.auth_pass, monitor.get("auth-pass", "")]))
+def _look_up_primary(
+    spec: SentinelSpec, state: LocalSentinelState, monitored: MonitoredDeployment
+) -> LocalSentinelState:
+    name, deployment, monitor = monitored.name, _to_deployment(monitored), state.monitors.get(monitored.name, {})
+    passwords = list(dict.fromkeys([monitored.password, monitored.auth_pass, monitor.get("auth-pass", "")]))
     view, decision = topology.wait_for_primary(
         lambda: topology.query_deployment_state(deployment, passwords, spec.passwords),
         deployment,
@@ -328,7 +330,7 @@ def _look_up_primary(spec: SentinelSpec, state: LocalSentinelState, each: Monito
         )
     else:
         primaries[name] = decision.primary
-    if "ip" in monitor and not state.is_check_mode and not _primary_accepts_new_credentials(each, monitor):
+    if "ip" in monitor and not state.is_check_mode and not _primary_accepts_new_credentials(monitored, monitor):
         blocked[name] = Finding(
             "SENTINEL_AUTH_PASS_REJECTED",
             f"The primary of {name} rejects the new credentials that the Sentinel would log in with, so the "

@@ -52,8 +52,8 @@ def explain_why_host_skips_restore(deployment: Deployment, state: ClusterRestore
     if state.is_write_blocked:
         return Finding(
             "RESTORE_UNFINISHED_ON_OTHER_HOST",
-            "another host has an unfinished restore; if that host is lost, run cistern.core.redis_restart to allow "
-            "writes again",
+            "another host has an unfinished restore; if that host is lost, run cistern.core.redis_restart "
+            f"-e cistern_target={deployment.name} to allow writes again",
         )
     return None
 

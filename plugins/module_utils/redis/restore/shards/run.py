@@ -37,7 +37,7 @@ class ClusterRun(BaseRun[ClusterRestoreState, "ClusterRun"]):
         for endpoint in WriteBlock(self.nodes, self.journal.users).restore_write_permissions():
             host = self.nodes.hosts.get(endpoint, endpoint)
             problem = f"{host} is unreachable, and will reject writes until it is restarted"
-            self.report(Finding("RESTORE_NODE_STILL_READ_ONLY", problem))
+            self.warn(Finding("RESTORE_NODE_STILL_READ_ONLY", problem))
         delete_journal(self.jobs.state)
 
     def _apply_step(self, step: Step[RestoreSpec, ClusterRestoreState, ClusterRun]) -> None:

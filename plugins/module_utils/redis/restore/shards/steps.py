@@ -173,7 +173,7 @@ class SendKeys(ClusterRestoreStep):
             source.delete_excluded_keys(spec.include_patterns, spec.exclude_patterns)
             run.expiring += source.client.info("keyspace").expiring_keys
             if conflict := sender.copy_functions(source.client, "REPLACE" if self.number else "FLUSH"):
-                run.report(
+                run.warn(
                     Finding(
                         "RESTORE_FUNCTION_CONFLICT",
                         f"The function libraries in the backup of {self.part.host} conflict with those in the backup "
