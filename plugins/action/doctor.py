@@ -6,6 +6,9 @@ import json
 import os
 import shlex
 import time
+from collections.abc import Sequence
+
+from ansible import context
 
 from ..module_utils.host import records
 from ..plugin_utils.ansible_compat import TaskData, Variables
@@ -13,6 +16,17 @@ from ..plugin_utils.common import hostvars
 from ..plugin_utils.common.action import ReportingAction, write_report
 from ..plugin_utils.doctor import checks, report, variables
 from ..plugin_utils.model.doctor import Doctor
+
+# Extra variables are not repeated, because they may contain secrets.
+LOGIN_OPTIONS = {
+    "remote_user": "-u",
+    "private_key_file": "--private-key",
+    "ask_pass": "--ask-pass",
+    "become_ask_pass": "--ask-become-pass",
+    "ask_vault_pass": "--ask-vault-pass",
+    "vault_password_files": "--vault-password-file",
+    "vault_ids": "--vault-id",
+}
 
 
 class ActionModule(ReportingAction):
@@ -22,7 +36,8 @@ class ActionModule(ReportingAction):
 
     def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
         doctor = Doctor(hostvars.resolve_host_variables(self._templar, task_vars, "doctor"))
-        case = doctor.build_diagnosis(_format_inventory_options(task_vars), variables.load_limits(args["thresholds"]))
+        options = format_run_options(task_vars.get("ansible_inventory_sources") or [], context.CLIARGS)
+        case = doctor.build_diagnosis(options, variables.load_limits(args["thresholds"]))
         findings = checks.collect_findings(case)
         if args["json"]:
             when = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
@@ -36,8 +51,13 @@ class ActionModule(ReportingAction):
         }
 
 
-def _format_inventory_options(task_vars: Variables) -> str:
-    """Return this run's `-i INVENTORY` options, for use in suggested fix commands."""
-    sources = task_vars.get("ansible_inventory_sources") or []
-    short = [min(source, os.path.relpath(source), key=len) for source in sources]
-    return " ".join(f"-i {shlex.quote(source)}" for source in short)
+def format_run_options(inventories: Sequence[str], given: Variables) -> str:
+    """Return the options that a suggested command needs to reach the same hosts. `given` is the parsed command line."""
+    words = [word for source in inventories for word in ("-i", min(source, os.path.relpath(source), key=len))]
+    for name, option in LOGIN_OPTIONS.items():
+        value = given.get(name) or ()
+        if value is True:
+            words.append(option)
+        else:
+            words += [word for each in ([value] if isinstance(value, str) else value) for word in (option, each)]
+    return shlex.join(words)

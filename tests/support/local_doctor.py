@@ -4,7 +4,6 @@ Machine and package evidence is replaced with healthy values, so that findings d
 """
 
 import json
-import os
 import re
 import subprocess
 from unittest import mock
@@ -56,7 +55,7 @@ def diagnose_deployment(deployment, app=None, hidden=()):
 
 
 def run_suggested_command(command, server, answer="", check=True):
-    """Run a suggested command in a shell and return its CompletedProcess. `answer` is its standard input.
+    """Run a suggested command in a shell and return its CompletedProcess. Its input is `answer`, or the password.
 
     Calls of systemctl are recorded, and applied to the server's host after the command has ended. The server's user
     is the current user.
@@ -65,8 +64,8 @@ def run_suggested_command(command, server, answer="", check=True):
     calls.write_text("")
     command = re.sub(r"\bredis-(cli|check-aof|check-rdb)\b", lambda found: find_program(found[0]), command)
     script = f'systemctl() {{ echo "$@" >> {calls}; }}; runuser() {{ shift 3; "$@"; }}; {command}'
-    environment = {**os.environ, "REDISCLI_AUTH": server.password}
-    done = subprocess.run(["sh", "-c", script], input=answer, env=environment, capture_output=True, errors="replace")
+    typed = answer or f"{server.password}\n"
+    done = subprocess.run(["bash", "-c", script], input=typed, capture_output=True, errors="replace")
     assert not check or done.returncode == 0, f"{command}: {done.stdout}{done.stderr}"
     for call in calls.read_text().splitlines():
         result = server.host.services.systemctl(*call.split())

@@ -47,7 +47,7 @@ def select_job_instance(
     comes_before = in_sync or is_up or is_reachable
     for node in others:
         if node.host < me and node.endpoint != replication.upstream and comes_before(node):
-            return Selection(False, "replica", f"the replica {node.host} is scanned because it sorts before {me}")
+            return Selection(False, "replica", f"the replica {node.host} is used because it sorts before {me}")
     return Selection(True, "replica", f"{me} is a replica")
 
 
@@ -63,7 +63,7 @@ def _decide_whether_primary_is_scanned(
         online = {each.endpoint for each in replication.replicas if each.is_online and each.offset}
         defers, reason = others[0].endpoint in online, f"{others[0].host} is not one of its online replicas"
     if defers:
-        return Selection(False, "primary", f"{me} is primary, and a replica is scanned instead")
+        return Selection(False, "primary", f"{me} is primary, and a replica is used instead")
     return Selection(True, "primary", f"{me} is primary, and {reason}")
 
 

@@ -35,6 +35,8 @@ CATALOG = pathlib.Path(__file__).parent / "data/findings.yml"
 
 # {label: a line or a list of lines}
 Details = Mapping[str, "str | list[str]"]
+# Its arguments are an address and a port.
+PORT_TEST = "timeout -v 5 bash -c 'true </dev/tcp/$0/$1 && echo open'"
 
 
 class Part(enum.Enum):
@@ -128,7 +130,7 @@ class HostEvidence(Evidence):
 class Diagnosis:
     """The desired and observed state. `hosts` and `evidence` have the hosts of the play, and no others."""
 
-    # This run's `-i` options.
+    # This run's inventory, login and vault options.
     inventory: str
     limits: Limits
     hosts: Mapping[str, HostServices]
@@ -298,10 +300,10 @@ class Diagnosis:
             options += [] if deployment.clients == "no" else ["--cert", client.certificate, "--key", client.key]
         return options + (["--user", acl.ADMIN] if isinstance(server, Instance) and not server.default_user else [])
 
-    def format_cli(self, host: str, *words: str, part: Part = Part.REDIS) -> str:
+    def format_cli(self, host: str, *words: str, part: Part = Part.REDIS, prompts: bool = True) -> str:
         """Return a redis-cli command to run on a server's host, which must be in the play.
 
-        The command reads the password from the environment (docs/diagnosis/troubleshooting.md).
+        With `prompts`, redis-cli prompts for the password on its standard output, so do not pipe that output.
         """
         server = self.hosts[host].redis if part is Part.REDIS else self.hosts[host].sentinel
         if not server:
@@ -309,8 +311,10 @@ class Diagnosis:
         addresses, port = list_connect_addresses(server.bind), self.get_port(server)
         address_args = [] if "127.0.0.1" in addresses else [f"-h {quote_shell_argument(addresses[0])}"]
         port_args = [f"-p {port}"] if port != 6379 else []
+        is_anonymous = isinstance(server, Sentinel) and server.anonymous_discovery
+        login = ["--askpass"] if prompts and not is_anonymous else []
         return " ".join(
-            [f"{server.flavor.name}-cli", *self.list_cli_options(server), *address_args, *port_args, *words]
+            [f"{server.flavor.name}-cli", *login, *self.list_cli_options(server), *address_args, *port_args, *words]
         )
 
 
@@ -337,10 +341,16 @@ def quote_shell_argument(text: object) -> str:
     return shlex.quote(f"./{text}" if str(text).startswith("-") else str(text))
 
 
+def format_cli_loop(variable: str, words: Iterable[str], command: str) -> str:
+    """Return a Bash loop that prompts for the password once, and runs a redis-cli command for each shell word."""
+    login = "IFS= read -rsp 'Password: ' REDISCLI_AUTH; export REDISCLI_AUTH"
+    return f"({login}; for {variable} in {' '.join(words)}; do {command}; done)"
+
+
 def format_port_test_command(endpoint: str) -> str:
-    """Return an `nc` command that tests a TCP connection."""
+    """Return a command that tests a TCP connection. Minimal hosts have no `nc`."""
     address, port = split_endpoint(endpoint)
-    return f"nc -vz {quote_shell_argument(address)} {quote_shell_argument(port)}"
+    return f"{PORT_TEST} {quote_shell_argument(address)} {quote_shell_argument(port)}"
 
 
 def split_endpoint(endpoint: str) -> tuple[str, str]:

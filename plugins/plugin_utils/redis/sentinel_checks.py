@@ -66,7 +66,9 @@ def _validate_placement(sentinels: list[Sentinel]) -> Finding | None:
 
 
 def _has_password_variable(sentinel: Sentinel) -> bool:
-    return sentinel.anonymous_discovery or any(map(sentinel.is_declared, ("redis_sentinel_password", "redis_password")))
+    # A variable that cannot be evaluated has its own error.
+    names = {*sentinel.declared.values, *sentinel.declared.broken}
+    return sentinel.anonymous_discovery or bool(names & {"redis_sentinel_password", "redis_password"})
 
 
 def _validate_passwords(spec: DeploymentSpec) -> Iterator[Finding]:

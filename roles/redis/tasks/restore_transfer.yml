@@ -8,7 +8,7 @@
 - name: Select the backup and check that it can be restored
   ansible.builtin.import_tasks: restore_module.yml
   vars:
-    __redis_restore_action: select the backup and check that it can be restored
+    __redis_restore_action: preview the steps, without changing anything
   check_mode: true
 
 - name: Transfer the backup

@@ -55,9 +55,8 @@ def test_command_suggested_by_the_doctor_removes_an_unknown_cluster_node(diagnos
         report = diagnose()
         assert report.code == 2 and cluster_findings(report) == {("CLUSTER_UNKNOWN_NODE", host.name)}, report.output
         password = shlex.quote(host.vars["redis_password"])
-        faults.run_on_host(
-            host, f"export REDISCLI_AUTH={password}; {report.get_fix('CLUSTER_UNKNOWN_NODE', host.name)}"
-        )
+        fix = shlex.quote(report.get_fix("CLUSTER_UNKNOWN_NODE", host.name))
+        faults.run_on_host(host, f"printf '%s\\n' {password} | bash -c {fix}")
         # A cluster bus with TLS requires a certificate, so a disabled firewall is not a finding.
         report = diagnose(cistern_firewall=False)
         assert report.code == 0 and cluster_findings(report) == set(), report.output

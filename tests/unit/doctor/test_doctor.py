@@ -8,18 +8,24 @@
 import json
 import re
 import shlex
+import socket
 import subprocess
 from pathlib import Path
 
 import pytest
 import yaml
+from ansible_collections.cistern.core.plugins.action.doctor import format_run_options
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding, Severity
 from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_count
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.common.validation import Declared
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import diagnosis, report, variables
-from ansible_collections.cistern.core.plugins.plugin_utils.doctor.diagnosis import DoctorFinding, HostEvidence
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.diagnosis import (
+    PORT_TEST,
+    DoctorFinding,
+    HostEvidence,
+)
 from doctor_cases import CASES, get_code, select_baseline
 from doctor_cluster import make_healthy_cluster
 from doctor_evidence import (
@@ -68,6 +74,24 @@ def test_fixes_suggested_by_the_doctor_are_valid_shell_commands():
     assert {"redis-cli", "ansible-playbook", "systemctl", "du"} <= {shlex.split(each)[0] for each in offered}
 
 
+def test_port_test_distinguishes_open_from_closed_ports_and_never_executes_the_address(tmp_path):
+    def is_open(address):
+        command = diagnosis.format_port_test_command(f"{address} {listener.getsockname()[1]}")
+        return subprocess.run(["sh", "-c", command], cwd=tmp_path, capture_output=True).returncode == 0
+
+    with socket.socket() as listener:
+        listener.bind(("127.0.0.1", 0))
+        assert not is_open("127.0.0.1")
+        listener.listen()
+        assert is_open("127.0.0.1")
+        assert not is_open("$(>marker)") and list(tmp_path.iterdir()) == []
+
+
+def test_suggested_playbook_commands_repeat_the_login_options_but_no_variables():
+    given = {"remote_user": "ops", "ask_vault_pass": True, "vault_ids": ("a b",), "extra_vars": ("password=x",)}
+    assert format_run_options(["hosts"], given) == "-i hosts -u ops --ask-vault-pass --vault-id 'a b'"
+
+
 def test_suggested_playbooks_tags_and_variables_exist():
     known = {
         name for role in ("redis", "citus", "app_env", "firewall") for name in role_files.load_role_argument_spec(role)
@@ -90,10 +114,10 @@ def test_suggested_fix_commands_quote_names_and_use_the_right_server_address():
         "ansible-playbook", "-i", "inventories/staging", "cistern.core.app_env", "--limit", "app 1",
     ]  # fmt: skip
     assert shlex.split(f"chmod o= {diagnosis.quote_shell_argument(odd)}")[-1] == odd
-    assert case.format_cli("redis1", "ping") == "redis-cli -h 192.0.2.11 -p 6380 ping"
-    assert case.format_cli("redis2", "ping") == "redis-cli ping"
+    assert case.format_cli("redis1", "ping") == "redis-cli --askpass -h 192.0.2.11 -p 6380 ping"
+    assert case.format_cli("redis2", "ping") == "redis-cli --askpass ping"
     for endpoint in ("fd00::1 6379", "[fd00::1]:6379"):
-        assert diagnosis.format_port_test_command(endpoint) == "nc -vz fd00::1 6379"
+        assert diagnosis.format_port_test_command(endpoint) == f"{PORT_TEST} fd00::1 6379"
 
 
 @CASES.each

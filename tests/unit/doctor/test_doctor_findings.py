@@ -3,6 +3,7 @@
 import re
 
 import pytest
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.diagnosis import PORT_TEST
 from doctor_evidence import (
     CONNECTION_REFUSED,
     HOSTS,
@@ -63,7 +64,7 @@ def kernel(container, **state):
         (
             {"redis1": {"redis": {"endpoints": NO_ENDPOINTS, "config": UNPROTECTED}}},
             "REDIS_PROTECTED_OFF",
-            {"fix": "redis-cli config set protected-mode yes"},
+            {"fix": "redis-cli --askpass config set protected-mode yes"},
         ),
         (
             {"redis1": {"redis": {"endpoints": NO_ENDPOINTS, "responds": False, "config": UNPROTECTED}}},
@@ -214,14 +215,18 @@ def kernel(container, **state):
         (
             override_redis_info(maxmemory=1000, used_memory=900),
             "MEMORY_AT_LIMIT",
-            {"fix": "redis-cli config set maxmemory 64mb"},
+            {"fix": "redis-cli --askpass config set maxmemory 64mb"},
         ),
         # No limit that is above the usage fits the machine.
-        (override_redis_info(maxmemory=0, used_memory=3 << 30), "MEMORY_UNLIMITED", {"fix": "redis-cli --bigkeys"}),
+        (
+            override_redis_info(maxmemory=0, used_memory=3 << 30),
+            "MEMORY_UNLIMITED",
+            {"fix": "redis-cli --askpass --bigkeys"},
+        ),
         (
             override_redis_info(maxmemory=5 << 30, used_memory=3 << 30),
             "MEMORY_OVER_MACHINE",
-            {"fix": "redis-cli --bigkeys"},
+            {"fix": "redis-cli --askpass --bigkeys"},
         ),
         (
             override_redis_evidence(later={"evicted_keys": 1}, seconds=0.5),
@@ -257,22 +262,18 @@ def kernel(container, **state):
             {
                 "evidence": [["5.0 %", 2000], 50, 10, [0, "UNLINK"]],
                 "evidence_count": 6,
-                "fix": "redis-cli config set maxmemory 512mb",
+                "fix": "redis-cli --askpass config set maxmemory 512mb",
             },
         ),
         (
             {"redis1": {"redis": {"info": {**NO_HITS, "evicted_keys": 50, "maxmemory": 1000}}}},
             "HIT_RATE_LOW",
-            {"fix": "redis-cli config set maxmemory 128mb"},
+            {"fix": "redis-cli --askpass config set maxmemory 128mb"},
         ),
         (
             {"redis1": {"redis": {"info": {**NO_HITS, "cmdstat_del": "calls=6", "cmdstat_unlink": "calls=5,usec=9"}}}},
             "HIT_RATE_LOW",
-            {
-                "evidence": [[11, "UNLINK"]],
-                "evidence_count": 5,
-                "fix": "redis-cli info commandstats | grep -E 'cmdstat_(del|unlink|set|get)'",
-            },
+            {"evidence": [[11, "UNLINK"]], "evidence_count": 5, "fix": "redis-cli --askpass info commandstats"},
         ),
         (
             {"redis1": {"redis": {"info": {**NO_HITS, "expired_keys": 0, "cmdstat_del": "usec=9"}}}},
@@ -373,7 +374,7 @@ def kernel(container, **state):
         (
             sentinels_of_app(TIMED_OUT, TIMED_OUT),
             "ENV_SENTINEL_UNREACHABLE",
-            {"message": ["192.0.2.11:26379", "192.0.2.12:26379"], "fix": "nc -vz 192.0.2.11 26379"},
+            {"message": ["192.0.2.11:26379", "192.0.2.12:26379"], "fix": f"{PORT_TEST} 192.0.2.11 26379"},
         ),
         (
             {"watch1": {"app": {"kind": "server", **sentinels_of_app(TIMED_OUT)["watch1"]["app"]}}},
@@ -387,7 +388,7 @@ def kernel(container, **state):
                 }
             },
             "ENV_REDIS_UNREACHABLE",
-            {"message": ["192.0.2.99 6380"], "fix": "nc -vz 192.0.2.99 6380"},
+            {"message": ["192.0.2.99 6380"], "fix": f"{PORT_TEST} 192.0.2.99 6380"},
         ),
         # A stopped replica has its own finding.
         (
@@ -537,7 +538,7 @@ def kernel(container, **state):
         (
             monitors(("redis3",), flags=["master", "failover_in_progress"]),
             "SENTINEL_FAILOVER_IN_PROGRESS",
-            {"host": "redis3", "fix": "redis-cli -p 26379 sentinel master cache"},
+            {"host": "redis3", "fix": "redis-cli --askpass -p 26379 sentinel master cache"},
         ),
         # The view of an isolated Sentinel is ignored.
         (
@@ -660,11 +661,13 @@ def test_lost_quorum_finding_distinguishes_stopped_from_unreachable_sentinels(st
     assert finding.evidence.get("running but unreachable", []) == [
         f"{host} at {address} port 26379" for host, address in zip(running[1:], addresses)
     ]
-    assert finding.remedy == f"nc -vz {addresses[0]} 26379" if addresses else "cistern.core.redis" in finding.remedy
+    assert (
+        finding.remedy == f"{PORT_TEST} {addresses[0]} 26379" if addresses else "cistern.core.redis" in finding.remedy
+    )
 
 
 def test_memory_finding_uses_the_same_unit_for_memory_usage_and_suggested_maxmemory():
     have = override_redis_info(used_memory=1024 << 20, maxmemory=1024 << 20)
     [finding] = [each for each in evaluate_changes({"have": have})[0] if each.code == "MEMORY_AT_LIMIT"]
     assert_finding(finding, evidence=["1024mb", "1024mb", ["2048mb", "redis_config"]])
-    assert finding.remedy == "redis-cli config set maxmemory 2048mb"
+    assert finding.remedy == "redis-cli --askpass config set maxmemory 2048mb"

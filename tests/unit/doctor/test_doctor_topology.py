@@ -2,6 +2,7 @@
 
 import pytest
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import checks
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.diagnosis import PORT_TEST
 from doctor_evidence import DISK, HOSTS, PLAY, STOPPED, apply_case, assert_finding, build_diagnosis, evaluate_changes
 from redis_specs import USUAL
 
@@ -53,7 +54,7 @@ def with_mode(mode, **deployment):
             ONE_MACHINE,
             {host: {"redis": {"info": {"maxmemory": 3 << 30}}} for host in HOSTS[:2]},
             "MEMORY_OVER_MACHINE",
-            ("redis1", "redis-cli config set maxmemory 1536mb"),
+            ("redis1", "redis-cli --askpass config set maxmemory 1536mb"),
         ),
         ({}, {host: {"redis": {"info": {"maxmemory": 3 << 30}}} for host in HOSTS[:2]}, "MEMORY_OVER_MACHINE", None),
         (
@@ -123,7 +124,7 @@ def with_mode(mode, **deployment):
             {"groups": {"citus": []}},
             {"watch1": {"app": {"database": {"connects": False, "error": "timed out"}}}},
             "ENV_DATABASE_UNREACHABLE",
-            ("watch1", "nc -vz 192.0.2.15 5432"),
+            ("watch1", f"{PORT_TEST} 192.0.2.15 5432"),
         ),
         (
             {"limits": {"replica_lag_mb": 2}},

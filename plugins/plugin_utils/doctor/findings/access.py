@@ -61,9 +61,12 @@ def _check_instance(case: Diagnosis, host: str, state: RedisState) -> Iterator[D
     if state.drift:
         text = "The running configuration differs from redis.conf."
         fix = case.format_playbook_command("site", "--check --diff", limit=host)
-        yield case.make_finding("REDIS_DRIFT", host, text, {"directives": join_names(state.drift)}, fix)
+        advice = "the fix is a dry run; repeat it without --check to apply the inventory's values"
+        yield case.make_finding(
+            "REDIS_DRIFT", host, text, {"directives": join_names(state.drift), "recovery": advice}, fix
+        )
     if state.responds and (state.login == "loading" or state.info.is_loading):
-        fix = case.format_cli(host, "info persistence | grep ^loading")
+        fix = case.format_cli(host, "info persistence")
         yield case.make_finding("REDIS_LOADING", host, "The server rejects clients while it loads its data.", {}, fix)
 
 

@@ -17,7 +17,15 @@ from ....module_utils.redis.cluster.state import ClusterState
 from ....module_utils.redis.cluster.topology import Topology, UnknownNode, build_topology, find_nodes_not_in_inventory
 from ...redis.clusters import build_cluster_spec
 from ...redis.deployments import Deployment
-from ..diagnosis import Diagnosis, DoctorFinding, Part, format_port_test_command, join_names, quote_shell_argument
+from ..diagnosis import (
+    Diagnosis,
+    DoctorFinding,
+    Part,
+    format_cli_loop,
+    format_port_test_command,
+    join_names,
+    quote_shell_argument,
+)
 
 FAILURE_FLAGS = {"fail", "fail?"}
 # A reply on the cluster bus normally takes milliseconds.
@@ -133,7 +141,7 @@ def _format_forget_command(case: Diagnosis, cluster: Cluster, node_id: str) -> s
     nodes = [Endpoint(node.address, node.port) for node in cluster.spec.nodes if node.endpoint in cluster.views]
     cli = " ".join([f"{server.flavor.name}-cli", *options, f"-u redis{'s' * ('--tls' in options)}://$node"])
     forget = f"{cli} cluster forget {quote_shell_argument(node_id)}"
-    return f"for node in {' '.join(map(quote_shell_argument, nodes))}; do {forget}; done"
+    return format_cli_loop("node", map(quote_shell_argument, nodes), forget)
 
 
 def _may_be_unresponsive_inventory_node(cluster: Cluster, unknown: UnknownNode) -> bool:

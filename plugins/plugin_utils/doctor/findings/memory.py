@@ -109,7 +109,7 @@ def _check_maxmemory_and_eviction(case: Diagnosis, host: str, state: RedisState)
         severity = None if info.get_text("maxmemory_policy").startswith("allkeys-") else Severity.WARNING
         evidence = {"keys": f"{keys} keys", "without a TTL": f"{permanent} keys ({format_percent(permanent, keys)})"}
         text = "Many keys have no TTL, so they stay in memory until they are deleted or evicted."
-        fix = case.format_cli(host, "--scan --pattern '*' | head")
+        fix = case.format_cli(host, "scan 0 count 20")
         yield case.make_finding("KEYS_WITHOUT_TTL", host, text, evidence, fix, severity)
 
 

@@ -60,7 +60,10 @@ def _check_latency(case: Diagnosis, host: str, state: RedisState) -> Iterator[Do
             "LATENCY_EVENTS", host, text, {"events": lines}, case.format_cli(host, "latency doctor")
         )
     if state.ping_ms >= limits.ping_ms:
-        evidence, fix = {"PING on the host": f"{state.ping_ms} ms"}, case.format_cli(host, "--intrinsic-latency 10")
+        evidence, fix = (
+            {"PING on the host": f"{state.ping_ms} ms"},
+            case.format_cli(host, "--intrinsic-latency 10", prompts=False),
+        )
         yield case.make_finding("PING_SLOW", host, "The server responds slowly to a local PING.", evidence, fix)
 
 
@@ -91,10 +94,10 @@ def _check_hit_rate(case: Diagnosis, host: str, info: Info) -> Iterator[DoctorFi
         cause, (advice, fix) = "maxmemory is too low", suggest_maxmemory(case, host)
     elif deleted > expired:
         cause = "keys are invalidated often"
-        fix = case.format_cli(host, "info commandstats | grep -E 'cmdstat_(del|unlink|set|get)'")
+        fix = case.format_cli(host, "info commandstats")
     else:
         cause = "TTLs are too short" if expired else "keys are read before they are written"
-        fix = case.format_cli(host, "info stats | grep -E '^(expired_keys|keyspace)'")
+        fix = case.format_cli(host, "info stats")
     evidence = {
         "hit rate": f"{format_percent(hits, lookups)} of {lookups} lookups",
         "evicted": f"{evicted} keys",

@@ -13,6 +13,7 @@ from ..diagnosis import (
     DoctorFinding,
     Explanations,
     Problem,
+    format_cli_loop,
     format_percent,
     join_names,
     quote_shell_argument,
@@ -100,11 +101,11 @@ def _check_keys_in_unowned_slots(case: Diagnosis, cluster: Cluster) -> Iterator[
         evidence, fix = {"slots": slots.format_ranges(view.stray)}, playbook
         if owner:
             evidence |= {"served by": cluster.get_host(owner), "after the fix, run": playbook}
-            mark = case.format_cli(host, "cluster setslot $slot importing", quote_shell_argument(owner))
+            mark = case.format_cli(host, "cluster setslot $slot importing", quote_shell_argument(owner), prompts=False)
             # Keep the command short. The next run of the doctor reports the remaining slots.
             ranges = slots.convert_to_ranges(slot for slot in stray if owners[slot] == owner)[:MAX_RANGES_PER_COMMAND]
             words = [f"$(seq {each.replace('-', ' ')})" if "-" in each else each for each in ranges]
-            fix = f"for slot in {' '.join(words)}; do {mark}; done"
+            fix = format_cli_loop("slot", words, mark)
         yield case.make_finding("CLUSTER_KEYS_STRAY", host, text, evidence, fix)
 
 

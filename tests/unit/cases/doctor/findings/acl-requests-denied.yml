@@ -8,7 +8,7 @@ fires:
   findings: [redis1 ACL_REQUESTS_DENIED]
   finding:
     evidence: [[5, cart, tls-cert, 2, flushall, cart, 192.0.2.14, command]]
-    fix: redis-cli acl log
+    fix: redis-cli --askpass acl log
 # Servers and Cistern itself cause these failed logins.
 quiet:
   have:

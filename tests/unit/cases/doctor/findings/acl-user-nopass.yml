@@ -6,7 +6,7 @@ fires:
   findings: [redis1 ACL_USER_NOPASS, redis2 ACL_USER_NOPASS, redis3 ACL_USER_NOPASS]
   finding:
     evidence: [cart]
-    fix: redis-cli acl list
+    fix: redis-cli --askpass acl list
 quiet:
   have:
     redis1: &disabled {redis: {users: {cart: {nopass: true, enabled: false}}}}

@@ -10,7 +10,7 @@ fires:
     - redis1 CLIENTS_BLOCKED
   finding:
     evidence: [[blocked_clients, 3]]
-    fix: redis-cli client list
+    fix: redis-cli --askpass client list
 quiet:
   have:
     redis1:

@@ -8,7 +8,7 @@ fires:
     - redis1 CLIENTS_NEAR_LIMIT
   finding:
     evidence: [[connected_clients, 8500], [maxclients, 10000], [rejected_connections, 0]]
-    fix: redis-cli client list
+    fix: redis-cli --askpass client list
 quiet:
   have:
     redis1:

@@ -10,7 +10,7 @@ fires:
     - redis1 CLIENTS_REJECTED
   finding:
     evidence: [[connected_clients, 20], [maxclients, 10000], [rejected_connections, 4]]
-    fix: redis-cli client list
+    fix: redis-cli --askpass client list
 quiet:
   have:
     redis1:

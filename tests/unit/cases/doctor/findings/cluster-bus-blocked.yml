@@ -17,7 +17,7 @@ fires:
   finding:
     message: [feed3, 16379]
     evidence: [[feed2, feed4]]
-    fix: nc -vz 192.0.2.23 16379
+    fix: timeout -v 5 bash -c 'true </dev/tcp/$0/$1 && echo open' 192.0.2.23 16379
 quiet:
   # The ping was sent only a moment ago.
   have:

@@ -5,7 +5,7 @@ fires:
   findings: [feed4 CLUSTER_DUPLICATE_NODE_ID, feed5 CLUSTER_ADDRESS, feed5 CLUSTER_REPLICA_COLOCATED]
   finding:
     message: [feed4, feed5]
-    fix: redis-cli -p 6380 cluster nodes
+    fix: redis-cli --askpass -p 6380 cluster nodes
 quiet:
   have:
     feed5: {redis: {node: {id: id-feed5}}}

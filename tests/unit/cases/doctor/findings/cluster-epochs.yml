@@ -11,7 +11,7 @@ fires:
   finding:
     message: [feed1, feed2]
     evidence: [2]
-    fix: redis-cli cluster bumpepoch
+    fix: redis-cli --askpass cluster bumpepoch
 quiet:
   # A replica has the epoch of its primary.
   have:

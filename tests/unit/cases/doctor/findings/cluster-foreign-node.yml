@@ -17,7 +17,7 @@ fires:
   findings: [feed6 CLUSTER_FOREIGN_NODE]
   finding:
     message: [feed6, 192.0.2.99]
-    fix: redis-cli -p 6380 cluster nodes
+    fix: redis-cli --askpass -p 6380 cluster nodes
 quiet:
   have:
     feed6: {redis: {node: {keys: 0}}}

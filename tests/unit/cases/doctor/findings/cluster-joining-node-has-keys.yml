@@ -25,7 +25,7 @@ fires:
   finding:
     message: [feed6, 5, feed]
     evidence: [FLUSHALL]
-    fix: redis-cli -p 6380 cluster nodes
+    fix: redis-cli --askpass -p 6380 cluster nodes
 quiet:
   # A replica that belongs to the cluster has the keys of its primary.
   have:

@@ -19,8 +19,9 @@ fires:
     message: [feed]
     evidence: [[id-former, 192.0.2.99 6379], feed1]
     fix: >-
+      (IFS= read -rsp 'Password: ' REDISCLI_AUTH; export REDISCLI_AUTH;
       for node in 192.0.2.21:6379 192.0.2.22:6379 192.0.2.23:6379 192.0.2.21:6380 192.0.2.22:6380 192.0.2.23:6380;
-      do redis-cli -u redis://$node cluster forget id-former; done
+      do redis-cli -u redis://$node cluster forget id-former; done)
 quiet:
   # The node is declared as leaving.
   want:

@@ -16,7 +16,7 @@ fires:
   findings: [feed6 CLUSTER_SLOT_OWNERSHIP_CONFLICT]
   finding:
     message: [feed6, feed, 0-99]
-    fix: redis-cli -p 6380 cluster nodes
+    fix: redis-cli --askpass -p 6380 cluster nodes
 quiet:
   have:
     feed6: {redis: {node: {keys: 0}}}

@@ -9,7 +9,7 @@ fires:
   finding:
     message: [feed3, CLUSTERDOWN]
     evidence: [[feed1, feed2, feed4, feed5, feed6]]
-    fix: redis-cli cluster info
+    fix: redis-cli --askpass cluster info
 quiet:
   # Full coverage is required and one slot is unserved, which is reported instead.
   have:

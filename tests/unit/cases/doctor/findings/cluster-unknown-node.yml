@@ -18,7 +18,7 @@ fires:
   finding:
     message: [feed, 192.0.2.99 6379]
     evidence: [[id-unknown, 192.0.2.99 6379], [1, 12000]]
-    fix: redis-cli cluster nodes
+    fix: redis-cli --askpass cluster nodes
 quiet:
   # The node is still in the handshake and is not a member.
   have:

@@ -8,7 +8,7 @@ fires:
     - redis1 CPU_BUSY
   finding:
     evidence: [[96.0 %, 1.0 s]]
-    fix: redis-cli info commandstats
+    fix: redis-cli --askpass info commandstats
 quiet:
   have:
     redis1:

@@ -12,7 +12,7 @@ fires:
   finding:
     message: [192.0.2.15 5432]
     evidence: [Connection refused]
-    fix: nc -vz 192.0.2.15 5432
+    fix: timeout -v 5 bash -c 'true </dev/tcp/$0/$1 && echo open' 192.0.2.15 5432
 # PostgreSQL is stopped, which is reported instead.
 quiet:
   have:

@@ -27,7 +27,7 @@ fires:
     - watch1 ENV_NO_SENTINEL
   finding:
     evidence: [['192.0.2.11:26379', timed out], ['192.0.2.12:26379', timed out], ['192.0.2.13:26379', timed out]]
-    fix: nc -vz 192.0.2.11 26379
+    fix: timeout -v 5 bash -c 'true </dev/tcp/$0/$1 && echo open' 192.0.2.11 26379
 quiet:
   have:
     watch1:

@@ -14,7 +14,7 @@ fires:
   finding:
     message: [192.0.2.11 6379]
     evidence: [Connection refused]
-    fix: nc -vz 192.0.2.11 6379
+    fix: timeout -v 5 bash -c 'true </dev/tcp/$0/$1 && echo open' 192.0.2.11 6379
 # The server is stopped, which is reported instead.
 quiet:
   have:

@@ -11,7 +11,7 @@ fires:
   finding:
     message: ['192.0.2.12:6379']
     evidence: [timed out]
-    fix: nc -vz 192.0.2.12 6379
+    fix: timeout -v 5 bash -c 'true </dev/tcp/$0/$1 && echo open' 192.0.2.12 6379
 quiet:
   have:
     watch1:

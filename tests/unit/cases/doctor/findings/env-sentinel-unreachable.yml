@@ -14,7 +14,7 @@ fires:
   finding:
     message: ['192.0.2.13:26379']
     evidence: [['192.0.2.13:26379', timed out]]
-    fix: nc -vz 192.0.2.13 26379
+    fix: timeout -v 5 bash -c 'true </dev/tcp/$0/$1 && echo open' 192.0.2.13 26379
 # The Sentinel is stopped, which is reported instead.
 quiet:
   have:

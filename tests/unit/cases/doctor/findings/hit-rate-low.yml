@@ -16,7 +16,7 @@ fires:
     - redis1 HIT_RATE_LOW
   finding:
     evidence: [[40.0 %, 10000], 0, 50000, [12, UNLINK]]
-    fix: redis-cli info stats | grep -E '^(expired_keys|keyspace)'
+    fix: redis-cli --askpass info stats
 # There are too few lookups for a meaningful hit rate.
 quiet:
   have:

@@ -10,7 +10,7 @@ fires:
     - redis1 KEYS_WITHOUT_TTL
   finding:
     evidence: [1000, [700, 70.0 %]]
-    fix: redis-cli --scan --pattern '*' | head
+    fix: redis-cli --askpass scan 0 count 20
 quiet:
   have:
     redis1:

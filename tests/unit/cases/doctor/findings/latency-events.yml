@@ -10,7 +10,7 @@ fires:
     - redis1 LATENCY_EVENTS
   finding:
     evidence: [[fork, 250 ms, 5 min]]
-    fix: redis-cli latency doctor
+    fix: redis-cli --askpass latency doctor
 quiet:
   have:
     redis1:

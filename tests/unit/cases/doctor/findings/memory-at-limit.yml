@@ -14,7 +14,7 @@ fires:
       - [maxmemory, 256mb, 93.8 %]
       - [maxmemory-policy, allkeys-lru]
       - [1000, 1000]
-    fix: redis-cli config set maxmemory 512mb
+    fix: redis-cli --askpass config set maxmemory 512mb
 quiet:
   have:
     redis1:

@@ -15,7 +15,7 @@ fires:
       - [maxmemory-policy, allkeys-lru]
       - [1000, 1000]
       - [40, 1.0 s, 5040]
-    fix: redis-cli config set maxmemory 512mb
+    fix: redis-cli --askpass config set maxmemory 512mb
 quiet:
   have:
     redis1:

@@ -12,7 +12,7 @@ fires:
     - redis1 MEMORY_FRAGMENTED
   finding:
     evidence: [[mem_fragmentation_ratio, '3.1'], [used_memory, 64.0 MiB], [used_memory_rss, 200.0 MiB]]
-    fix: redis-cli memory purge
+    fix: redis-cli --askpass memory purge
 # A small dataset always has a high fragmentation ratio.
 quiet:
   have:

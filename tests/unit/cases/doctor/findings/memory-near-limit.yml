@@ -19,7 +19,7 @@ fires:
       - [maxmemory, 256mb, 93.8 %]
       - [maxmemory-policy, volatile-lru]
       - [1000, 0]
-    fix: redis-cli config set maxmemory 512mb
+    fix: redis-cli --askpass config set maxmemory 512mb
 quiet:
   have:
     redis1:

@@ -10,7 +10,7 @@ fires:
     - redis1 MEMORY_OVER_MACHINE
   finding:
     evidence: [[maxmemory, 5120mb], 4096mb]
-    fix: redis-cli config set maxmemory 3072mb
+    fix: redis-cli --askpass config set maxmemory 3072mb
 quiet:
   have:
     redis1:

@@ -11,7 +11,7 @@ fires:
   finding:
     message: [0]
     evidence: [[used_memory, 64mb], [maxmemory, 0], [maxmemory-policy, allkeys-lru], [1000, 1000]]
-    fix: redis-cli config set maxmemory 128mb
+    fix: redis-cli --askpass config set maxmemory 128mb
 quiet:
   have:
     redis1:

@@ -18,7 +18,7 @@ fires:
   finding:
     severity: warning
     evidence: [BUSY Redis is busy running a script.]
-    fix: redis-cli script kill
+    fix: redis-cli --askpass script kill
 quiet:
   have:
     redis2:

@@ -11,7 +11,7 @@ fires:
   finding:
     message: [MISCONF]
     evidence: [[rdb_last_bgsave_status, err], [rdb_changes_since_last_save, 3]]
-    fix: tail --lines 20 /var/log/redis/redis-server.log; df --human-readable /var/lib/redis; redis-cli bgsave
+    fix: tail --lines 20 /var/log/redis/redis-server.log; df --human-readable /var/lib/redis; redis-cli --askpass bgsave
 quiet:
   have:
     redis1:

@@ -44,7 +44,7 @@ fires:
     - redis2 REDIS_LOADING
   finding:
     severity: warning
-    fix: redis-cli info persistence | grep ^loading
+    fix: redis-cli --askpass info persistence
 quiet:
   have:
     redis2:

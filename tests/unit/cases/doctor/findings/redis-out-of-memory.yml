@@ -16,7 +16,7 @@ fires:
       - [maxmemory, 256mb, 99.6 %]
       - [maxmemory-policy, noeviction]
       - [1000, 1000]
-    fix: redis-cli config set maxmemory 512mb
+    fix: redis-cli --askpass config set maxmemory 512mb
 quiet:
   have:
     redis1:

@@ -12,7 +12,7 @@ fires:
     - redis1 REDIS_PERSISTENCE_FAILED
   finding:
     evidence: [[aof_last_bgrewrite_status, err]]
-    fix: redis-cli bgrewriteaof
+    fix: redis-cli --askpass bgrewriteaof
 quiet:
   have:
     redis1:

@@ -8,7 +8,7 @@ fires:
     - redis1 REDIS_PROTECTED_OFF
   finding:
     message: [protected-mode]
-    fix: redis-cli config set protected-mode yes
+    fix: redis-cli --askpass config set protected-mode yes
 # CONFIG may be renamed, so the value is unknown.
 quiet:
   have:

@@ -10,7 +10,7 @@ fires:
     - redis1 REPLICATION_UNKNOWN_REPLICA
   finding:
     evidence: [192.0.2.99 6379]
-    fix: redis-cli info replication
+    fix: redis-cli --askpass info replication
 quiet:
   have:
     redis1:

@@ -10,7 +10,7 @@ fires:
     - redis1 REPLIES_LARGE
   finding:
     evidence: [100 KiB]
-    fix: redis-cli --bigkeys
+    fix: redis-cli --askpass --bigkeys
 quiet:
   have:
     redis1:

@@ -12,7 +12,7 @@ fires:
     - redis1 SENTINEL_NO_PRIMARY
   finding:
     message: [cache]
-    fix: redis-cli -p 26379 sentinel master cache
+    fix: redis-cli --askpass -p 26379 sentinel master cache
 quiet:
   have:
     redis1:

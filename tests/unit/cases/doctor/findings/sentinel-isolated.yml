@@ -21,7 +21,7 @@ fires:
   finding:
     message: [cache]
     evidence: [NOQUORUM 1 usable Sentinels.]
-    fix: nc -vz 192.0.2.11 26379
+    fix: timeout -v 5 bash -c 'true </dev/tcp/$0/$1 && echo open' 192.0.2.11 26379
 quiet:
   have:
     redis3:

@@ -10,7 +10,7 @@ fires:
   finding:
     message: [cache]
     evidence: [[redis1, redis1], [redis2, redis1], [redis3, redis2]]
-    fix: redis-cli -p 26379 sentinel get-master-addr-by-name cache
+    fix: redis-cli --askpass -p 26379 sentinel get-master-addr-by-name cache
 # The Sentinel that disagrees has no quorum.
 quiet:
   have:

@@ -20,7 +20,7 @@ fires:
   finding:
     message: [cache, 192.0.2.99 6379]
     evidence: [192.0.2.99 6379]
-    fix: redis-cli -p 26379 sentinel master cache
+    fix: redis-cli --askpass -p 26379 sentinel master cache
 quiet:
   have:
     redis1:

@@ -20,7 +20,7 @@ fires:
   finding:
     message: [cache, redis2]
     evidence: [redis2]
-    fix: redis-cli -p 26379 sentinel master cache
+    fix: redis-cli --askpass -p 26379 sentinel master cache
 quiet:
   have:
     redis1:

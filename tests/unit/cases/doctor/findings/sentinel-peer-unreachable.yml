@@ -13,7 +13,7 @@ fires:
   finding:
     message: [redis3]
     evidence: [s_down]
-    fix: redis-cli -p 26379 sentinel sentinels cache
+    fix: redis-cli --askpass -p 26379 sentinel sentinels cache
 quiet:
   have:
     redis1:

@@ -21,7 +21,7 @@ fires:
   finding:
     message: [cache, redis1]
     evidence: [[o_down, s_down]]
-    fix: redis-cli -p 26379 sentinel master cache
+    fix: redis-cli --askpass -p 26379 sentinel master cache
 # The primary is stopped, which is reported instead.
 quiet:
   have:

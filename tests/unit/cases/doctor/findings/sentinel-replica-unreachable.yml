@@ -13,7 +13,7 @@ fires:
   finding:
     message: [redis3]
     evidence: [s_down]
-    fix: redis-cli -p 26379 sentinel replicas cache
+    fix: redis-cli --askpass -p 26379 sentinel replicas cache
 # The replica is stopped, which is reported instead.
 quiet:
   have:

@@ -6,7 +6,7 @@ fires:
   findings:
     - redis1 SENTINEL_TILT
   finding:
-    fix: redis-cli -p 26379 info sentinel
+    fix: redis-cli --askpass -p 26379 info sentinel
 quiet:
   have:
     redis1:

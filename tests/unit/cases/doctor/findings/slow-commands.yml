@@ -13,7 +13,7 @@ fires:
     - redis1 SLOW_COMMANDS
   finding:
     evidence: [[KEYS, 350 ms, 60.0 s]]
-    fix: redis-cli slowlog get 10
+    fix: redis-cli --askpass slowlog get 10
 quiet:
   have:
     redis1:
