@@ -320,7 +320,7 @@ def kernel(container, **state):
         (
             override_replica_info(master_link_status="down"),
             "REDIS_REPLICA_LINK_DOWN",
-            {"evidence": ["192.0.2.11 6379"], "evidence_count": 1},
+            {"evidence": ["192.0.2.11 6379"], "evidence_count": 2},
         ),
         (
             override_replica_info(master_link_status="down", master_link_down_since_seconds=0),
@@ -330,7 +330,7 @@ def kernel(container, **state):
         (
             override_replica_info(master_link_status="down", master_link_down_since_seconds=-1),
             "REDIS_REPLICA_LINK_DOWN",
-            {"evidence": ["192.0.2.11 6379"], "evidence_count": 1},
+            {"evidence": ["192.0.2.11 6379"], "evidence_count": 2},
         ),
         (
             override_replica_info(slave_repl_offset=5000 - (2 << 20), master_last_io_seconds_ago="gone"),

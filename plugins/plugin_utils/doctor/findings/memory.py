@@ -44,7 +44,8 @@ def suggest_maxmemory(case: Diagnosis, host: str, may_lower: bool = False) -> tu
     if not used or megabytes << 20 <= max(limit, used / FULL_RATIO):
         advice = "The machine has too little memory for a suitable maxmemory. Delete keys or add memory."
         return {"recovery": advice}, case.format_cli(host, "--bigkeys")
-    advice = f"The command is temporary. Also set maxmemory: {megabytes}mb in redis_config and run the playbook."
+    bound = f"{'at most' if may_lower else 'at least'} {megabytes}mb"
+    advice = f"The command is temporary. Make sure that maxmemory is {bound} in redis_config, and run the playbook."
     return {"recovery": advice}, case.format_cli(host, f"config set maxmemory {megabytes}mb")
 
 

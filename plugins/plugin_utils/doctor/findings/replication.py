@@ -143,6 +143,8 @@ def _explain_link(case: Diagnosis, problem: Problem) -> Cause | None:
         return None
     seconds = state.later.get_int("master_link_down_since_seconds", -1)
     evidence = {"primary": state.later.upstream or "", "down for": format_duration(seconds) if seconds >= 0 else ""}
+    if not state.later.is_loading:
+        evidence["if the log shows WRONGPASS or NOAUTH, run"] = case.format_reprovision_command(problem.host)
     return Cause(evidence, _format_log_command(case, problem.host))
 
 

@@ -12,7 +12,7 @@ fires:
     - redis3 REDIS_REPLICA_LINK_DOWN
   finding:
     message: [redis1]
-    evidence: [192.0.2.11 6379, 4 min]
+    evidence: [192.0.2.11 6379, 4 min, cistern.core.redis]
     fix: tail --lines 30 /var/log/redis/redis-server.log
 # The primary is stopped, which is reported instead.
 quiet:
