@@ -36,6 +36,7 @@ theme:
     - media: '(prefers-color-scheme: dark)'
       scheme: slate
       toggle: {icon: material/weather-sunny, name: Light}
+extra_css: [site.css]
 plugins:
   - search
 markdown_extensions:
