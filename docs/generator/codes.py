@@ -153,6 +153,10 @@ def _split_coded_text(text: str) -> Iterator[tuple[str, Text]]:
         yield code, Text(message)
 
 
+def _has_literal_text(text: str) -> bool:
+    return bool(re.search(r"\w", re.sub("<.*?>", "", text)))
+
+
 def find_public_codes() -> dict[str, list[Text]]:
     """Return the messages of each error, warning and health finding, sorted by code."""
     pairs = [pair for path in sorted(ROOT.glob("plugins/**/*.py")) for pair in _read_python(path.read_text("utf-8"))]
@@ -164,7 +168,7 @@ def find_public_codes() -> dict[str, list[Text]]:
     for code, text in dict.fromkeys(pairs):
         found.setdefault(code, []).append(text if text.remedy else Text(*REMEDY_START.split(text.message, maxsplit=1)))
     for code, each in doctor.load_findings().items():
-        texts = found.get(code, [Text(each["means"])])
+        texts = [text for text in found.get(code, []) if _has_literal_text(text.message)] or [Text(each["means"])]
         found[code] = [Text(text.message, text.remedy or DOCTOR_REMEDY) for text in texts]
     return dict(sorted(found.items()))
 
@@ -186,6 +190,6 @@ def render_codes() -> str:
     for code, texts in find_public_codes().items():
         # Prefer the variants that have the most literal text.
         best = sorted(texts, key=lambda text: -len(re.sub("<.*?>", "", text.message + text.remedy)))[:MAX_VARIANTS]
-        best = [text for text in best if re.search(r"\w", re.sub("<.*?>", "", "".join(text)))] or [FORWARDED]
+        best = [text for text in best if _has_literal_text("".join(text))] or [FORWARDED]
         rows += [(f"`{code}`", *map(_format_cell, text)) for text in best if code not in steps]
     return HEADER + format_table(("Code", "Message", "Remedy"), *rows)

@@ -180,7 +180,7 @@ class Sentinel(RedisHost):
         ]
 
     def describe_desired_sentinel_state(self) -> SentinelSpec:
-        """Return the option `sentinel` of the actions redis_sentinel and observe, which render its templates."""
+        """Return the desired state of this host's Sentinel. The action plugins add its rendered files."""
         values = {"settings": self.settings, "options": settings.build_sentinel_options(self.spec, self.monitored)}
         admin_password, password = self.get_sentinel_passwords(self.monitored[0])
         has_exporter = self.is_monitored and self.is_enabled("monitoring_scrape_sentinels")

@@ -80,7 +80,7 @@ def announce_primary(client, address, port):
     client.publish(HELLO, f"{address},1,{'f' * 40},999,cache,{address},{port},999")
 
 
-def test_client_login_cannot_announce_a_primary(cache):
+def test_client_login_cannot_publish_a_forged_hello_message(cache):
     with pytest.raises(redis.exceptions.NoPermissionError):
         announce_primary(connect(cache.sentinels[0]), f"{cache.network.prefix}.200", 1)
 

@@ -207,7 +207,7 @@ def test_rejects_replacing_a_worker_group_in_one_run(playbook, cluster):
     assert count_shards(cluster.wait_until_redundant()[COORDINATORS], WORKERS) == 4
 
 
-def test_added_worker_group_gets_shards_and_stays_removed_after_a_drain(playbook, cluster, joined):
+def test_worker_group_can_be_added_and_removed_under_load(playbook, cluster, joined):
     spares = [node.name for node in joined.groups[SPARE_WORKERS]]
     with cluster.create_load() as load:
         playbook.run(options=JOINED)
