@@ -9,6 +9,8 @@ import tempfile
 import time
 from pathlib import Path
 
+import yaml
+
 BENCH = Path(__file__).resolve().parent
 ROOT = BENCH.parent
 STATE = BENCH / ".state"
@@ -279,8 +281,7 @@ class Citus(Cistern):
         variables = {
             "citus_ha": self.has_ha,
             "lab_network": "bench",
-            "postgresql_version": "15",
-            "postgresql_package_source": "distribution",
+            **yaml.safe_load((ROOT / "lab/citus.yml").read_text()),
             "citus_password": PASSWORD,
             "citus_client_networks": [f"{SUBNET}.0/24"],
             "citus_ca_dir": str(STATE / f"{self.slug}-ca"),

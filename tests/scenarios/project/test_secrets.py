@@ -12,6 +12,7 @@ import sys
 import apt_archive
 import pytest
 import redis
+import yaml
 from messages import Message, extract_messages
 from projects import ROOT, Project
 from redis.sentinel import Sentinel
@@ -65,8 +66,7 @@ def build_inventory(hosts):
         "cache_families": {"user_profile": {"warm": {"sql": "SELECT 1 AS user_id, 'a' AS value", "every": "1h"}}},
         "cache_warm_database": {"user": "reporting"},
         "cache_warm_password": "{{ vault.user }}",
-        "postgresql_version": "15",
-        "postgresql_package_source": "distribution",
+        **yaml.safe_load((ROOT / "lab/citus.yml").read_text()),
         "citus_apt_repository": {
             "uri": f"http://{hosts['s3'].address}:8099/archive",
             "suite": "bookworm",
