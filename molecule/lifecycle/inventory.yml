@@ -24,6 +24,7 @@ all:
               slowlog-max-len: 64
               # The server's defaults, which differ from Cistern's.
               latency-monitor-threshold: 0
+              rdb-del-sync-files: false
               repl-backlog-size: 1mb
               save: [3600 1, 300 100, 60 10000]
               timeout: 0
