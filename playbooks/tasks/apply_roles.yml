@@ -1,14 +1,14 @@
 ---
 # Part of site.yml. __site_hosts is {role: hosts}.
 
-- name: Lock the Redis deployments
+- name: Prevent concurrent Cistern runs on the Redis deployments
   ansible.builtin.include_role: {name: cistern.core.redis, tasks_from: lock, rolespec_validate: false}
   vars: {__redis_lock_targets: "{{ __site_hosts.redis }}"}
   when: "'redis' in __site_hosts"
   run_once: true
   tags: [always]
 
-- name: Lock the Citus cluster
+- name: Prevent concurrent Cistern runs on the Citus cluster
   ansible.builtin.include_role: {name: cistern.core.citus, tasks_from: lock, rolespec_validate: false}
   when: "'citus' in __site_hosts"
   run_once: true

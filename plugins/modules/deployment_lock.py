@@ -28,7 +28,7 @@ options:
   replace: {description: ID of a holder that has exited. The action plugin sets it., type: str, default: ''}
 """
 EXAMPLES = r"""
-- name: Lock the deployment
+- name: Prevent concurrent Cistern runs
   cistern.core.deployment_lock:
     name: redis-cache
   loop: "{{ groups.cache | sort }}"

@@ -6,7 +6,7 @@
   vars: {__cistern_operation: cache_invalidate}
   tags: [always]
 
-- name: Lock the deployment before flushing the cache
+- name: Prevent concurrent Cistern runs
   ansible.builtin.import_tasks: lock.yml
   vars:
     __cache_locks: "{{ lookup('cistern.core.spec', 'cache.flush_locks') }}"

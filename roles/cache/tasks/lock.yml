@@ -1,7 +1,7 @@
 ---
 # Locks a Redis deployment, on the candidate hosts in __cache_locks, until ansible-playbook exits. See docs/concepts/locking.md.
 
-- name: Lock the deployment
+- name: Prevent concurrent Cistern runs
   cistern.core.deployment_lock:
     name: "{{ __cache_lock.name }}"
   loop: "{{ __cache_locks }}"

@@ -14,7 +14,7 @@
   run_once: true
   tags: [always]
 
-- name: Lock the deployment
+- name: Prevent concurrent Cistern runs
   ansible.builtin.import_tasks: lock.yml
   vars:
     __cache_locks: "{{ __cache_warm_request.locks }}"

@@ -21,7 +21,7 @@
       ansible.builtin.import_tasks: reach.yml
       vars: {__cistern_operation: citus_backup}
 
-    - name: Lock the cluster
+    - name: Prevent concurrent Cistern runs
       ansible.builtin.import_tasks: lock.yml
 
     - name: Find the primaries

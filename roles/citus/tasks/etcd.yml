@@ -1,5 +1,5 @@
 ---
-- name: Lock the cluster
+- name: Prevent concurrent Cistern runs
   ansible.builtin.import_tasks: lock.yml
 
 # Patroni must trust a new CA before etcd presents a certificate from it.

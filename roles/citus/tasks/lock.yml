@@ -1,7 +1,7 @@
 ---
 # Locks the cluster until ansible-playbook exits. See docs/concepts/locking.md.
 
-- name: Lock the cluster
+- name: Prevent concurrent Cistern runs
   cistern.core.deployment_lock:
     name: "{{ __citus_lock.name }}"
   loop: "{{ __citus_locks }}"

@@ -21,7 +21,7 @@
       when: not __cistern_in_site | default(false) and lookup('cistern.core.spec', 'firewall.is_enabled')
       tags: [citus, firewall]
 
-    - name: Lock the cluster
+    - name: Prevent concurrent Cistern runs
       ansible.builtin.import_tasks: lock.yml
       when: __citus_cluster_needs_run
 

@@ -27,7 +27,7 @@
   run_once: true
   tags: [always]
 
-- name: Lock the cluster
+- name: Prevent concurrent Cistern runs
   ansible.builtin.import_tasks: lock.yml
   when: not citus_rebalance_stop | default(false) | bool
 

@@ -9,7 +9,7 @@
       vars: {__cistern_operation: citus_rebuild}
       tags: [always]
 
-    - name: Lock the cluster
+    - name: Prevent concurrent Cistern runs
       ansible.builtin.import_tasks: lock.yml
 
     - name: Replace the standby's data with a copy of the primary's

@@ -10,7 +10,7 @@
         __cistern_operation: citus_remove
       tags: [always]
 
-    - name: Lock the cluster
+    - name: Prevent concurrent Cistern runs
       ansible.builtin.import_tasks: lock.yml
 
     - name: Drain the worker and remove it

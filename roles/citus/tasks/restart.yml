@@ -9,7 +9,7 @@
       vars: {__cistern_operation: citus_restart}
       tags: [always]
 
-    - name: Lock the cluster
+    - name: Prevent concurrent Cistern runs
       ansible.builtin.import_tasks: lock.yml
 
     - name: Restart one node at a time, standbys first and the coordinator last

@@ -47,7 +47,7 @@
       when: citus_restore_to | default('', true) == ''
       tags: [citus, citus_restore]
 
-    - name: Lock the cluster
+    - name: Prevent concurrent Cistern runs
       ansible.builtin.import_tasks: lock.yml
 
     - name: Find the primaries

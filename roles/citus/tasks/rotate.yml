@@ -18,7 +18,7 @@
       run_once: true
       tags: [always]
 
-    - name: Lock the cluster
+    - name: Prevent concurrent Cistern runs
       ansible.builtin.import_tasks: lock.yml
 
     # pg_hba.conf must admit both roles, and an older configuration may list only one.

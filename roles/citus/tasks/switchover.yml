@@ -9,7 +9,7 @@
       vars: {__cistern_operation: citus_switchover}
       tags: [always]
 
-    - name: Lock the cluster
+    - name: Prevent concurrent Cistern runs
       ansible.builtin.import_tasks: lock.yml
 
     - name: Promote a standby in place of the primary

@@ -10,7 +10,7 @@
         __cistern_operation: citus_upgrade
       tags: [always]
 
-    - name: Lock the cluster
+    - name: Prevent concurrent Cistern runs
       ansible.builtin.import_tasks: lock.yml
 
     - name: Check that the repositories provide the requested versions

@@ -1,5 +1,5 @@
 ---
-- name: Lock the deployment
+- name: Prevent concurrent Cistern runs
   ansible.builtin.import_tasks: lock.yml
 
 # The firewall must allow a new member before it connects to its peers.

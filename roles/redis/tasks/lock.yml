@@ -2,7 +2,7 @@
 # Locks the deployments in __redis_lock_targets (deployment or host names; by default those that need changes) until
 # ansible-playbook exits. See docs/concepts/locking.md.
 
-- name: Lock the deployment
+- name: Prevent concurrent Cistern runs
   cistern.core.deployment_lock:
     name: "{{ __redis_lock.name }}"
   loop: "{{ lookup('cistern.core.spec', 'redis.locks') }}"

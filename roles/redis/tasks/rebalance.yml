@@ -9,7 +9,7 @@
 - name: Skip unreachable hosts
   ansible.builtin.import_tasks: reach.yml
 
-- name: Lock the deployment
+- name: Prevent concurrent Cistern runs
   ansible.builtin.import_tasks: lock.yml
   vars:
     __redis_lock_targets: ["{{ cistern_target }}"]

@@ -23,7 +23,7 @@
 - name: Skip unreachable hosts
   ansible.builtin.import_tasks: reach.yml
 
-- name: Lock the deployment
+- name: Prevent concurrent Cistern runs
   ansible.builtin.import_tasks: lock.yml
   vars:
     __redis_lock_targets: "{{ __redis_check.leaving.instances | list + __redis_check.sentinels | intersect(ansible_play_hosts_all) }}"

@@ -7,7 +7,7 @@
     __cistern_operation: redis_restart
   tags: [always]
 
-- name: Lock the deployment
+- name: Prevent concurrent Cistern runs
   ansible.builtin.import_tasks: lock.yml
   vars:
     __redis_lock_targets: ["{{ cistern_target }}"]

@@ -29,7 +29,7 @@
   when: inventory_hostname in __redis_check.sentinels
   tags: [redis, redis_rotate]
 
-- name: Lock the deployment
+- name: Prevent concurrent Cistern runs
   ansible.builtin.import_tasks: lock.yml
   vars:
     __redis_lock_targets: "{{ [cistern_target | default('')] + __redis_plan.selected.hosts }}"
