@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import os
 import time
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass, field
 from typing import TypeVar
 
+from ..host import fs
 from ..host.findings import Finding
 from ..redis.connection import LibraryMissing
 from ..redis.proxy import check_proxy
@@ -54,8 +56,10 @@ class ProbeResult:
 def observe_host(spec: ProbeSpec) -> ProbeResult:
     """Inspect the host's services concurrently, so that their timeouts do not add up. Raises fs.UnsafePath."""
     began, sockets = time.time(), service.list_listening_sockets()
+    # A host may be in the group `app` only for its proxy.
+    has_only_proxy = spec.proxy and spec.app and not fs.lexists(os.path.dirname(spec.app.path))
     # One forks and the other switches the process's user. Both are unsafe while other threads run.
-    app = application.check_env_file_and_connections(spec.app) if spec.app else None
+    app = application.check_env_file_and_connections(spec.app) if spec.app and not has_only_proxy else None
     cluster_health = citus.check_cluster(spec.citus) if spec.citus else None
     with ThreadPoolExecutor(max_workers=5) as pool:
         of_machine = pool.submit(machine.collect_machine_state, spec.directories)

@@ -12,8 +12,10 @@ from ansible_collections.cistern.core.plugins.module_utils.doctor import applica
 from ansible_collections.cistern.core.plugins.module_utils.doctor import machine as doctor_machine
 from ansible_collections.cistern.core.plugins.module_utils.doctor import postgres as doctor_postgres
 from ansible_collections.cistern.core.plugins.module_utils.doctor import redis_queries
-from ansible_collections.cistern.core.plugins.module_utils.doctor.spec import EnvFile
+from ansible_collections.cistern.core.plugins.module_utils.doctor.observe import observe_host
+from ansible_collections.cistern.core.plugins.module_utils.doctor.spec import EnvFile, ProbeSpec
 from ansible_collections.cistern.core.plugins.module_utils.host import logs
+from ansible_collections.cistern.core.plugins.module_utils.redis.proxy import ProxySpec
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
 from env_values import VALUES
 
@@ -22,6 +24,16 @@ from env_values import VALUES
 
 def read_by_dotenv(text):
     return {key: value for key, value in dotenv.dotenv_values(stream=io.StringIO(text)).items() if value is not None}
+
+
+@pytest.mark.parametrize(
+    ("proxy", "path", "is_reported"),
+    [(ProxySpec([]), "absent/.env", False), (ProxySpec([]), ".env", True), (None, "absent/.env", True)],
+    ids=["only a proxy", "deleted file", "no proxy"],
+)
+def test_host_with_only_a_proxy_needs_no_env_file(tmp_path, proxy, path, is_reported):
+    app = observe_host(ProbeSpec(["/"], app=EnvFile(str(tmp_path / path), {}, {}), proxy=proxy)).evidence.app
+    assert bool(app and not app.exists) == is_reported
 
 
 def test_doctor_parses_env_files_written_by_the_role():

@@ -20,9 +20,10 @@ from .replication import find_primaries
 
 
 def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
-    for host, state in case.iter_applications():
-        for finding in case.get_evidence(host).proxy:
+    for host, evidence in case.evidence.items():
+        for finding in evidence.proxy:
             yield case.adopt_finding(finding, host, {}, case.format_playbook_command("redis_proxy", limit=host))
+    for host, state in case.iter_applications():
         yield from _check_env_file(case, host, state)
         if package := state.missing_package:
             path = case.hosts[host].env_path
