@@ -185,7 +185,7 @@ def _format_cell(text: str) -> str:
 
 
 def render_codes() -> str:
-    # A pending restart is a step that is reported as a warning.
+    # The doctor reports a pending restart under the code of the step.
     steps, rows = {code for code in find_step_codes() if not code.endswith("_PENDING")}, []
     for code, texts in find_public_codes().items():
         # Prefer the variants that have the most literal text.

@@ -45,9 +45,9 @@ def format_step(step: str) -> str:
 
 def format_task_result_lines(host: str, result: Variables) -> list[str]:
     """Return the output lines for a module result: its changes, pending restarts, notes and report."""
-    steps = map(format_step, result.get("steps", []))
+    steps = map(format_step, [*result.get("steps", []), *result.get("pending", [])])
     notes = [f"note: {note}" for note in result.get("notes", [])]
-    lines = [f"  {host}: {line}" for line in [*steps, *result.get("pending", []), *notes]]
+    lines = [f"  {host}: {line}" for line in [*steps, *notes]]
     return [escape_unprintable(line) for line in [*lines, *result.get("report", [])]]
 
 

@@ -4,6 +4,7 @@ from unittest import mock
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.steps import EnableUnit, require_convergence
+from ansible_collections.cistern.core.plugins.plugin_utils.common.action import format_task_result_lines
 from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import PollingAction
 from messages import extract_codes
 
@@ -23,6 +24,11 @@ def test_progress_and_failed_results_contain_no_step_code(monkeypatch):
 
     assert (result["steps"], result["msg"]) == ([STEP.describe()], failure["msg"])
     assert {call.args[0] for call in action._display.display.call_args_list} == {f"  a: {STEP.describe()}"}
+
+
+def test_pending_steps_are_printed_without_a_code(monkeypatch):
+    monkeypatch.delenv("CISTERN_STEP_CODES", raising=False)
+    assert format_task_result_lines("a", {"pending": [str(STEP)]}) == [f"  a: {STEP.describe()}"]
 
 
 def test_error_for_remaining_steps_has_only_its_own_code():

@@ -233,7 +233,7 @@ class Restart(LaterStep):
     def describe_as_pending(self) -> str:
         """Return the message that the restart happens later in the playbook."""
         problem = f"pending restart of {self.unit}: {format_reasons(self.reasons)}"
-        return str(Finding("SENTINEL_RESTART_PENDING", problem))
+        return str(Finding.step("SENTINEL_RESTART_PENDING", problem))
 
     def apply(self, target: Sentinel) -> None:
         quorate = [name for name in target.state.monitors if not topology.check_quorum(target.client, name)]
