@@ -10,6 +10,7 @@ from ...redis.deployments import Deployment
 from ..diagnosis import Diagnosis, DoctorFinding, join_names
 
 MAX_LISTED = 8
+DECLARE_USERS = "Declare them in redis_users, with `state: absent` to delete one, and run cistern.core.redis."
 
 
 def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
@@ -18,7 +19,7 @@ def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
         if names := [
             name for name, user in state.users.items() if user.enabled and user.nopass and name != acl.DEFAULT
         ]:
-            text = "Some ACL users accept any password. Declare them in redis_users, or delete them."
+            text = f"Some ACL users accept any password. {DECLARE_USERS}"
             yield case.make_finding(
                 "ACL_USER_NOPASS", host, text, {"users": join_names(names)}, case.format_cli(host, "acl list")
             )
@@ -59,4 +60,5 @@ def _check_consistency(case: Diagnosis, deployment: Deployment) -> Iterator[Doct
         if names:
             text = f"Some ACL users differ from those on {first}, so a failover would change their permissions."
             fix = case.format_reprovision_command(host, "--check")
-            yield case.make_finding("ACL_USER_INCONSISTENT", host, text, {"users": join_names(names)}, fix)
+            evidence = {"users": join_names(names), "recovery": DECLARE_USERS}
+            yield case.make_finding("ACL_USER_INCONSISTENT", host, text, evidence, fix)
