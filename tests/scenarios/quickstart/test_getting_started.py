@@ -62,7 +62,7 @@ def count_changes_per_run(output):
 
 
 def read_password(home, project, name):
-    vault = run_shell("ansible-vault view inventory/group_vars/redis/vault.yml", home, home / project)
+    vault = run_shell("ansible-vault view inventory/group_vars/all/vault.yml", home, home / project)
     return yaml.safe_load(vault)[f"vault_{name}_password"]
 
 
