@@ -8,6 +8,7 @@ import instances
 import nodes
 from chat_load import Chatting
 from messages import Message
+from waiting import wait_for
 
 
 def test_chat_page_works_in_a_browser(urls):
@@ -32,7 +33,8 @@ def test_app_endpoints_use_the_cache_and_require_authentication(urls, primary):
                 assert stats["families"]["unread_count"]["hits"] > 0 and stats["used_memory"] > 0
                 for path in ("/conversations", "/unread-count"):
                     assert client.get(path).status_code == 200
-                    assert "cache" in client.get(path).headers["server-timing"]
+                    # The simulated users' messages may invalidate the key between two requests.
+                    wait_for(lambda path=path: "cache" in client.get(path).headers["server-timing"])
                 assert [each["user_id"] for each in client.get("/conversations").json()] == [other.id]
                 # Unauthorized requests are rejected.
                 assert client.get(f"/conversations/{other.id}/{other.id + 9**9}/messages").status_code == 403
