@@ -17,8 +17,8 @@ import random
 import statistics
 import subprocess
 import sys
-import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import provisioners
@@ -32,7 +32,7 @@ INVENTORY = provisioners.ROOT / "molecule/redis_cluster/inventory.yml"
 PAGE = provisioners.ROOT / "docs/redis/cluster.md"
 BEGIN, END = "<!-- written by bench/slots.py -->\n", "<!-- end of what bench/slots.py writes -->"
 SLOTS, VALUE_BYTES, REQUESTS_PER_SECOND = 2000, 100, 500
-IDLE, RESHARD, REBALANCE = "No migration", "redis-cli --cluster reshard", "redis_rebalance.yml"
+IDLE, RESHARD, REBALANCE = "No migration", "redis-cli --cluster reshard", "cistern.core.redis_rebalance"
 
 
 def manage_hosts(operation):
@@ -86,14 +86,15 @@ class Cluster:
 
     def request(self, migrate):
         """Read random keys while migrate() runs. Return (its duration, [GET latency]), in seconds."""
-        thread = threading.Thread(target=migrate)
         client, latencies, started = self.new_client(), [], time.perf_counter()
-        thread.start()
-        while thread.is_alive():
-            sent_at = time.perf_counter()
-            client.get(f"user_profile:{random.randrange(self.keys)}")
-            latencies.append(time.perf_counter() - sent_at)
-            time.sleep(1 / REQUESTS_PER_SECOND)
+        with ThreadPoolExecutor(1) as pool:
+            migration = pool.submit(migrate)
+            while not migration.done():
+                sent_at = time.perf_counter()
+                client.get(f"user_profile:{random.randrange(self.keys)}")
+                latencies.append(time.perf_counter() - sent_at)
+                time.sleep(1 / REQUESTS_PER_SECOND)
+        migration.result()  # A failed migration must not be reported as a fast one.
         return time.perf_counter() - started, latencies
 
 

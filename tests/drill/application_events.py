@@ -125,7 +125,7 @@ def restart_database(platform):
     platform.wait_for_status("ok")
 
 
-@event("app-password", "Redis password rotated and reverted (`redis_rotate.yml`)", lost=0, gap=NO_GAP)
+@event("app-password", "Redis password rotated and reverted (`cistern.core.redis_rotate`)", lost=0, gap=NO_GAP)
 def rotate_password(platform):
     original = next(iter(platform.nodes.values())).vars["redis_password"]
     for secret in ("another#throw-away$`x`", original):

@@ -23,6 +23,7 @@ class IsolatedClient:
     def __enter__(self):
         self.directory = tempfile.TemporaryDirectory(prefix="cistern-drill-")
         self.report_path = Path(self.directory.name) / "account.json"
+        certificate = self.node.shown()
         self.process = subprocess.Popen(
             [
                 *faults.build_netns_prefix(self.node, environment=["REDIS_PASSWORD"]),
@@ -32,6 +33,7 @@ class IsolatedClient:
                 "--writers=2",
                 "--rate=60",
                 *([f"--ca={self.node.ca}"] if self.node.ca else []),
+                *(["--cert", certificate["ssl_certfile"], "--key", certificate["ssl_keyfile"]] if certificate else []),
                 *([f"--user={self.node.user}"] if self.node.user else []),
                 f"--json={self.report_path}",
             ],

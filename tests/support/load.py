@@ -206,6 +206,8 @@ def main():
     target.add_argument("--address", type=parse_endpoint, help="host:port of one server")
     parser.add_argument("--name", help="Sentinel master name")
     parser.add_argument("--ca", help="CA file; enables TLS")
+    parser.add_argument("--cert", help="client certificate file")
+    parser.add_argument("--key", help="private key file of the client certificate")
     parser.add_argument("--user", help="ACL user (default: default)")
     parser.add_argument("--writers", type=int, default=4)
     parser.add_argument("--rate", type=float, default=240, help="total writes per second")
@@ -217,7 +219,8 @@ def main():
         signal.signal(number, lambda *_: stop.set())
     passwords = {"password": os.environ.get("REDIS_PASSWORD"), "sentinel_password": os.environ.get("SENTINEL_PASSWORD")}
     options = {key: getattr(args, key) for key in ("address", "ca", "user", "writers", "rate")}
-    load = Load(args.sentinel, args.name, **options, **passwords)
+    certificate = {"ssl_certfile": args.cert, "ssl_keyfile": args.key}
+    load = Load(args.sentinel, args.name, shown=certificate, **options, **passwords)
     with load:
         stop.wait(args.seconds)
     try:
