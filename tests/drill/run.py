@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Inject faults and run operations under load, and measure lost writes and downtime: `make drill`.
 
-    tests/drill/run.py                          all events (almost an hour); updates docs/concepts/reliability.md
+    tests/drill/run.py                          all events (90 minutes); updates docs/concepts/reliability.md
     tests/drill/run.py cluster                  all events of one drill; updates its table
     tests/drill/run.py switchover partition     selected events; only prints the results
     tests/drill/run.py --keep                   keep the hosts after the run
