@@ -123,7 +123,8 @@ def repository_removed(store):
 @pytest.mark.parametrize(
     ("fault", "error", "reachable"),
     [
-        (ssh_stopped, Message("BACKUP_REPOSITORY_UNREACHABLE", "Connection refused"), 0),
+        # restic 0.14 sometimes exits without printing the error of ssh.
+        (ssh_stopped, Message("BACKUP_REPOSITORY_UNREACHABLE"), 0),
         (disk_full, Message("BACKUP_SFTP_WRITE_FAILED"), 1),
         (repository_removed, Message("BACKUP_REPOSITORY_MISSING"), 0),
     ],
