@@ -25,7 +25,7 @@ TESTS = (
     "tests/unit/test_ansible_doc.py",
     "tests/unit/test_config_layers.py",
     "tests/unit/test_hostile_hosts.py",
-    "tests/unit/test_inventories.py",
+    "tests/integration/playbooks",
     "tests/integration/roles",
     "tests/integration/adopt/test_adoption_playbook.py",
 )

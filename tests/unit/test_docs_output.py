@@ -4,11 +4,7 @@ A block or inline code after `<!-- output: name -->` is compared with the result
 Steps are compared by their first words, and other output literally.
 """
 
-import os
 import re
-import shutil
-import subprocess
-import sys
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -41,76 +37,16 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import role_fi
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor import report as doctor_report
 from converged_instance import load_instance, make_converged_instance
 from deep_merge import deep_merge
+from doc_pages import PAGES, PLAYBOOK_OUTPUTS, ROOT, fenced, outputs, text_of
 from doctor_evidence import evaluate_changes
 from messages import extract_codes
-
-ROOT = Path(__file__).resolve().parents[2]
-# docs/reference is generated, and test_consistency.py compares it with the code.
-GENERATED = {*ROOT.glob("docs/reference/*")}
-PAGES = sorted({*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("inventories/*/README.md")} - GENERATED)
-FENCED = re.compile(r"(?:<!-- output: (?P<name>[\w-]+) -->\s*)?^```(?P<kind>\w*)\n(?P<text>.*?)^```$", re.M | re.S)
-INLINE = re.compile(r"<!-- output: (?P<name>[\w-]+) -->`(?P<text>[^`\n]+)`")
 
 
 def relative_path(path):
     return str(path.relative_to(ROOT))
 
 
-def text_of(path):
-    return path.read_text(encoding="utf-8")
-
-
-def fenced():
-    return [(page, found) for page in PAGES for found in FENCED.finditer(text_of(page))]
-
-
-def outputs():
-    inline = [(page, found) for page in PAGES for found in INLINE.finditer(text_of(page))]
-    return {found["name"]: found["text"] for _page, found in [*fenced(), *inline] if found["name"]}
-
-
 # -- Functions that reproduce each output
-
-
-@pytest.fixture
-def run_failing_playbook(tmp_path):
-    """Return a function that runs a playbook on the dev inventory with replaced files, and returns its error."""
-    for name in ("ansible.cfg", "collections", "playbooks", "plugins", "roles", "templates"):
-        (tmp_path / name).symlink_to(ROOT / name)
-    shutil.copytree(ROOT / "inventories/dev", tmp_path / "inventories/dev")
-
-    def run(playbook, **files):
-        for name, text in files.items():
-            (tmp_path / f"inventories/dev/group_vars/{name}.yml").write_text(text, encoding="utf-8")
-        done = subprocess.run(
-            [Path(sys.executable).with_name("ansible-playbook"), "-i", "inventories/dev", f"playbooks/{playbook}.yml"],
-            cwd=tmp_path,
-            capture_output=True,
-            text=True,
-            check=False,
-            env={**os.environ, "ANSIBLE_SSH_EXECUTABLE": "/bin/false", "ANSIBLE_NOCOLOR": "1"},
-        )
-        assert done.returncode and "UNREACHABLE" not in done.stdout
-        [message] = re.findall(r"^    msg: \|-\n((?:^ {8}.*\n)+)", done.stdout, re.M)
-        return re.sub(r"^ {8}", "", message, flags=re.M)
-
-    return run
-
-
-FIVE_MISTAKES = """---
-redis_password: short
-redis_prot: 6380
-redis_config:
-  maxmemroy: 64mb
-  maxmemory-policy: lru
-  port: 6380
-"""
-CITUS_WITH_ANOTHER_POSTGRESQL = """---
-postgresql_version: "14"
-citus_version: "13.2"
-citus_password: not-published-anywhere
-citus_client_networks: [192.0.2.0/24]
-"""
 
 
 def printed(**result):
@@ -191,22 +127,18 @@ def warming_result():
 
 
 OUTPUTS = {
-    "five-mistakes": lambda run_failing_playbook: run_failing_playbook("site", **{"all/redis": FIVE_MISTAKES}),
-    "citus-restore-points": lambda _run: "".join(f"{line}\n" for line in restore_points()),
-    "citus-refuses-postgresql": lambda run_failing_playbook: run_failing_playbook(
-        "citus", **{"citus/citus": CITUS_WITH_ANOTHER_POSTGRESQL}
-    ),
-    "settings-changed-by-hand": lambda _run: settings_changed_by_hand(),
-    "restart": lambda _run: printed(steps=steps(wanted={"databases": "32"})[-1:]),
-    "requested-restart": lambda _run: requested_restart(),
-    "switchover": lambda _run: switchover_steps(),
-    "redis-restore": lambda _run: redis_restore_steps(),
-    "redis-removal": lambda _run: redis_removal_steps(),
-    "citus-restore": lambda _run: citus_restore_steps(),
-    "citus-rebalance": lambda _run: citus_rebalance_steps(),
-    "cache-warming": lambda _run: warming_result(),
-    "doctor": lambda _run: doctor_findings(),
-    "env-with-a-dollar": lambda _run: "\n".join(dotenv.format_lines({"REDIS_PASSWORD": "it's $ixteen letters"})) + "\n",
+    "citus-restore-points": lambda: "".join(f"{line}\n" for line in restore_points()),
+    "settings-changed-by-hand": settings_changed_by_hand,
+    "restart": lambda: printed(steps=steps(wanted={"databases": "32"})[-1:]),
+    "requested-restart": requested_restart,
+    "switchover": switchover_steps,
+    "redis-restore": redis_restore_steps,
+    "redis-removal": redis_removal_steps,
+    "citus-restore": citus_restore_steps,
+    "citus-rebalance": citus_rebalance_steps,
+    "cache-warming": warming_result,
+    "doctor": doctor_findings,
+    "env-with-a-dollar": lambda: "\n".join(dotenv.format_lines({"REDIS_PASSWORD": "it's $ixteen letters"})) + "\n",
 }
 
 
@@ -214,10 +146,10 @@ def summarize(output):
     return extract_codes(output) or re.findall(r"^ *\w+: (\S+)", output, re.M) or output
 
 
-@pytest.mark.parametrize("name", sorted({*OUTPUTS, *outputs()}))
-def test_documented_output_matches_actual_output(name, run_failing_playbook, monkeypatch):
+@pytest.mark.parametrize("name", sorted({*OUTPUTS, *outputs()} - {*PLAYBOOK_OUTPUTS}))
+def test_documented_output_matches_actual_output(name, monkeypatch):
     monkeypatch.delenv("CISTERN_STEP_CODES", raising=False)
-    documented, actual = outputs()[name], OUTPUTS[name](run_failing_playbook)
+    documented, actual = outputs()[name], OUTPUTS[name]()
     assert summarize(documented) == summarize(actual)
 
 

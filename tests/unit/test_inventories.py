@@ -1,64 +1,17 @@
-"""Each example inventory passes the syntax check and offline validation."""
+"""The contents of the example inventories. tests/integration/playbooks validates them with Ansible."""
 
-import json
-import os
-import subprocess
-import sys
 from pathlib import Path
 
 import pytest
 import yaml
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import acl
-from messages import Message, extract_messages
 
 ROOT = Path(__file__).resolve().parents[2]
 ENVIRONMENTS = sorted(path.name for path in ROOT.glob("inventories/*") if path.is_dir())
-# The production inventory uses the most features, and `make up` tests the lab's.
-SPEED = {name: [] if name == "production" else [pytest.mark.slow] for name in ENVIRONMENTS}
-EACH_ENVIRONMENT = [pytest.param(name, marks=SPEED[name]) for name in ENVIRONMENTS]
-PLAYBOOKS = sorted(f"playbooks/{path.name}" for path in ROOT.glob("playbooks/*.yml"))
-OWN_PASSWORDS = json.dumps(
-    {
-        **{f"{name}_password": f"not-published-{name}" for name in ("redis", "redis_sentinel", "citus")},
-        "redis_users": [{"name": "chat", "rules": "+ping", "password": "not-published-anywhere"}],
-    }
-)
-
-
-@pytest.fixture
-def play(tmp_path):
-    """Return a function that runs playbooks with the vault password. `.contacted` is true if SSH was called."""
-    password, ssh, mark = tmp_path / "password", tmp_path / "ssh", tmp_path / "contacted"
-    password.write_text("cistern-example", encoding="utf-8")
-    ssh.write_text(f"#!/bin/sh\ntouch {mark}\nexit 255\n", encoding="utf-8")
-    ssh.chmod(0o755)
-
-    def run(environment, *words, keeps_passwords=False):
-        command = [
-            Path(sys.executable).with_name("ansible-playbook"),
-            "-i",
-            f"inventories/{environment}",
-            "--vault-password-file",
-            password,
-            *([] if keeps_passwords or environment == "lab" else ["-e", OWN_PASSWORDS]),
-            *words,
-        ]
-        done = subprocess.run(
-            command,
-            cwd=ROOT,
-            capture_output=True,
-            text=True,
-            check=False,
-            env={**os.environ, "ANSIBLE_SSH_EXECUTABLE": str(ssh), "ANSIBLE_NOCOLOR": "1"},
-        )
-        done.contacted = mark.exists()
-        return done
-
-    return run
 
 
 def test_repository_has_dev_lab_production_and_staging_inventories():
-    assert ENVIRONMENTS == ["dev", "lab", "production", "staging"]
+    assert ENVIRONMENTS == ["dev", "lab", "lab-all", "production", "staging"]
 
 
 def test_production_inventory_has_a_standby_in_every_citus_group():
@@ -80,90 +33,3 @@ def test_application_has_its_own_user_without_administrative_commands(environmen
     [user] = [each for each in variables["redis_users"] if each["name"] == variables["app_env_redis_user"]]
     assert not acl.list_admin_commands(user["rules"])
     assert not acl.can_announce_primary(user["rules"], True)
-
-
-@pytest.mark.parametrize("environment", EACH_ENVIRONMENT)
-def test_playbooks_pass_the_syntax_check(play, environment):
-    done = play(environment, "--syntax-check", *PLAYBOOKS)
-    assert done.returncode == 0, done.stderr
-    assert [name for name in PLAYBOOKS if f"playbook: {name}" not in done.stdout] == []
-
-
-@pytest.mark.parametrize("environment", EACH_ENVIRONMENT)
-@pytest.mark.parametrize("playbook", ["redis_validate.yml", "citus_validate.yml", "monitoring_validate.yml"])
-def test_example_inventory_passes_validation(play, environment, playbook):
-    if (environment, playbook) == ("dev", "monitoring_validate.yml"):
-        pytest.skip("dev has no monitoring")
-    done = play(environment, f"playbooks/{playbook}")
-    assert done.returncode == 0, done.stdout + done.stderr
-    assert "ok=1" in done.stdout and "WARNING" not in done.stdout + done.stderr
-    assert not done.contacted
-
-
-@pytest.mark.parametrize("environment", [each for each in EACH_ENVIRONMENT if each.values != ("lab",)])
-@pytest.mark.parametrize("role", ["redis", "citus"])
-def test_rejects_example_passwords_before_a_host_is_contacted(play, environment, role):
-    done = play(environment, f"playbooks/{role}.yml", keeps_passwords=True)
-    assert done.returncode != 0 and not done.contacted
-    assert f"[VAR_PASSWORD_PUBLISHED] {role}_password" in done.stdout
-
-
-INVALID = {
-    "redis": (
-        {"redis_config": {"maxmemroy": "1gb", "timeout": "soon"}, "redis_prot": 6379},
-        [
-            Message("INVENTORY_INVALID", 3),
-            Message("REDIS_DIRECTIVE_UNKNOWN", "maxmemroy", "maxmemory"),
-            Message("VAR_WRONG_TYPE", "timeout", "redis_config"),
-            Message("VAR_UNKNOWN", "redis_prot", "redis_port"),
-        ],
-    ),
-    "citus": (
-        {"citus_config": {"citus.shard_cuont": 8, "port": 1}, "citus_prot": 5432},
-        [
-            Message("INVENTORY_INVALID", 3),
-            Message("CITUS_SETTING_UNKNOWN", "citus.shard_cuont", "citus.shard_count"),
-            Message("CITUS_SETTING_MANAGED", "port", "citus_port"),
-            Message("VAR_UNKNOWN", "citus_prot", "citus_port"),
-        ],
-    ),
-}
-
-
-@pytest.mark.parametrize(
-    ("environment", "playbook", "role"),
-    [
-        *(pytest.param(name, f"{role}_validate.yml", role, marks=SPEED[name]) for name in SPEED for role in INVALID),
-        *(("dev", "site.yml", role) for role in INVALID),
-    ],
-)
-def test_rejects_invalid_inventory_before_a_host_is_contacted(play, environment, playbook, role):
-    variables, errors = INVALID[role]
-    done = play(environment, f"playbooks/{playbook}", "-e", json.dumps(variables))
-    assert done.returncode != 0 and not done.contacted
-    assert [error for error in errors if error not in extract_messages(done.stdout)] == []
-
-
-def test_offline_validation_warns_about_a_setting_that_only_the_server_can_verify(play):
-    done = play("production", "playbooks/redis_validate.yml", "-e", json.dumps({"redis_config": {"key-load-delay": 1}}))
-    assert done.returncode == 0 and Message("REDIS_DIRECTIVE_UNKNOWN", "key-load-delay") in extract_messages(
-        done.stderr
-    )
-
-
-def test_hidden_directive_is_not_reported_together_with_an_error(play):
-    variables = {"redis_config": {"key-load-delay": 1, "maxmemroy": "1gb"}}
-    done = play("production", "playbooks/redis.yml", "-e", json.dumps(variables))
-    assert Message("INVENTORY_INVALID", 1) in extract_messages(done.stdout) and "key-load-delay in" not in done.stdout
-
-
-def test_fake_ssh_used_by_the_tests_detects_that_a_host_is_contacted(play):
-    done = play("dev", "playbooks/site.yml")
-    assert done.returncode != 0 and done.contacted and "unreachable=1" in done.stdout
-
-
-def test_invalid_monitoring_variable_is_rejected_without_contacting_a_host(play):
-    done = play("staging", "playbooks/monitoring_validate.yml", "-e", "monitoring_node_exporter_port=high")
-    messages = extract_messages(done.stdout)
-    assert Message("VAR_WRONG_TYPE", "monitoring_node_exporter_port") in messages and not done.contacted
-    assert Message("INVENTORY_INVALID", 1) in messages

@@ -3,17 +3,14 @@
 import datetime
 import json
 import os
-import re
 import shutil
 import subprocess
 import sys
-from pathlib import Path
 
 import dotenv
 import local_role
 import psycopg
 import pytest
-import yaml
 from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Family, Policy, Warming
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.findings import format_all
@@ -23,9 +20,8 @@ from ansible_collections.cistern.core.plugins.plugin_utils.app_env.spec import S
 from ansible_collections.cistern.core.plugins.plugin_utils.citus.result import CitusCheck
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import Deployment
 from env_values import VALUES
-from messages import Message, extract_codes, extract_messages, raises
+from messages import Message, extract_codes, raises
 
-ROOT = Path(__file__).resolve().parents[3]
 BASELINE = {"CACHE_ENABLED": True, "CACHE_DEFAULT_TTL": 3600}
 
 # Quoting
@@ -439,78 +435,7 @@ def test_accepts_different_env_files_on_one_machine():
     assert error.endswith("[app1, app2]")
 
 
-# Playbook
-
-
-def play(directory, groups, *options, name="app_env"):
-    """Run the playbook on this machine, with an inventory of these groups."""
-    (directory / "hosts.yml").write_text(yaml.safe_dump({"all": {"children": groups}}), encoding="utf-8")
-    command = [Path(sys.executable).with_name("ansible-playbook"), "-i", directory / "hosts.yml", "-c", "local"]
-    command += ["-e", f"ansible_python_interpreter={sys.executable} ansible_become=false", *options]
-    environment = {**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_NOCOLOR": "1"}
-    command.append(ROOT / "playbooks" / f"{name}.yml")
-    process = subprocess.run(command, cwd=ROOT, env=environment, capture_output=True, text=True, check=False)
-    return process.returncode, process.stdout + process.stderr
-
-
-def groups(directory, **own):
-    account = {
-        "app_env_owner": directory.owner(),
-        "app_env_group": directory.group(),
-        "app_env_path": f"{directory}/srv/.env",
-    }
-    server = {
-        "redis_deployment": "cache",
-        "redis_password": "it's a $ecret {{ '{{' }}",
-        "redis_bind": ["127.0.0.1", "10.0.0.1"],
-    }
-    return {
-        "app": {"hosts": {"app1": {**account, **own}}},
-        "redis": {"children": {"cache": {"hosts": {"redis1": {"ansible_host": "10.0.0.1", **server}}}}},
-    }
-
-
-def test_app_env_playbook_is_idempotent_and_prints_no_secrets(tmp_path):
-    wanted, path = groups(tmp_path, app_env={"TOKEN": "to ken"}), tmp_path / "srv/.env"
-    code, output = play(tmp_path, wanted, "--check", "--diff")
-    assert code == 0 and "changed=1" in output and not path.exists(), output
-    code, output = play(tmp_path, wanted, "--diff", "-vvv")
-    assert code == 0 and "changed=1" in output, output
-    assert "a $ecret" not in output and "to ken" not in output
-    assert path.stat().st_mode & 0o7777 == 0o600
-    policy = path.with_name("cache-policy.json")
-    assert policy.stat().st_mode & 0o7777 == 0o640 and policy.owner() == path.owner()
-    assert json.loads(policy.read_text(encoding="utf-8"))["families"]["message"]["ttl"] == 300
-    found = dotenv.dotenv_values(path)
-    assert found["REDIS_PASSWORD"] == "it's a $ecret {{" and found["TOKEN"] == "to ken"
-    assert found["REDIS_URL"] == "redis://10.0.0.1:6379/0" and found["CACHE_DEFAULT_TTL"] == "3600"
-    code, output = play(tmp_path, wanted, "--diff")
-    assert code == 0 and "changed=0" in output, output
-
-
-@pytest.mark.parametrize(("group", "error"), [("app", "APP_GROUP_EMPTY"), ("redis", "INVENTORY_GROUP_MISSING")])
-def test_app_env_playbook_fails_if_an_inventory_group_is_missing(group, error, tmp_path):
-    some = groups(tmp_path)
-    code, output = play(tmp_path, {name: value for name, value in some.items() if name != group})
-    assert code != 0 and error in extract_codes(output)
-
-
-@pytest.mark.parametrize(
-    ("variables", "errors"),
-    [
-        ({"app_example": False}, {"APP_EXAMPLE_NOT_ENABLED"}),
-        (
-            {"app_example": True, "app_env_owner": "root", "app_env": {"SESSION_KEY": "short"}},
-            {"APP_EXAMPLE_ROOT_OWNER", "APP_SESSION_KEY_TOO_SHORT"},
-        ),
-    ],
-)
-def test_example_playbook_rejects_invalid_input_before_connecting(variables, errors, tmp_path):
-    # An attempt to connect would be counted as unreachable.
-    inventory = groups(tmp_path, ansible_connection="ssh", ansible_host="app.invalid", **variables)
-    code, output = play(tmp_path, inventory, name="app")
-    assert code != 0 and errors <= set(extract_codes(output)), output
-    assert not re.search(r"(changed|unreachable)=[1-9]", output)
+# Database and delivery
 
 
 COORDINATOR = {
@@ -592,14 +517,6 @@ def test_rejects_sslmode_that_allows_plain_text():
         build(host, hostvars, deployments, baseline, CLUSTER)
 
 
-def test_app_env_error_names_file_and_line_and_nothing_is_written(tmp_path):
-    code, output = play(tmp_path, groups(tmp_path, app_env={"REDIS_URL": "x", "A": "{{ nope }}"}))
-    assert code != 0 and not (tmp_path / "srv").exists()
-    assert Message("APP_ENV_KEY_COMPUTED", "REDIS_URL", "app_env", "hosts.yml:") in extract_messages(output)
-    assert re.search(r"^ +- \[APP_ENV_KEY_COMPUTED\]", output, re.MULTILINE), "each error needs its own line"
-    assert Message("VAR_TEMPLATE_ERROR", "A", "app_env", "'nope' is undefined", "[app1]") in extract_messages(output)
-
-
 def test_env_file_enables_redis_retry_on_timeout_by_default():
     """After a failover, the first attempt times out and the retry reaches the new primary."""
     baseline = env_file.BASELINE
@@ -634,14 +551,3 @@ def test_reports_app_hosts_whose_env_file_update_or_restart_failed(results, depl
     assert delivery.check_env_files_are_deployed(variables.inventory, deployments) == delivery.Delivery(
         missing, restarted
     )
-
-
-def test_app_env_role_uses_play_variables_and_needs_no_app_group(tmp_path):
-    inventory = groups(tmp_path)
-    inventory["web"] = inventory.pop("app")
-    role = {"role": "cistern.core.app_env", "vars": {"app_env": {"FROM_PLAY": "{{ inventory_hostname }}"}}}
-    (tmp_path / "own.yml").write_text(yaml.safe_dump([{"hosts": "web", "gather_facts": False, "roles": [role]}]))
-    code, output = play(tmp_path, inventory, name=tmp_path / "own")
-    assert code == 0, output
-    found = dotenv.dotenv_values(tmp_path / "srv/.env")
-    assert (found["FROM_PLAY"], found["REDIS_URL"]) == ("app1", "redis://10.0.0.1:6379/0")

@@ -1,24 +1,17 @@
 """A CA in the variables <role>_ca_certificate and <role>_ca_key."""
 
-import copy
-import json
-import os
-import sys
 import time
 
 import citus_specs
 import local_role
 import pytest
 import redis_specs
-from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.cistern.core.plugins.module_utils.host.certificate import CERTIFICATE_MISSING, UNTRUSTED
 from ansible_collections.cistern.core.plugins.plugin_utils.citus.spec import read_cluster
-from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates, role_files
+from ansible_collections.cistern.core.plugins.plugin_utils.common import certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.spec import Spec
-from cryptography import x509
 from issued_certificates import create_authority, issue_certificate, run_openssl
 from messages import Message, extract_codes
-from test_ca_directory import ROOT, ansible
 
 PASSWORD = "long enough for a test"
 
@@ -140,18 +133,6 @@ def test_deployments_that_share_a_sentinel_need_the_same_ca_certificate(pem, tmp
     assert [code for code in extract_codes(errors) if "TLS" in code] == ["TLS_SENTINEL_CA_MISMATCH"] * is_rejected
 
 
-def test_application_receives_the_ca_certificate_but_not_the_ca_key(pem, tmp_path):
-    groups = {"app": {"hosts": {"app1": {"app_env_owner": tmp_path.owner(), "app_env_group": tmp_path.group()}}}}
-    groups["app"]["vars"] = {"app_env_path": f"{tmp_path}/srv/.env", "ansible_python_interpreter": sys.executable}
-    own = {"citus_password": PASSWORD, "citus_ca_certificate": pem["root.crt"], "citus_ca_key": pem["root.key"]}
-    groups["citus"] = {"hosts": {"db1": {**own, "ansible_host": "192.0.2.1"}}}
-    (tmp_path / "hosts.yml").write_text(json.dumps(groups))
-    options = ("-i", "hosts.yml", "-c", "local", "-e", "ansible_become=false", "-vvv", "--diff")
-    output = ansible(tmp_path, "ansible-playbook", "cistern.core.app_env", *options)
-    assert (tmp_path / "srv/citus-ca.crt").read_text() == pem["root.crt"]
-    assert pem["root.key"].splitlines()[2] not in output
-
-
 def test_reports_an_expiring_or_expired_ca_certificate_given_in_a_variable(pem, tmp_path, monkeypatch):
     given = {"directory": tmp_path, "variable": "citus_ca_dir", "certificate": pem["root.crt"]}
     assert [*certificates.find_ca_warnings(**given)] == [Message("TLS_CA_EXPIRING", "citus_ca_certificate")]
@@ -167,39 +148,3 @@ def test_ca_supplied_in_a_variable_must_be_the_issuer_of_the_existing_host_certi
         tmp_path, "citus_ca_dir", [("a", reason)], ["b"], "/ca", pem["root.crt"]
     )
     assert found == errors
-
-
-def test_vaulted_ca_key_signs_without_being_written_to_disk(pem, tmp_path):
-    vaulted = VaultLib().encrypt(pem["intermediate.key"], VaultSecret(b"secret")).decode()
-    (tmp_path / "vault.yml").write_text(f"redis_ca_key: !vault {json.dumps(vaulted)}")
-    (tmp_path / "password").write_text("secret")
-    (tmp_path / "default.cfg").touch()
-    server = {"key": f"{tmp_path}/a.key", "owner": os.getuid(), "common_name": "a", "names": ["a"], "days": 1}
-    variables = {
-        "ansible_python_interpreter": sys.executable,
-        "redis_ca_certificate": pem["chain"],
-        "redis_ca_dir": f"{tmp_path}/pki",
-        "certificates_authority": {
-            name: f"{{{{ redis_ca_{name} }}}}" for name in ("dir", "certificate", "key", "passphrase")
-        },
-        "redis_ca_passphrase": "",
-        "certificates_server": server,
-    }
-    # Creating the key directory needs root.
-    tasks = copy.deepcopy(role_files.read_role_file("certificates", "tasks/certificate.yml"))
-    tasks = [task for task in tasks if "ansible.builtin.file" not in task]
-    for task in tasks:
-        task.get("community.crypto.openssl_privatekey", {}).pop("group", None)
-    save = {"copy": {"content": "{{ __certificates_signed | to_json }}", "dest": f"{tmp_path}/signed.json"}}
-    play = {"hosts": "localhost", "gather_facts": False, "vars": variables, "tasks": [*tasks, save]}
-    play["vars_files"] = ["vault.yml", f"{ROOT}/roles/certificates/vars/main.yml"]
-    (tmp_path / "play.yml").write_text(json.dumps([play]))
-
-    command = ("ansible-playbook", "play.yml", "--vault-password-file", "password", "-vvv", "--diff")
-    output = ansible(tmp_path, *command, config=tmp_path / "default.cfg")
-
-    signed = x509.load_pem_x509_certificate(json.loads((tmp_path / "signed.json").read_text())["certificate"].encode())
-    signed.verify_directly_issued_by(x509.load_pem_x509_certificate(pem["intermediate.crt"].encode()))
-    assert "AnsiballZ_openssl_csr_pipe.py" in output and "AnsiballZ_x509_certificate_pipe.py" not in output
-    written = "".join(path.read_text() for path in tmp_path.iterdir())
-    assert pem["intermediate.key"].splitlines()[2] not in output + written

@@ -4,14 +4,9 @@ Each file in cases/monitoring/inventory is one case. `all` has the variables of 
 four hosts in USUAL. `errors` are the expected codes and values, in order.
 """
 
-import subprocess
-import sys
 from dataclasses import replace
-from pathlib import Path
 
 import pytest
-import yaml
-from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.endpoint import Endpoint
 from ansible_collections.cistern.core.plugins.module_utils.host.findings import format_all
@@ -22,7 +17,6 @@ from deep_merge import deep_merge
 from local_role import resolve_host_variables
 from messages import Message, parse_expected_messages
 
-ROOT = Path(__file__).resolve().parents[3]
 CASES = Cases("monitoring/inventory", "all", "hosts", "errors", "hidden")
 REDIS = RedisTarget("redis1", "cache", "redis://127.0.0.1:6379", max_clients=10000, snapshots=1)
 USUAL = {
@@ -144,36 +138,6 @@ def test_ipv6_listen_address_is_in_brackets():
 )
 def test_derives_the_scrape_address_from_the_bind_addresses(bind, address):
     assert f"{Endpoint(spec.select_connect_address(bind), 1)}" == f"{address}:1"
-
-
-def test_inline_vaulted_value_is_decrypted_in_alertmanager_yml(tmp_path):
-    vault = VaultLib([("default", VaultSecret(b"of the vault"))])
-    sealed = vault.encrypt("of the mail server").decode().strip().replace("\n", "\n      ")
-    template = ROOT / "roles/monitoring/templates/etc/prometheus/alertmanager.yml.j2"
-    (tmp_path / "password").write_text("of the vault")
-    (tmp_path / "play.yml").write_text(f"""
-- hosts: localhost
-  gather_facts: false
-  vars:
-    sealed: !vault |
-      {sealed}
-    monitoring_receivers: [{{name: ops, email_configs: [{{auth_password: "{{{{ sealed }}}}"}}]}}]
-    monitoring_route: {{}}
-  tasks:
-    - ansible.builtin.template: {{src: {template}, dest: {tmp_path}/alertmanager.yml, mode: "0600"}}
-""")
-    command = [
-        Path(sys.executable).with_name("ansible-playbook"),
-        "-i",
-        "localhost,",
-        "-c",
-        "local",
-        tmp_path / "play.yml",
-    ]
-    command += ["--vault-password-file", tmp_path / "password"]
-    subprocess.run(command, cwd=ROOT, check=True, capture_output=True)
-    [receiver] = yaml.safe_load((tmp_path / "alertmanager.yml").read_text())["receivers"]
-    assert receiver["email_configs"] == [{"auth_password": "of the mail server"}]
 
 
 def test_sentinel_scrape_target_is_labeled_with_the_deployment_of_the_redis_on_the_same_host():
