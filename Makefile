@@ -2,10 +2,12 @@
 INVENTORY ?= inventories/lab
 S ?= default
 export PATH := $(CURDIR)/.venv/bin:$(PATH)
+# .venv is installed without bytecode, which Python then writes on first use.
+unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
-.PHONY: help setup setup-lab setup-test hosts up down test test-all lint unit integration alerts conformance molecule
-.PHONY: test-vm verify drill bench docs pictures site
+.PHONY: help setup setup-lab setup-test hosts up up-all down test test-all lint unit integration alerts conformance molecule
+.PHONY: coverage test-vm verify drill bench docs pictures site
 
 help:                   ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -22,13 +24,19 @@ setup-test:             ## Also install the servers and tools that the tests run
 hosts: setup-lab        ## Start the lab hosts without provisioning them
 	@lab/hosts.py up -i inventories/lab
 
-up: setup-lab           ## Start, provision and verify the lab
-	@lab/up
+up:                     ## Start, provision and verify the lab: Redis with Sentinel, Citus and the example application
+	@lab/bootstrap lab --image
+	@lab/up inventories/lab -m smoke
+
+up-all:                 ## Start, provision and verify the larger lab, with monitoring and backups
+	@lab/bootstrap lab --image
+	@lab/up inventories/lab-all
 
 down:                   ## Remove all lab hosts, networks and images
 	@lab/hosts.py down --all --images
 
-test: setup-test        ## Run lint, unit, integration and Molecule smoke tests
+test:                   ## Run lint, the unit tests, and smoke tests on real servers and hosts
+	@lab/bootstrap test --image
 	@tests/run
 
 test-all: setup-test    ## Run every test, including all Molecule scenarios
@@ -46,6 +54,9 @@ unit: setup-test        ## Run the unit tests
 
 integration: setup-test ## Test against real server processes on loopback
 	@tests/run integration
+
+coverage: setup-test    ## Measure the branch coverage of plugins/ by the unit and integration tests
+	@tests/run coverage
 
 alerts: setup-test      ## Test the alert rules with promtool
 	@tests/run alerts
@@ -76,7 +87,7 @@ bench: setup-test       ## Measure speed and scaling against their limits
 docs: setup             ## Regenerate docs/reference, the changelog and the dashboards
 	@docs/generate.py
 
-pictures: up            ## Regenerate the screenshots in docs/images from the lab
+pictures: up-all        ## Regenerate the screenshots in docs/images from the lab
 	@examples/chat/tests/run -q tests/test_page.py  # also installs Playwright and Chromium
 	@examples/chat/.venv/bin/python docs/pictures.py
 

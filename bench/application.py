@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measure the example application's latency with and without its cache, and update docs/applications/example.md.
 
-Run `make up` first. Simulated users send requests to the application in the lab, and to a second process on the same
+Run `make up-all` first. Simulated users send requests to the lab's application, and to a second process on the same
 host that has the cache disabled. The two alternate, so background load affects both equally.
 """
 
@@ -166,7 +166,7 @@ def format_table(latencies, rate, user_count, pauses):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--inventory", default="inventories/lab")
+    parser.add_argument("--inventory", default="inventories/lab-all")
     parser.add_argument("--users", type=int, default=200)
     parser.add_argument("--pauses", type=float, nargs="+", default=[4, 1], help="seconds between a user's requests")
     parser.add_argument("--rounds", type=int, default=3)

@@ -19,7 +19,7 @@ REJECTION_LIMIT_SECONDS = 3
 
 def is_rejection_fast(playbook: str, variable: str) -> bool:
     """Measure how long a playbook takes to reject a misspelled variable."""
-    command = ["ansible-playbook", "-i", "inventories/lab", f"playbooks/{playbook}.yml", "-e", f"{variable}=1"]
+    command = ["ansible-playbook", "-i", "inventories/lab-all", f"playbooks/{playbook}.yml", "-e", f"{variable}=1"]
     before = os.times()
     output = subprocess.run(command, cwd=ROOT, capture_output=True, text=True).stdout
     after = os.times()

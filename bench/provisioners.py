@@ -13,6 +13,7 @@ import yaml
 
 BENCH = Path(__file__).resolve().parent
 ROOT = BENCH.parent
+LAB = ROOT / "inventories/lab-all"
 STATE = BENCH / ".state"
 INVENTORY = BENCH / "inventory"
 PASSWORD = "throw-away-of-the-bench"
@@ -229,18 +230,18 @@ class ManyInstances(Cistern):
 
 
 class Site(Ansible):
-    """site.yml on the lab that `make up` provisions."""
+    """site.yml on the lab that `make up-all` provisions."""
 
     def prepare(self, count, maxmemory):
         """Use the lab's inventory."""
 
     def command(self, count, maxmemory):
-        return [Path(sys.executable).with_name("ansible-playbook"), ROOT / "playbooks/site.yml"]
+        return [Path(sys.executable).with_name("ansible-playbook"), "-i", LAB, ROOT / "playbooks/site.yml"]
 
 
 class SitePing(Site):
     def command(self, count, maxmemory):
-        return [Path(sys.executable).with_name("ansible"), "all", "-m", "ping", "-b"]
+        return [Path(sys.executable).with_name("ansible"), "-i", LAB, "all", "-m", "ping", "-b"]
 
 
 class CisternSentinel(Cistern):

@@ -171,9 +171,9 @@ class Bench:
 
     def run_lab(self, repeat):
         """Time unchanged runs of site.yml and pings on the lab."""
-        print("Lab: running make up", flush=True)
+        print("Lab: running make up-all", flush=True)
         with (provisioners.STATE / "up.log").open("wb") as log:
-            subprocess.run([provisioners.ROOT / "lab" / "up"], check=True, stdout=log, stderr=subprocess.STDOUT)
+            subprocess.run(["make", "up-all"], cwd=provisioners.ROOT, check=True, stdout=log, stderr=subprocess.STDOUT)
         for round_index in range(repeat):
             self.run_round("unchanged", 8, SMALL, f"Lab, unchanged {round_index + 1} of {repeat}")
 

@@ -15,7 +15,7 @@ from playwright.sync_api import Page, expect, sync_playwright
 
 ROOT = Path(__file__).resolve().parents[1]
 IMAGES = ROOT / "docs/images"
-INVENTORY = "inventories/lab"
+INVENTORY = "inventories/lab-all"
 BROWSER_OPTIONS = ["--disable-background-networking", "--disable-component-update", "--disable-quic"]
 TERMINAL_STYLE = "display: inline-block; padding: 20px; background: #1b1f27; color: #e6e8ec; font: 14px/1.4 monospace"
 

@@ -1,51 +1,34 @@
-# The local containers that `make up` starts: a cache (a primary, two replicas and three Sentinels), a second Redis instance, a Citus cluster (a
-# coordinator and two workers), a monitoring host and an application host.
+# The local containers that `make up` starts. Three machines each run Redis, a Sentinel and a Citus node. The fourth runs the example application.
 all:
   vars:
-    cistern_monitoring: true
     lab_network: lab
     lab_subnet: 10.213.1.0/24
+    lab_suite: bookworm
+    lab_keeps_bytecode: true
   children:
     redis:
       children:
         cache:
           hosts:
-            redis1:
-              ansible_host: 10.213.1.11
-            redis2:
-              ansible_host: 10.213.1.12
-            redis3:
-              ansible_host: 10.213.1.13
-        sessions:
-          hosts:
-            # Same address as redis1: a second instance on that machine.
-            sessions1:
-              ansible_host: 10.213.1.11
-              redis_instance: sessions
-              redis_port: 6380
+            node1: {ansible_host: 10.213.1.11}
+            node2: {ansible_host: 10.213.1.12}
+            node3: {ansible_host: 10.213.1.13}
     citus:
       children:
         citus_coordinator:
           hosts:
-            citus1:
-              ansible_host: 10.213.1.21
+            node1:
         citus_worker:
           hosts:
-            citus2:
-              ansible_host: 10.213.1.22
-            citus3:
-              ansible_host: 10.213.1.23
-    # Monitors all other hosts.
-    monitoring:
-      hosts:
-        watch1:
-          ansible_host: 10.213.1.31
-    # Runs the example application, which uses Redis and Citus.
+            node2:
+            node3:
     app:
+      vars:
+        # The application gets a plain REDIS_URL. A local proxy follows the primary.
+        redis_proxy_listeners: [{deployment: cache}]
       hosts:
-        app1:
-          ansible_host: 10.213.1.41
+        app1: {ansible_host: 10.213.1.41}
     # Serves the Citus packages to the other hosts. A real environment uses repos.citusdata.com.
     archive:
       hosts:
-        citus1:
+        app1:

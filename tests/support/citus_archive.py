@@ -5,8 +5,11 @@ tests/support/citus_packages.py selects the packages: real Citus by default, oth
 
 import argparse
 import functools
+import platform
+import shutil
 import subprocess
 import sys
+from pathlib import Path
 
 import apt_archive
 import citus_packages
@@ -31,6 +34,11 @@ def _create_tar(directory, *names):
 
 
 def _build_stand_in(host, target, directory):
+    """Build on this machine if it has the host's release and a compiler, which saves installing one on the host."""
+    is_same_release = platform.freedesktop_os_release().get("VERSION_CODENAME") == target.suite
+    if is_same_release and shutil.which("gcc") and Path("/usr/include/stdio.h").exists():
+        citus_packages.build_stand_in_locally(target, directory)
+        return
     sources = _create_tar(citus_packages.STAND_IN, "build.py", "extension")
     built = apt_archive.run_with_input(host, BUILD_SCRIPT.format(postgresql=target.postgresql), sources)
     subprocess.run(["tar", "--extract", "--directory", directory], input=built, check=True)

@@ -1,0 +1,1 @@
+../../../lab/group_vars/app/app.yml

@@ -1,0 +1,1 @@
+../../../lab/group_vars/cache/redis.yml
