@@ -1,4 +1,4 @@
-"""The case files of the doctor's findings. A file is named after its code, optionally followed by .VARIANT."""
+"""The test cases of the doctor's findings. A case is named after its code, optionally followed by .VARIANT."""
 
 import re
 
@@ -9,14 +9,14 @@ from doctor_evidence import make_healthy_citus_groups, make_healthy_deployment
 CASES = Cases("doctor/findings", "fires", "quiet")
 
 
-def get_code(path):
-    return path.name.partition(".")[0].upper().replace("-", "_")
+def get_code(case_name):
+    return case_name.partition(".")[0].upper().replace("-", "_")
 
 
-def select_baseline(path):
-    """Return the function that makes the healthy state which a case file modifies."""
+def select_baseline(case_name):
+    """Return the function that makes the healthy state which a case modifies."""
     if re.match(
-        r"etcd-|citus-(no-|multiple-|standby-|patroni-|etcd-|failover-|node-(data|foreign|address)|coord)", path.name
+        r"etcd-|citus-(no-|multiple-|standby-|patroni-|etcd-|failover-|node-(data|foreign|address)|coord)", case_name
     ):
         return make_healthy_citus_groups
-    return make_healthy_cluster if path.name.startswith("cluster-") else make_healthy_deployment
+    return make_healthy_cluster if case_name.startswith("cluster-") else make_healthy_deployment

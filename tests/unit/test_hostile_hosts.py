@@ -126,9 +126,9 @@ def test_adoption_refuses_paths_and_addresses_that_could_change_the_files_of_roo
 
 
 @functools.cache
-def load_doctor_case(path):
+def load_doctor_case(case_name):
     """Return (want, evidence) of the case that triggers a finding."""
-    return doctor_evidence.apply_case(DOCTOR_CASES.read(path)["fires"], select_baseline(path))
+    return doctor_evidence.apply_case(DOCTOR_CASES.read(case_name)["fires"], select_baseline(case_name))
 
 
 def format_findings(want, evidence):
@@ -137,9 +137,9 @@ def format_findings(want, evidence):
     return findings, doctor_report.format_report(findings, case.evidence)
 
 
-def diagnose(path, old, new):
+def diagnose(case_name, old, new):
     """Return the findings of a case in which the hosts report `new` instead of `old`, after checking their output."""
-    want, evidence = load_doctor_case(path)
+    want, evidence = load_doctor_case(case_name)
     evidence = {host: replace_scalar(state, old, new) for host, state in evidence.items()}
     findings, lines = [], []
     with contextlib.suppress(*MALFORMED):
@@ -154,22 +154,22 @@ def diagnose(path, old, new):
 
 
 @DOCTOR_CASES.each
-def test_doctor_quotes_every_reported_value_in_its_fixes(path):
-    want, evidence = load_doctor_case(path)
+def test_doctor_quotes_every_reported_value_in_its_fixes(case_name):
+    want, evidence = load_doctor_case(case_name)
     words = {word for each in format_findings(want, evidence)[0] for word in re.findall(r"[\w.]+", each.remedy)}
     for old in list_scalars(list(evidence.values())):
         if (own := re.findall(r"[\w.]+", str(old))) and words >= {*own}:
             for new in (f"{old}$({MARKER})", f"-{MARKER};{old}"):
-                diagnose(path, old, new)
+                diagnose(case_name, old, new)
 
 
 @settings(SETTINGS, max_examples=150)
-@given(st.sampled_from(DOCTOR_CASES.paths), TEXT, st.data())
-def test_doctor_escapes_hostile_text_from_hosts(path, text, data):
-    want, evidence = load_doctor_case(path)
+@given(st.sampled_from(DOCTOR_CASES.names), TEXT, st.data())
+def test_doctor_escapes_hostile_text_from_hosts(case_name, text, data):
+    want, evidence = load_doctor_case(case_name)
     shown = "\n".join(format_findings(want, evidence)[1])
     old = data.draw(st.sampled_from([each for each in list_scalars(evidence) if str(each) in shown]))
-    diagnose(path, old, f"{old}{text};{MARKER}")
+    diagnose(case_name, old, f"{old}{text};{MARKER}")
 
 
 # -- Reports

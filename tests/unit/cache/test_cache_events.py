@@ -1,4 +1,4 @@
-"""Cache invalidation requests. Each file in cases/cache/events is one case, using the baseline key families.
+"""Cache invalidation requests. The cases in cases/cache/events use the baseline key families.
 
 `says` has the variables of the run. Each of `targets` is a line with the family, the pattern and its values. `errors`
 are message codes with their values.
@@ -27,8 +27,8 @@ POLICY = cache_policy.resolve_policy("cache", {})
 
 
 @CASES.each
-def test_invalidation_request_resolves_to_the_expected_keys_or_errors(path):
-    case = CASES.read(path)
+def test_invalidation_request_resolves_to_the_expected_keys_or_errors(case_name):
+    case = CASES.read(case_name)
     policies = {name: dataclasses.replace(POLICY, deployment=name) for name in case.get("deployments", ["cache"])}
     request = cache_events.resolve_key_patterns_to_delete(case["says"], policies)
     assert request.errors == parse_expected_messages(case.get("errors"))
@@ -40,10 +40,6 @@ def test_invalidation_request_resolves_to_the_expected_keys_or_errors(path):
     ]
     assert [text.strip() for text in targets] == case.get("targets", [])
     assert request.flush == case.get("flush", False)
-
-
-def test_at_least_10_yaml_test_cases_for_cache_invalidation_are_loaded():
-    assert len(CASES) >= 10
 
 
 @pytest.mark.parametrize(

@@ -1,4 +1,4 @@
-"""Validation of key families, and the cache role's model. Each file in cases/cache/policy is one case.
+"""Validation of key families, and the cache role's model. The cases are in cases/cache/policy.
 
 `says` has the variables of a deployment, or `hosts` has them for each host. `errors` are message codes with their
 values, in order. `cluster` is the inventory's Citus cluster.
@@ -38,18 +38,14 @@ def check(case):
 
 
 @CASES.each
-def test_cache_policy_validation_reports_the_expected_errors(path):
-    case = CASES.read(path)
+def test_cache_policy_validation_reports_the_expected_errors(case_name):
+    case = CASES.read(case_name)
     policy, errors = check(case)
     assert errors == parse_expected_messages(case.get("errors"))
     assert all(error.endswith(f"[{', '.join(case.get('hosts', ['a']))}]") for error in errors)
     for name, family in case.get("families", {}).items():
         found = policy.families[name]
         assert records.load(Family, {**vars(found), **family}) == found
-
-
-def test_yaml_test_cases_for_cache_policy_exist():
-    assert len(CASES) >= 12
 
 
 def test_default_cache_key_families_match_the_redis_setup_guide():

@@ -1,6 +1,6 @@
 """The cache report: advice, key statistics, the choice of the instance to scan, and the output formats.
 
-Each file in cases/cache/advice is one case. `instance`, `families` and `unknown` override a healthy cache. `advice`
+The cases are in cases/cache/advice. `instance`, `families` and `unknown` override a healthy cache. `advice`
 lists the findings, most important first; `severity`, `title`, `evidence` and `actions` describe the first. Each text is
 given as the list of values that it contains.
 """
@@ -132,8 +132,8 @@ def build_observations(case):
 
 
 @CASES.each
-def test_cache_report_gives_the_expected_advice_for_each_kind_of_problem(path):
-    case = CASES.read(path)
+def test_cache_report_gives_the_expected_advice_for_each_kind_of_problem(case_name):
+    case = CASES.read(case_name)
     found = build_recommendations(*build_observations(case))
     assert [finding.id for finding in found] == case["advice"]
     if "severity" in case:

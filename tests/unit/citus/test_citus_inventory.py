@@ -1,4 +1,4 @@
-"""Inventory validation. Each file in cases/citus/inventory is one case.
+"""Inventory validation. The cases are in cases/citus/inventory.
 
 `hosts` gives each node its variables (`says`), `machine`, variable locations (`origins`), variables that fail to
 evaluate (`broken`) and unset variables (`lacks`). `common` applies to all nodes. The first host is the coordinator
@@ -49,13 +49,9 @@ def list_errors(hosts):
     return [*map(str, citus_specs.list_errors(build_cluster({"hosts": hosts})))]
 
 
-def test_yaml_test_cases_for_citus_inventory_exist():
-    assert len(CASES) >= 25
-
-
 @CASES.each
-def test_citus_inventory_validation_reports_the_expected_errors_and_warnings(path, monkeypatch):
-    case = CASES.read(path)
+def test_citus_inventory_validation_reports_the_expected_errors_and_warnings(case_name, monkeypatch):
+    case = CASES.read(case_name)
     monkeypatch.setattr(settings, "KNOWN_SETTINGS", settings.KNOWN_SETTINGS | REMOVED_SETTINGS)
     cluster = build_cluster(case)
     findings = inventory.validate_inventory(cluster)

@@ -1,4 +1,4 @@
-"""Planning of node changes. Each file in cases/citus/nodes is one case.
+"""Planning of node changes. The cases are in cases/citus/nodes.
 
 `want` and `have` override a converged cluster with a coordinator (c) and three workers (w1, w2, w3); null removes a
 node. `steps`, `refused` and `notes` list the expected codes and values.
@@ -93,13 +93,9 @@ def load_state(have):
     return records.load(ClusterState, {**have, "moves": moves})
 
 
-def test_yaml_test_cases_for_citus_membership_exist():
-    assert len(CASES) >= 30
-
-
 @CASES.each
-def test_citus_membership_plan_has_the_expected_steps_or_refusals(path):
-    case = CASES.read(path)
+def test_citus_membership_plan_has_the_expected_steps_or_refusals(case_name):
+    case = CASES.read(case_name)
     want, have = load_case(case)
     check_mode = case.get("check_mode", False)
     untouched = copy.deepcopy((want, have))

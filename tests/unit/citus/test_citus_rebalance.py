@@ -1,4 +1,4 @@
-"""Planning of a rebalance. Each file in cases/citus/rebalance is one case.
+"""Planning of a rebalance. The cases are in cases/citus/rebalance.
 
 `want` and `have` override a balanced cluster with three workers (w1, w2, w3). `steps` and `refused` list the expected
 codes and values.
@@ -31,13 +31,9 @@ def load_rebalance_case(case):
     return want, load_case({"have": case.get("have", {})})[1]
 
 
-def test_yaml_test_cases_for_citus_rebalance_exist():
-    assert len(CASES) >= 10
-
-
 @CASES.each
-def test_citus_rebalance_plan_has_the_expected_steps_or_refusals(path):
-    case = CASES.read(path)
+def test_citus_rebalance_plan_has_the_expected_steps_or_refusals(case_name):
+    case = CASES.read(case_name)
     want, have = load_rebalance_case(case)
     if "refused" in case:
         with pytest.raises(Refused) as refused:

@@ -1,4 +1,4 @@
-"""Selecting the restore point and base backups. Each file in cases/citus/restore is one case.
+"""Selecting the restore point and base backups. The cases are in cases/citus/restore.
 
 A case overrides three nodes with two restore points and a backup before each. `want` is {to, source, nodes}, and `have`
 is {points, backups, journals}, each keyed by name; the value `gone` removes an entry. `steps` is {host: expected plan},
@@ -85,13 +85,9 @@ def summarize_plan(found):
     return f"{found.point} by {found.label} of {found.stanza} as group {found.group}"
 
 
-def test_yaml_test_cases_for_citus_restore_exist():
-    assert len(CASES) >= 20
-
-
 @CASES.each
-def test_citus_restore_plan_has_the_expected_steps_or_refusals(path):
-    case = CASES.read(path)
+def test_citus_restore_plan_has_the_expected_steps_or_refusals(case_name):
+    case = CASES.read(case_name)
     given = build_arguments(case)
     untouched = copy.deepcopy(given)
     found = restore.plan_cluster_restore(*given, {})

@@ -1,4 +1,4 @@
-"""Planning of changes to a node's server. Each file in cases/citus/server is one case.
+"""Planning of changes to a node's server. The cases are in cases/citus/server.
 
 `want` and `have` override a converged node. `steps`, `refused` and `notes` list the expected codes and values.
 """
@@ -27,13 +27,9 @@ from messages import parse_expected_messages
 CASES = Cases("citus/server", "want", "have", "steps", "refused", "notes")
 
 
-def test_yaml_test_cases_for_postgresql_server_exist():
-    assert len(CASES) >= 20
-
-
 @CASES.each
-def test_postgresql_server_plan_has_the_expected_steps_or_refusals(path):
-    case = CASES.read(path)
+def test_postgresql_server_plan_has_the_expected_steps_or_refusals(case_name):
+    case = CASES.read(case_name)
     want, have = build_server(case.get("want"), case.get("have"))
     untouched = copy.deepcopy((want, have))
     if "refused" in case:

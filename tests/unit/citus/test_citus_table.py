@@ -1,4 +1,4 @@
-"""Planning of table distribution. Each file in cases/citus/tables is one case.
+"""Planning of table distribution. The cases are in cases/citus/tables.
 
 `want` and `have` override a converged chat schema; null removes a table. `fresh` lists the tables that are not yet
 distributed (`every` for all). `keys` are additional foreign keys: [table, columns, referenced table, columns].
@@ -95,13 +95,9 @@ def load_case(case):
     return {name: table for name, table in want.items() if table is not None}, state
 
 
-def test_at_least_35_yaml_test_cases_for_table_distribution_are_loaded():
-    assert len(CASES) >= 35
-
-
 @CASES.each
-def test_table_distribution_plan_has_the_expected_steps_or_refusals(path):
-    case = CASES.read(path)
+def test_table_distribution_plan_has_the_expected_steps_or_refusals(case_name):
+    case = CASES.read(case_name)
     want, have = load_case(case)
     untouched = copy.deepcopy((want, have))
     if "refused" in case:

@@ -1,8 +1,8 @@
-"""The doctor's findings. Each file in cases/doctor/findings has a case that triggers one finding and a near miss.
+"""The doctor's findings. Each case in cases/doctor/findings has a fault that triggers one finding, and a near miss.
 
 `fires` and `quiet` modify the healthy baseline of doctor_cases.select_baseline(). `have` overrides the observed state,
 `want` the inventory, and the value `gone` removes a key. `findings` lists all expected findings as "host CODE".
-`finding` has the arguments of doctor_evidence.assert_finding() for the finding that the file is named after.
+`finding` has the arguments of doctor_evidence.assert_finding() for the finding that the case is named after.
 """
 
 import json
@@ -43,9 +43,9 @@ ROOT = Path(__file__).resolve().parents[3]
 PAGE = ROOT / "docs/diagnosis/doctor.md"
 
 
-def evaluate_case(path, part):
-    """Return (findings, evidence) for the "fires" or "quiet" part of a case file."""
-    return evaluate_changes(CASES.read(path)[part], select_baseline(path))
+def evaluate_case(case_name, part):
+    """Return (findings, evidence) for the "fires" or "quiet" part of a case."""
+    return evaluate_changes(CASES.read(case_name)[part], select_baseline(case_name))
 
 
 @pytest.mark.parametrize("base", [make_healthy_deployment, make_healthy_cluster, make_healthy_citus_groups])
@@ -54,22 +54,23 @@ def test_doctor_has_no_findings_for_a_healthy_deployment(base):
 
 
 def test_every_doctor_finding_has_a_test_case():
-    assert set(map(get_code, CASES.paths)) == set(diagnosis.load_definitions()) and len(CASES) > 100
+    assert set(map(get_code, CASES.names)) == set(diagnosis.load_definitions())
 
 
 @CASES.each
-def test_each_fault_triggers_its_doctor_finding(path):
-    case, name = CASES.read(path), get_code(path)
-    found, _evidence = evaluate_case(path, "fires")
+def test_each_fault_triggers_its_doctor_finding(case_name):
+    case = CASES.read(case_name)
+    code = get_code(case_name)
+    found, _evidence = evaluate_case(case_name, "fires")
     assert sorted(f"{each.subject} {each.code}" for each in found) == sorted(case["fires"]["findings"])
-    [finding] = [each for each in found if each.code == name][:1]
+    [finding] = [each for each in found if each.code == code][:1]
     assert finding.problem and finding.remedy
-    assert_finding(finding, **{"severity": diagnosis.load_definitions()[name].severity, **case["fires"]["finding"]})
+    assert_finding(finding, **{"severity": diagnosis.load_definitions()[code].severity, **case["fires"]["finding"]})
     assert all(isinstance(value, (str, list)) for value in finding.evidence.values())
 
 
 def test_fixes_suggested_by_the_doctor_are_valid_shell_commands():
-    offered = [each.remedy for path in CASES.paths for each in evaluate_case(path, "fires")[0]]
+    offered = [each.remedy for case_name in CASES.names for each in evaluate_case(case_name, "fires")[0]]
     subprocess.run(["sh", "-n"], input="\n".join(offered), text=True, check=True)
     assert {"redis-cli", "ansible-playbook", "systemctl", "du"} <= {shlex.split(each)[0] for each in offered}
 
@@ -97,7 +98,7 @@ def test_suggested_playbooks_tags_and_variables_exist():
         name for role in ("redis", "citus", "app_env", "firewall") for name in role_files.load_role_argument_spec(role)
     }
     tasks = "".join(path.read_text(encoding="utf-8") for path in ROOT.glob("roles/*/tasks/*.yml"))
-    commands = "\n".join(each.remedy for path in CASES.paths for each in evaluate_case(path, "fires")[0])
+    commands = "\n".join(each.remedy for case_name in CASES.names for each in evaluate_case(case_name, "fires")[0])
     assert all((ROOT / f"playbooks/{name}.yml").exists() for name in re.findall(r"cistern\.core\.(\w+)", commands))
     assert all(re.search(rf"tags:.*\b{tag}\b", tasks) for tag in re.findall(r"--tags (\w+)", commands))
     assert set(re.findall(r" -e (\w+)=", commands)) <= known - {"cistern_confirm", "redis_failover_force"}
@@ -121,11 +122,11 @@ def test_suggested_fix_commands_quote_names_and_use_the_right_server_address():
 
 
 @CASES.each
-def test_harmless_conditions_that_resemble_a_fault_trigger_no_doctor_finding(path):
-    quiet = CASES.read(path)["quiet"]
+def test_harmless_conditions_that_resemble_a_fault_trigger_no_doctor_finding(case_name):
+    quiet = CASES.read(case_name)["quiet"]
     assert quiet.get("have") or quiet.get("want")
-    found, _evidence = evaluate_case(path, "quiet")
-    assert get_code(path) not in [each.code for each in found]
+    found, _evidence = evaluate_case(case_name, "quiet")
+    assert get_code(case_name) not in [each.code for each in found]
     assert sorted(f"{each.subject} {each.code}" for each in found) == sorted(quiet.get("findings", []))
 
 

@@ -1,4 +1,4 @@
-"""Findings for combined faults in a Redis Cluster. Single faults have case files."""
+"""Findings for combined faults in a Redis Cluster. Single faults are in cases/doctor/findings."""
 
 import pytest
 from doctor_cluster import HOSTS, PORTS, format_endpoint, make_healthy_cluster

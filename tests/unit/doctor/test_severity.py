@@ -93,8 +93,8 @@ def test_every_code_of_the_shared_rules_is_documented_as_a_doctor_finding():
 
 @CASES.each
 @pytest.mark.parametrize("part", ["fires", "quiet"])
-def test_doctor_reports_every_failure_of_a_run_as_critical(path, part):
-    found, evidence = evaluate_changes(CASES.read(path)[part], select_baseline(path))
+def test_doctor_reports_every_failure_of_a_run_as_critical(case_name, part):
+    found, evidence = evaluate_changes(CASES.read(case_name)[part], select_baseline(case_name))
     failures = {each.code for each in decide_run(evidence).failures}
     assert failures <= {each.code for each in found if each.is_critical}
 

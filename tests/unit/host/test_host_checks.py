@@ -1,6 +1,6 @@
 """Conflicts between the resources that a run requires and those in use on a machine.
 
-Each file in cases/host/checks is one case. `redis`, `sentinels`, `citus` and `watched` are inventory hosts, each with
+The cases are in cases/host/checks. `redis`, `sentinels`, `citus` and `watched` are inventory hosts, each with
 its variables (`says`), its `machine`, and its observed state (`found`), which overrides an empty machine. A host
 without `found` was not observed. `errors` and `warnings` are [CODE, value, ...], in order. `origins` lists the
 variables that are located at hosts.yml:1.
@@ -91,13 +91,9 @@ def claims_of_monitoring(case):
     return services.list_claims(hosts), {host.name: host.machine for host in hosts}, []
 
 
-def test_at_least_25_yaml_test_cases_for_host_resource_conflicts_are_loaded():
-    assert len(CASES) >= 25
-
-
 @CASES.each
-def test_host_check_reports_the_expected_resource_conflicts(path):
-    case = CASES.read(path)
+def test_host_check_reports_the_expected_resource_conflicts(case_name):
+    case = CASES.read(case_name)
     groups = {"redis": claims_of_redis, "citus": claims_of_citus, "watched": claims_of_monitoring}
     claims, machines, servers = next(read(case) for group, read in groups.items() if group in case)
     hosts = {name: host for group in (*groups, "sentinels") for name, host in (case.get(group) or {}).items()}

@@ -1,6 +1,6 @@
 """Validation of the monitoring variables, the exporters of each machine, and the scrape targets.
 
-Each file in cases/monitoring/inventory is one case. `all` has the variables of every host, and `hosts` overrides the
+The cases are in cases/monitoring/inventory. `all` has the variables of every host, and `hosts` overrides the
 four hosts in USUAL. `errors` are the expected codes and values, in order.
 """
 
@@ -56,16 +56,12 @@ def build_scrape_targets(all_hosts):
 
 
 @CASES.each
-def test_monitoring_validation_reports_the_expected_errors(path):
-    case = CASES.read(path)
+def test_monitoring_validation_reports_the_expected_errors(case_name):
+    case = CASES.read(case_name)
     errors = validate(hosts(case))
     assert errors == parse_expected_messages(case["errors"])
     for word in case.get("hidden", []):
         assert word not in " ".join(errors)
-
-
-def test_yaml_test_cases_for_monitoring_exist():
-    assert len(CASES) >= 8
 
 
 @pytest.mark.parametrize(

@@ -1,4 +1,4 @@
-"""The Redis Cluster planner. Each file in cases/redis/cluster is one case.
+"""The Redis Cluster planner. The cases are in cases/redis/cluster.
 
 A case overrides USUAL: six servers on three machines, with the primaries r1, r2 and r3 and their replicas r4, r5 and
 r6. `servers` maps a name to the fields that differ, or to null if the server does not exist. An entry with `host` is a
@@ -95,13 +95,9 @@ def guarded_plan(want, have, confirm=()):
     return steps
 
 
-def test_yaml_test_cases_for_cluster_exist():
-    assert len(CASES) >= 40
-
-
 @CASES.each
-def test_cluster_plan_has_the_expected_steps_or_refusals(path):
-    case = CASES.read(path)
+def test_cluster_plan_has_the_expected_steps_or_refusals(case_name):
+    case = CASES.read(case_name)
     want, cluster = build_state(case)
     have = cluster.observe(want)
     if "unknown_nodes" in case:

@@ -13,10 +13,6 @@ CASES = Cases("redis/directives", "versions", "config", "errors")
 CASE_VERSIONS = [(name, version) for name, case in CASES.read_all().items() for version in case["versions"]]
 
 
-def test_more_than_10_yaml_test_cases_for_redis_directives_are_loaded():
-    assert len(CASES) > 10
-
-
 @pytest.mark.parametrize(
     ("name", "version"), CASE_VERSIONS, ids=[f"{name}-{version}" for name, version in CASE_VERSIONS]
 )

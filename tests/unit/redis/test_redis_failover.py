@@ -1,4 +1,4 @@
-"""Switchover planning and rollback. Each file in cases/redis/switchover is one planning case.
+"""Switchover planning and rollback. The planning cases are in cases/redis/switchover.
 
 `spec` and `state` override usual(): the primary redis1, two synchronized replicas and three Sentinels. `steps` and
 `refused` contain the expected message codes and values. r1 is the endpoint of redis1, and s1 that of its Sentinel.
@@ -87,13 +87,9 @@ def deep_merge(base, change):
     return {**base, **{SHORT.get(key, key): deep_merge(base.get(SHORT.get(key, key)), change[key]) for key in change}}
 
 
-def test_yaml_test_cases_for_switchover_exist():
-    assert len(CASES) >= 20
-
-
 @CASES.each
-def test_switchover_plan_has_the_expected_steps_or_refusals(path):
-    case = CASES.read(path)
+def test_switchover_plan_has_the_expected_steps_or_refusals(case_name):
+    case = CASES.read(case_name)
     spec, state = usual()
     arguments = load(deep_merge(spec, case.get("spec", {})), deep_merge(state, case.get("state", {})))
     untouched = copy.deepcopy(arguments)

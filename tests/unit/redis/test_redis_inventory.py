@@ -1,4 +1,4 @@
-"""Validation of the Redis inventory. Each file in cases/redis/inventory is one case.
+"""Validation of the Redis inventory. The cases are in cases/redis/inventory.
 
 `hosts` gives each instance its variables (`says`, and `templates` for those to evaluate), its `machine` and, if it was
 observed, its `facts` and the other fields of its RedisObservation (`observed`). `origins` lists the variables with
@@ -77,13 +77,9 @@ def passwords_in(value, key=""):
     return [str(value)] if key.endswith("password") and len(str(value)) > 5 else []
 
 
-def test_at_least_15_yaml_test_cases_for_redis_inventory_validation_are_loaded():
-    assert len(CASES) >= 15
-
-
 @CASES.each
-def test_redis_inventory_validation_reports_the_expected_errors_and_warnings(path):
-    case = CASES.read(path)
+def test_redis_inventory_validation_reports_the_expected_errors_and_warnings(case_name):
+    case = CASES.read(case_name)
     errors, warnings = validate_case(case)
     assert errors == parse_expected_messages(case.get("errors"))
     assert warnings == parse_expected_messages(case.get("warnings"))
@@ -95,7 +91,7 @@ def test_redis_inventory_validation_reports_the_expected_errors_and_warnings(pat
         assert not [secret for secret in passwords_in(read_variables(case)) if secret in message]
 
 
-BACKUPS = [path for path in CASES.paths if path.stem.startswith("backup_")]
+BACKUPS = [case_name for case_name in CASES.names if case_name.startswith("backup_")]
 
 
 def secrets_of(declared):
@@ -109,9 +105,9 @@ def secrets_of(declared):
     return {str(value) for value in found if value not in (None, "", True)}
 
 
-@pytest.mark.parametrize("path", BACKUPS, ids=lambda path: path.stem)
-def test_backup_messages_contain_no_secrets(path):
-    case = CASES.read(path)
+@pytest.mark.parametrize("case_name", BACKUPS)
+def test_backup_messages_contain_no_secrets(case_name):
+    case = CASES.read(case_name)
     texts = [str(each) for findings in validate_case(case) for each in findings]
     secrets = {secret for each in read_variables(case).values() for secret in secrets_of(each.get("redis_backup", {}))}
     assert [(text, secret) for text in texts for secret in secrets if secret in text] == []

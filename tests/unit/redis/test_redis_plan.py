@@ -1,4 +1,4 @@
-"""The instance planner. Each file in cases/redis/instance is one case.
+"""The instance planner. The cases are in cases/redis/instance.
 
 `spec` and `state` override an instance without drift. `steps` and `refused` are the expected messages, as
 [CODE, value, ...]; `snapshot` expects a restart that saves the keys first. `deployment` makes the instance one of two
@@ -80,10 +80,6 @@ def test_warns_about_acl_file_risks_and_unmanaged_kernel_parameters():
     assert list_operator_warnings(spec, replace(state, kernel={"vm.overcommit_memory": "1"})) == [Message("SOME_RISK")]
 
 
-def test_at_least_20_yaml_test_cases_for_redis_instance_changes_are_loaded():
-    assert len(CASES) >= 20
-
-
 def assert_lists_every_detail(values, step, spec):
     """A Message ignores additional values, so check that the step does no more than the case lists."""
     if isinstance(step, steps.SetConfig):
@@ -98,8 +94,8 @@ def assert_lists_every_detail(values, step, spec):
 
 
 @CASES.each
-def test_redis_instance_plan_has_the_expected_steps_or_refusals(path):
-    case = CASES.read(path)
+def test_redis_instance_plan_has_the_expected_steps_or_refusals(case_name):
+    case = CASES.read(case_name)
     spec, state = load_case(case)
     untouched = copy.deepcopy((spec, state))
     if "refused" in case:

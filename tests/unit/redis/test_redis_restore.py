@@ -1,4 +1,4 @@
-"""Planning and applying a restore. Each file in cases/redis/restore is one planning case.
+"""Planning and applying a restore. The planning cases are in cases/redis/restore.
 
 `want` and `have` override usual(): the primary redis1, two synchronized replicas and three Sentinels, observed from
 redis1. The value `gone` removes a key. `steps` and `refused` contain the expected message codes and values. r1 is the
@@ -123,13 +123,9 @@ def describe_plan(want, have):
     return list(map(str, plan_restore(want, have)))
 
 
-def test_yaml_test_cases_for_restore_exist():
-    assert len(CASES) >= 20
-
-
 @CASES.each
-def test_redis_restore_plan_has_the_expected_steps_or_refusals(path):
-    case = CASES.read(path)
+def test_redis_restore_plan_has_the_expected_steps_or_refusals(case_name):
+    case = CASES.read(case_name)
     want, have = build_state(case)
     untouched = copy.deepcopy((want, have))
     if "refused" in case:

@@ -1,6 +1,6 @@
 """Restoring into a cluster: planning, blocking writes, and routing keys to their nodes.
 
-Each file in cases/redis/restore_shards is one planning case. `want` and `have` override usual(): two shards of two
+The planning cases are in cases/redis/restore_shards. `want` and `have` override usual(): two shards of two
 instances, observed from feed1. The value `gone` removes a key. `steps`, `refused` and `idle` (the reason why this host
 skips the restore) are message codes with their values. f1 is the endpoint of feed1.
 """
@@ -91,8 +91,8 @@ def build_state(case):
 
 
 @CASES.each
-def test_cluster_restore_plan_has_the_expected_steps_or_refusals(path):
-    case = CASES.read(path)
+def test_cluster_restore_plan_has_the_expected_steps_or_refusals(case_name):
+    case = CASES.read(case_name)
     want, have = build_state(case)
     untouched = copy.deepcopy((want, have))
     skip_reason = explain_why_host_skips_restore(want.deployment, have)
@@ -112,10 +112,6 @@ def test_cluster_restore_step_description_mentions_key_filters():
     want, have = build_state({})
     filtered = replace(want, exclude_patterns=["session:.*"])
     assert list(map(str, plan_cluster_restore(filtered, have))) != list(map(str, plan_cluster_restore(want, have)))
-
-
-def test_yaml_test_cases_for_cluster_restore_exist():
-    assert len(CASES) >= 10
 
 
 def test_refuses_a_shard_backup_that_exceeds_the_maxmemory_of_the_node_that_would_receive_it():

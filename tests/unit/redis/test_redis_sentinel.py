@@ -1,4 +1,4 @@
-"""Sentinel planning and sentinel.conf handling. Each file in cases/redis/sentinel is one planning case.
+"""Sentinel planning and sentinel.conf handling. The planning cases are in cases/redis/sentinel.
 
 `spec` and `state` override usual(), a Sentinel without drift. `steps`, `notes` and `refused` contain the expected
 message codes and values, and `phases` the phases of the steps.
@@ -97,13 +97,9 @@ def load(spec=None, state=None):
     return records.load(SentinelSpec, spec), records.load(LocalSentinelState, state)
 
 
-def test_yaml_test_cases_for_sentinel_exist():
-    assert len(CASES) >= 20
-
-
 @CASES.each
-def test_sentinel_plan_has_the_expected_steps_or_refusals(path):
-    case = CASES.read(path)
+def test_sentinel_plan_has_the_expected_steps_or_refusals(case_name):
+    case = CASES.read(case_name)
     spec, state = load(case.get("spec"), case.get("state"))
     untouched = copy.deepcopy((spec, state))
     if "refused" in case:

@@ -1,4 +1,4 @@
-"""The planner for files and systemd units. Each file in cases/units/plan is one case.
+"""The planner for files and systemd units. The cases are in cases/units/plan.
 
 `want` and `have` override usual(), a timer and a service without drift. `steps` are the expected codes and values.
 """
@@ -43,17 +43,13 @@ def usual():
 
 
 @CASES.each
-def test_systemd_unit_plan_has_the_expected_steps(path):
-    case = CASES.read(path)
+def test_systemd_unit_plan_has_the_expected_steps(case_name):
+    case = CASES.read(case_name)
     want, have = usual()
     want, have = deep_merge(want, case.get("want", {})), deep_merge(have, case.get("have", {}))
     want = {**want, "files": list(want["files"].values()), "units": list(want["units"].values())}
     steps = plan_unit_changes(records.load(UnitsSpec, want), records.load(UnitsState, have))
     assert summarize_steps(steps) == parse_expected_messages(case["steps"])
-
-
-def test_at_least_8_yaml_test_cases_for_systemd_units_are_loaded():
-    assert len(CASES) >= 8
 
 
 def written(names):

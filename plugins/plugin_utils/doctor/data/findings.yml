@@ -6,7 +6,7 @@
 #   warning_on_replica  the severity is warning on a Redis replica or a Citus standby
 #   fails_run           the finding also fails the health check of a run
 #
-# Each finding has a case file in tests/unit/cases/doctor/findings.
+# Each finding has a test case in tests/unit/cases/doctor/findings.
 __doctor_findings:
   # Hosts
   HOST_UNREACHABLE: {severity: critical, topic: Hosts, means: Ansible cannot reach the host}

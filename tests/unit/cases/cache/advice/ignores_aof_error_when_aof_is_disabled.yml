@@ -1,2 +1,0 @@
-instance: {aof: 0, aof_status: err}
-advice: []

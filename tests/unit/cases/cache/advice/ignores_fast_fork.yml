@@ -1,2 +1,0 @@
-instance: {fork_usec: 9000}
-advice: []

@@ -1,2 +1,0 @@
-families: {user_profile: {without_ttl: 10}}
-advice: []

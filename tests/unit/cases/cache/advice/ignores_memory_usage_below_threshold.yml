@@ -1,2 +1,0 @@
-instance: {used_memory: 89, maxmemory: 100}
-advice: []

@@ -1,3 +1,0 @@
-instance: {aof: 1, aof_status: err}
-advice: [persistence_fails, persistence]
-evidence: [[ok, err]]

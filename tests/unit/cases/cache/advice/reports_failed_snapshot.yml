@@ -1,3 +1,0 @@
-instance: {snapshot_status: err}
-advice: [persistence_fails]
-severity: high

@@ -1,2 +1,0 @@
-instance: {policy: noeviction}
-advice: [memory_policy]

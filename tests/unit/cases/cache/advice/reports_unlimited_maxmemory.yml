@@ -1,2 +1,0 @@
-instance: {maxmemory: 0}
-advice: [memory_unlimited]

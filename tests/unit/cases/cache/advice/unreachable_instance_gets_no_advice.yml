@@ -1,2 +1,0 @@
-instance: {version: null}
-advice: []

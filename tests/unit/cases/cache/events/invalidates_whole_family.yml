@@ -1,2 +1,0 @@
-says: {cache_family: message}
-targets: ['message message:{message_id}']

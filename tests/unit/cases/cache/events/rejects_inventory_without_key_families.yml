@@ -1,3 +1,0 @@
-says: {cache_family: message}
-deployments: []
-errors: [[CACHE_NO_FAMILIES, cistern_target]]

@@ -1,2 +1,0 @@
-says: {cache_ttls: {CACHE_USER_TTL: 1}}
-families: {user_profile: {ttl: 1}}

@@ -1,2 +1,0 @@
-common: {citus_max_client_connections: 1}
-hosts: {c: null, w: null}

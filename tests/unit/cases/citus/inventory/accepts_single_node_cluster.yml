@@ -1,2 +1,0 @@
-# A cluster can start as a coordinator without workers.
-hosts: {coordinator: {machine: 127.0.0.1}}

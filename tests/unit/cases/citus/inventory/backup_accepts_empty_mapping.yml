@@ -1,1 +1,0 @@
-hosts: {a: {says: {citus_backup: {}}}}

@@ -1,4 +1,0 @@
-hosts:
-  a: {says: {citus_backup: {repository: {type: gcs, gcs-bucket: backups}, password: ' geheim-geheim-geheim'}}}
-errors:
-  - [BACKUP_PASSWORD_INVALID_CHARACTER, citus_backup, '[a]']

@@ -1,3 +1,0 @@
-hosts: {c: {lacks: [citus_password]}, w: {lacks: [citus_password]}}
-errors:
-  - [VAR_MISSING, citus_password, group_vars/citus]

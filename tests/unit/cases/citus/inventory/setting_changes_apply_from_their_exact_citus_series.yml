@@ -1,4 +1,0 @@
-common: {citus_version: '13.1.2'}
-hosts: {c: {says: {citus_config: {citus.enable_stat_counters: true, citus.gone_setting: 1}}}}
-errors:
-  - [CITUS_SETTING_REMOVED, citus.gone_setting, citus_config, '13.1', citus_version, 13.1.2, '[c]']

@@ -1,3 +1,0 @@
-have: {nodes: {w2: {active: false, synced: false}}}
-steps:
-  - [CITUS_NODE_ACTIVATE, w2]

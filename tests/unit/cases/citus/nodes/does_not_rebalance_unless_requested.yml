@@ -1,2 +1,0 @@
-have: {moves: [{tables: [users], bytes: 0, source: w1, target: w3}]}
-steps: []

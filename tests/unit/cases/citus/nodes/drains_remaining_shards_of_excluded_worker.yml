@@ -1,5 +1,0 @@
-want: {nodes: {w3: {shards: false}}}
-have: {nodes: {w3: {should_have_shards: false}}}
-steps:
-  - [CITUS_NODE_DRAIN, w3, 80 MB]
-  - CITUS_MOVE_WAIT

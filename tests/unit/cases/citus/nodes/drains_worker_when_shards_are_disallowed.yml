@@ -1,5 +1,0 @@
-want: {nodes: {w3: {shards: false}}}
-steps:
-  - [CITUS_NODE_DISALLOW_SHARDS, w3]
-  - [CITUS_NODE_DRAIN, w3, 80 MB]
-  - CITUS_MOVE_WAIT

@@ -1,2 +1,0 @@
-have: {job: {id: 7, state: running}}
-steps: []

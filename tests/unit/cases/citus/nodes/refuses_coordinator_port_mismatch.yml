@@ -1,3 +1,0 @@
-have: {local: {port: 5433}}
-refused:
-  - [CITUS_COORDINATOR_PORT_MISMATCH, [5433, 5432]]

@@ -1,4 +1,0 @@
-want: {rebalance: true}
-have: {moves: [{tables: [users], bytes: 0, source: w1, target: w3}], tables_without_replica_identity: [logs, traces]}
-refused:
-  - [CITUS_REPLICA_IDENTITY_MISSING, logs, traces, shard_transfer_mode, block_writes, ALTER TABLE logs REPLICA IDENTITY FULL]

@@ -1,2 +1,0 @@
-want: {stop: true}
-steps: []

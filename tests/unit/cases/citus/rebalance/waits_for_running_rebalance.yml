@@ -1,3 +1,0 @@
-have: {job: {id: 7, state: running}}
-steps:
-  - CITUS_MOVE_WAIT

@@ -1,6 +1,0 @@
-# Fetching has not affected clients, so another restore point can still be chosen.
-have: {journals: {db1: {state: fetched, point: noon}, db2: {state: done, point: noon}}}
-steps:
-  db1: evening by late of db1 as group 0
-  db2: evening by late of db2 as group 1
-  db3: evening by late of db3 as group 2

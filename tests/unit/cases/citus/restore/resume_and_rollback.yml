@@ -1,0 +1,54 @@
+new_restore_supersedes_one_that_only_fetched_its_backup:
+  # Fetching has not affected clients, so another restore point can still be chosen.
+  have: {journals: {db1: {state: fetched, point: noon}, db2: {state: done, point: noon}}}
+  steps:
+    db1: evening by late of db1 as group 0
+    db2: evening by late of db2 as group 1
+    db3: evening by late of db3 as group 2
+
+refuses_other_point_during_interrupted_rollback:
+  want: {to: noon}
+  have: {journals: {db2: {state: replaced, point: former}}}
+  refused:
+    - [RESTORE_IN_PROGRESS, citus_restore_to, previous]
+
+refuses_other_point_while_restore_is_in_progress:
+  want: {to: evening}
+  have: {journals: {db2: {state: replaced, point: noon}}}
+  refused: [[RESTORE_IN_PROGRESS, noon, citus_restore_to]]
+
+refuses_reserved_name_former:
+  want: {to: former}
+  refused:
+    - [VAR_INVALID_CHOICE, citus_restore_to, former, previous]
+
+resumes_fetched_restore_without_repository:
+  have:
+    repository_error: {code: BACKUP_REPOSITORY_UNREACHABLE, problem: timeout}
+    journals: {db1: {state: fetched, point: noon}, db2: {state: closed, point: noon}, db3: {state: done, point: noon}}
+  steps: {db1: noon as it is there, db2: noon as it is there, db3: noon as it is there}
+
+resumes_interrupted_restore_despite_newer_point:
+  # A node that was still running created a newer restore point in the meantime.
+  have: {journals: {db1: {state: fetched, point: noon}, db2: {state: closed, point: noon}}}
+  steps:
+    db1: noon by early of db1 as group 0
+    db2: noon by early of db2 as group 1
+    db3: noon by early of db3 as group 2
+
+resumes_interrupted_rollback:
+  have: {journals: {db2: {state: replaced, point: former}}}
+  steps: {db1: former data, db2: former data, db3: former data}
+
+resumes_restore_with_same_requested_time:
+  want: {to: 2026-11-28 12:30}
+  have: {journals: {db1: {state: closed, point: noon}}}
+  steps:
+    db1: noon by early of db1 as group 0
+    db2: noon by early of db2 as group 1
+    db3: noon by early of db3 as group 2
+
+rolls_back_to_data_from_before_restore:
+  want: {to: previous}
+  have: {points: {noon: gone, evening: gone}}
+  steps: {db1: former data, db2: former data, db3: former data}

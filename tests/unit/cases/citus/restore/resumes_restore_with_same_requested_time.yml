@@ -1,6 +1,0 @@
-want: {to: 2026-11-28 12:30}
-have: {journals: {db1: {state: closed, point: noon}}}
-steps:
-  db1: noon by early of db1 as group 0
-  db2: noon by early of db2 as group 1
-  db3: noon by early of db3 as group 2

@@ -1,6 +1,0 @@
-# The latest backup of db2 has expired or has not been taken yet.
-have: {backups: {db2: {late: gone}}}
-steps:
-  db1: evening by late of db1 as group 0
-  db2: evening by early of db2 as group 1
-  db3: evening by late of db3 as group 2

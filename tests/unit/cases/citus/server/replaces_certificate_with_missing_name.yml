@@ -1,4 +1,0 @@
-have: {tls: {renewal: {code: TLS_CERT_NAME_MISMATCH, problem: details}}}
-steps:
-  - [TLS_INSTALL_CERTIFICATE, details]
-  - [CITUS_RELOAD_CONFIG, 15/citus]

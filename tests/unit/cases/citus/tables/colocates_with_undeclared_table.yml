@@ -1,4 +1,0 @@
-want: {users: null}
-fresh: [unread]
-steps:
-  - [CITUS_TABLE_DISTRIBUTE, [unread, user_id, users]]

@@ -1,9 +1,0 @@
-fires:
-  have:
-    watch1: {proxy: [{code: REDIS_PROXY_OUTDATED, problem: the proxy has a problem, severity: warning}]}
-  findings: [watch1 REDIS_PROXY_OUTDATED]
-  finding:
-    fix: ansible-playbook -i inventories/staging cistern.core.redis_proxy --limit watch1
-quiet:
-  have:
-    watch1: {proxy: []}

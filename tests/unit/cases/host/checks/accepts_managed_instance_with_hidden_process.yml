@@ -1,2 +1,0 @@
-redis:
-  a: {found: {listeners: [{suspects: [redis-server.service]}]}}

@@ -1,5 +1,0 @@
-redis:
-  a:
-    found:
-      listeners: [{process: {unit: redis-server.service}}]
-      servers: [{unit: redis-server.service, directory: /var/lib/redis}]

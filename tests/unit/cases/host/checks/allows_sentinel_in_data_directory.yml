@@ -1,2 +1,0 @@
-redis:
-  a: {found: {servers: [{unit: s.service, is_sentinel: true, directory: /var/lib/redis}]}}

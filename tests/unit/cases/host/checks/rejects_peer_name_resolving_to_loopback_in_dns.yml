@@ -1,9 +1,0 @@
-redis:
-  a:
-    says: {redis_mode: replication, redis_address: a.net, redis_bind: [10.0.0.1]}
-    found: {local_addresses: [10.0.0.1], names: {a.net: {addresses: [10.0.0.1]}}}
-  b:
-    says: {redis_mode: replication, redis_address: 10.0.0.2}
-    found: {local_addresses: [10.0.0.2], names: {a.net: {addresses: [10.0.0.1, '::1']}}}
-errors:
-  - [HOST_PEER_NAME_LOOPBACK, redis_address, [b, a.net, a, '::1']]

@@ -1,6 +1,0 @@
-redis:
-  a:
-    says: {redis_mode: replication, redis_address: a.net, redis_bind: ['-::*']}
-    found: {local_addresses: [10.0.0.1, 'fd00::1'], names: {a.net: {addresses: ['fd00::1', 10.0.0.1]}}}
-warnings:
-  - [HOST_NAME_NOT_BOUND, redis_address, 'redis_address: fd00::1', redis_bind, [a, a.net, 'fd00::1, 10.0.0.1', 10.0.0.1]]

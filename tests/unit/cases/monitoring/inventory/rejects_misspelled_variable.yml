@@ -1,3 +1,0 @@
-all: {monitoring_reciever: []}
-errors:
-  - [VAR_UNKNOWN, monitoring_reciever, monitoring_receivers]

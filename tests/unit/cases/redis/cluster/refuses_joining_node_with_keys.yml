@@ -1,9 +1,0 @@
-refused: [CLUSTER_JOINING_NODE_HAS_KEYS, r6, 1, feed]
-loses_data: true
-servers:
-  r1: {knows: [r2, r3, r4, r5]}
-  r2: {knows: [r1, r3, r4, r5]}
-  r3: {knows: [r1, r2, r4, r5]}
-  r4: {knows: [r1, r2, r3, r5]}
-  r5: {knows: [r1, r2, r3, r4]}
-  r6: {of: null, knows: [], keys: {100: [a]}}

@@ -1,4 +1,0 @@
-want: {nodes: [r1, r2, r3, r4, r5, r7], leaving: [r6]}
-servers:
-  r7: {of: r3, machine: m1}
-steps: []

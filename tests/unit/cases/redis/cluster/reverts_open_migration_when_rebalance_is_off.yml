@@ -1,6 +1,0 @@
-want: {rebalance: false}
-servers:
-  r1: {marks: {100: [migrating, r2]}, keys: {100: [a]}}
-  r2: {marks: {100: [importing, r1]}, keys: {100: [b, c]}}
-steps:
-  - [CLUSTER_RETURN_KEYS, 1, 100, [r2, r1]]

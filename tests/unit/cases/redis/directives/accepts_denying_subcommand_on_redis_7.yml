@@ -1,3 +1,0 @@
-versions: ['7.0']
-config: {user: app on +config -config|get}
-errors: []

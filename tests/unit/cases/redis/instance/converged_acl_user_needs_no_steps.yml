@@ -1,2 +1,0 @@
-state: {wanted: {user cistern-exporter: '#1 +ping on'}, on_disk: {user cistern-exporter: '#1 +ping on'}, running: {user cistern-exporter: '#1 +ping on'}}
-steps: []

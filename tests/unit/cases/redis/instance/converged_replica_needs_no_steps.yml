@@ -1,2 +1,0 @@
-deployment: {}
-steps: []

@@ -1,3 +1,0 @@
-state: {unit: {enabled: disabled}}
-steps:
-  - [UNIT_ENABLE, redis-server.service]

@@ -1,3 +1,0 @@
-state: {files: {/etc/redis/redis.conf: {mode: '0644'}}}
-steps:
-  - [FILE_WRITE, /etc/redis/redis.conf]

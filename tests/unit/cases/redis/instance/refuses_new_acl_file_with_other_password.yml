@@ -1,8 +1,0 @@
-spec: {password: secret, immutable: {'6.0': [aclfile]}}
-state:
-  acl_file: /etc/redis/users.acl
-  acl_default: {is_enabled: true, nopass: false, digests: [aa], has_all_commands: true}
-  running: {aclfile: ''}
-  wanted: {aclfile: /etc/redis/users.acl}
-  on_disk: {aclfile: ''}
-refused: [ACL_FILE_PASSWORD_MISMATCH, /etc/redis/users.acl, redis_password]

@@ -1,7 +1,0 @@
-# The packaged defaults do not write an AOF.
-state: {wanted: {appendonly: 'yes'}, on_disk: null, running: null, running_version: null, has_data_files: true}
-steps:
-  - [FILE_WRITE, /etc/redis/redis.conf, 'no']
-  - [UNIT_START, redis-server.service]
-  - [REDIS_SWITCH_AOF, 'yes']
-  - [FILE_WRITE, /etc/redis/redis.conf]

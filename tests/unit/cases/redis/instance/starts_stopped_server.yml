@@ -1,3 +1,0 @@
-state: {running: null, running_version: null, unit: {active: failed}}
-steps:
-  - [UNIT_START, redis-server.service]

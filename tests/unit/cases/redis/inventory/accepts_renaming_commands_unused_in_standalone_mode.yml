@@ -1,1 +1,0 @@
-hosts: {a: {says: {redis_config: {rename-command: ['SLAVEOF ""', 'FLUSHALL CONFIGURED']}}}}

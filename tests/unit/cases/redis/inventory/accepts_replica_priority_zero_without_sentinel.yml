@@ -1,5 +1,0 @@
-# Without Sentinel, promotion is always manual.
-common: {redis_mode: replication}
-hosts:
-  a: {machine: 10.0.0.1}
-  b: {machine: 10.0.0.2, says: {redis_host_config: {replica-priority: 0}}}

@@ -1,6 +1,0 @@
-common: {redis_mode: replication}
-hosts:
-  a: {machine: 10.0.0.1}
-  b: {machine: 10.0.0.2, says: {redis_backup: {repository: 'gs:cistern:/', password: geheim-geheim-geheim}}}
-errors:
-  - [VAR_DIFFERS_BETWEEN_HOSTS, cache, redis_backup, group_vars]

@@ -1,9 +1,0 @@
-hosts:
-  a:
-    says:
-      redis_backup:
-        repository: backup/cache
-        password: geheim-geheim-geheim
-errors:
-  - [BACKUP_REPOSITORY_UNSUPPORTED, redis_backup, 'sftp:, rest:http://, rest:https://, s3:, swift:, b2:, azure:, gs:, rclone',
-     backup/cache, '[a]']

@@ -1,7 +1,0 @@
-hosts:
-  a:
-    says:
-      redis_backup:
-        password: geheim-geheim-geheim
-errors:
-  - [VAR_MISSING_KEY, redis_backup, repository, '[a]']

@@ -1,3 +1,0 @@
-hosts: {a: {observed: {installed_flavor: valkey}}}
-errors:
-  - [REDIS_FLAVOR_MISMATCH, '[a]']

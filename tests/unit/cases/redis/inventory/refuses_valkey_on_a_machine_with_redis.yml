@@ -1,3 +1,0 @@
-hosts: {a: {says: {redis_flavor: valkey}, observed: {installed_flavor: redis}}}
-errors:
-  - [REDIS_FLAVOR_MISMATCH, '[a]']

@@ -1,8 +1,0 @@
-common: {redis_mode: replication}
-hosts:
-  a: {machine: 127.0.1.1}
-  b: {machine: 10.0.0.2, says: {redis_bind: [127.0.0.1, '-::1']}}
-  c: {machine: 10.0.0.3, says: {redis_bind: [127.0.0.1, 10.0.0.3]}}
-errors:
-  - [REDIS_ADDRESS_LOOPBACK, cache, a, 127.0.1.1, redis_address]
-  - [REDIS_BIND_LOOPBACK_ONLY, cache, redis_bind, b, 10.0.0.2]

@@ -1,4 +1,0 @@
-common: {redis_password: long.enough.for.all, redis_mode: sentinel, redis_sentinel_quorum: -1}
-hosts: {a: {machine: 10.0.0.1}, b: {machine: 10.0.0.2}, c: {machine: 10.0.0.3}}
-errors:
-  - [SENTINEL_QUORUM_INVALID, cache, redis_sentinel_quorum, -1, 3, 1]

@@ -1,4 +1,0 @@
-common: {redis_mode: replication, redis_group_config: {repl-timeout: 10}}
-hosts: {a: {machine: 10.0.0.1}, b: {machine: 10.0.0.2}}
-errors:
-  - [REDIS_REPL_TIMEOUT_SHORT, cache, repl-timeout, redis_group_config, 10, repl-ping-replica-period]

@@ -1,0 +1,57 @@
+accepts_min_replicas_to_write_equal_to_replica_count:
+  common: {redis_mode: replication, redis_group_config: {min-replicas-to-write: 2}}
+  hosts: {a: {machine: 10.0.0.1}, b: {machine: 10.0.0.2}, c: {machine: 10.0.0.3}}
+
+accepts_ping_period_below_repl_timeout:
+  common: {redis_mode: replication, redis_group_config: {repl-ping-replica-period: 59}}
+  hosts: {a: {machine: 10.0.0.1}, b: {machine: 10.0.0.2}}
+
+rejects_ping_period_equal_to_default_repl_timeout:
+  common: {redis_mode: replication, redis_group_config: {repl-ping-replica-period: 60}}
+  hosts: {a: {machine: 10.0.0.1}, b: {machine: 10.0.0.2}}
+  errors:
+    - [REDIS_REPL_TIMEOUT_SHORT, cache, repl-timeout, 60, repl-ping-replica-period]
+
+rejects_renaming_command_needed_by_replication:
+  common: {redis_mode: replication, redis_group_config: {rename-command: ['FLUSHALL ""', 'psync x']}}
+  hosts: {a: {machine: 10.0.0.1}, b: {machine: 10.0.0.2}}
+  errors:
+    - [REDIS_RENAME_REQUIRED_COMMAND, rename-command, redis_group_config, replication, PSYNC]
+
+rejects_repl_timeout_equal_to_default_ping_period:
+  common: {redis_mode: replication, redis_group_config: {repl-timeout: 10}}
+  hosts: {a: {machine: 10.0.0.1}, b: {machine: 10.0.0.2}}
+  errors:
+    - [REDIS_REPL_TIMEOUT_SHORT, cache, repl-timeout, redis_group_config, 10, repl-ping-replica-period]
+
+rejects_two_initial_primaries:
+  common: {redis_mode: replication}
+  hosts:
+    a: {machine: 10.0.0.1, says: {redis_initial_primary: a}}
+    b: {machine: 10.0.0.2, says: {redis_initial_primary: b}}
+  errors:
+    - [VAR_DIFFERS_BETWEEN_HOSTS, cache, redis_initial_primary, group_vars]
+
+rejects_unknown_initial_primary:
+  common: {redis_mode: replication, redis_initial_primary: d}
+  hosts: {a: {machine: 10.0.0.1}, b: {machine: 10.0.0.2}}
+  errors:
+    - [REDIS_INITIAL_PRIMARY_UNKNOWN, cache, redis_initial_primary, d]
+
+rejects_unsatisfiable_min_replicas_to_write:
+  common: {redis_mode: replication, redis_group_config: {min-replicas-to-write: 3}}
+  hosts: {a: {machine: 10.0.0.1}, b: {machine: 10.0.0.2}, c: {machine: 10.0.0.3}}
+  errors:
+    - [REDIS_MIN_REPLICAS_UNSATISFIABLE, cache, min-replicas-to-write, [3, 2]]
+
+warns_of_replication_with_single_instance:
+  common: {redis_mode: replication}
+  hosts: {a: {machine: 10.0.0.1}}
+  warnings:
+    - [REDIS_SINGLE_INSTANCE, cache, '[a]']
+
+warns_of_replication_without_persistence:
+  common: {redis_mode: replication, redis_group_config: {save: []}}
+  hosts: {a: {machine: 10.0.0.1}, b: {machine: 10.0.0.2}}
+  warnings:
+    - [REDIS_PERSISTENCE_DISABLED, cache, appendonly, down-after-milliseconds]

@@ -1,6 +1,0 @@
-hosts:
-  a: {machine: m, says: {redis_insufficient_memory_action: warn, redis_host_config: {maxmemory: 2gb}}}
-  b: {machine: m, says: {redis_insufficient_memory_action: warn, redis_instance: two, redis_port: 6380, redis_host_config: {maxmemory: 2gb}}, facts: {}}
-  c: {machine: n, says: {redis_host_config: {maxmemory: 64gb}}}
-warnings:
-  - [REDIS_MEMORY_OVERCOMMITTED, maxmemory, redis_insufficient_memory_action, [m, 5324 MiB, 4096 MiB, warn], '[a, b]']

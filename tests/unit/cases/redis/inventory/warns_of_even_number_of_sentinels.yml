@@ -1,4 +1,0 @@
-common: {redis_password: long.enough.for.all, redis_mode: sentinel}
-hosts: {a: {machine: 10.0.0.1}, b: {machine: 10.0.0.2}, c: {machine: 10.0.0.3}, d: {machine: 10.0.0.4}}
-warnings:
-  - [SENTINEL_COUNT_EVEN, cache, 4, 3]

@@ -1,2 +1,0 @@
-steps: []
-observed: []

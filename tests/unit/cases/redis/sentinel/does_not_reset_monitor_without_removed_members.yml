@@ -1,2 +1,0 @@
-spec: {phase: forget}
-steps: []

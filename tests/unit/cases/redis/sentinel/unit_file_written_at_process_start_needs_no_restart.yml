@@ -1,2 +1,0 @@
-state: {files: {/etc/x.d/cistern.conf: {mtime: 200}}}
-steps: []

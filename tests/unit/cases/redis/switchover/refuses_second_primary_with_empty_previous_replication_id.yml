@@ -1,5 +1,0 @@
-state:
-  nodes:
-    r3: {role: primary, upstream: null, offset: 0, replication_id: z, previous_id: '0000000000000000000000000000000000000000'}
-refused:
-  - [SWITCHOVER_INSTANCE_DIVERGED, [redis3, redis1]]

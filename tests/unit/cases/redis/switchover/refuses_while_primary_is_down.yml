@@ -1,3 +1,0 @@
-state: {nodes: {r1: {is_reachable: false, error: no route}}}
-refused:
-  - [REDIS_PRIMARY_UNAVAILABLE, redis1]

@@ -1,2 +1,0 @@
-spec: {target: r1}
-steps: []

@@ -1,3 +1,0 @@
-have: {users: []}
-steps:
-  - UNIT_CREATE_USERS

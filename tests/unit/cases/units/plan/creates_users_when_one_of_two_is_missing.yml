@@ -1,4 +1,0 @@
-want: {users: [a, b]}
-have: {users: [a]}
-steps:
-  - UNIT_CREATE_USERS

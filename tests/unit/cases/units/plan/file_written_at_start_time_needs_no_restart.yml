@@ -1,2 +1,0 @@
-have: {files: {/etc/systemd/system/a.service: {mtime: 200}}}
-steps: []

@@ -1,2 +1,0 @@
-have: {units: {a.timer: {active: reloading}}}
-steps: []

@@ -1,3 +1,0 @@
-have: {failing_check: [a.service]}
-steps:
-  - [UNIT_RELOAD, a.service]

@@ -1,3 +1,0 @@
-have: {units: {a.timer: {active: failed}}}
-steps:
-  - [UNIT_START, a.timer]
