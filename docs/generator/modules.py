@@ -4,9 +4,16 @@ import yaml
 from generator.markdown import HEADER, build_option_rows, convert_markup, format_table
 from generator.sources import ROOT, load_yaml, read_constants, read_documentation
 
+INTRODUCTION = """# cistern.core modules
+
+Modules marked *Internal* are only for Cistern's own roles and playbooks. Your tasks can call
+[citus_table](#citus_table) and [systemd_units](#systemd_units), as the example application does. The options and
+results of all modules may change in any release, so pin the collection's version if you call one.
+"""
+
 
 def render_modules():
-    text = HEADER.format("plugins/modules/") + "# cistern.core modules\n"
+    text = HEADER.format("plugins/modules/") + INTRODUCTION
     for path in sorted((ROOT / "plugins/modules").glob("*.py")):
         found = read_constants(path)
         spec, returned = read_documentation(path), yaml.safe_load(found["RETURN"])

@@ -11,6 +11,7 @@ DOCUMENTATION = r"""
 module: apt_candidates
 short_description: Check that apt repositories provide the required packages before adding them
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Downloads the package lists into a temporary directory, verifies their signatures and searches them. The host is not
     changed.
   - Packages that none of the repositories provides are also looked up in the host's package lists.

@@ -5,6 +5,7 @@ DOCUMENTATION = r"""
 module: cache_check
 short_description: Validate the cache variables
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Runs on the controller, before a host is contacted. All errors are reported at once.
   - Validates all hosts in the group C(redis), even with C(--limit).
   - The source file of a family that is warmed from a file must exist on the controller.

@@ -10,6 +10,7 @@ DOCUMENTATION = r"""
 module: cache_invalidate
 short_description: Delete cached keys by pattern on the primary of a deployment
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Finds the keys of each target with SCAN and deletes them in batches with UNLINK, in every non-empty database.
   - Runs on every host of a deployment, and does nothing on replicas. In Redis Cluster, each primary deletes the keys of
     its slots.

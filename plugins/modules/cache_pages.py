@@ -5,6 +5,7 @@ DOCUMENTATION = r"""
 module: cache_pages
 short_description: Print the cache report and write it as JSON and HTML
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Runs on the controller. Combines the results of M(cistern.core.cache_report) from all hosts into one report.
   - Writes C(<deployment>.json) and C(<deployment>.html), except in check mode.
 author: Cistern (@cistern)

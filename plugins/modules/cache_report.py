@@ -8,6 +8,7 @@ DOCUMENTATION = r"""
 module: cache_report
 short_description: Collect key and server statistics for the cache report
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Runs on every host of a deployment and returns server statistics. One instance per shard, preferably a replica, is
     scanned with C(SCAN). No keys are written and no values are read.
   - The action plugin of the same name selects the deployment and calls this module.

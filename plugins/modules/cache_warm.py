@@ -11,6 +11,7 @@ DOCUMENTATION = r"""
 module: cache_warm
 short_description: Warm the key families of a cache from a database or from files
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Runs on the host of an instance, and does nothing on replicas. In Redis Cluster, each primary receives the keys of
     its slots.
   - Waits for any running job, then starts a background job and polls it. The job continues if Ansible is interrupted.

@@ -8,6 +8,7 @@ DOCUMENTATION = r"""
 module: cache_warm_files
 short_description: Copy the source files for cache warming to a host
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - The action plugin of the same name transfers the changed files and calls this module.
   - The files belong to root and are readable only by O(group), or only by root if that group does not exist.
   - Files of other families are removed.

@@ -11,6 +11,7 @@ DOCUMENTATION = r"""
 module: citus_backup
 short_description: Back up a Citus node now, or create a restore point
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Starts the same systemd unit as the backup timer and waits for it to finish. Nodes are backed up one at a time.
   - If O(confirm) names the database, a restore point is accepted as good even if the data has shrunk sharply.
 extends_documentation_fragment: [cistern.core.confirm]

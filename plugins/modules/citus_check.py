@@ -5,6 +5,7 @@ DOCUMENTATION = r"""
 module: citus_check
 short_description: Validate the inventory of a Citus cluster
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Runs on the controller before any host is changed, and reports all errors together.
   - Validates all hosts in the groups C(citus_coordinator) and C(citus), which C(cistern_groups) can rename. If the play
     has no member of C(citus), its hosts are the nodes.

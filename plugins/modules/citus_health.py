@@ -11,6 +11,7 @@ DOCUMENTATION = r"""
 module: citus_health
 short_description: Check whether all nodes of a Citus cluster serve their shards
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Queries all nodes through the local server, which may be the coordinator or a worker. Changes nothing.
   - Returns problems without failing. M(cistern.core.health) decides whether they fail the run.
 author: Cistern (@cistern)

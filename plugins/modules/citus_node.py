@@ -11,6 +11,7 @@ DOCUMENTATION = r"""
 module: citus_node
 short_description: Add, drain and remove the nodes of a Citus cluster
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Adds and activates V(present) nodes. Drains V(absent) nodes, waits for their shards to move, and removes them. A
     node that is not in the inventory is reported in C(notes) and left unchanged.
   - Changes nothing unless all nodes are reachable and the required shard moves are possible.

@@ -10,6 +10,7 @@ DOCUMENTATION = r"""
 module: citus_observe
 short_description: Gather the facts of a Citus or etcd host and detect configuration drift
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Does the same as M(cistern.core.observe), and also inspects a Citus node and an etcd member. The action plugin of
     that module renders the files and calls this one.
   - The module is read-only. A standby skips O(cluster), O(tables) and O(catalog).

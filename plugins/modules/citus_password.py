@@ -10,6 +10,7 @@ DOCUMENTATION = r"""
 module: citus_password
 short_description: Set or rotate the application's password for a Citus database
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - A PostgreSQL role has only one password, so the application has two roles that alternate at each rotation. The
     second role acts as the first.
   - Runs on each node, as root or as O(user).

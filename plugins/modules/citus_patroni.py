@@ -10,6 +10,7 @@ DOCUMENTATION = r"""
 module: citus_patroni
 short_description: Control Patroni on a Citus node
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Starts and stops Patroni, and sends requests to its REST API. M(cistern.core.citus_server) writes its configuration.
   - The action plugin of the same name renders the files.
 author: Cistern (@cistern)

@@ -11,6 +11,7 @@ DOCUMENTATION = r"""
 module: citus_rebalance
 short_description: Rebalance the shards of a Citus cluster
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Starts a background rebalance and waits for it. If a rebalance is already running, waits for that one first.
   - In check mode, reports the moves that Citus would make.
   - If a move fails or times out, the rebalance is cancelled. Completed moves remain.

@@ -11,6 +11,7 @@ DOCUMENTATION = r"""
 module: citus_restore
 short_description: Run one phase of a restore on a Citus node
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - All nodes are restored to the same restore point. Clients are unaffected until every node has fetched and verified
     its data in a separate directory. The previous data is kept.
   - Errors are returned in C(problems), so that the play can roll back all nodes before it fails.

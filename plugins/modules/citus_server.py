@@ -9,6 +9,7 @@ DOCUMENTATION = r"""
 module: citus_server
 short_description: Configure the PostgreSQL server of a Citus node
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Creates a dedicated database cluster, writes its settings, C(pg_hba.conf), C(pg_ident.conf) and certificates, and
     reloads the server.
   - Memory and connection settings are computed from the hardware and the node count. The inventory overrides them.

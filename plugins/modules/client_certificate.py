@@ -12,6 +12,7 @@ DOCUMENTATION = r"""
 module: client_certificate
 short_description: Check or install a TLS client certificate
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Without O(content), reports whether the certificate needs renewal.
   - With O(content), installs the certificate together with its key, which must exist at O(key) with the suffix C(.new).
     The two files are replaced in immediate succession, because the client may connect at any time.

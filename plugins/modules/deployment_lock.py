@@ -14,6 +14,7 @@ DOCUMENTATION = r"""
 module: deployment_lock
 short_description: Lock a deployment until ansible-playbook exits
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Delegate the task to each member in turn, in alphabetical order so that all runs agree. The first two
     reachable machines store a lease, and the others are not contacted.
   - A background process on the controller renews each lease and deletes it when C(ansible-playbook) exits.

@@ -5,6 +5,7 @@ DOCUMENTATION = r"""
 module: doctor
 short_description: Evaluate the state of all hosts and report findings
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Runs on the controller. Reads the result of M(cistern.core.doctor_probe) from the registered variable
     C(__doctor_probe_result) of each host, and the topology from C(__redis_check) and C(__citus_check).
   - Changes no host. Findings do not make this task fail.

@@ -5,6 +5,7 @@ DOCUMENTATION = r"""
 module: doctor_check
 short_description: Validate the variables of the doctor
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Validates the C(doctor_*) variables of all hosts in the play and reports all errors together.
   - Runs on the controller and contacts no host.
 author: Cistern (@cistern)

@@ -13,6 +13,7 @@ DOCUMENTATION = r"""
 module: doctor_probe
 short_description: Collect the state of a host for the doctor
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Inspects the machine and, if present, its Redis instance, Sentinel, C(.env) file, Citus node and etcd member.
   - Makes the same checks of the whole deployment as M(cistern.core.redis_health) and M(cistern.core.citus_health).
   - Changes nothing and also runs in check mode. Each query times out after a few seconds, and the timeout is reported.

@@ -10,6 +10,7 @@ DOCUMENTATION = r"""
 module: etcd_member
 short_description: Manage a member of the etcd cluster that Patroni uses
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Applies one phase of the changes to an etcd member. Each phase must end on all members before the next one starts.
   - The action plugin of the same name renders the files.
 author: Cistern (@cistern)

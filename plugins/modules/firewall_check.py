@@ -5,6 +5,7 @@ DOCUMENTATION = r"""
 module: firewall_check
 short_description: Validate the firewall variables and compute the allowed sources of each port
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Runs on the controller, before any host is changed. All errors are reported together.
   - Covers all Redis, Sentinel, Citus and application hosts, regardless of C(--limit).
 author: Cistern (@cistern)

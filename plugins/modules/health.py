@@ -5,6 +5,7 @@ DOCUMENTATION = r"""
 module: health
 short_description: Report health problems at the end of a run
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Runs on the controller and evaluates the results of earlier tasks. No host is contacted.
 author: Cistern (@cistern)
 version_added: 1.0.0

@@ -12,6 +12,7 @@ DOCUMENTATION = r"""
 module: managed_files
 short_description: Manage several files and directories in one module call
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - The action plugin of the same name renders the templates and calls this module.
 author: Cistern (@cistern)
 version_added: 1.0.0

@@ -5,6 +5,7 @@ DOCUMENTATION = r"""
 module: monitoring_check
 short_description: Validate the monitoring variables
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Runs on the controller, before a host is contacted. All errors are reported at once.
   - Validates all hosts in the groups C(redis), C(redis_sentinel), C(citus) and C(monitoring).
   - Fails unless C(cistern_monitoring) is true for all of them.

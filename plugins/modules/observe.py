@@ -9,6 +9,7 @@ DOCUMENTATION = r"""
 module: observe
 short_description: Gather a host's facts and detect configuration drift
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Returns the facts of the host, and for each requested component whether a run would change it.
   - The module is read-only.
   - A component whose changes cannot be planned is reported as different. The module that changes it reports the reason.

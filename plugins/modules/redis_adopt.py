@@ -5,6 +5,7 @@ DOCUMENTATION = r"""
 module: redis_adopt
 short_description: Write an inventory that describes existing Redis servers
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Runs on the controller. Combines the results of M(cistern.core.redis_inspect) from all hosts into the inventory of
     one deployment, and encrypts its secrets with the run's Vault password.
   - Fails after writing the inventory if validation requires the operator to edit it.

@@ -18,6 +18,7 @@ DOCUMENTATION = r"""
 module: redis_backup
 short_description: Back up a Redis deployment now
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Starts the backup unit and waits for it to finish. Only the instance that is selected for backups takes one. The
     others report why they skip it.
   - If O(confirm) names the deployment, the backup is accepted as good even if the data has shrunk sharply.

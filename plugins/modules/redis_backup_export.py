@@ -19,6 +19,7 @@ DOCUMENTATION = r"""
 module: redis_backup_export
 short_description: Write a Redis backup from this host's repository to an RDB file
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Verifies the backup in a temporary server first. The file is not encrypted.
   - The role uses it to transfer a backup to the primary when each member has its own repository.
 author: Cistern (@cistern)

@@ -5,6 +5,7 @@ DOCUMENTATION = r"""
 module: redis_check
 short_description: Validate the inventory of all Redis hosts
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Runs on the controller, before a host is changed. All errors are reported at once.
   - Validates all hosts in the groups C(redis) and C(redis_sentinel), even if the run is limited to some of them.
   - Validates C(cistern_target) during an operation, and rejects it otherwise. During a removal, the selected hosts are

@@ -17,6 +17,7 @@ DOCUMENTATION = r"""
 module: redis_cluster
 short_description: Create, scale or rebalance a Redis Cluster
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Queries all nodes and applies the differences from the inventory. Joins new nodes, assigns uncovered slots, attaches
     replicas, and migrates slots without downtime.
   - The servers decide which nodes are primaries. A node that has its own keys or belongs to another cluster is refused.

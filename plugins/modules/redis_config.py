@@ -14,6 +14,7 @@ DOCUMENTATION = r"""
 module: redis_config
 short_description: Configure one Redis instance, without a restart where possible
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Compares the desired configuration with the files on the host and with the running server. Values are compared after
     the server has parsed them, so V(256mb) equals V(268435456) and C(CONFIG REWRITE) does not count as a change.
   - Applies changes with C(CONFIG SET), atomically on Redis 7.0 and later. Restarts only for directives that cannot be

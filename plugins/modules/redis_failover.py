@@ -15,6 +15,7 @@ DOCUMENTATION = r"""
 module: redis_failover
 short_description: Switch a Redis deployment over to another primary without losing writes
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Pauses writes on the primary, waits until every candidate has caught up, promotes a replica (through Sentinel, if
     present), makes the old primary a replica, and resumes writes.
   - In a cluster, O(to) replaces its own primary with C(CLUSTER FAILOVER).

@@ -15,6 +15,7 @@ DOCUMENTATION = r"""
 module: redis_inspect
 short_description: Inspect an existing Redis server and Sentinel for adoption
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Reads the settings, ACL users and topology of a packaged Redis server and of the Sentinel on its machine, as the
     input of M(cistern.core.redis_adopt). Changes nothing.
   - The state includes passwords, so the task needs C(no_log). The action plugin encrypts the state with the run's

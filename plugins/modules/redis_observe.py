@@ -11,6 +11,7 @@ DOCUMENTATION = r"""
 module: redis_observe
 short_description: Gather a Redis host's facts and detect configuration drift
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Returns what M(cistern.core.observe) returns, and whether a run would change the Redis instance and the Sentinel.
   - The module is read-only.
   - A component whose changes cannot be planned is reported as different. The module that changes it reports the reason.

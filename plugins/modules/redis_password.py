@@ -11,6 +11,7 @@ DOCUMENTATION = r"""
 module: redis_password
 short_description: Rotate the passwords of a Redis instance without disconnecting clients
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - V(accept) adds each user's new password and keeps the old one. V(use) sets the new replication password, which the
     primary must already accept. Both survive a restart. M(cistern.core.redis_config) then removes the old passwords.
   - V(wait) gives clients time to switch. Redis does not record which password a client used, so this takes the full

@@ -13,6 +13,7 @@ DOCUMENTATION = r"""
 module: redis_proxy_health
 short_description: Check that the Redis proxy on this host reaches a primary
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Reads HAProxy's health checks from its statistics socket, and fails unless each deployment has exactly one primary.
 author: Cistern (@cistern)
 version_added: 1.0.0

@@ -12,6 +12,7 @@ DOCUMENTATION = r"""
 module: redis_remove
 short_description: Remove a Redis instance or a Sentinel from this host
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Stops and disables the unit, renames its configuration file to C(*.removed) and deletes the unit's other files.
   - Keeps the data unless O(data=true). Packages and kernel settings are always kept.
   - Refuses to stop a primary or a node that serves slots, unless the whole deployment is removed.

@@ -30,6 +30,7 @@ DOCUMENTATION = r"""
 module: redis_restore
 short_description: Restore a backup into a running Redis deployment
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Fetches and verifies the backup before any change. Then blocks writes, suspends Sentinel failover, and backs up the
     current data. The primary replicates from a temporary server that has loaded the backup, and its replicas follow.
   - Runs on every host of the deployment, but only the primary's host performs the restore.

@@ -13,6 +13,7 @@ DOCUMENTATION = r"""
 module: redis_sentinel
 short_description: Configure a Sentinel, without a restart where possible
 description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Writes sentinel.conf on the first run. After that, Sentinel owns the file, and changes are applied with
     C(SENTINEL MONITOR), C(SENTINEL SET), C(SENTINEL REMOVE), C(SENTINEL CONFIG SET) and C(ACL SETUSER).
   - A new monitor points to the current primary, which is queried from the servers. The primary of an existing monitor
