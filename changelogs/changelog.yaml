@@ -32,9 +32,9 @@ releases:
         - A generated ``.env`` file for applications, and cache warming, invalidation
           and reports.
       summary: 'The first release of ``cistern.core``. Variables, playbook names,
-        public codes (of errors, warnings and health findings) and metrics are stable:
-        an incompatible change needs a new major version. Module options and the text
-        of messages are not stable.'
+        metrics, and the health, doctor and confirmation codes are stable:
+        an incompatible change needs a new major version. Other codes, modules and
+        the text of messages are not stable.'
     fragments:
       - first_release.yml
     release_date: '2026-12-29'

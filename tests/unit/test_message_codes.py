@@ -1,4 +1,4 @@
-"""Failures carry a stable code, and tests refer only to codes that exist."""
+"""Failures carry a code, and tests refer only to codes that exist."""
 
 import ast
 import re
@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from generator.codes import find_public_codes, find_step_codes
+from generator.codes import OTHER_SECTION, find_public_codes, find_stable_codes, find_step_codes
 from messages import CODE, Message, extract_messages
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -55,6 +55,18 @@ def test_negative_assertions_in_tests_refer_only_to_existing_message_codes():
     pattern = re.compile(r'Message\("(\w+)".*\) not in |"([A-Z]+_[A-Z_]+)" not in (?:messages\.)?codes')
     used = {"".join(match) for path in ROOT.glob("tests/**/*.py") for match in pattern.findall(path.read_text())}
     assert used - find_public_codes().keys() - find_step_codes() == set()
+
+
+def test_only_health_doctor_and_confirmation_codes_are_stable():
+    stable = find_stable_codes()
+    assert {"HEALTH_CHECK_FAILED", "UNIT_NOT_RUNNING", "DISK_FULL", "REDIS_SETTING_EVICTS_KEYS"} <= stable
+    # The second is a Risk that cannot be confirmed.
+    assert not {"VAR_UNKNOWN", "REDIS_DOWNGRADE_REFUSED"} & stable
+
+
+def test_generated_reference_lists_exactly_the_stable_codes_as_stable():
+    stable, _other = (ROOT / "docs/reference/codes.md").read_text(encoding="utf-8").split(OTHER_SECTION)
+    assert set(re.findall(r"(?m)^\| `(\w+)`", stable)) == find_stable_codes()
 
 
 @pytest.mark.parametrize(

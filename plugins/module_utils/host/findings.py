@@ -1,7 +1,7 @@
 """Errors, warnings and health problems as data. Code decides by their fields, never by their text.
 
-A code is a public interface for scripts and tests; the text may change in any release. Write the code literally, as
-the first argument, so that a search and the generated reference find its source.
+Health, doctor and confirmation codes are stable; other codes and all text may change in any release. Write the code
+literally, as the first argument, so that a search and the generated reference find its source.
 """
 
 from __future__ import annotations
