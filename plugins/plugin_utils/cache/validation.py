@@ -213,6 +213,9 @@ def find_missing_data_files(policy: Policy) -> Iterator[Finding]:
         if not os.path.isfile(path):
             problem = f"the warm file {path} does not exist on the controller"
             yield Finding("CACHE_WARM_FILE_MISSING", problem, subject=f"{name} in cache_families")
+        elif not os.access(path, os.R_OK):
+            problem = f"the warm file {path} is not readable on the controller"
+            yield Finding("CACHE_WARM_FILE_UNREADABLE", problem, subject=f"{name} in cache_families")
 
 
 def list_cross_slot_events(policy: Policy) -> list[str]:

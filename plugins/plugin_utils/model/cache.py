@@ -49,18 +49,12 @@ PEM_CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFIC
 
 
 @dataclass(frozen=True)
-class DataFile:
-    family: str
-    # The path on the controller.
-    file: str
-
-
-@dataclass(frozen=True)
 class DataFiles:
-    """The options of the action cache_warm_files."""
+    """The source files of cache warming."""
 
     directory: str
-    files: list[DataFile]
+    # Maps each file name in the directory to an absolute path on the controller.
+    files: dict[str, str]
 
 
 @dataclass(frozen=True)
@@ -144,7 +138,8 @@ class Cache(Model):
         return bool(self.policy.families) or not facts or any("redis-backup" not in path for path in facts.programs)
 
     def describe_warming_data_files(self) -> DataFiles:
-        return DataFiles(self.data_directory, [DataFile(name, path) for name, path in self.policy.data_files.items()])
+        files = {f"{name}.jsonl": path for name, path in self.policy.data_files.items()}
+        return DataFiles(self.data_directory, files)
 
 
 class Services(Cache):

@@ -20,7 +20,7 @@
 
     - name: Skip hosts that need no packages or data files
       ansible.builtin.meta: end_role
-      when: __cache_installed.missing == [] and __cache_data_files.files == []
+      when: __cache_installed.missing == [] and __cache_data_files.files == {}
 
     - name: Install the Python libraries
       ansible.builtin.apt:
@@ -45,7 +45,5 @@
       when: __cache_installed.missing != []
 
     - name: Copy the data files for cache warming
-      cistern.core.cache_warm_files:
-        directory: "{{ __cache_data_files.directory }}"
-        files: "{{ __cache_data_files.files }}"
-      when: __cache_data_files.files != []
+      ansible.builtin.include_tasks: data_files.yml
+      when: __cache_data_files.files != {}

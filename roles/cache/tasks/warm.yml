@@ -21,11 +21,12 @@
   when: not cache_warm_stop | default(false) | bool
 
 - name: Copy the data files for cache warming
-  cistern.core.cache_warm_files:
-    directory: "{{ __cache_data_files.directory }}"
-    files: "{{ __cache_data_files.files }}"
+  ansible.builtin.include_tasks:
+    file: data_files.yml
+    apply:
+      ignore_unreachable: true
+      tags: [cache, cache_warm]
   when: __cache_warm_request.applies and __cache_warm_request.has_files
-  ignore_unreachable: true
   tags: [cache, cache_warm]
 
 - name: Warm the cache on the primaries

@@ -14,6 +14,7 @@ USERS, ROWS, TIMEOUT_SECONDS = 100, 5000, 120
 LIMIT = ["--limit", "cache:sessions"]
 WITH_MONITORING = ["--inventory", str(instances.ROOT / "molecule/cache/joined.yml"), *LIMIT]
 STATE_DIRECTORY = "/var/lib/cistern/cache-warm/redis"
+DATA_DIRECTORY = "/var/lib/cistern/cache-warm-data/redis"
 METRICS_FILE = "/var/lib/prometheus/node-exporter/cistern-cache-redis.prom"
 COLLECT_METRICS = "systemctl start cistern-cache-metrics-redis.service"
 LIST_INSTALLED = (
@@ -71,10 +72,11 @@ def installed_services(playbook, all_instances, variables, tmp_path_factory):
     assert playbook.run(options=options, name="cache").changed == 0
     yield
     hosts = all_instances["cache1"], all_instances["cache2"]
+    hosts[0].run(f"touch {DATA_DIRECTORY}/obsolete.jsonl")
     manual_only = {"message": {"warm": {"file": variables["cache_families"]["message"]["warm"]["file"]}}}
     playbook.run(options=[*LIMIT, *as_group_variables({"cache_families": manual_only})], name="cache")
     for host in hosts:
-        assert host.run(LIST_INSTALLED) == "/var/lib/cistern/cache-warm-data/redis/message.jsonl"
+        assert host.run(LIST_INSTALLED) == f"{DATA_DIRECTORY}/message.jsonl"
         assert not host.host.file(METRICS_FILE).exists
     playbook.run(options=LIMIT, name="site")
     for host in hosts:
@@ -88,6 +90,12 @@ def count_keys(instance, family):
 
 def wait_for_keys(instance, family, count):
     wait_for(lambda: count_keys(instance, family) == count, TIMEOUT_SECONDS)
+
+
+def test_only_root_and_the_warming_services_can_read_the_data_files(cache):
+    for instance in cache:
+        found = instance.run(f"stat --format '%a %U %G' {DATA_DIRECTORY} {DATA_DIRECTORY}/message.jsonl")
+        assert found.splitlines() == ["750 root cistern-warm", "640 root cistern-warm"]
 
 
 def test_cache_warming_timer_writes_keys_on_the_primary_and_skips_the_replica(cache):

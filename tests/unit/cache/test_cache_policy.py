@@ -12,7 +12,7 @@ import local_role
 import pytest
 import redis_specs
 from ansible.errors import AnsibleError
-from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Family, Policy
+from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Family, Policy, Warming
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm.spec import Job
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.findings import format_all
@@ -157,9 +157,15 @@ def test_cache_role_runs_only_if_the_cache_policy_declares_keys(warms, needed):
     assert derive("is_needed", *warms) is needed
 
 
+def test_rejects_an_unreadable_warming_data_file(monkeypatch):
+    monkeypatch.setattr(validation.os, "access", lambda *_: False)
+    policy = Policy("cache", {"a": Family("a:{id}", 60, "string", warm=Warming(file=__file__))})
+    assert [error.code for error in validation.find_missing_data_files(policy)] == ["CACHE_WARM_FILE_UNREADABLE"]
+
+
 def test_cache_role_copies_the_warming_data_files_of_all_key_families():
     files = derive("data_files", {**FILE, "every": "1h"}, FILE, QUERY)["files"]
-    assert files == [{"family": name, **FILE} for name in ("f0", "f1")]
+    assert files == dict.fromkeys(["f0.jsonl", "f1.jsonl"], FILE["file"])
     assert any("jsonl" in path for path in derive("units", QUERY)["remove_unlisted"])
     assert not any("jsonl" in path for path in derive("units", QUERY, FILE)["remove_unlisted"])
 
