@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import fnmatch
 import os
+import re
 from collections.abc import Iterator, Sequence
 
 from ..host import files
@@ -24,6 +25,8 @@ from .steps import (
 
 UNITS, USERS = "/etc/systemd/system/", "/etc/sysusers.d/"
 MAX_LISTED_WRITES = 4
+# The directory of one of Cistern's background jobs, or of an application under /opt.
+_PROGRAM = re.compile(r"(/usr/local/lib/cistern/programs|/opt)/[^/]+")
 
 
 def plan_unit_changes(spec: UnitsSpec, state: UnitsState) -> list[UnitsStep]:
@@ -91,14 +94,20 @@ def _is_modified_since(patterns: list[str], state: UnitsState, since: float) -> 
 
 
 def summarize_steps(steps: Sequence[UnitsStep]) -> list[str]:
-    """Return a message for each step. If many files in one directory are written, they share one message."""
-    directories: dict[str, list[UnitsStep]] = {}
+    """Return a message for each step. A program's files share one message, and so do many files in one directory."""
+    groups: dict[str, list[UnitsStep]] = {}
     for step in steps:
         if isinstance(step, WriteFile) and not step.file.absent:
-            directories.setdefault(os.path.dirname(step.file.path), []).append(step)
+            program = _PROGRAM.match(step.file.path)
+            groups.setdefault(program[0] if program else os.path.dirname(step.file.path), []).append(step)
     lines = {id(step): str(step) for step in steps}
-    for directory, writes in directories.items():
-        if len(writes) > MAX_LISTED_WRITES:
-            lines |= dict.fromkeys(map(id, writes), "")
-            lines[id(writes[0])] = f"[{WriteFile.code}] write {len(writes)} files in {directory}"
+    for directory, writes in groups.items():
+        if _PROGRAM.match(directory):
+            summary = f"install the program in {directory}"
+        elif len(writes) > MAX_LISTED_WRITES:
+            summary = f"write {len(writes)} files in {directory}"
+        else:
+            continue
+        lines |= dict.fromkeys(map(id, writes), "")
+        lines[id(writes[0])] = f"[{WriteFile.code}] {summary}"
     return [line for line in lines.values() if line]

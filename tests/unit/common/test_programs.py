@@ -4,6 +4,8 @@ import itertools
 import re
 from pathlib import Path, PurePosixPath
 
+from ansible_collections.cistern.core.plugins.module_utils.host.steps import WriteFile
+from ansible_collections.cistern.core.plugins.module_utils.units.plan import summarize_steps
 from ansible_collections.cistern.core.plugins.plugin_utils.model import (
     base,
     cache,
@@ -11,6 +13,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model import (
     monitoring,
     redis_backup,
 )
+from messages import Message
 
 ROLES = Path(__file__).resolve().parents[3] / "roles"
 PROGRAMS = {
@@ -39,3 +42,9 @@ def test_removing_monitoring_deletes_the_prom_files_of_the_certificate_metrics_s
     unit = (ROLES / "monitoring/templates/etc/systemd/system/cistern-certificates.service.j2").read_text()
     written = set(re.findall(r"\S+\.prom\b", unit))
     assert written and written <= {path for removal in monitoring.REMOVALS for path in removal.remove_unlisted}
+
+
+def test_installing_a_program_is_reported_as_one_line():
+    for name, directory in PROGRAMS.values():
+        steps = [WriteFile(file) for file in base.build_python_package_file_specs(directory, name)]
+        assert summarize_steps(steps) == [Message("FILE_WRITE", PurePosixPath(directory).parent)]
