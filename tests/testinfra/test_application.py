@@ -1,5 +1,6 @@
 """The example application is healthy on the hosts that enable it, and its secrets are private."""
 
+import functools
 import json
 import urllib.request
 
@@ -9,6 +10,7 @@ from inventory import connect_over_ssh, read_host_vars
 pytestmark = pytest.mark.only_if(lambda inventory: read_app_hosts(inventory))
 
 
+@functools.cache
 def read_app_hosts(inventory):
     """Return {name: variables} for the hosts that run the example application."""
     app_hosts = read_host_vars(inventory, "app", "app_example", ["app_"])
@@ -20,6 +22,7 @@ def hosts(pytestconfig):
     return read_app_hosts(pytestconfig.getoption("ansible_inventory"))
 
 
+@pytest.mark.smoke
 def test_app_health_endpoint_reports_cache_and_database_ok(hosts):
     for name, host_vars in hosts.items():
         url = f"http://{host_vars['ansible_host']}:{host_vars['app_example_port']}/health"

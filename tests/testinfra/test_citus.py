@@ -33,9 +33,14 @@ def format_setting(value):
     return ", ".join(map(str, value)) if isinstance(value, list) else str(value)
 
 
+def read_settings(node, *names):
+    """Return {name: current_setting(name)}, with one query."""
+    rows = node.rows(f"SELECT name, current_setting(name) AS value FROM unnest(ARRAY{list(names)}) name")
+    return {row["name"]: row["value"] for row in rows}
+
+
 def test_postgresql_runs_on_declared_addresses_and_starts_at_boot(node):
-    service = node.host.service(node.unit)
-    assert service.is_running
+    assert node.run(f"systemctl is-active {node.unit}") == "active"
     assert node.host.file(f"{node.directory}/start.conf").content_string.split("\n")[-2] == "auto"
     listening = node.run(f"ss --listening --tcp --numeric --no-header 'sport = :{node.vars['citus_port']}'")
     addresses = {line.split()[3].rsplit(":", 1)[0].strip("[]") for line in listening.splitlines()}
@@ -47,15 +52,17 @@ def test_package_install_created_no_default_postgresql_cluster(node):
     assert clusters == [node.vars["citus_cluster"]]
 
 
+@pytest.mark.smoke
 def test_postgresql_settings_match_the_inventory(node):
     wanted = dict(COMPUTED)
     for layer in ("citus_config", "citus_group_config", "citus_host_config"):
         wanted.update({name: value for name, value in node.vars[layer].items() if value is not None})
+    found = read_settings(node, *wanted, "shared_preload_libraries", "citus.local_hostname", "citus.node_conninfo")
     for name, value in wanted.items():
-        assert node.value(f"SELECT current_setting('{name}') AS v") == format_setting(value), name
-    assert node.value("SELECT current_setting('shared_preload_libraries') AS v").split(",")[0].strip() == "citus"
-    assert node.value("SELECT current_setting('citus.local_hostname') AS v") == node.vars["citus_address"]
-    assert "sslmode=verify-full" in node.value("SELECT current_setting('citus.node_conninfo') AS v")
+        assert found[name] == format_setting(value), name
+    assert found["shared_preload_libraries"].split(",")[0].strip() == "citus"
+    assert found["citus.local_hostname"] == node.vars["citus_address"]
+    assert "sslmode=verify-full" in found["citus.node_conninfo"]
 
 
 def test_postgresql_settings_match_the_documented_cis_benchmark_values(node):
@@ -86,10 +93,8 @@ def test_no_pending_restart_or_configuration_errors(node):
 
 
 def test_max_connections_covers_clients_plus_the_connections_from_all_citus_nodes(node, primaries):
-    settings = {
-        name: int(node.value(f"SELECT current_setting('{name}') AS v"))
-        for name in ("max_connections", "citus.max_shared_pool_size", "max_prepared_transactions", "max_wal_senders")
-    }
+    found = read_settings(node, "max_connections", "citus.max_shared_pool_size", "max_prepared_transactions")
+    settings = {name: int(value) for name, value in found.items()}
     clients = node.vars["citus_max_client_connections"]
     assert settings["max_connections"] >= len(primaries) * settings["citus.max_shared_pool_size"] + clients
     assert settings["max_prepared_transactions"] >= settings["max_connections"]
@@ -117,6 +122,7 @@ def test_packages_have_the_declared_version_and_apt_hold_state(node):
     )
 
 
+@pytest.mark.smoke
 def test_node_metadata_lists_all_inventory_nodes(node, primaries):
     registered = {
         (row["nodename"], row["nodeport"]): row
@@ -142,6 +148,7 @@ def test_nodes_authenticate_with_client_certificates(coordinator, primaries):
     assert [row["result"] for row in seen] == ["true /CN=citus-node"] * len(primaries)
 
 
+@pytest.mark.smoke
 def test_application_login_requires_tls_and_its_own_credentials(node):
     with node.connect() as connection:
         assert connection.execute("SELECT current_user").fetchone() == (node.vars["citus_user"],)
@@ -174,6 +181,7 @@ def test_password_is_stored_only_as_a_scram_hash(node):
     assert password not in node.run("ps -ewwo args")
 
 
+@pytest.mark.smoke
 def test_citus_tables_are_distributed_as_declared(coordinator):
     exists = {row["name"] for row in coordinator.rows("SELECT oid::regclass::text AS name FROM pg_class")}
     actual = {

@@ -2,6 +2,7 @@
 
 import base64
 import re
+import shlex
 
 import exposure
 import pytest
@@ -13,11 +14,13 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis.conf_syntax imp
 MINIMUM_VERSIONS = {"cluster-ping-interval": (7, 2)}
 
 
+@pytest.mark.smoke
 def test_redis_accepts_the_configured_password(instance):
     assert instance.redis().ping()
 
 
 @pytest.mark.parametrize("password", ["", "not the password"])
+@pytest.mark.smoke
 def test_redis_rejects_missing_or_wrong_password(instance, password):
     with pytest.raises(
         (redis.AuthenticationError, redis.ResponseError),
@@ -26,6 +29,7 @@ def test_redis_rejects_missing_or_wrong_password(instance, password):
         instance.redis(password=password).ping()
 
 
+@pytest.mark.smoke
 def test_declared_acl_users_can_log_in(instance):
     client = instance.redis(single_connection_client=True)
     for user in instance.vars["redis_users"]:
@@ -44,6 +48,7 @@ def test_redis_listens_only_on_declared_addresses(instance):
     assert actual == {f"{address.lstrip('-')}:{port}" for address in wanted for port in instance.ports()}
 
 
+@pytest.mark.smoke
 def test_every_declared_directive_is_in_effect_on_the_running_server(instance):
     client = instance.redis()
     version = tuple(map(int, client.info("server")["redis_version"].split(".")))
@@ -89,13 +94,18 @@ def test_redis_files_have_expected_owners_and_modes(instance):
         instance.vars["redis_data_dir"]: (instance.flavor, instance.flavor, 0o750),
         f"/etc/systemd/system/{instance.unit}.d/cistern.conf": ("root", "root", 0o644),
     }
-    found = {path: instance.host.file(path) for path in expected}
-    assert {path: (file.user, file.group, file.mode & 0o777) for path, file in found.items()} == expected
+    lines = instance.run(f"stat --dereference --format '%U %G %a' {shlex.join(expected)}").splitlines()
+    found = [(user, group, int(mode, 8) & 0o777) for user, group, mode in map(str.split, lines)]
+    assert dict(zip(expected, found, strict=True)) == expected
 
 
 def test_redis_unit_is_running_and_enabled(instance):
-    service = instance.host.service(instance.unit)
-    assert service.is_running and service.is_enabled
+    assert_running_and_enabled(instance.run, instance.unit)
+
+
+def assert_running_and_enabled(run, unit):
+    expected = {"ActiveState": "active", "UnitFileState": "enabled"}
+    assert read_unit_properties(run, unit, *expected) == expected
 
 
 def test_server_runs_as_redis_user(instance):
@@ -193,15 +203,18 @@ LEAK_SOURCES = {
 }
 
 
-@pytest.mark.parametrize("place", LEAK_SOURCES)
-def test_redis_password_does_not_leak(instance, place):
+def list_leaks(run, password):
+    """Return the LEAK_SOURCES that contain a password."""
     # Encode the password so that this test does not expose it in the process list.
-    pattern = base64.b64encode(instance.vars["redis_password"].encode()).decode()
-    found = instance.host.run(
-        f"pattern=$(mktemp) && echo {pattern} | base64 -d > $pattern"
-        f" && ({LEAK_SOURCES[place]}) | grep --text --count --fixed-strings --file $pattern; rm $pattern"
-    )
-    assert found.stdout.strip() == "0", place
+    commands = [f"pattern=$(mktemp) && echo {base64.b64encode(password.encode()).decode()} | base64 -d > $pattern"]
+    commands += [f"({each}) | grep --text --count --fixed-strings --file $pattern" for each in LEAK_SOURCES.values()]
+    counts = run("; ".join([*commands, "rm $pattern"])).split()
+    return [place for place, count in zip(LEAK_SOURCES, counts, strict=True) if count != "0"]
+
+
+def test_redis_password_does_not_leak(instance):
+    leaks = list_leaks(instance.run, instance.vars["redis_password"])
+    assert leaks == []
 
 
 def test_redis_user_can_write_data_directory_and_log(instance):

@@ -2,15 +2,19 @@
 
 import time
 
+import pytest
+
 
 def read_roles(members):
     return {member.name: member.redis().execute_command("ROLE") for member in members}
 
 
+@pytest.mark.smoke
 def test_deployment_has_exactly_one_primary(members):
     assert [role[0] for role in read_roles(members).values()].count("master") == 1
 
 
+@pytest.mark.smoke
 def test_every_replica_is_connected_to_the_primary(members):
     replies = read_roles(members)
     [primary] = [member for member in members if replies[member.name][0] == "master"]

@@ -1,12 +1,16 @@
 """Each Sentinel matches the inventory. These tests change nothing, so they are safe to run against production."""
 
-import base64
-
 import exposure
 import pytest
 import redis
 import sentinels as suite
-from test_redis import LEAK_SOURCES, count_log_rotations, list_listen_addresses, read_unit_properties
+from test_redis import (
+    assert_running_and_enabled,
+    count_log_rotations,
+    list_leaks,
+    list_listen_addresses,
+    read_unit_properties,
+)
 
 
 def pytest_generate_tests(metafunc):
@@ -30,6 +34,7 @@ def is_anonymous(sentinel):
     return sentinel.vars["redis_sentinel_anonymous_discovery"]
 
 
+@pytest.mark.smoke
 def test_sentinel_accepts_the_configured_password(sentinel):
     assert sentinel.redis().ping()
 
@@ -65,6 +70,7 @@ def test_sentinel_monitors_every_master_assigned_to_it_in_the_inventory(sentinel
     assert set(names) >= set(sentinel.monitors)
 
 
+@pytest.mark.smoke
 def test_declared_sentinel_monitor_settings_are_in_effect(sentinel):
     for name, deployment in sentinel.monitors.items():
         master = sentinel.master(name)
@@ -93,6 +99,7 @@ def test_known_replicas_and_sentinels_match_the_inventory(sentinel):
         assert {each["master-link-status"] for each in replicas.values()} <= {"ok"}
 
 
+@pytest.mark.smoke
 def test_sentinel_has_quorum_for_failover(sentinel):
     assert all(sentinel.has_quorum(name) for name in sentinel.monitors)
 
@@ -108,8 +115,7 @@ def test_sentinel_conf_has_mode_0640_and_a_monitor_line_for_each_deployment(sent
 
 
 def test_sentinel_unit_is_running_and_enabled(sentinel):
-    service = sentinel.host.host.service(sentinel.unit)
-    assert service.is_running and service.is_enabled
+    assert_running_and_enabled(sentinel.run, sentinel.unit)
     assert sentinel.run(f"stat --format %U /proc/{sentinel.pid()}") == sentinel.host.flavor
 
 
@@ -140,14 +146,8 @@ def test_logrotate_keeps_twelve_rotated_sentinel_log_files(sentinel):
         assert count_log_rotations(sentinel.run, sentinel.vars["redis_sentinel_log_file"]) == 12
 
 
-@pytest.mark.parametrize("place", LEAK_SOURCES)
-def test_sentinel_password_does_not_leak(sentinel, place):
+def test_sentinel_password_does_not_leak(sentinel):
     if is_anonymous(sentinel):
         pytest.skip("redis_sentinel_anonymous_discovery is set")
-    # Encode the password so that this test does not expose it in the process list.
-    pattern = base64.b64encode(sentinel.vars["redis_sentinel_password"].encode()).decode()
-    found = sentinel.host.host.run(
-        f"pattern=$(mktemp) && echo {pattern} | base64 -d > $pattern"
-        f" && ({LEAK_SOURCES[place]}) | grep --text --count --fixed-strings --file $pattern; rm $pattern"
-    )
-    assert found.stdout.strip() == "0", place
+    leaks = list_leaks(sentinel.run, sentinel.vars["redis_sentinel_password"])
+    assert leaks == []
