@@ -2,6 +2,10 @@ name: test
 'on':
   push:
   pull_request:
+  # The rest of `make test-all` runs every night, and on request.
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -20,6 +24,7 @@ jobs:
 
   # The stages of `make test-all` other than the scenarios.
   remaining-stages:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
@@ -45,6 +50,7 @@ jobs:
       - run: . .venv/bin/activate && molecule test
 
   list-scenarios:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
     outputs:
       names: ${{ steps.list.outputs.names }}

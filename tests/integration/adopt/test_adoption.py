@@ -160,7 +160,7 @@ def test_first_run_keeps_settings_users_and_keys_of_a_standalone_server(network)
     assert not deployment.configure()[0]["changed"]
 
 
-@pytest.mark.parametrize("password", [PASSWORD, pytest.param(None, marks=pytest.mark.slow)], ids=["auth", "anonymous"])
+@pytest.mark.parametrize("password", [PASSWORD, None], ids=["auth", "anonymous"])
 def test_first_run_keeps_settings_keys_and_the_monitor_of_a_sentinel_deployment(network, password):
     directives = {"save": "900 1", "maxmemory-policy": "volatile-ttl"}
     primary = start_server(network, directives)

@@ -8,7 +8,6 @@ from local_keys import wait_for_keys, write_keys
 from messages import Message, raises
 from waiting import wait_for
 
-pytestmark = pytest.mark.slow
 LIBRARY = "#!lua name={0}\nredis.register_function('{0}', function() return 1 end)"
 
 

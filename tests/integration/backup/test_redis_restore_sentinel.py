@@ -107,7 +107,6 @@ def test_restore_causes_no_failover_and_can_be_rolled_back(cache, jobs, job, pri
     assert_serves(data.damaged)
 
 
-@pytest.mark.slow
 def test_restore_includes_or_excludes_selected_key_families(job, data, assert_serves):
     job.restore(redis_restore_families="-user_online")
     assert_serves({key: value for key, value in data.backed_up.items() if key[1] != "user_online:1"})
@@ -151,7 +150,6 @@ def kill_after_loading():
 
 
 @pytest.mark.parametrize("arrange_kill", [kill_before_saving, kill_while_loading, kill_after_loading])
-@pytest.mark.slow
 def test_rerun_completes_a_restore_that_was_killed(cache, job, primary, data, assert_serves, arrange_kill):
     def restore():
         arrange_kill()
@@ -171,7 +169,6 @@ def test_rerun_completes_a_restore_that_was_killed(cache, job, primary, data, as
     assert saved in (None, result["rollback_backup"])
 
 
-@pytest.mark.slow
 def test_rerun_completes_restore_after_a_primary_crash(cache, jobs, job, primary, find_primary, data, assert_serves):
     save = SaveCurrentData.apply
 

@@ -13,8 +13,6 @@ from local_host import ModuleFailed
 from messages import Message, raises
 from waiting import wait_for
 
-pytestmark = pytest.mark.slow
-
 
 @pytest.fixture(scope="module")
 def shared_cluster(module_network):

@@ -7,7 +7,6 @@ from local_cache import LocalCache
 from messages import Message, extract_codes
 from redis.crc import key_slot
 
-pytestmark = pytest.mark.slow
 TAGGED = [f"message:{{7}}{number}" for number in range(100)]
 MESSAGES = {key.encode() for key in [*TAGGED, *(f"message:{n}" for n in range(900)), "message:{", "message:}{}"]}
 OTHER_KEYS = {b"{}", b"{}x", b"a{}{b}", b"\xff{\x00}\n", b"message:1:2", b"unread_count:7"}

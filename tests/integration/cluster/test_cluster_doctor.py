@@ -1,10 +1,8 @@
 """The doctor reports the faults of a Redis Cluster, and nothing else."""
 
-import pytest
 from local_doctor import diagnose_deployment
 from messages import Message
 
-pytestmark = pytest.mark.slow
 # These nodes have neither TLS nor a firewall.
 EXPECTED = "CLUSTER_BUS_OPEN"
 

@@ -1,6 +1,5 @@
 """Membership changes preserve keys and function libraries, or are refused."""
 
-import pytest
 import redis
 from local_deployment import Deployment
 from local_host import ModuleFailed
@@ -87,7 +86,6 @@ def test_slots_of_a_lost_shard_are_reassigned_only_after_confirmation(network):
     assert not configure(nodes)["changed"]
 
 
-@pytest.mark.slow
 def test_cluster_nodes_must_restart_to_move_the_cluster_bus_to_a_new_ip_address(network):
     deployment = Deployment(network, 3, name="feed", redis_mode="cluster", redis_cluster_replicas=0).converge()
     nodes = deployment.instances

@@ -1,10 +1,7 @@
 """A cluster primary that restarts without its latest data hands its shard to the replica."""
 
-import pytest
 from local_cluster import LocalCluster
 from waiting import wait_for
-
-pytestmark = pytest.mark.slow
 
 
 def test_cluster_restarts_with_the_newest_snapshot_after_a_power_failure(network):

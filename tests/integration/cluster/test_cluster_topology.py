@@ -3,7 +3,6 @@
 import multiprocessing
 import signal
 
-import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.atomic import AtomicMigrator
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.migrate import SlotMigrator
 from cluster_load import SLOTS
@@ -24,7 +23,6 @@ def test_switchover_loses_no_writes(cluster):
     assert not cluster.configure()["changed"]
 
 
-@pytest.mark.slow
 def test_next_run_finishes_a_resharding_whose_process_was_killed(cluster):
     data = cluster.populate(1200)
     added = cluster.start_shard()

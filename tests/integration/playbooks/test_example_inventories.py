@@ -11,9 +11,6 @@ from messages import Message, extract_messages
 
 ROOT = Path(__file__).resolve().parents[3]
 ENVIRONMENTS = sorted(path.name for path in ROOT.glob("inventories/*") if path.is_dir())
-# The production inventory uses the most features, and `make up` tests the lab's.
-SPEED = {name: [] if name == "production" else [pytest.mark.slow] for name in ENVIRONMENTS}
-EACH_ENVIRONMENT = [pytest.param(name, marks=SPEED[name]) for name in ENVIRONMENTS]
 PLAYBOOKS = sorted(f"playbooks/{path.name}" for path in ROOT.glob("playbooks/*.yml"))
 OWN_PASSWORDS = json.dumps(
     {
@@ -55,14 +52,14 @@ def play(tmp_path):
     return run
 
 
-@pytest.mark.parametrize("environment", EACH_ENVIRONMENT)
+@pytest.mark.parametrize("environment", ENVIRONMENTS)
 def test_playbooks_pass_the_syntax_check(play, environment):
     done = play(environment, "--syntax-check", *PLAYBOOKS)
     assert done.returncode == 0, done.stderr
     assert [name for name in PLAYBOOKS if f"playbook: {name}" not in done.stdout] == []
 
 
-@pytest.mark.parametrize("environment", EACH_ENVIRONMENT)
+@pytest.mark.parametrize("environment", ENVIRONMENTS)
 @pytest.mark.parametrize("playbook", ["redis_validate.yml", "citus_validate.yml", "monitoring_validate.yml"])
 def test_example_inventory_passes_validation(play, environment, playbook):
     if environment in ("dev", "lab") and playbook == "monitoring_validate.yml":
@@ -73,7 +70,7 @@ def test_example_inventory_passes_validation(play, environment, playbook):
     assert not done.contacted
 
 
-@pytest.mark.parametrize("environment", [each for each in EACH_ENVIRONMENT if not each.values[0].startswith("lab")])
+@pytest.mark.parametrize("environment", [each for each in ENVIRONMENTS if not each.startswith("lab")])
 @pytest.mark.parametrize("role", ["redis", "citus"])
 def test_rejects_example_passwords_before_a_host_is_contacted(play, environment, role):
     done = play(environment, f"playbooks/{role}.yml", keeps_passwords=True)
@@ -106,7 +103,7 @@ INVALID = {
 @pytest.mark.parametrize(
     ("environment", "playbook", "role"),
     [
-        *(pytest.param(name, f"{role}_validate.yml", role, marks=SPEED[name]) for name in SPEED for role in INVALID),
+        *((name, f"{role}_validate.yml", role) for name in ENVIRONMENTS for role in INVALID),
         *(("dev", "site.yml", role) for role in INVALID),
     ],
 )

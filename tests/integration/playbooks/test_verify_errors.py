@@ -22,7 +22,6 @@ VAULT = VaultLib().encrypt("redis_password: secret", VaultSecret(b"the password"
     ],
     ids=["undefined", "nested", "encrypted value", "encrypted file"],
 )
-@pytest.mark.slow
 def test_unreadable_inventory_is_a_usage_error(tmp_path, variables, values):
     (tmp_path / "hosts.yml").write_text("redis: {hosts: {cache1: }}")
     (tmp_path / "group_vars").mkdir()

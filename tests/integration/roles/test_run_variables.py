@@ -101,13 +101,11 @@ def test_accepts_options_for_one_run_and_stored_options_that_are_off(run, tmp_pa
 STORED = {"inventory/group_vars/all.yml": "cistern_confirm: cache\ncistern_firewall: true\ncistern_monitoring: true\n"}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", sorted({path.stem for path in ROOT.glob("playbooks/*.yml")} - {"preflight"}))
 def test_every_playbook_rejects_cistern_confirm_in_the_inventory(run, name):
     assert_refused(run(f"playbooks/{name}.yml", STORED), ["cistern_confirm"])
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("role", "entry_point"), ENTRY_POINTS)
 def test_every_entry_point_rejects_a_stored_confirmation(run, role, entry_point):
     hosts = {"citus": "citus", "app_env": "app"}.get(role, "redis")

@@ -147,7 +147,6 @@ def test_conversion_keeps_clients_and_quorum_and_resumes(cache):
     old.service.start()
 
 
-@pytest.mark.slow
 def test_restart_during_conversion_keeps_the_shared_login(cache, monkeypatch, tmp_path):
     share_login(cache)
     first = cache.sentinels[0]
@@ -165,7 +164,6 @@ def test_restart_during_conversion_keeps_the_shared_login(cache, monkeypatch, tm
     cache.wait_until_healthy().assert_sentinels_unchanged()
 
 
-@pytest.mark.slow
 def test_conversion_does_not_wait_for_a_stopped_sentinel(cache):
     share_login(cache)
     *running, stopped = cache.sentinels
@@ -208,7 +206,6 @@ def test_subscribers_do_not_receive_the_password_of_the_instances(cache, monkeyp
         assert cache.primary.password.encode() not in subscriber.makefile("rb").read()
 
 
-@pytest.mark.slow
 def test_anonymous_discovery_can_be_enabled_and_disabled(cache, monkeypatch):
     with monkeypatch.context() as patch:
         patch.setitem(cache.variables, "redis_sentinel_anonymous_discovery", True)
@@ -258,7 +255,6 @@ def test_validation_predicts_the_permissions_of_a_user(deployment, rules):
     server.call("ACL", "DELUSER", "app")
 
 
-@pytest.mark.slow
 def test_user_that_may_publish_on_an_instance_obtains_the_password(network):
     """The reason for the warning ACL_USER_CAN_REDIRECT_SENTINELS."""
     users = [{"name": "app", "rules": "&* +@pubsub", "password": "the-application's-own"}]
@@ -271,7 +267,6 @@ def test_user_that_may_publish_on_an_instance_obtains_the_password(network):
             assert cache.instances[0].password.encode() in connection.recv(4096)
 
 
-@pytest.mark.slow
 def test_user_that_may_replicate_obtains_the_password(network):
     """A documented limit: the backup job has these permissions."""
     users = [{"name": "copy", "rules": "+sync +replconf", "password": "the-backup-job's-own"}]

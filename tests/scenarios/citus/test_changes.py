@@ -1,13 +1,11 @@
 """Live configuration changes, backup and restore."""
 
 import chat_tables
-import pytest
 import states
 from messages import Message
 from states import RELOAD
 
 
-@pytest.mark.smoke
 def test_postgresql_settings_change_without_restart_and_manual_file_edits_are_reverted(playbook, cluster, coordinator):
     """The same run distributes the application's new tables. The next test reverts the setting."""
     nodes, worker = cluster.values(), cluster["worker1"]

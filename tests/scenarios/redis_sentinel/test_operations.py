@@ -39,7 +39,6 @@ def override_cache_config(config):
     return {"redis_host_config": f"{{{{ {config} if redis_deployment == 'cache' else dict() }}}}"}
 
 
-@pytest.mark.smoke
 def test_switchover_loses_no_writes(playbook, cache, load):
     target = cache["redis2" if find_primary(cache).name == "redis3" else "redis3"]
     with load:
@@ -76,7 +75,6 @@ def test_restores_backup_without_failover(playbook, cache, record_recovery):
     wait_for(lambda: primary.redis().set("written-after-restore", 1), 60)
 
 
-@pytest.mark.smoke
 def test_changes_settings_and_the_sentinel_password_without_a_restart(playbook, cache, sentinels):
     pids, primary = (read_pids(cache), read_pids(sentinels)), find_primary(cache)
     old, new = primary.vars["redis_sentinel_password"], r"another\one#of$the%Sentinels{}ä|=!"
