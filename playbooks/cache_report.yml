@@ -1,5 +1,5 @@
 ---
-# Reports keys, memory and TTLs per key family, hit rate, evictions and slow commands, with advice, as text, JSON and HTML.
+# Reports keys, memory and TTLs per key family, hit rate and evictions, with advice about the keys, as text, JSON and HTML.
 #
 #   ansible-playbook -i inventories/<environment> cistern.core.cache_report
 #   ... -e cistern_target=<deployment>     selects the deployment if several have key families

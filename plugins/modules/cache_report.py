@@ -48,7 +48,7 @@ reason:
   description: Why the instance was or was not scanned. If it could not be queried, an error with a C(code).
   type: raw
   returned: always
-facts: {description: "Server statistics from INFO, SLOWLOG and LATENCY.", type: dict, returned: if the server responds}
+facts: {description: Server statistics from INFO., type: dict, returned: if the server responds}
 keyspace: {description: Statistics of the scan and of the keys in each database., type: dict, returned: if scanned}
 shard: {description: The C(primary) and C(slots) of the instance's shard., type: dict, returned: in a cluster}
 """

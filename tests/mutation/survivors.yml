@@ -41,14 +41,6 @@
   line: 'with ThreadPoolExecutor(max_workers=16) as pool:'
   mutation: 16 -> 17
   reason: The number of threads does not affect the result.
-- file: plugins/plugin_utils/cache/advice.py
-  line: buffers = facts.clients_memory or 0
-  mutation: 0 -> 1
-  reason: One byte is far below the 10 MiB threshold for client buffers.
-- file: plugins/plugin_utils/cache/advice.py
-  line: ratio, used, rss = facts.fragmentation or 0, facts.used_memory, facts.rss
-  mutation: 0 -> 1
-  reason: Neither value produces a finding, and a missing ratio is never displayed.
 - file: plugins/plugin_utils/cache/formatting.py
   line: return f"{min(percent, 99.9) if part < total else percent:.{0 if percent in (0, 100) else 1}f} %"
   mutation: < -> <=

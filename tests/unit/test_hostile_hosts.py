@@ -181,7 +181,7 @@ def test_cache_report_shows_reported_text_as_text(text):
     key = f"<{MARKER}>{text}"
     part = {"keys": 500, "bytes": 1 << 30, "biggest": [{"key": key, "bytes": 1 << 25}]}
     case = {
-        "instance": {"version": key, "policy": key, "snapshots": key, "latency": {"doctor": key}},
+        "instance": {"version": key},
         "families": {"user_profile": {**part, "without_ttl": 400, "samples": {"without_ttl": [key]}}},
         "unknown": {**part, "patterns": [{"pattern": key, "example": key, "keys": 500, "bytes": 9}]},
     }

@@ -13,8 +13,7 @@ from ...module_utils.cache.policy import Policy
 from ...module_utils.host import records
 from ...module_utils.host.findings import Finding
 from . import shards
-from .advice import build_recommendations
-from .advice_keys import Advice
+from .advice import Advice, build_recommendations
 from .formatting import (
     format_count,
     format_duration,
@@ -24,7 +23,7 @@ from .formatting import (
     format_size,
 )
 
-SCHEMA = 2
+SCHEMA = 3
 BARS = "▁▂▃▄▅▆▇█"
 
 
@@ -62,7 +61,7 @@ def build_report(policy: Policy, reported: dict[str, InstanceResult]) -> Report:
         descriptions={name: family.description for name, family in policy.families.items()},
         databases=databases,
         instances=reported,
-        advice=build_recommendations(databases, {host: each.facts for host, each in reported.items() if each.facts}),
+        advice=build_recommendations(databases),
     )
 
 
@@ -203,20 +202,16 @@ def _format_instance_statistics(instances: Mapping[str, InstanceResult]) -> Iter
                 format_count(reported.expired),
                 f"{format_count(reported.clients)}/{format_count(reported.maxclients) if reported.maxclients else '?'}",
                 format_count(reported.rejected),
-                format_count(reported.slow_log.entries),
-                format_microseconds(reported.latency.ping_usec),
             )
         )
     head = ("instance", "role", "redis", "memory", "frag", "hits", "hits now", "evicted", "expired")
-    yield from format_table((*head, "clients", "rejected", "slow", "ping"), rows, left=(0, 1, 2))
-    for host, result in instances.items():
-        for each in result.facts.slow_log.newest[:3] if result.facts else ():
-            yield f"{host}, slow: {each.command}, {format_microseconds(each.usec)}"
+    yield from format_table((*head, "clients", "rejected"), rows, left=(0, 1, 2))
+    yield "To diagnose memory, latency, connections and the hit rate, run cistern.core.doctor."
 
 
 def _format_advice(advice: Sequence[Advice]) -> Iterator[str]:
     if not advice:
-        yield "No recommendations."
+        yield "No recommendations about the keys."
         return
     yield format_quantity(len(advice), "finding") + ", most severe first"
     for number, each in enumerate(advice, 1):

@@ -48,7 +48,6 @@ def render_page(data: report.Report, template: str) -> str:
         count=formatting.format_count,
         size=formatting.format_size,
         seconds=formatting.format_duration,
-        usec=formatting.format_microseconds,
     )
     environment.globals.update(
         share=formatting.format_percentage, plural=formatting.format_quantity, percent=report.format_ratio

@@ -78,9 +78,7 @@ def test_cache_report_counts_exactly_the_keys_that_violate_the_cache_policy(prim
     assert biggest.key == HUGE_KEY and biggest.bytes > 700_000
     for name, family in database.families.items():
         assert sum(family.ttl_histogram) == family.keys - family.without_ttl - family.over_ttl, name
-    # Findings about a host depend on the load of the machine.
-    key_findings = {finding.id for finding in report.advice if not finding.host}
-    assert key_findings == {"ttl_missing", "ttl_over", "types", "big_values"}
+    assert {finding.id for finding in report.advice} == {"ttl_missing", "ttl_over", "types", "big_values"}
 
     scan = report.scan
     assert (scan.host, scan.method) == (replica.name, "script")

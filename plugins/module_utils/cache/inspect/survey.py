@@ -68,8 +68,6 @@ def _query_instance(request: Request) -> InstanceResult:
     client = connect_to_database(0)
     started = time.monotonic()
     before = server_facts.take_sample(client)
-    # Read it first, to exclude the scan's own commands.
-    slow_log = server_facts.read_slow_log(client)
     shard = query_shard_members(client)
     nodes = select_shard_nodes(request.nodes, shard)
     in_sync = job_instance.make_replica_sync_check(request.password)
@@ -81,7 +79,7 @@ def _query_instance(request: Request) -> InstanceResult:
     return InstanceResult(
         reason=selection.reason,
         role=selection.role,
-        facts=server_facts.gather_facts(client, before, slow_log),
+        facts=server_facts.gather_facts(client, before),
         keyspace=keyspace,
         shard=ShardSlots(shard.primary, list(shard.slots)) if shard else None,
     )
