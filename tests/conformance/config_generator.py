@@ -222,12 +222,8 @@ class Generator:
 
     def wrong_arity(self, config: dict, name: str) -> None:
         """Set too many or too few arguments."""
-        name = self.pick_directive(*FAULTS["arity"], "user")
-        if self.known[name].type == "user":
-            users = [self.user(FAULTS["rules"]) for _ in range(self.random.choice([1, 1, 2]))]
-            config[name] = self.random.choice([users, users, users, ["a on", "a off"], "", 'a "', "a b\\ c", [[]]])
-        else:
-            config[name] = self.random.choice(FAULTS["arity"][self.known[name].type])
+        name = self.pick_directive(*FAULTS["arity"])
+        config[name] = self.random.choice(FAULTS["arity"][self.known[name].type])
 
     def special_characters(self, config: dict, name: str) -> None:
         """Set a string that requires careful quoting."""

@@ -44,9 +44,6 @@ together:
      tls-ca-cert-file: '', tls-ca-cert-dir: '', tls-client-cert-file: '', tls-client-key-file: '', tls-dh-params-file: '',
      tls-key-file-pass: '', tls-client-key-file-pass: '', tls-ciphers: '', tls-ciphersuites: ''}
   - {user: a on, aclfile: /WORKDIR/users.acl}
-  - {user: a on &x, acl-pubsub-default: allchannels}
-  - {user: a resetchannels &x on, acl-pubsub-default: allchannels}
-  - {user: a &x on, acl-pubsub-default: resetchannels}
   - {active-defrag-cycle-min: 50, active-defrag-cycle-max: 10}
   - {activedefrag: true}
   - {io-threads: 60, maxclients: 20}
@@ -59,12 +56,6 @@ together:
 dead: [list-max-ziplist-entries, vm-enabled, glueoutputbuf, use-exit-on-panic, key-load-delay, lua-replicate-commands,
        io-threads-do-reads, gopher-enabled, hash-max-zipmap-entries]
 
-# ACL rules. good_rules are valid in any order on every Redis version.
+# ACL rules that are valid in any order on every Redis version.
 good_rules: ['on', 'off', '~*', resetkeys ~a, +@all, -@all, +@read, +get, -flushall, nopass, '>pass', '">pa \"ss"', reset, resetpass,
              '#abababababababababababababababababababababababababababababababab']
-rules: ['on', 'off', allkeys, '~*', '~app:*', resetkeys, +@all, -@all, +@read, -@dangerous, +get, -flushall, +set, +config|get,
-        +client|no-touch, -config|set, +select|0, nopass, resetpass, '>pass', <pass, '">pa ss"', allchannels, '&news:*', '&*',
-        resetchannels, reset, +@nosuch, +nosuch, '%R~a*', '%RW~*', '%X~*', (+get ~a*), (+get ~a* &b), (on), (+get, clearselectors,
-        sanitize-payload, '#abababababababababababababababababababababababababababababababab', '#abc', bogus, allcommands,
-        '!abababababababababababababababababababababababababababababababab', nocommands, +get|x, +config|nosuch, +config|get|x,
-        +hexpire, +vadd, +GET, 'ON', ~a ~b, '"~a b"', '~', '&', +, +get|]

@@ -48,12 +48,11 @@ STRICTER = {
     ),
     "YAML would change the value's meaning": (0.01, "VAR_YAML_"),
     "a line break or NUL would inject another line": (0.01, "VAR_LINE_BREAK"),
-    "ACL rule without effect": (
-        0.01,
-        "ACL_(USER_NAME_INVALID|USER_DUPLICATE|RULE_UNKNOWN|PASSWORD_NOT_PRESENT|COMMAND_UNKNOWN|CATEGORY_UNKNOWN)",
-    ),
     "malformed value": (0.01, "VAR_NOT_SCALAR|VAR_INVALID_FORMAT save|REDIS_RENAME_MALFORMED"),
 }
+
+# The errors that a run finds with the temporary server, because the controller has no list of commands or ACL rules.
+LEFT_TO_SERVER = re.compile("No such command in rename-command|Target command name already exists|user declaration|ACL")
 
 # Test-only directives that Redis 6 lists. Later versions hide them, and the schema omits them.
 FOR_TESTS = {"key-load-delay", "rdb-key-save-delay", "use-exit-on-panic", "watchdog-period"}
@@ -158,7 +157,7 @@ def test_config_validation_agrees_with_redis_server_on_random_configs(server, tm
     fatal = [
         (config, text, verdict)
         for config, text, verdict, problems in zip(configs, texts, verdicts, found, strict=True)
-        if verdict and not problems
+        if verdict and not problems and not LEFT_TO_SERVER.search(verdict)
     ]
     stricter, unexplained = collections.Counter(), []
     for text, verdict, problems in zip(texts, verdicts, found, strict=True):

@@ -102,14 +102,16 @@ def build_rules(user: User) -> list[str]:
     return ["on", *[f"#{digest}" for digest in digests], *user.rules.split()]
 
 
+def is_rule_supported(rule: str, version: str | None) -> bool:
+    """Return False for a rule that grants channels, if the version is known to be older than Redis 6.2."""
+    grants_channels = rule.startswith("&") or rule == "allchannels"
+    return not (grants_channels and version and versions.parse(version) < (6, 2))
+
+
 def remove_unsupported_acl_rules(users: Iterable[User], version: str | None) -> list[User]:
-    """Return the ACL users without the rules that this Redis version lacks. Channel rules require Redis 6.2."""
-    if not version or versions.parse(version) >= (6, 2):
-        return list(users)
+    """Return the ACL users without the rules that this Redis version lacks."""
     return [
-        dataclasses.replace(
-            user, rules=" ".join(word for word in user.rules.split() if word[:1] != "&" and word != "allchannels")
-        )
+        dataclasses.replace(user, rules=" ".join(word for word in user.rules.split() if is_rule_supported(word, version)))
         for user in users
     ]
 
@@ -269,6 +271,10 @@ class Unusable(Refused):
     """An ACL file that is invalid, would lock Cistern out, or would allow access without a password."""
 
 
+class RulesRejected(Unusable):
+    """The installed server rejects ACL rules. There is one Finding for each user."""
+
+
 def hash_password(password: str) -> str:
     return hashlib.sha256(password.encode()).hexdigest()
 
@@ -425,17 +431,24 @@ def validate_no_users_lost(conf: str, users: Iterable[str], path: str) -> None:
 
 
 def validate_rules(wanted: Mapping[str, str], version: str) -> None:
-    """Raise Unusable if the installed server rejected the ACL rules of a user in the `wanted` settings."""
+    """Raise RulesRejected if the installed server rejected the ACL rules of any user in the `wanted` settings."""
+    errors = []
     for key, text in wanted.items():
         if key.startswith(KEY) and text.startswith(REFUSED):
-            name, problem = key[len(KEY) :], re.sub("^.*ACL SETUSER modifier ", "", text)
-            raise Unusable(
+            name = key.removeprefix(KEY)
+            # The reply quotes the rule or the whole selector, which may contain a password or a hash.
+            reply = text.removeprefix(f"{REFUSED} ").removeprefix("Error in ACL SETUSER modifier ")
+            reason = re.sub(r"(?<=['( ][><#!]).*(?=')", "...", reply).rstrip(".")
+            errors.append(
                 Finding(
                     "ACL_RULES_REJECTED",
-                    f"Redis {version} rejects the rules of {name}: {problem}",
-                    subject="redis_users",
+                    f"the installed server ({version}) rejects a rule of the user {name!r}: {reason}",
+                    "Correct or remove the rule",
+                    "redis_users",
                 )
             )
+    if errors:
+        raise RulesRejected(*errors)
 
 
 def adjust_user_lines_for_acl_file_change(text: str, previous_path: str | None, path: str | None) -> str:

@@ -163,6 +163,8 @@ class Check:
             yield from tls.describe_unfinished_migration(self.spec.deployments[name], each.tls, each.clients, observed)
         yield from tls_checks.check_ca_change_includes_all_hosts(self.deployments, observed, request.excluded)
         yield from tls_checks.check_controller_has_cas(self.spec, self.deployments, self._latest)
+        if request.operation == "redis_rotate":
+            yield from user_checks.find_unchecked_rules(observed)
         restarted = request.target if request.operation == "redis_restart" else ""
         yield from rollout.find_unsafe_changes(self.spec, self.deployments, observed, request.excluded, restarted)
 
@@ -310,7 +312,7 @@ def _validate_instance(instance: Instance, observed: RedisObservation | None) ->
         *tls_checks.validate_tls(instance, version),
         *tls_checks.find_certificate_errors(CertificateHolder(instance, instance)),
         *instance_checks.reject_downgrade(instance, observed),
-        *(observed.instance.errors if observed and observed.instance else ()),
+        *user_checks.locate_rejected_rules(instance, observed.instance.errors if observed and observed.instance else ()),
         *user_checks.find_users_that_can_redirect_sentinels(instance, version),
     ]
 

@@ -5,20 +5,19 @@ version ("7.0.15", "8.0", or a package's "5:7.0.15-1"), "valkey 8.0.1", "valkey"
 a setting is valid if any covered version accepts it.
 
 The schema does not list hidden directives, or anything that later versions add. is_certain() separates the problems
-that the installed server must decide.
+that the installed server must decide. It also decides about ACL rules and the commands in rename-command.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import NamedTuple, TypeVar
 
 from ...module_utils.host import secrets, versions
 from ...module_utils.host.findings import Finding
 from ...module_utils.host.formatting import format_spelling_hint, is_misspelling
-from .acl import validate_rename_command_lines, validate_user_lines
 from .conf_syntax import Directives, Rule, convert_value_to_conf_lines, format_scalar, quote_argument
 from .rules import Rows, find_conflicting_directives
 from .values import validate_directive_arguments, validate_yaml_type
@@ -28,8 +27,7 @@ SUPPORTED_VERSIONS = ("6.0", "6.2", "7.0", "7.2", "7.4", "valkey 8.0", "8.0")
 NEWEST_SERIES = (8, 0)
 # The errors that a later version may not have.
 VERSION_DEPENDENT_CODES = (
-    *("REDIS_DIRECTIVE_TOO_NEW", "REDIS_DIRECTIVE_VALKEY_ONLY", "VAR_INVALID_CHOICE", "VAR_OUT_OF_RANGE"),
-    *("ACL_CATEGORY_UNKNOWN", "ACL_COMMAND_UNKNOWN", "ACL_RULE_UNKNOWN", "REDIS_RENAME_UNKNOWN_COMMAND"),
+    "REDIS_DIRECTIVE_TOO_NEW", "REDIS_DIRECTIVE_VALKEY_ONLY", "VAR_INVALID_CHOICE", "VAR_OUT_OF_RANGE"
 )
 # The temporary server does not enforce the bounds of these directives (see data/directives.yml).
 OWN_BOUNDS = ("databases", "hz", "maxclients", "port", "tls-port")
@@ -206,14 +204,7 @@ def is_certain(problem: Problem, schema: Schema, version: str | None) -> bool:
     if code not in VERSION_DEPENDENT_CODES or name in OWN_BOUNDS:
         return True
     found = VERSION_PATTERN.search(version or "")
-    if not found or (int(found[1]), int(found[2])) > NEWEST_SERIES:
-        return False
-    parsed = Version.parse(found.string)
-    # From Redis 8.0, the server's package may contain modules, which add commands and categories.
-    if parsed.series >= (8, 0):
-        return code not in ("ACL_CATEGORY_UNKNOWN", "ACL_COMMAND_UNKNOWN")
-    # The list of commands lacks those that Valkey has added.
-    return not (code == "ACL_COMMAND_UNKNOWN" and parsed.valkey)
+    return found is not None and (int(found[1]), int(found[2])) <= NEWEST_SERIES
 
 
 def _check_structure(value: object, spec: Rule) -> Finding | None:
@@ -271,7 +262,6 @@ def _find_invalid_settings_for_version(
             found.append((name, error))
         else:
             valid[canonical] = convert_value_to_conf_lines(value, spec)
-    found += _validate_commands_and_users(valid, config, schema, text)
     found += find_conflicting_directives(valid, version.series) if together else []
     return [
         Problem(name, secrets.HIDDEN if is_secret(name, schema) else config.get(name), error) for name, error in found
@@ -313,16 +303,3 @@ def format_config_lines(config: Directives, schema: Schema) -> list[str]:
             " ".join([name, *map(quote_argument, line)]) for line in convert_value_to_conf_lines(config[name], spec)
         ]
     return out
-
-
-def _validate_commands_and_users(
-    valid: Rows, config: Directives, schema: Schema, text: str
-) -> Iterator[tuple[str, Finding]]:
-    series = Version.parse(text).series
-    if "rename-command" in valid and (error := validate_rename_command_lines(valid["rename-command"], series)):
-        yield "rename-command", error
-    if "user" in valid:
-        pubsub = valid.get("acl-pubsub-default") or [[str(get_default("acl-pubsub-default", schema, text))]]
-        has_modules = bool(config.get("loadmodule") or config.get("include"))
-        if error := validate_user_lines(valid["user"], series, pubsub[-1][0].lower() == "allchannels", has_modules):
-            yield "user", error

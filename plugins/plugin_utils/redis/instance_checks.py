@@ -112,7 +112,7 @@ def _validate_for_version(instance: Instance, version: str | None, rejected: dic
                 merged.pop(key, None)
             if errors:
                 rejected.pop(key, None)
-            for error in errors or [mark_unverified(each.finding) for each in problems]:
+            for error in errors or [_mark_unverified(each.finding) for each in problems]:
                 yield error.about(instance.locate(key, layer))
     for name, reason in rejected.items():
         problem = f"the installed {instance.flavor.title} rejects it: {reason}"
@@ -137,7 +137,7 @@ def _check_renamed_commands(value: object, mode: modes.Mode) -> list[Finding]:
     ]
 
 
-def mark_unverified(error: Finding) -> Unverified:
+def _mark_unverified(error: Finding) -> Unverified:
     """Return the error for a setting that only the server can verify."""
     text = dataclasses.replace(error, subject="").text
     return Unverified(error.code, f"{text} (the server may accept it, and decides before redis.conf is written)")

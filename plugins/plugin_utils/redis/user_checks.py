@@ -13,19 +13,19 @@ from ...module_utils.redis import acl as server_acl
 from ..ansible_compat import Variables
 from ..common import validation
 from ..common.hostvars import Inventory
-from . import acl, directives, schema
-from .instance_checks import mark_unverified, qualify_version
+from . import acl
 from .reporting import affect, merge_hosts
 from .spec import DeploymentSpec, Instance, Spec, User, parse_user
+from .tls import Observed
 from .users import list_users_to_remove
 
 VARIABLE = "redis_users"
 # ub-common-name of RFC 5280.
 LONGEST_COMMON_NAME = 64
 # Rules that change passwords, which only the key `password` may set. `reset` would remove them.
-_PASSWORD_RULE = re.compile(r"[><#!].*|nopass|resetpass|reset", re.IGNORECASE)
-# Directives that affect which ACL rules are valid.
-_DEPENDS_ON = ("acl-pubsub-default", "loadmodule", "include")
+_PASSWORD_RULE = re.compile(r"\(*[><#!].*|nopass|resetpass|reset", re.IGNORECASE)
+# A key permission other than %R~, %W~ or %RW~. Some releases accept one and then crash (CVE-2024-51741).
+_MALFORMED_KEY_RULE = re.compile(r"\(?%(?![RW]+~)", re.IGNORECASE)
 
 
 @dataclass(frozen=True)
@@ -56,9 +56,8 @@ def validate_users(instance: Instance, version: str | None) -> Iterator[Finding]
     for user, entry in zip(instance.users, entries, strict=True):
         error = _validate_name(user.name, names)
         if not error and user.is_present:
-            error = _validate_login_and_access(instance, user, entry) or _validate_acl_rules(instance, user, version)
+            error = _validate_login_and_access(instance, user, entry) or _validate_acl_rules(user, version)
         if error:
-            # Keep the type, which may be Unverified.
             yield dataclasses.replace(error, problem=f"{user.name!r} {error.problem}").about(instance.locate(VARIABLE))
     yield from _find_removed_server_users(instance)
 
@@ -93,7 +92,7 @@ def _validate_login_and_access(instance: Instance, user: User, entry: Variables)
         return Finding("ACL_CACHE_DISABLED", problem, "Set `rules` instead")
     if login := next((rule for rule in user.rules.split() if _PASSWORD_RULE.fullmatch(rule)), ""):
         # Mask the password or hash that follows the prefix.
-        problem = f"has the rule {re.sub('(?<=^[><#!]).*', '...', login)}, which changes passwords"
+        problem = f"has the rule {re.sub('(?<=[><#!]).*', '...', login)}, which changes passwords"
         return Finding("ACL_RULE_SETS_PASSWORD", problem, "Remove the rule and set the user's `password` instead")
     return None
 
@@ -120,7 +119,11 @@ def _validate_password(instance: Instance, user: User) -> Finding | None:
     return None
 
 
-def _validate_acl_rules(instance: Instance, user: User, version: str | None) -> Finding | None:
+def _validate_acl_rules(user: User, version: str | None) -> Finding | None:
+    """Return the error for a rule that is unsafe although the temporary server, which checks the syntax, accepts it."""
+    if "\0" in user.rules:
+        # The server compares keywords only up to a NUL, which could therefore hide `nopass`.
+        return Finding("VAR_LINE_BREAK", "has a NUL character in its rules", "Remove it")
     if re.search("[\"']", user.rules):
         # src/config.c, rewriteConfigUserOption
         return Finding(
@@ -128,18 +131,35 @@ def _validate_acl_rules(instance: Instance, user: User, version: str | None) -> 
             "has a quote in its rules. The server would save it unescaped and could not read its configuration again",
             "Remove the quote",
         )
-    known, version = schema.load_directives(), qualify_version(instance, version)
-    config = {name: value for name, value in instance.directives.items() if name in _DEPENDS_ON}
-    config["user"] = [" ".join([user.name, *user.rules.split()])]
-    found = directives.find_invalid_settings(config, known, version, vendor=True, together=False)
-    problem = next((each for each in found if each.key == "user"), None)
-    if not problem:
-        return None
-    # The caller adds the user's name.
-    error = dataclasses.replace(
-        problem.finding, problem=str(problem.finding.values.get("detail", problem.finding.problem))
-    )
-    return error if directives.is_certain(problem, known, version) else mark_unverified(error)
+    for rule in user.rules.split():
+        if _MALFORMED_KEY_RULE.match(rule):
+            problem = f"has the malformed key rule {rule!r}"
+            return Finding("ACL_KEY_RULE_MALFORMED", problem, "Start the rule with %R~, %W~ or %RW~")
+        # The modules omit such a rule, which would silently give the user all channels.
+        if not server_acl.is_rule_supported(rule, version):
+            problem = f"has the channel rule {rule!r}, but Redis {version} cannot restrict channels"
+            return Finding("ACL_CHANNELS_UNSUPPORTED", problem, "Remove the rule, or upgrade to Redis 6.2 or later")
+    return None
+
+
+def locate_rejected_rules(instance: Instance, errors: Sequence[Finding]) -> list[Finding]:
+    """Return a host's errors, with the file and line of redis_users in those about that variable."""
+    return [
+        dataclasses.replace(each, subject=instance.locate(VARIABLE)) if each.subject == VARIABLE else each
+        for each in errors
+    ]
+
+
+def find_unchecked_rules(observed: Observed) -> Iterator[Finding]:
+    """Yield an error for each host that could not test its ACL rules. A password rotation applies them directly."""
+    for host, result in observed.items():
+        if result and result.instance and result.instance.is_config_rejected:
+            yield Finding(
+                "ACL_RULES_UNCHECKED",
+                "the installed server does not start with the new redis.conf, so it cannot validate the ACL rules",
+                "Run cistern.core.redis with --check to see the server's error",
+                host,
+            )
 
 
 def _find_removed_server_users(instance: Instance) -> Iterator[Finding]:

@@ -215,6 +215,12 @@ def _validate_client_output_buffer_limits(line: list[str], spec: Rule) -> Findin
     )
 
 
+def _validate_rename_arguments(arguments: list[str], _spec: Rule) -> Finding | None:
+    if len(arguments) != 2:
+        return Finding("REDIS_RENAME_MALFORMED", "must be a command and its new name, or '' to disable the command")
+    return None
+
+
 def _validate_loadmodule_path(line: list[str], spec: Rule) -> Finding | None:
     return (
         None
@@ -232,6 +238,7 @@ LINE_CHECKS = {
     "save": _validate_rdb_save_point,
     "output_limits": _validate_client_output_buffer_limits,
     "module": _validate_loadmodule_path,
+    "rename": _validate_rename_arguments,
 }
 ARGUMENT_CHECKS: dict[str, Check] = {
     "int": _validate_integer_argument,

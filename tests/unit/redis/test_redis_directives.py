@@ -3,7 +3,7 @@
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis.configuration import split_arguments
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import acl, conf_syntax, directives, schema
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import conf_syntax, directives, schema
 from case_files import Cases
 from messages import Message, parse_expected_messages, raises
 
@@ -141,8 +141,7 @@ REFUSED = [
     ("client-output-buffer-limit", "normal 0 0 2147483648", Message("VAR_OUT_OF_RANGE", [0, 2147483647, 2147483648])),
     ("loadmodule", "search.so", Message("VAR_PATH_NOT_ABSOLUTE")),
     ("loadmodule", [[]], Message("VAR_PATH_NOT_ABSOLUTE")),
-    ("user", [[]], Message("ACL_USER_NAME_INVALID")),
-    ("user", "", Message("ACL_USER_NAME_INVALID")),
+    ("rename-command", "KEYS a b", Message("REDIS_RENAME_MALFORMED")),
     ("rename-command", "KEYS", Message("REDIS_RENAME_MALFORMED", "''")),
     ("gopher-enabled", False, Message("REDIS_DIRECTIVE_REMOVED", ["6.2", "7.0"]), "7.0.15"),
     ("io-threads-do-reads", True, Message("REDIS_DIRECTIVE_REMOVED", ["7.4", "8.0"]), "8.0.2"),
@@ -213,32 +212,6 @@ BUS_PORT_TOO_HIGH = Message("CLUSTER_BUS_PORT_INVALID", 55535, "cluster-port")
 )
 def test_rejects_inconsistent_combinations_of_directives(config, found):
     assert [(one.key, str(one.finding)) for one in directives.find_invalid_settings(config, SCHEMA, "8.0.2")] == found
-
-
-@pytest.mark.parametrize(
-    ("user", "more", "version", "found"),
-    [
-        # Before 7.0, a new user has access to all channels by default.
-        ("app on &news", {}, "6.2", [Message("ACL_PATTERN_AFTER_WILDCARD", "app", "&news", "resetchannels")]),
-        ("app on &news", {"acl-pubsub-default": "resetchannels"}, "6.2", []),
-        ("app on &news", {}, "7.0", []),
-        (
-            "app on &news",
-            {"acl-pubsub-default": "allchannels"},
-            "7.0",
-            [Message("ACL_PATTERN_AFTER_WILDCARD", "app", "&news", "resetchannels")],
-        ),
-        # The commands of a module are unknown to the validator.
-        ("app on +search.find", {}, "7.0", [Message("ACL_COMMAND_UNKNOWN", "app", "search.find", "7.0")]),
-        ("app on +search.find", {"loadmodule": "/usr/lib/redis/search.so"}, "7.0", []),
-        ("app on +search.find", {"include": "/etc/redis/more.conf"}, "7.0", []),
-        # An unknown version is validated as the newest Redis series.
-        ("app on +nosuch", {}, None, [Message("ACL_COMMAND_UNKNOWN", "app", "nosuch", "8.0")]),
-        ("app on +nosuch", {}, "5:*", [Message("ACL_COMMAND_UNKNOWN", "app", "nosuch", "8.0")]),
-    ],
-)
-def test_acl_validation_depends_on_other_directives_and_the_version(user, more, version, found):
-    assert errors_for({"user": user, **more}, version) == found
 
 
 @pytest.mark.parametrize(
@@ -467,8 +440,7 @@ def series_of(line):
 def test_directive_schema_refers_only_to_supported_redis_versions():
     """With an unsupported series, every directive would be rejected on a host whose version is unknown."""
     named = {series for line in LINES.values() for series in series_of(line)}
-    commands = {f"{major}.{minor}" for table in (acl.COMMANDS, acl.MODULE_COMMANDS) for major, minor in table}
-    assert len(named) > 3 and named | commands <= {*schema.SERIES, "valkey"}
+    assert len(named) > 3 and named <= {*schema.SERIES, "valkey"}
 
 
 def test_directive_schema_file_lists_the_supported_redis_versions():

@@ -46,15 +46,15 @@ def detect_instance_drift(spec: InstanceSpec) -> InstanceReport:
         errors += checks.check_tls_ports(spec, state) + checks.check_cluster_bus_address(spec, state)
         errors += checks.check_cluster_config_file(spec, state)
         report = _complete_report(report, spec, state, planned)
-    except (LosesData, fs.UnsafePath) as error:
+    except (LosesData, fs.UnsafePath, acl.RulesRejected) as error:
         errors += error.args
     except UNUSABLE as error:
         errors.append(Finding.from_error("REDIS_CONFIGURATION_FAILED", error))
     except temporary_server.DirectivesRejected:
         rejected = temporary_server.find_rejected_directives(spec.conf_text)
         report = replace(report, rejected=rejected, certificate=certificate.observe_certificate(spec.certificate))
-    except FAILURES:
-        report = replace(report, certificate=certificate.observe_certificate(spec.certificate))
+    except FAILURES as error:
+        report = replace(report, is_config_rejected=isinstance(error, ConfigRejected), certificate=certificate.observe_certificate(spec.certificate))
     return replace(report, errors=errors)
 
 

@@ -85,6 +85,8 @@ class InstanceReport:
     unavailable: list[Finding] | None = None
     # {directive: the reason why the installed server rejects it}
     rejected: dict[str, str] = field(default_factory=dict)
+    # Whether the installed server rejects the new redis.conf without naming a directive.
+    is_config_rejected: bool = False
     # {baseline directive: its value from an included file or a custom template, or None if it is unset}
     baseline_overrides: dict[str, str | list[str] | None] = field(default_factory=dict)
     # The running version, whether a restart is pending, and the errors that a restart would cause.
