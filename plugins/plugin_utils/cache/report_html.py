@@ -45,9 +45,7 @@ def render_page(data: report.Report, template: str) -> str:
         autoescape=True, trim_blocks=True, lstrip_blocks=True, undefined=jinja2.StrictUndefined
     )
     environment.filters.update(
-        count=formatting.format_count,
-        size=formatting.format_size,
-        seconds=formatting.format_duration,
+        count=formatting.format_count, size=formatting.format_size, seconds=formatting.format_duration
     )
     environment.globals.update(
         share=formatting.format_percentage, plural=formatting.format_quantity, percent=report.format_ratio

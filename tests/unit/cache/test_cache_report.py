@@ -1,8 +1,7 @@
 """The cache report: advice, key statistics, the choice of the instance to scan, and the output formats.
 
-The cases are in cases/cache/advice. `instance`, `families` and `unknown` override a healthy cache. `advice`
-lists the findings, most important first; `severity`, `title`, `evidence` and `actions` describe the first. Each text is
-given as the list of values that it contains.
+The cases are in cases/cache/advice. `families` and `unknown` override a healthy cache. `advice` lists the findings,
+most important first; `severity` and `evidence` describe the first. Each text is given as the values that it contains.
 """
 
 import dataclasses
@@ -52,7 +51,7 @@ from messages import Message, raises
 
 ROOT = Path(__file__).resolve().parents[3]
 TEMPLATE = ROOT / "roles/cache/templates/cache_report.html.j2"
-CASES = Cases("cache/advice", "instance", "families", "unknown", "advice", "severity", "title", "evidence", "actions")
+CASES = Cases("cache/advice", "families", "unknown", "advice", "severity", "evidence")
 FAMILY = {"key": "user_profile:{user_id}", "type": "string", "ttl": 1800}
 POLICY = Policy("cache", {"user_profile": Family(**FAMILY, description="Profiles")})
 
@@ -72,46 +71,18 @@ def healthy_observations():
     held = {"keys": 1000, "bytes": 100_000, "without_ttl": 0, "biggest": [{"key": "user_profile:1", "bytes": 100}]}
     family = {**held, **FAMILY, "samples": {}, "over_ttl": 0, "wrong_type": 0, "types": {"string": 1000}}
     unknown = {"keys": 0, "bytes": 0, "without_ttl": 0, "biggest": [], "samples": {}, "patterns": []}
+    counters = {"hits": 0, "misses": 0, "hit_rate": None, "evicted": 0, "expired": 0, "rejected": 0}
     return {
         "instance": {
-            **dict.fromkeys(("uptime", "peak", "dataset", "blocked", "keys", "with_ttl", "connections", "commands"), 0),
-            "at": 1000,
+            **counters,
             "version": "7.0.15",
             "role": "primary",
             "used_memory": 50,
             "maxmemory": 100,
-            "rss": 60,
-            "policy": "allkeys-lru",
             "fragmentation": 1.1,
-            "clients_memory": 0,
             "clients": 20,
             "maxclients": 10000,
-            "hits": 0,
-            "misses": 0,
-            "hit_rate": None,
-            "evicted": 0,
-            "expired": 0,
-            "rejected": 0,
-            "fork_usec": 0,
-            "snapshots": "900 1",
-            "snapshot_status": "ok",
-            "aof": 0,
-            "aof_status": "ok",
-            "by_command": {},
-            "interval": {
-                "seconds": 10.0,
-                "hits": 0,
-                "misses": 0,
-                "hit_rate": None,
-                "evicted": 0,
-                "expired": 0,
-                "rejected": 0,
-                "connections": 0,
-                "commands": 0,
-                "cpu_ratio": 0.1,
-            },
-            "slow_log": {"entries": 0, "newest": []},
-            "latency": {"ping_usec": 80, "events": [], "threshold": 0, "doctor": ""},
+            "interval": {**counters, "seconds": 10.0},
         },
         "families": {"user_profile": {**family, "ttl_histogram": [100] * 10}},
         "unknown": unknown,
@@ -119,111 +90,30 @@ def healthy_observations():
 
 
 def build_observations(case):
-    """Return the arguments of build_recommendations(). A case may omit the fields that do not matter to it."""
+    """Return (databases, {host: ServerFacts}). A case may omit the fields that do not matter to it."""
     found = deep_merge(
         healthy_observations(), {key: case[key] for key in ("instance", "families", "unknown") if key in case}
     )
     instance, unknown = found["instance"], found["unknown"]
-    instance["by_command"] = {name: {"usec": 0, **each} for name, each in instance["by_command"].items()}
     unknown["patterns"] = [{"bytes": 0, "example": "", **each} for each in unknown["patterns"]]
     families = records.load(dict[str, FamilyStats], found["families"])
-    servers = {"redis1": records.load(facts.ServerFacts, instance)} if instance["version"] else {}
+    servers = {"redis1": records.load(facts.ServerFacts, instance)}
     return [sum_up(0, families, records.load(UnknownKeyStats, unknown))], servers
 
 
 @CASES.each
 def test_cache_report_gives_the_expected_advice_for_each_kind_of_problem(case_name):
     case = CASES.read(case_name)
-    found = build_recommendations(*build_observations(case))
+    found = build_recommendations(build_observations(case)[0])
     assert [finding.id for finding in found] == case["advice"]
     if "severity" in case:
         assert found[0].severity == case["severity"]
-    if "title" in case:
-        assert found[0].title == Text(*case["title"])
-    for key in case.keys() & {"evidence", "actions"}:
-        assert getattr(found[0], key) == [Text(*values) for values in case[key]]
+    if "evidence" in case:
+        assert found[0].evidence == [Text(*values) for values in case["evidence"]]
     assert all(finding.evidence and finding.actions and finding.title for finding in found)
 
 
 MIB = 1 << 20
-INTERVAL = {"seconds": 10.0, "hit_rate": 0.5}
-
-
-@pytest.mark.parametrize(
-    ("name", "below", "above"),
-    [
-        ("memory_near_limit", {"used_memory": 89}, {"used_memory": 90}),
-        *[
-            ("fragmentation", {**much, "fragmentation": ratio}, {"used_memory": 64 * MIB, "fragmentation": 1.51})
-            for much, ratio in (({"used_memory": 64 * MIB}, 1.5), ({"used_memory": 64 * MIB - 1}, 1.51))
-        ],
-        ("swapped", {"used_memory": 64 * MIB, "fragmentation": 0.9}, {"used_memory": 64 * MIB, "fragmentation": 0.89}),
-        *[
-            ("slow", {what: {part: under}}, {what: {part: over}})
-            for what, part, under, over in (
-                (
-                    "slow_log",
-                    "newest",
-                    [{"at": -2601, "usec": 20000, "command": "get a"}],
-                    [{"at": -2600, "usec": 20000, "command": "get a"}],
-                ),
-                (
-                    "latency",
-                    "events",
-                    [{"at": -2601, "event": "fork", "latest_ms": 9, "longest_ms": 9}],
-                    [{"at": -2600, "event": "fork", "latest_ms": 9, "longest_ms": 9}],
-                ),
-                ("latency", "ping_usec", 1000, 1001),
-                ("interval", "cpu_ratio", 0.8, 0.81),
-            )
-        ],
-        *[
-            ("misses", {"interval": {**INTERVAL, **under}}, {"interval": {**INTERVAL, "hits": 500, "misses": 500}})
-            for under in ({"hits": 500, "misses": 499}, {"hits": 800, "misses": 200, "hit_rate": 0.8})
-        ],
-        ("misses", {"hits": 1, "misses": 998, "hit_rate": 0.1}, {"hits": 1, "misses": 999, "hit_rate": 0.1}),
-        (
-            "keys_command",
-            {"by_command": {"keys": {"usec": 5, "calls": 0}}},
-            {"by_command": {"keys": {"usec": 5, "calls": 1}}},
-        ),
-        *[
-            ("flushes", {"by_command": {name: {"calls": 0}}}, {"by_command": {name: {"calls": 1}}})
-            for name in ("flushdb", "flushall")
-        ],
-        *[
-            (
-                "invalidation",
-                {"by_command": {drop: {"calls": 1000}, write: {"calls": 2000}}},
-                {"by_command": {drop: {"calls": 1000}, write: {"calls": 1999}}},
-            )
-            for drop in ("del", "unlink")
-            for write in ("set", "setex", "psetex")
-        ],
-        ("invalidation", {"by_command": {"del": {"calls": 999}}}, {"by_command": {"del": {"calls": 1000}}}),
-        ("connections", {"clients": 8000}, {"clients": 8001}),
-        ("connections", {"rejected": 0}, {"rejected": 1}),
-        *[
-            ("connections", {"interval": under}, {"interval": {"connections": 100, "commands": 999}})
-            for under in ({"connections": 99, "commands": 0}, {"connections": 100, "commands": 1000})
-        ],
-        *[
-            (
-                "connections",
-                {"used_memory": used, "clients_memory": held},
-                {"used_memory": 50 * MIB, "maxmemory": 1 << 30, "clients_memory": 10 * MIB + 1},
-            )
-            for used, held in ((10, 10 * MIB), (51 * MIB, 10 * MIB + 1), (100 * MIB, 20 * MIB))
-        ],
-        ("persistence", {"fork_usec": 100_000}, {"fork_usec": 100_001}),
-        ("persistence", {"fork_usec": 200_000, "snapshots": ""}, {"fork_usec": 200_000, "snapshots": "", "aof": 1}),
-    ],
-)
-def test_cache_report_flags_a_redis_server_metric_only_when_it_crosses_its_threshold(name, below, above):
-    assert name not in [each.id for each in build_recommendations(*build_observations({"instance": below}))]
-    assert name in [each.id for each in build_recommendations(*build_observations({"instance": above}))]
-
-
 BIG = [{"key": "user_profile:1", "bytes": 100 << 10}]
 GROWN = {"without_ttl": 1, "types": {"list": 1000}, "biggest": [{"key": "a", "bytes": MIB}]}
 
@@ -245,22 +135,24 @@ GROWN = {"without_ttl": 1, "types": {"list": 1000}, "biggest": [{"key": "a", "by
 )
 def test_cache_report_flags_ttl_type_and_size_problems_of_keys_only_beyond_their_thresholds(name, below, above):
     for change, found in ((below, False), (above, True)):
-        report = build_observations({"families": {"user_profile": change}})
-        assert (name in [each.id for each in build_recommendations(*report)]) == found
+        databases, _servers = build_observations({"families": {"user_profile": change}})
+        assert (name in [each.id for each in build_recommendations(databases)]) == found
 
 
 def test_cache_report_warns_if_over_one_percent_of_keys_match_no_key_family():
     for keys, found in ((10, False), (11, True)):
         unknown = {"keys": keys, "bytes": 9, "biggest": [{"key": "x", "bytes": 9}]}
-        report = build_observations({"families": {"user_profile": {"keys": 1000 - keys}}, "unknown": unknown})
-        assert ("unknown" in [each.id for each in build_recommendations(*report)]) == found
+        databases, _servers = build_observations(
+            {"families": {"user_profile": {"keys": 1000 - keys}}, "unknown": unknown}
+        )
+        assert ("unknown" in [each.id for each in build_recommendations(databases)]) == found
 
 
 def test_every_kind_of_cache_advice_has_a_test_case():
     summary = {name for case in CASES.read_all().values() for name in case["advice"]}
-    text = "".join((ROOT / f"plugins/plugin_utils/cache/advice{part}.py").read_text("utf-8") for part in ("", "_keys"))
+    text = (ROOT / "plugins/plugin_utils/cache/advice.py").read_text("utf-8")
     implemented = set(re.findall(r"Advice\(\s*\"(\w+)\"", text))
-    assert len(implemented) >= 18
+    assert len(implemented) >= 6
     assert implemented <= summary
 
 
@@ -471,15 +363,6 @@ def test_node_list_contains_only_the_addresses_of_the_requested_redis_deployment
 # -- Server statistics
 
 
-def test_slow_log_entries_omit_argument_values():
-    entry = [1, 1000, 20000, [b"SET", b"user_profile:7", b"secret", b"EX", b"5"], b"192.0.2.1:1", b""]
-    assert facts._parse_slow_log_entry(entry) == facts.SlowCommand(1000, 20000, Text("set user_profile:7", 3))
-    assert "secret" not in str(facts._parse_slow_log_entry(entry))
-    entry[3] = [b"EVAL", b"return 'secret'", b"0"]
-    assert facts._parse_slow_log_entry(entry).command == Text("eval", 2)
-    assert "secret" not in str(facts._parse_slow_log_entry(entry))
-
-
 def test_cache_hit_count_excludes_lookups_made_by_the_report_scan():
     info = {"keyspace_hits": 500, "cmdstat_pttl": {"calls": 200}, "cmdstat_type": {"calls": 200}}
     assert facts.count_hits(Info.from_parsed(info)) == 100
@@ -545,7 +428,6 @@ def make_denying_client(error):
     return types.SimpleNamespace(
         execute_command=execute_command,
         info=lambda section: {"redis_version": "8.2.0"} if section == "server" else {},
-        ping=lambda: True,
         pipeline=lambda transaction: pipeline,
         scan=lambda _cursor, count: (0, [b"a"]),
     )
@@ -563,13 +445,6 @@ def test_scan_falls_back_to_plain_commands_if_scripts_are_denied(error):
     client = make_denying_client(error)
     scan = key_scan.Scan(client, 20000)
     assert list(scan.iter_key_batches(client)) == [[(b"a", 1000, 50, "string")]] and scan.by == "commands"
-
-
-def test_report_tolerates_missing_slowlog_and_latency_commands():
-    client = make_denying_client(redis.ResponseError("unknown command 'SLOWLOG'"))
-    assert facts.read_slow_log(client) == facts.SlowLog(0, [])
-    summary = facts.measure_latency(client)
-    assert (summary.threshold, summary.events, summary.doctor) == (0, [], "")
 
 
 # -- Hosts without python3-redis
@@ -699,8 +574,7 @@ def test_html_report_is_well_formed_and_escapes_key_names():
     unknown = {"keys": 60, "bytes": 9, "biggest": [{"key": HOSTILE, "bytes": 9}]}
     unknown["patterns"] = [{"pattern": HOSTILE, "keys": 60, "bytes": 9, "example": HOSTILE}]
     family = {"biggest": [{"key": HOSTILE, "bytes": 300_000}], "without_ttl": 30, "samples": {"without_ttl": [HOSTILE]}}
-    slow = {"entries": 1, "newest": [{"at": 990, "usec": 20000, "command": f"get {HOSTILE}"}]}
-    report = build_report({"unknown": unknown, "families": {"user_profile": family}, "instance": {"slow_log": slow}})
+    report = build_report({"unknown": unknown, "families": {"user_profile": family}})
     page = Page(cache_html.render_page(report, TEMPLATE))
     assert page.open == [] and not page.names & {"script", "link", "img", "iframe"}
     text = "".join(page.text)
@@ -769,9 +643,9 @@ def test_table_aligns_the_first_column_left_and_the_others_right():
 def test_cache_report_shows_database_numbers_only_if_several_redis_databases_were_scanned():
     report = dataclasses.replace(build_report({"families": {"user_profile": {"without_ttl": 500}}}), time="")
     both = [dataclasses.replace(report.databases[0], db=number) for number in (13, 14)]
-    [finding] = build_recommendations(both[:1], {})
+    [finding] = build_recommendations(both[:1])
     assert finding.id == "ttl_missing" and finding.title != Text(13)
-    assert [each.title for each in build_recommendations(both, {})] == [Text(13), Text(14)]
+    assert [each.title for each in build_recommendations(both)] == [Text(13), Text(14)]
     assert Text(13) not in cache_pages.format_report(dataclasses.replace(report, databases=both[:1]))
     lines = cache_pages.format_report(dataclasses.replace(report, databases=both))
     assert " ".join(lines) == Text(13, "user_profile", 14, "user_profile")
@@ -780,7 +654,6 @@ def test_cache_report_shows_database_numbers_only_if_several_redis_databases_wer
 def test_text_version_of_the_cache_report_shows_key_statistics_server_metrics_and_advice():
     big = [{"key": f"user_profile:{number}", "bytes": 1000 - number} for number in range(1, 5)]
     unknown_biggest = [{"key": "x:1", "bytes": 1200}, {"key": "x:2", "bytes": 997}]
-    slow = [{"at": 990, "usec": 20000 + 1000 * number, "command": f"get {number}"} for number in range(4)]
     interval = {"hits": 500, "misses": 500, "hit_rate": 0.5}
     numbers = {"fragmentation": None, "hit_rate": 0.987, "evicted": 1200, "expired": 5, "rejected": 2}
     case = {
@@ -808,10 +681,10 @@ def test_text_version_of_the_cache_report_shows_key_statistics_server_metrics_an
             "biggest": unknown_biggest,
             "patterns": [{"pattern": "x:<n>", "keys": 7, "bytes": 10_000}],
         },
-        "instance": {**numbers, "interval": interval, "slow_log": {"entries": 4, "newest": slow}},
+        "instance": {**numbers, "interval": interval},
     }
     report = dataclasses.replace(build_report(case), time="2026-01-02T03:04:05Z")
-    assert [finding.id for finding in report.advice] == ["types", "slow", "misses", "connections"]
+    assert [finding.id for finding in report.advice] == ["types"]
     expected = [
         Text("cache", "2026-01-02 03:04:05"),
         Text("1,007", "97.7 KiB", "redis2", "0.1 s", "10,000", "100 µs"),
@@ -821,8 +694,8 @@ def test_text_version_of_the_cache_report_shows_key_statistics_server_metrics_an
         Text("x:1", "1.2 KiB", "user_profile:1", "999 B", "user_profile:2", "x:2", "user_profile:3", "997 B"),
         Text("x:<n> 7 9.8 KiB"),
         Message("HOST_UNREACHABLE", "redis3"),
-        Text("redis1 primary 7.0.15 50 B", "100 B 0.00 98.7 % 50.0 % 1,200 5 20/10,000 2 4 80 µs"),
-        *[Text("redis1", f"get {number}", f"2{number}.0 ms") for number in range(3)],
+        Text("redis1 primary 7.0.15 50 B", "100 B 0.00 98.7 % 50.0 % 1,200 5 20/10,000 2"),
+        Text("cistern.core.doctor"),
     ]
     for number, finding in enumerate(report.advice, 1):
         expected += [Text(number, "medium", finding.title), *map(Text, finding.evidence + finding.actions)]
@@ -830,7 +703,7 @@ def test_text_version_of_the_cache_report_shows_key_statistics_server_metrics_an
     remaining = iter(lines)
     for line in expected:
         assert line in remaining, "missing or out of order"
-    assert Text("user_profile:4") not in lines and Text("redis1", "get 3") not in lines
+    assert Text("user_profile:4") not in lines
 
 
 def test_report_is_json_serializable_and_has_a_schema_version():

@@ -91,11 +91,7 @@ def compare_samples(before: Sample, after: Sample) -> Interval:
     if min(changes) < 0:  # The server was restarted.
         changes = [0] * len(changes)
     change, seconds = Counters(*changes), max(after.at - before.at, 1e-3)
-    return Interval(
-        **vars(change),
-        seconds=round(seconds, 1),
-        hit_rate=compute_hit_rate(change.hits, change.misses),
-    )
+    return Interval(**vars(change), seconds=round(seconds, 1), hit_rate=compute_hit_rate(change.hits, change.misses))
 
 
 def count_hits(info: Info) -> int:

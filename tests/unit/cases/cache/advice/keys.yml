@@ -63,3 +63,10 @@ reports_ttl_longer_than_policy:
   families: {user_profile: {over_ttl: 1000}}
   advice: [ttl_over]
   evidence: [[user_profile, '1,000', '1,000', 30 min]]
+
+healthy_cache_gets_no_advice:
+  advice: []
+
+sorts_advice_by_importance:
+  families: {user_profile: {over_ttl: 1000, without_ttl: 30, types: {list: 1000}, biggest: [{key: 'user_profile:7', bytes: 2097152}]}}
+  advice: [ttl_missing, leak, ttl_over, big_values]
