@@ -51,8 +51,8 @@ STRICTER = {
     "malformed value": (0.01, "VAR_NOT_SCALAR|VAR_INVALID_FORMAT save|REDIS_RENAME_MALFORMED"),
 }
 
-# The errors that a run finds with the temporary server, because the controller has no list of commands or ACL rules.
-LEFT_TO_SERVER = re.compile("No such command in rename-command|Target command name already exists|user declaration|ACL")
+# The controller has no list of commands, and a run rejects the directive `user` whatever its value.
+LEFT_TO_SERVER = re.compile(r"No such command in rename|Target command name already exists|>>> 'user\b|loading ACLs")
 
 # Test-only directives that Redis 6 lists. Later versions hide them, and the schema omits them.
 FOR_TESTS = {"key-load-delay", "rdb-key-save-delay", "use-exit-on-panic", "watchdog-period"}

@@ -111,7 +111,9 @@ def is_rule_supported(rule: str, version: str | None) -> bool:
 def remove_unsupported_acl_rules(users: Iterable[User], version: str | None) -> list[User]:
     """Return the ACL users without the rules that this Redis version lacks."""
     return [
-        dataclasses.replace(user, rules=" ".join(word for word in user.rules.split() if is_rule_supported(word, version)))
+        dataclasses.replace(
+            user, rules=" ".join(word for word in user.rules.split() if is_rule_supported(word, version))
+        )
         for user in users
     ]
 

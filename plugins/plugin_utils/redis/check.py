@@ -312,7 +312,9 @@ def _validate_instance(instance: Instance, observed: RedisObservation | None) ->
         *tls_checks.validate_tls(instance, version),
         *tls_checks.find_certificate_errors(CertificateHolder(instance, instance)),
         *instance_checks.reject_downgrade(instance, observed),
-        *user_checks.locate_rejected_rules(instance, observed.instance.errors if observed and observed.instance else ()),
+        *user_checks.locate_rejected_rules(
+            instance, observed.instance.errors if observed and observed.instance else ()
+        ),
         *user_checks.find_users_that_can_redirect_sentinels(instance, version),
     ]
 

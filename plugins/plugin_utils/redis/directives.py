@@ -27,7 +27,10 @@ SUPPORTED_VERSIONS = ("6.0", "6.2", "7.0", "7.2", "7.4", "valkey 8.0", "8.0")
 NEWEST_SERIES = (8, 0)
 # The errors that a later version may not have.
 VERSION_DEPENDENT_CODES = (
-    "REDIS_DIRECTIVE_TOO_NEW", "REDIS_DIRECTIVE_VALKEY_ONLY", "VAR_INVALID_CHOICE", "VAR_OUT_OF_RANGE"
+    "REDIS_DIRECTIVE_TOO_NEW",
+    "REDIS_DIRECTIVE_VALKEY_ONLY",
+    "VAR_INVALID_CHOICE",
+    "VAR_OUT_OF_RANGE",
 )
 # The temporary server does not enforce the bounds of these directives (see data/directives.yml).
 OWN_BOUNDS = ("databases", "hz", "maxclients", "port", "tls-port")

@@ -51,7 +51,7 @@ def test_refuses_all_invalid_rules_before_any_change(instance):
 
 
 def test_masks_passwords_and_hashes_that_the_server_quotes(instance):
-    rules = [f"<{SECRET}", f"<a':{SECRET}", f"#{SECRET}", f"!{'ab' * 32}", f"(+get >{SECRET})", f"(>{SECRET}"]
+    rules = [f"<old-{SECRET}", f"<a':{SECRET}", f"#{SECRET}", f"!{'ab' * 32}", f"(+get >{SECRET})", f"(>{SECRET}"]
     declare_users(instance, rules)
     errors = instance.observe().errors
     assert errors == [Message("ACL_RULES_REJECTED")] * len(rules)

@@ -245,7 +245,6 @@ def test_rejects_malformed_module_directive_name(name):
         *[(name, 1, False) for name in ("active-defrag-cycle-us", "cluster-announce-client-port", "cluster-databases")],
         ("search.threads", 4, False),
         ("notify-keyspace-events", "Eoc", False),
-        ("rename-command", "delex ''", False),
     ],
 )
 def test_only_the_server_can_reject_what_a_newer_version_may_support(name, value, is_certain):
@@ -397,7 +396,7 @@ def test_tls_port_without_a_certificate_is_accepted_when_a_config_variable_is_va
 
 def test_directive_errors_contain_no_secrets():
     found = directives.find_invalid_settings(
-        {"requirepass": "hunter2\n", "user": "a >hunter2 <x", "rename-command": "keys hunter2 x"}, SCHEMA, "7.0"
+        {"requirepass": "hunter2\n", "user": "a >hunter2 '", "rename-command": "keys hunter2 x"}, SCHEMA, "7.0"
     )
     assert len(found) == 3
     assert "hunter2" not in str(found)

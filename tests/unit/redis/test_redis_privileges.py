@@ -5,7 +5,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.topology import
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import acl_rules
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import acl, deployments, user_checks, users
 from messages import Message
-from redis_specs import build_spec
+from redis_specs import build_instance, build_spec
 
 
 @pytest.mark.parametrize(
@@ -25,6 +25,29 @@ def test_warns_if_an_application_gets_an_administrative_login(user, expected):
 @pytest.mark.parametrize("rules", [acl_rules.build_application_rules({}, True), acl_rules.WARMING])
 def test_cache_users_cannot_become_administrators_on_any_version(rules):
     assert not acl.list_admin_commands(rules) and not acl.can_announce_primary(rules, True)
+
+
+@pytest.mark.parametrize(
+    ("rules", "version", "expected"),
+    [
+        ("+get nopass\0x", None, [Message("VAR_LINE_BREAK", "app")]),
+        ("(>hidden +get)", None, [Message("ACL_RULE_SETS_PASSWORD", "app")]),
+        ("(+get #hidden)", None, [Message("ACL_RULE_SETS_PASSWORD", "app")]),
+        ('(~"a)', None, [Message("ACL_RULE_HAS_QUOTE", "app")]),
+        ("%~x", "7.0.15", [Message("ACL_KEY_RULE_MALFORMED", "app", "'%~x'")]),
+        ("(% +get)", None, [Message("ACL_KEY_RULE_MALFORMED", "app")]),
+        ("%R~x (%rw~y)", "7.0.15", []),
+        ("&x", "6.0.16", [Message("ACL_CHANNELS_UNSUPPORTED", "app", "'&x'")]),
+        ("allchannels", "6.0", [Message("ACL_CHANNELS_UNSUPPORTED", "app", "'allchannels'")]),
+        ("resetchannels &x", "6.2", []),
+        ("&x", None, []),
+    ],
+)
+def test_rejects_unsafe_rules_without_a_server(rules, version, expected):
+    instance = build_instance(redis_users=[{"name": "app", "rules": rules, "password": "password-of-the-application"}])
+    errors = list(user_checks.validate_users(instance, version))
+    assert errors == expected
+    assert "hidden" not in str(errors)
 
 
 def test_deployments_that_share_sentinels_indirectly_have_one_sentinel_administrator():

@@ -54,7 +54,11 @@ def detect_instance_drift(spec: InstanceSpec) -> InstanceReport:
         rejected = temporary_server.find_rejected_directives(spec.conf_text)
         report = replace(report, rejected=rejected, certificate=certificate.observe_certificate(spec.certificate))
     except FAILURES as error:
-        report = replace(report, is_config_rejected=isinstance(error, ConfigRejected), certificate=certificate.observe_certificate(spec.certificate))
+        report = replace(
+            report,
+            is_config_rejected=isinstance(error, ConfigRejected),
+            certificate=certificate.observe_certificate(spec.certificate),
+        )
     return replace(report, errors=errors)
 
 

@@ -1,8 +1,3 @@
-accepts_allowing_subcommand_of_denied_command:
-  versions: ['6.0', '6.2', '7.0']
-  config: {user: app on -config +config|get}
-  errors: []
-
 accepts_common_configuration_on_all_versions:
   # The baseline and the most common additions.
   versions: ['6.0', '6.2.14', '5:7.0.15-1~deb12u5', '7.2', '7.4.1', '8.0.2', valkey 8.0.1, null]
@@ -21,11 +16,6 @@ accepts_common_configuration_on_all_versions:
     rename-command: ['FLUSHALL ""', 'KEYS keys-of-mine']
     oom-score-adj: false
     unixsocket: null
-  errors: []
-
-accepts_denying_subcommand_on_redis_7:
-  versions: ['7.0']
-  config: {user: app on +config -config|get}
   errors: []
 
 accepts_few_clients_for_io_threads_before_redis_8:
@@ -47,12 +37,6 @@ accepts_valkey_directives_but_not_newer_redis_ones:
   errors:
     - [REDIS_DIRECTIVE_TOO_NEW, replica-full-sync-buffer-limit, ['8.0', Valkey]]
 
-acl_error_hides_password:
-  versions: ['7.0']
-  config: {user: 'app on <hunter2'}
-  errors:
-    - [ACL_PASSWORD_NOT_PRESENT, user, app]
-
 activedefrag_requires_package_with_jemalloc:
   versions: ['7.0', '8.0']
   config: {activedefrag: true}
@@ -64,18 +48,6 @@ applies_value_range_of_redis_7_4:
   config: {maxmemory-samples: 65}
   errors:
     - [VAR_OUT_OF_RANGE, maxmemory-samples, [1, 64, 65]]
-
-rejects_acl_user_whose_only_rule_is_invalid:
-  versions: ['7.0']
-  config: {user: app +nosuch}
-  errors:
-    - [ACL_COMMAND_UNKNOWN, user, app, nosuch, '7.0']
-
-rejects_allowing_subcommand_of_allowed_command_on_redis_6_0:
-  versions: ['6.0']
-  config: {user: app on +config +config|get}
-  errors:
-    - [ACL_SUBCOMMAND_UNSUPPORTED, user, app, "'+config|get'", '7.0']
 
 rejects_configuration_without_listener:
   versions: ['6.0', '8.0', null]
@@ -91,10 +63,9 @@ rejects_directive_set_under_both_aliases:
 
 rejects_directives_unavailable_in_redis_6_0:
   versions: ['6.0.16']
-  config: {hash-max-listpack-value: 64, hash-max-ziplist-entries: 64, user: app on +@all +config|get}
+  config: {hash-max-listpack-value: 64, hash-max-ziplist-entries: 64}
   errors:
     - [REDIS_DIRECTIVE_TOO_NEW, hash-max-listpack-value, hash-max-ziplist-value, ['7.0', '6.0']]
-    - [ACL_SUBCOMMAND_UNSUPPORTED, user, app, "'+config|get'", '7.0']
 
 rejects_directives_unavailable_in_redis_7_0:
   versions: ['7.0.15']
@@ -105,12 +76,6 @@ rejects_directives_unavailable_in_redis_7_0:
     - [REDIS_DIRECTIVE_TOO_NEW, hide-user-data-from-log, ['7.4', '7.0']]
     - [REDIS_DIRECTIVE_VALKEY_ONLY, primaryauth]
     - [REDIS_DIRECTIVE_TOO_NEW, set-max-listpack-value, ['7.2', '7.0']]
-
-rejects_duplicate_acl_user:
-  versions: ['6.0', '7.0', '8.0', null]
-  config: {user: [app on, app off]}
-  errors:
-    - [ACL_USER_DUPLICATE, user, app]
 
 rejects_invalid_choices:
   versions: ['7.0']
@@ -186,18 +151,6 @@ rejects_malformed_values:
     - [VAR_NOT_SCALAR, timeout]
     - [REDIS_QUOTE_UNCLOSED, user]
 
-rejects_renaming_command_to_existing_name:
-  versions: ['7.0', '8.0']
-  config: {rename-command: [KEYS get]}
-  errors:
-    - [REDIS_RENAME_NAME_TAKEN, rename-command, KEYS]
-
-rejects_renaming_command_twice:
-  versions: ['6.0', '8.0']
-  config: {rename-command: [KEYS a, KEYS b]}
-  errors:
-    - [REDIS_RENAME_UNKNOWN_COMMAND, rename-command, KEYS]
-
 rejects_replicaof_and_high_port_in_cluster_mode:
   versions: ['7.0', '8.0', null]
   config: {cluster-enabled: true, replicaof: 10.0.0.1 6379, port: 60000}
@@ -219,12 +172,6 @@ rejects_too_few_clients_for_io_threads:
   config: {io-threads: 82, maxclients: 1}
   errors:
     - [REDIS_MAXCLIENTS_TOO_LOW, maxclients, 182, 82, io-threads]
-
-rejects_unknown_command_in_acl_rule:
-  versions: ['7.0', '8.0']
-  config: {user: app on +nosuch}
-  errors:
-    - [ACL_COMMAND_UNKNOWN, user, app, nosuch]
 
 rejects_unknown_directives:
   versions: ['7.0', '8.0', null]

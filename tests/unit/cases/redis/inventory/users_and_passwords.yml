@@ -124,7 +124,7 @@ reports_all_user_errors_together:
           - {name: default, rules: +@all, password: sixteen-letters-1}
           - {name: cistern-mine, rules: +@all, password: sixteen-letters-2}
           - {name: two words, rules: +@all, password: sixteen-letters-3}
-          - {name: cart, rules: '~cart:* +@red', password: sixteen-letters-4}
+          - {name: cart, rules: '%~cart:* +@read', password: sixteen-letters-4}
           - {name: twice, rules: +get, password: sixteen-letters-5}
           - {name: twice, rules: +set, password: sixteen-letters-6}
           - {name: without, rules: +get}
@@ -137,7 +137,7 @@ reports_all_user_errors_together:
     - [ACL_USER_NAME_RESERVED, redis_users, default, redis_password, '[a]']
     - [ACL_USER_PREFIX_RESERVED, redis_users, cistern-mine, cistern-, '[a]']
     - [ACL_USER_NAME_INVALID, redis_users, "'two words'", '[a]']
-    - [ACL_CATEGORY_UNKNOWN, redis_users, cart, "'@red'", '[a]']
+    - [ACL_KEY_RULE_MALFORMED, redis_users, cart, "'%~cart:*'", '[a]']
     - [ACL_USER_DUPLICATE, redis_users, twice, '[a]']
     - [ACL_PASSWORD_MISSING, redis_users, without, '[a]']
     - [VAR_PASSWORD_TOO_SHORT, redis_users, short, 6, 16, '[a]']

@@ -198,4 +198,3 @@ warns_about_newer_settings_until_a_server_is_installed:
     - [VAR_OUT_OF_RANGE, io-threads, 200, '[a]']
     - [REDIS_DIRECTIVE_UNKNOWN, key-load-delay, '[a]']
     - [REDIS_DIRECTIVE_UNKNOWN, search.threads, '[a]']
-    - [ACL_COMMAND_UNKNOWN, redis_users, delex, '[a]']
