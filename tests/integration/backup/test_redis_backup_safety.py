@@ -24,6 +24,7 @@ def list_libraries(server):
     return sorted(library[1] for library in server.call("FUNCTION", "LIST"))
 
 
+@pytest.mark.smoke
 def test_retention_keeps_the_last_good_backup_after_flushall(network):
     deployment, jobs = create(network)
     server, job = deployment.instances[0], jobs["cache1"]

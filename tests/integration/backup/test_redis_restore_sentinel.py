@@ -114,6 +114,7 @@ def test_restore_includes_or_excludes_selected_key_families(job, data, assert_se
     assert_serves({key: value for key, value in data.backed_up.items() if key[1] == "user_online:1"})
 
 
+@pytest.mark.smoke
 def test_refused_restore_leaves_the_data_unchanged(job, primary, data, assert_serves):
     with raises(ModuleFailed, "BACKUP_NOT_FOUND", "1234abcd"):
         job.restore("1234abcd")

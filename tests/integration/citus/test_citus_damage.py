@@ -1,5 +1,6 @@
 """Lost data and nodes with the wrong identity, as the modules on the coordinator see them."""
 
+import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus import client
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.node import find_restored_cluster_problems
 from ansible_collections.cistern.core.plugins.module_utils.citus.spec import Connection
@@ -21,6 +22,7 @@ def assert_reported_and_refused(cluster, worker, *problem):
             cluster.run(module, **options)
 
 
+@pytest.mark.smoke
 def test_health_check_reports_a_dropped_shard_or_wiped_worker_and_cluster_changes_are_refused(cluster):
     worker = cluster.workers[0]
     assert cluster.run("citus_node")["health"] == []
@@ -36,6 +38,7 @@ def test_health_check_reports_a_dropped_shard_or_wiped_worker_and_cluster_change
     assert_reported_and_refused(cluster, worker, "CITUS_NODE_DATA_LOST", worker.name, 10, "cistern.core.citus_restore")
 
 
+@pytest.mark.smoke
 def test_workers_are_not_added_to_a_coordinator_that_lost_its_data(cluster):
     erase(cluster.coordinator)
     for check in (True, False):

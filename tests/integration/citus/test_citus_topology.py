@@ -2,6 +2,7 @@
 
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
 from local_citus import TIMEOUT_SECONDS
 from local_host import ModuleFailed
 from messages import Message, raises
@@ -61,6 +62,7 @@ def assert_removal_refused(cluster, error, **options):
     assert cluster.shard_counts() == before and cluster.should_have_shards()[leaving]
 
 
+@pytest.mark.smoke
 def test_refuses_to_drain_a_worker_if_a_table_has_no_replica_identity(empty_cluster):
     empty_cluster.sql("CREATE TABLE keyless (id bigint)")
     empty_cluster.sql("SELECT create_distributed_table('keyless', 'id', shard_count := 8)")

@@ -2,11 +2,13 @@
 
 from unittest import mock
 
+import pytest
 from local_host import ModuleFailed
 from local_redis import PASSWORD, start_cluster
 from messages import extract_codes, raises
 
 
+@pytest.mark.smoke
 def test_forced_failover_must_be_confirmed_with_the_name_of_the_lost_primary(network):
     primary, replica = nodes = start_cluster(network, shards=1, replicas=1)
     deployment = {"name": "feed", "mode": "cluster", "nodes": [node.member for node in nodes]}

@@ -1,5 +1,6 @@
 """Membership changes preserve keys and function libraries, or are refused."""
 
+import pytest
 import redis
 from local_deployment import Deployment
 from local_host import ModuleFailed
@@ -32,6 +33,7 @@ def count_keys(nodes):
     return sum(node.call("DBSIZE") for node in nodes)
 
 
+@pytest.mark.smoke
 def test_new_shard_receives_the_redis_function_libraries(network):
     nodes = start_cluster(network, 2)
     for number, node in enumerate(nodes):
@@ -53,6 +55,7 @@ def test_new_shard_receives_the_redis_function_libraries(network):
     assert not configure(nodes)["changed"]
 
 
+@pytest.mark.smoke
 def test_resharding_refuses_to_exceed_maxmemory_of_the_target_node(network):
     nodes = start_cluster(network, 1)
     fill(nodes[0], 200, 100_000)
@@ -66,6 +69,7 @@ def test_resharding_refuses_to_exceed_maxmemory_of_the_target_node(network):
     assert "CLUSTER_KEYS_EVICTED" in extract_codes(result["notes"])
 
 
+@pytest.mark.smoke
 def test_slots_of_a_lost_shard_are_reassigned_only_after_confirmation(network):
     nodes = start_cluster(network, 3, directives=FAST)
     fill(nodes[0], 90)
@@ -113,6 +117,7 @@ def test_refuses_to_change_the_cluster_config_file_of_an_existing_node(network):
     assert Message("CLUSTER_CONFIG_FILE_DIFFERS", "nodes-6379.conf") in node.observe().errors
 
 
+@pytest.mark.smoke
 def test_standalone_server_with_keys_needs_confirmation_to_join_a_cluster(network):
     deployment = Deployment(network).converge()
     [server] = deployment.instances

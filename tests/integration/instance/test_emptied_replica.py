@@ -38,6 +38,7 @@ def switch_over(replica, deployment, check=False):
 
 
 @pytest.mark.parametrize("mode", ["replication", "cluster"])
+@pytest.mark.smoke
 def test_switchover_is_refused_until_the_replica_has_copied_the_data_again(network, mode):
     primary, replica, deployment = start_pair_with_emptied_replica(network, mode)
     for check in (True, False):

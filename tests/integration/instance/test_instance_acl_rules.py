@@ -27,6 +27,7 @@ def has_secret(error):
     return bool(re.search(f"{SECRET}|[0-9a-f]{{64}}", str(error)))
 
 
+@pytest.mark.smoke
 def test_refuses_all_invalid_rules_before_any_change(instance):
     declare_users(instance, ["+get"])
     instance.configure()

@@ -66,6 +66,7 @@ def test_save_directives_from_an_included_file_are_reapplied_after_config_rewrit
     assert instance.get_config("save") == "100 1 10 100" and reconfigure(change) == []
 
 
+@pytest.mark.smoke
 def test_risky_settings_in_an_included_conf_file_are_refused(instance, included, reconfigure):
     write_keys(instance)
     before = instance.config_file.read_text()

@@ -77,6 +77,7 @@ def test_directives_and_acl_rules_of_packaged_modules_are_applied(packaged):
 
 
 @pytest.mark.parametrize("state", ["running", "stopped", "stopped with an invalid file"])
+@pytest.mark.smoke
 def test_refuses_to_unload_a_module_from_a_server_with_data(packaged, state):
     if state != "running":
         packaged.service.stop()

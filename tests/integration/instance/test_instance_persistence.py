@@ -42,6 +42,7 @@ def test_restart_without_persistence_keeps_the_keys_and_leaves_no_snapshot(insta
     assert not (instance.data_directory / "dump.rdb").exists()
 
 
+@pytest.mark.smoke
 def test_data_directory_can_be_changed_only_while_redis_has_no_keys(instance, reconfigure):
     target, link = instance.host.make_directory("/srv"), instance.host.path("/link")
     link.symlink_to(target)
@@ -54,6 +55,7 @@ def test_data_directory_can_be_changed_only_while_redis_has_no_keys(instance, re
     assert instance.get_config("dir") == str(target / "data") and reconfigure({}) == []
 
 
+@pytest.mark.smoke
 def test_running_redis_is_not_switched_to_a_data_directory_that_already_contains_data(instance, reconfigure):
     write_keys(instance)
     instance.call("SAVE")

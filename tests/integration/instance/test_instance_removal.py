@@ -31,6 +31,7 @@ def has_snapshot_with_key(server):
 
 
 @pytest.mark.parametrize("mode", ["replication", "cluster"])
+@pytest.mark.smoke
 def test_refuses_to_remove_the_last_running_server_with_the_data(network, mode):
     primary, replica = start_pair(network, mode)
     assert remove(replica, [primary], mode, check=True)["changed"]
@@ -55,6 +56,7 @@ def test_refuses_to_remove_a_stopped_server_that_has_newer_data(network):
     assert has_snapshot_with_key(replica)
 
 
+@pytest.mark.smoke
 def test_refuses_to_remove_a_replica_that_the_primary_needs_to_accept_writes(network):
     primary, replica = start_pair(network)
     spare = start_replica(network, primary)
@@ -70,6 +72,7 @@ def test_refuses_to_remove_a_replica_that_the_primary_needs_to_accept_writes(net
     assert not replica.service.pid
 
 
+@pytest.mark.smoke
 def test_refuses_to_remove_a_replica_together_with_its_primary(network):
     primary, replica = start_pair(network)
     remaining = start_replica(network, primary)

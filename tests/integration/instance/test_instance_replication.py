@@ -1,5 +1,6 @@
 """Replication without Sentinel: the servers determine the primary, and no role change discards keys."""
 
+import pytest
 from local_host import ModuleFailed
 from local_keys import KEYS, wait_for_keys, write_keys
 from messages import Message, raises
@@ -56,6 +57,7 @@ def test_detached_instance_with_its_own_keys_is_not_made_a_replica_again(deploym
     assert detached.is_primary() and detached.call("GET", "unique") == "1"
 
 
+@pytest.mark.smoke
 def test_instance_with_keys_is_not_made_a_replica_of_an_unreachable_primary(deployment):
     primary, detached, _ = deployment.instances
     detached.call("REPLICAOF", "NO", "ONE")

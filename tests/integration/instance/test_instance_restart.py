@@ -17,6 +17,7 @@ def read_drop_ins(instance):
     return {path: path.read_text() for path in instance.host.path("/etc/systemd").rglob("*.conf")}
 
 
+@pytest.mark.smoke
 def test_restart_is_refused_in_advance_when_the_disk_is_full(instance, monkeypatch):
     write_keys(instance)
     monkeypatch.setattr(fs, "read_free_bytes", lambda _path: 4096)
@@ -25,6 +26,7 @@ def test_restart_is_refused_in_advance_when_the_disk_is_full(instance, monkeypat
     assert instance.observe().errors == [Message("REDIS_DISK_SPACE_LOW", instance.data_directory, "4.0 KiB")]
 
 
+@pytest.mark.smoke
 def test_redis_is_not_restarted_while_it_cannot_save_an_rdb_snapshot(instance, reconfigure):
     write_keys(instance)
     pid, snapshot = instance.service.pid, instance.data_directory / "dump.rdb"
@@ -51,6 +53,7 @@ def test_aof_still_loads_after_a_command_is_renamed_or_the_database_count_is_low
     assert instance.call("DBSIZE") == KEYS
 
 
+@pytest.mark.smoke
 def test_config_rollback_after_a_failed_restart_preserves_keys_acl_users_and_runtime_settings(instance, reconfigure):
     instance.variables["redis_users"] = [{"name": "cart", "rules": "+ping", "password": "password of the cart"}]
     reconfigure({"appendonly": True, "rename-command": ['KEYS ""']})

@@ -20,6 +20,7 @@ def fill(server):
 
 
 @pytest.mark.parametrize("state", ["running", "stopped"])
+@pytest.mark.smoke
 def test_lowering_maxmemory_below_usage_needs_confirmation_and_makes_a_safety_copy(instance, network, state):
     deployment, original = instance.deployment, instance.config_file.read_text()
     fill(instance)
@@ -54,6 +55,7 @@ def test_full_cache_can_be_reconfigured_without_confirmation_if_maxmemory_is_unc
     assert instance.call("DBSIZE")
 
 
+@pytest.mark.smoke
 def test_shrinking_a_cache_warns_and_needs_confirmation_only_for_an_implausible_limit(instance, reconfigure):
     reconfigure({"maxmemory": "64mb"})
     with instance.client() as client:

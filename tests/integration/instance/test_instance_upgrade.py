@@ -64,6 +64,7 @@ def test_upgrade_is_refused_before_the_installation_when_the_disk_is_full(networ
     assert plan()[0] == [Message("REDIS_DISK_SPACE_LOW", instance.data_directory)]
 
 
+@pytest.mark.smoke
 def test_server_is_not_restarted_with_an_older_series_even_if_confirmed(network, monkeypatch):
     deployment = Deployment(network, cistern_confirm="cache,cache1").converge()
     [instance] = deployment.instances

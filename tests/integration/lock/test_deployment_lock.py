@@ -32,6 +32,7 @@ def read_leases(directory):
     return {path.parts[-3]: json.loads(path.read_text()) for path in directory.glob("*/redis-cache/*.json")}
 
 
+@pytest.mark.smoke
 def test_only_one_of_two_concurrent_runs_acquires_the_deployment_lock(start, tmp_path):
     runs = [start("--limit", "h2"), start("--limit", "h3")]
     wait_for(lambda: any(run.poll() is not None for run in runs), 120)

@@ -80,6 +80,7 @@ def test_rejects_a_confirmation_in_every_source_of_inventory_variables(run):
     assert_refused(output, *(("cistern_confirm", place) for place in places))
 
 
+@pytest.mark.smoke
 def test_rejects_every_destructive_option_with_its_line(run):
     files = {"inventory/group_vars/all.yml": yaml.dump(OPTIONS, sort_keys=False)}
     output = run("playbooks/redis_remove.yml", files)

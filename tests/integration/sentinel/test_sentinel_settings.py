@@ -61,6 +61,7 @@ def test_reverts_manual_sentinel_changes_without_a_restart(cache):
     cache.wait_until_healthy().assert_sentinels_unchanged()
 
 
+@pytest.mark.smoke
 def test_sentinel_stops_monitoring_a_master_that_is_not_in_the_inventory_only_on_explicit_request(cache):
     pids, sentinel = read_pids(cache), cache.sentinels[0]
     sentinel.call("SENTINEL", "MONITOR", "old", sentinel.address, 6400, 2)
