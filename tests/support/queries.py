@@ -1,5 +1,6 @@
 """The PromQL queries in the collection's Prometheus rules and dashboard panels."""
 
+import functools
 import json
 import re
 from pathlib import Path
@@ -14,10 +15,15 @@ GROUPING = r"\b(?:by|on|without|ignoring|group_left|group_right)\s*\([^)]*\)"
 SELECTOR = r"(?<![\w:\"$])([a-zA-Z_:][\w:]*)?(\{[^}]*\})?(?:\[[^\]]*\])?"
 
 
+@functools.cache
+def _load_groups(path):
+    return yaml.safe_load(path.read_text(encoding="utf-8"))["groups"]
+
+
 def iter_rules():
     """Yield each Prometheus rule, with the stem of its file name as `file`."""
     for path in sorted(FILES.glob("rules/*.yml")):
-        for group in yaml.safe_load(path.read_text(encoding="utf-8"))["groups"]:
+        for group in _load_groups(path):
             for rule in group["rules"]:
                 yield {"file": path.stem, **rule}
 

@@ -92,7 +92,7 @@ def test_modules_have_no_top_level_import_of_community_collections():
     """Ansible bundles a module's top-level imports even if they are not used."""
     violations = []
     for path, parts in modules().items():
-        for node in ast.parse(path.read_text(encoding="utf-8")).body:
+        for node in parse(path).body:
             name = getattr(node, "module", None) or ""
             if parts[0] in ("module_utils", "modules") and name.startswith("ansible_collections.community"):
                 violations.append(("/".join(parts), name))
@@ -103,7 +103,7 @@ def test_union_annotations_are_postponed_for_python_3_9():
     """`X | None` fails on Python 3.9 without `from __future__ import annotations`."""
     violations = []
     for path, parts in modules().items():
-        tree = ast.parse(path.read_text(encoding="utf-8"))
+        tree = parse(path)
         is_postponed = any(getattr(node, "module", "") == "__future__" for node in tree.body)
         hints = [
             hint

@@ -1,6 +1,7 @@
 """Messages and runbooks name only playbooks, variables and pages that a user of the installed collection has."""
 
 import ast
+import functools
 import re
 from pathlib import Path
 
@@ -16,6 +17,7 @@ PLUGINS = {path.stem for path in ROOT.glob("plugins/*/*.*")}
 MESSAGES = {code: " ".join(map(" ".join, texts)) for code, texts in find_public_codes().items()}
 
 
+@functools.cache
 def read_strings(path):
     text = path.read_text("utf-8")
     if path.suffix != ".py":
