@@ -1,5 +1,6 @@
 """Poll for a condition. Nothing else in the collection sleeps in a loop."""
 
+import math
 import time
 from collections.abc import Callable, Iterator
 from typing import TypeVar
@@ -19,6 +20,26 @@ def poll(seconds: float, interval: float = 0.1) -> Iterator[float]:
         time.sleep(max(0, min(interval, began + seconds - time.monotonic())))
         elapsed = time.monotonic() - began
         yield elapsed
+
+
+def poll_while_progressing(
+    measure: Callable[[], object], stall_seconds: float, interval: float = 0.1
+) -> Iterator[float]:
+    """Like poll(), for work that grows with the data: continue until `measure()` is unchanged for `stall_seconds`.
+
+    `measure` is called after each pass through the loop's body, and returns a value such as the bytes transferred.
+    The `else` of a `for` loop handles the stall.
+    """
+    previous = object()
+    advanced = 0.0
+    for elapsed in poll(math.inf, interval):
+        began = time.monotonic()
+        yield elapsed
+        if (current := measure()) != previous:
+            previous = current
+            advanced = time.monotonic()
+        elif began - advanced >= stall_seconds:
+            return
 
 
 def until(probe: Callable[[], T], seconds: float, interval: float = 0.1, accept: Callable[[T], object] = bool) -> T:
