@@ -73,6 +73,7 @@ verify: setup           ## Check hosts against an inventory: make verify INVENTO
 drill: setup-test       ## Measure data loss and downtime under faults; updates the tables in docs/
 	@python tests/drill/run.py
 	@python tests/drill/proxy.py
+	@python tests/drill/large.py
 	@python tests/drill/citus_downtime.py
 	@python tests/drill/citus_ha.py
 	@python tests/drill/citus_ha_application.py

@@ -135,10 +135,12 @@ def format_markdown(results, settings):
 
 def write_page(name, results, settings):
     """Replace the table of the drill `name` in docs/concepts/reliability.md."""
+    replace_section(name, format_markdown(results, settings))
+
+
+def replace_section(name: str, text: str) -> None:
     before, begin, rest = PAGE.read_text(encoding="utf-8").partition(BEGIN.format(name))
-    PAGE.write_text(
-        before + begin + format_markdown(results, settings) + END + rest.partition(END)[2], encoding="utf-8"
-    )
+    PAGE.write_text(before + begin + text + END + rest.partition(END)[2], encoding="utf-8")
 
 
 def print_table(results):
