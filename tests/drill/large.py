@@ -23,6 +23,7 @@ import instances
 import redis
 import report
 from background import Background
+from backups import Backups
 from conftest import Playbook, Run
 from load import Load
 from waiting import wait_for
@@ -122,10 +123,9 @@ class Drill:
         self.run("redis_backup", cistern_target="cache")
 
     def verify(self) -> None:
-        for machine in self.machines:
-            machine.run("systemctl start cistern-redis-backup-redis@verify.service")
-        metrics = "grep -rh '^cistern_redis_backup_verified_timestamp_seconds' /var/lib/ --include '*.prom' || true"
-        assert any(float(line.split()[-1]) for each in self.machines for line in each.run(metrics).splitlines())
+        jobs = [Backups(machine, store=None) for machine in self.machines]
+        print(*(job.run("verify") for job in jobs), sep="\n")
+        assert any(job.facts()["verify"]["at"] for job in jobs)
 
     def restore(self) -> None:
         self.discovered.client(timeout=60).delete(*self.backed_up)
