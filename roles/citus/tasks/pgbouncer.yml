@@ -11,7 +11,7 @@
     install_recommends: false
     update_cache: true
     lock_timeout: 600
-    policy_rc_d: 101
+  environment: {SYSTEMD_OFFLINE: "1"}
   when: __citus_pgbouncer_configured.missing != [] and (not ansible_check_mode or __citus_pgbouncer_configured.versions_unknown_reason == '')
 
 - name: Configure PgBouncer after installing the package

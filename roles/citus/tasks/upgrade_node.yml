@@ -15,8 +15,13 @@
         update_cache: true
         install_recommends: false
         allow_change_held_packages: true
-        # The package would otherwise restart the server before it is tested.
-        policy_rc_d: 101
+      # The package would otherwise restart the server before it is tested.
+      environment: {SYSTEMD_OFFLINE: "1"}
+      when: __citus_packages.upgrades != {} and not ansible_check_mode
+
+    - name: Load the upgraded unit files
+      ansible.builtin.systemd_service:
+        daemon_reload: true
       when: __citus_packages.upgrades != {} and not ansible_check_mode
 
     - name: Check that the upgraded libraries load, then restart PostgreSQL

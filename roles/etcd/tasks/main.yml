@@ -10,8 +10,8 @@
         update_cache: true
         lock_timeout: 600
         install_recommends: false
-        # That instance has no authentication.
-        policy_rc_d: 101
+      # That instance has no authentication.
+      environment: {SYSTEMD_OFFLINE: "1"}
       # In check mode, a new machine may have no package lists.
       when: (__etcd_state.needs_package or __etcd_state.needs_signature) and not ansible_check_mode
 

@@ -51,8 +51,8 @@
         cache_valid_time: "{{ 3600 if __monitoring_configured.versions_unknown_reason == '' else 0 }}"
         lock_timeout: 600
         install_recommends: false
-        # The packaged configuration listens on every address.
-        policy_rc_d: 101
+      # The packaged configuration listens on every address.
+      environment: {SYSTEMD_OFFLINE: "1"}
       when: not ansible_check_mode or __monitoring_configured.versions_unknown_reason == ''
 
     - name: Warn that package versions are unknown in check mode

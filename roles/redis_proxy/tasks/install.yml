@@ -11,7 +11,7 @@
     update_cache: true
     lock_timeout: 600
     install_recommends: false
-    policy_rc_d: 101
+  environment: {SYSTEMD_OFFLINE: "1"}
   # In check mode, a new machine may have no package lists.
   when: __redis_proxy_prepared.missing != [] and not ansible_check_mode
 

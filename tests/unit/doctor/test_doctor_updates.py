@@ -17,5 +17,5 @@ def test_updates_a_machine_that_runs_only_a_sentinel():
     have = {"redis3": {"redis": "gone", "sentinel": {"updates": {"redis-sentinel": NEW_SERIES}}}}
     findings, _evidence = evaluate_changes({"have": have})
     [finding] = [each for each in findings if each.code == "REDIS_UPGRADE_AVAILABLE"]
-    assert finding.subject == "redis3" and "name=redis-sentinel=6:8.0.3-1 " in finding.remedy
+    assert finding.subject == "redis3" and " redis-sentinel=6:8.0.3-1'" in finding.remedy
     assert finding.remedy.endswith("--limit redis1,redis2,redis3") and "apt-mark" not in finding.remedy

@@ -73,9 +73,12 @@ def _format_redis_fix(
         version = "" if first.version else f" -e redis_version={versions.to_text(series)}"
         return f"ansible-playbook {inventory} cistern.core.redis_upgrade -e {target}{version}"
     # Plain apt-get would prompt about redis.conf, and restart every server at once without a switchover.
-    names = ",".join(f"{name}={pending[name].offered}" for name in sorted(pending))
-    options = f"name={names} policy_rc_d=101 allow_change_held_packages=true"
-    commands = [f"ansible {inventory} {host} --become -m ansible.builtin.apt -a {quote_shell_argument(options)}"]
+    names = " ".join(f"{name}={pending[name].offered}" for name in sorted(pending))
+    install = (
+        "env SYSTEMD_OFFLINE=1 DEBIAN_FRONTEND=noninteractive apt-get install --yes --allow-change-held-packages "
+        f"-o Dpkg::Options::=--force-confold {names}"
+    )
+    commands = [f"ansible {inventory} {host} --become -a {quote_shell_argument(install)}"]
     if held := sorted(name for name, each in pending.items() if each.hold):
         # An update removes the hold.
         commands.append(

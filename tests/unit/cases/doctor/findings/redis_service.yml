@@ -515,8 +515,9 @@ redis-security-update-available:
     finding:
       evidence: [[redis-server, '5:7.0.15-1', '5:7.0.15-2']]
       fix: >-
-        ansible -i inventories/staging redis2 --become -m ansible.builtin.apt
-        -a 'name=redis-server=5:7.0.15-2,redis-tools=5:7.0.15-2 policy_rc_d=101 allow_change_held_packages=true'
+        ansible -i inventories/staging redis2 --become
+        -a 'env SYSTEMD_OFFLINE=1 DEBIAN_FRONTEND=noninteractive apt-get install --yes --allow-change-held-packages
+        -o Dpkg::Options::=--force-confold redis-server=5:7.0.15-2 redis-tools=5:7.0.15-2'
         && ansible -i inventories/staging redis2 --become -a 'apt-mark hold redis-server redis-tools'
         && ansible-playbook -i inventories/staging cistern.core.redis -e redis_restart_policy=rolling --limit redis1,redis2,redis3
   quiet:
