@@ -85,7 +85,7 @@ class Playbook:
         """Run a playbook in check mode with --diff."""
         return self.run(extra_vars, ["--check", "--diff", *options], name=name)
 
-    def kill_when(self, condition, extra_vars=None, options=(), name=None):
+    def kill_when(self, condition, extra_vars=None, options=(), name=None, kill=faults.kill_run):
         """Start a run and kill it as soon as `condition()` is true. Fail if the run finishes first."""
         process = self.start(extra_vars, options, name)
         with ThreadPoolExecutor() as pool:
@@ -96,7 +96,7 @@ class Playbook:
                     time.sleep(0.05)
             finally:
                 if not finished.done():
-                    faults.kill_run(process)
+                    kill(process)
 
 
 @pytest.hookimpl(wrapper=True)

@@ -140,6 +140,11 @@ def kill_run(process):
             os.kill(pid, signal.SIGKILL)
 
 
+def press_ctrl_c(process):
+    """Send SIGINT to the process group of a playbook run, as a terminal does."""
+    os.killpg(process.pid, signal.SIGINT)
+
+
 def _list_descendants(pid):
     """Return the PIDs of all descendants of a process."""
     try:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from ..host.findings import Finding, Severity
+from ..host.interruption import require_active_run
 from ..host.safety import refuse_unconfirmed_risks
 from . import api, observe, plan
 from .health import evaluate_health
@@ -24,6 +25,7 @@ def run_phase(spec: EtcdSpec, phase: Phase, check_mode: bool, begin_changes: Cal
     if phase == "restart" and steps and not check_mode and not wait_until_restart_is_safe(spec):
         return _postpone_restart(spec)
     for step in [] if check_mode else steps:
+        require_active_run()
         begin_changes()
         step.apply(spec)
     health = evaluate_health(spec.members, state.members) if phase == "verify" and state.has_data else None

@@ -18,7 +18,7 @@ from urllib.parse import quote, quote_plus
 
 from ansible.module_utils import basic
 
-from . import records
+from . import interruption, records
 from .findings import Finding
 from .secrets import HIDDEN
 
@@ -75,8 +75,12 @@ class AnsibleModule(basic.AnsibleModule, Generic[Options]):
         """Ignore the controller's setting, which is false by default."""
 
     def begin_changes(self) -> None:
-        """Make a later failure report `changed`, because a failed step may have changed the host."""
+        """Make a later failure report `changed`, because a failed step may have changed the host.
+
+        From here on, the end of the run does not kill the module. It stops at interruption.require_active_run().
+        """
         self._has_begun_changes = not self.check_mode
+        interruption.ignore_hangup()
 
     def exit_json(self, result: object = None, /, **fields: object) -> NoReturn:
         """Return the fields of the record `result`, and further `fields`."""

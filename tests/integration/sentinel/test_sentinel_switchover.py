@@ -1,5 +1,6 @@
 """A planned switchover loses no acknowledged write. tests/drill limits the duration of the write pause."""
 
+import contextlib
 import json
 import os
 import signal
@@ -7,6 +8,7 @@ import subprocess
 import sys
 
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host import interruption
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.apply import switch_over_to_replica
 from local_host import PLUGINS, ModuleFailed
@@ -62,6 +64,22 @@ def test_switchover_in_check_mode_only_reports_its_steps(cache):
     primary, target, settings = cache.primary, cache.replicas[0], read_settings(cache)
     assert Message("SWITCHOVER_START_FAILOVER", target.name) in cache.switch_over(target, check=True)["steps"]
     assert cache.primary is primary
+    assert read_settings(cache) == settings
+
+
+@pytest.mark.parametrize(
+    ("last_step", "completes"), [("SWITCHOVER_WAIT_FOR_PRIORITIES", False), ("SWITCHOVER_PAUSE_WRITES", True)]
+)
+def test_switchover_outlives_its_run_only_after_pausing_writes(cache, monkeypatch, last_step, completes):
+    primary = cache.primary
+    target = cache.replicas[0]
+    settings = read_settings(cache)
+    steps = []
+    monkeypatch.setattr(interruption, "has_run_ended", lambda: Message(last_step) in steps)
+    with primary.host.activated(), contextlib.suppress(interruption.RunEnded):
+        passwords = cache.sentinels[0].passwords
+        switch_over_to_replica(cache.describe(), [primary.password], passwords, target.endpoint, steps.append)
+    assert cache.primary is (target if completes else primary)
     assert read_settings(cache) == settings
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from ...host.interruption import require_active_run
 from ...host.safety import refuse_unconfirmed_risks
 from ..server.observe import inspect_server
 from ..server.patroni import Patroni
@@ -19,6 +20,7 @@ def run_operation(spec: OperationSpec, check_mode: bool, begin_changes: Callable
     steps = plan_operation(spec, patroni.spec, state)
     refuse_unconfirmed_risks(steps, spec, state, spec.node.confirm)
     for step in [] if check_mode else steps:
+        require_active_run()
         begin_changes()
         step.apply(patroni)
     return OperationResult(bool(steps), [*map(str, steps)])

@@ -8,6 +8,7 @@ from dataclasses import replace
 from ...host.errors import Failed
 from ...host.files import Diff
 from ...host.findings import Finding, Severity, format_all
+from ...host.interruption import require_active_run
 from ...host.safety import refuse_unconfirmed_risks
 from ...host.steps import require_convergence
 from .. import client, cluster, shard_moves
@@ -70,6 +71,7 @@ def reconcile_nodes(
         begin_changes()
         for step in steps:
             result = replace(result, changed=True, steps=list(dict.fromkeys([*result.steps, str(step)])))
+            require_active_run()
             _apply_step(step, coordinator, spec, result)
             if coordinator.progress:
                 return replace(result, progress=coordinator.progress)

@@ -7,6 +7,7 @@ from collections.abc import Callable
 
 from ...host.errors import Failed
 from ...host.findings import format_all
+from ...host.interruption import require_active_run
 from ...host.safety import refuse_unconfirmed_risks
 from .. import client, cluster, shard_moves
 from ..state import ClusterState
@@ -36,6 +37,7 @@ def run_rebalance(
         )
         if not steps or check_mode:
             break
+        require_active_run()
         begin_changes()
         for step in steps:
             try:

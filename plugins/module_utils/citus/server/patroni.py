@@ -12,6 +12,7 @@ from collections.abc import Callable
 from ...host import fs, records, sandbox, systemd, wait
 from ...host.errors import Refused
 from ...host.findings import Finding
+from ...host.interruption import require_active_run
 from ..data_directory import read_postmaster_status
 from ..patroni import api
 from ..patroni.health import (
@@ -218,6 +219,7 @@ class Patroni:
     def switch_over(self, candidate: str = "") -> None:
         """Make a standby the primary in place of this node, and wait until this node is an up-to-date standby."""
         host = self.node.host
+        require_active_run()
         request = {"leader": host, **({"candidate": candidate} if candidate else {})}
         try:
             self.api.send_request("POST", "/switchover", request, STATE_SECONDS)
@@ -260,6 +262,7 @@ class Patroni:
             if has_successor and not would_restart_lower_limits(self.node, self.server.state):
                 self.switch_over()
                 return
+        require_active_run()
         self.api.send_request("POST", "/restart", {}, RESTART_SECONDS)
         self.wait_until_ready()
         if group.streaming:
@@ -272,6 +275,7 @@ class Patroni:
         group = self.read_group()
         if group.leader == self.node.host and group.streaming:
             self.switch_over()
+        require_active_run()
         systemd.run_systemctl("restart", self.spec.unit)
         self.wait_until_ready()
         if group.streaming:

@@ -9,6 +9,7 @@ from typing import NamedTuple
 
 from ...host import certificate, files, systemd
 from ...host.findings import Finding
+from ...host.interruption import require_active_run
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
 from .. import sandbox
 from ..membership import REBUILD
@@ -244,6 +245,7 @@ class Restart(_ClusterStep):
         if target.spec.writable_paths:
             # An interrupted run may have written a drop-in without this.
             systemd.run_systemctl("daemon-reload")
+        require_active_run()
         if target.state.patroni.is_managed:
             control.restart_through_patroni_or_roll_back(target)
         else:

@@ -6,6 +6,7 @@ from collections.abc import Callable
 
 from ...host.errors import Refused
 from ...host.findings import Finding, Severity, format_all
+from ...host.interruption import require_active_run
 from ...host.safety import refuse_unconfirmed_risks
 from ...host.steps import require_convergence
 from .. import client
@@ -37,6 +38,7 @@ def _distribute_tables(
         started = []
         try:
             for step in steps:
+                require_active_run()
                 started.append(step)
                 step.apply(session)
             state = observe_tables(session)

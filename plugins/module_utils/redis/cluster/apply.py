@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from ...host import fs
 from ...host.errors import Failed
 from ...host.findings import Finding
+from ...host.interruption import require_active_run
 from ..connection import ERRORS
 from . import big_keys, functions, gate, rebalance
 from .observe import Nodes, predict_state_after_configuring_nodes, predict_state_after_starting_nodes
@@ -50,6 +51,7 @@ def apply_steps(steps: Sequence[ClusterStep], run: Run) -> None:
     for number, step in enumerate(steps):
         if not isinstance(step, Replicate):
             run.wait_for_replicas()
+        require_active_run()
         if run.marks:
             for move in select_migrations_to_mark(steps, number):
                 move.mark_as_pending(run)

@@ -9,6 +9,7 @@ from typing import Literal
 from ...host import wait
 from ...host.errors import Failed, Refused
 from ...host.findings import Finding, Severity
+from ...host.interruption import require_active_run
 from ...host.safety import Effect, Hazard, Risk, Step
 from ..connection import ERRORS
 from ..topology import Deployment
@@ -132,6 +133,7 @@ def promote_replica(nodes: Nodes, replica: str, primary: str, mode: Mode = "") -
     If the primary is down, `mode` is from choose_force_or_takeover(). CLUSTER FAILOVER returns OK as soon as it has
     started, so the roles are polled.
     """
+    require_active_run()
     for _attempt in range(ATTEMPTS):
         if _read_role(nodes, replica) != "master":
             nodes.command(replica, "CLUSTER", "FAILOVER", *filter(None, [mode]))

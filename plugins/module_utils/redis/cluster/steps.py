@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 
 from ...host import wait
 from ...host.findings import Finding
+from ...host.interruption import has_run_ended
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
 from ..connection import ERRORS, RedisError
 from . import atomic, failover, risks, tasks
@@ -262,7 +263,7 @@ class MoveSlots(ClusterStep):
         slots = expand_ranges(self.slots)
         try:
             while slots:
-                if time.monotonic() > run.until:
+                if time.monotonic() > run.until or has_run_ended():
                     raise Postponed
                 chunk = slots[: mover.chunk]
                 mover.move(chunk)

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass, replace
+from functools import partial
 
 from ...host import certificate, files, safety, systemd, wait
 from ...host.errors import Failed, FailedWithResult, Refused
 from ...host.files import Diff
 from ...host.findings import Finding
+from ...host.interruption import require_active_run
 from ...host.steps import apply_steps, require_convergence
 from .. import configuration, connection_checks, topology
 from ..connection import Client, Link
@@ -79,6 +81,7 @@ def _converge(
         copies = _keep_copy_of_data(Instance(spec, state, link), plan, check_mode, warn)
     result = ConfigResult(bool(actions), [*copies, *_summarize_steps(actions)], diffs, notes)
     if actions and not check_mode:
+        require_active_run()
         begin_changes()
         _apply(actions, Instance(spec, state, link))
         if any(isinstance(step, steps.Start) for step in actions):
@@ -125,7 +128,9 @@ def _apply(planned: list[InstanceStep], instance: Instance) -> None:
     """Apply steps. Before and after a restart, wait until the replicas are in sync."""
     spec, link = instance.spec, instance.link
     if spec.phase == "restart":
-        _wait_until_replicas_in_sync(instance, seconds=30)
+        health_gate = partial(_wait_until_replicas_in_sync, instance, seconds=30)
+        health_gate()
+        instance = replace(instance, health_gate=health_gate)
     if link.client:
         rollback.record_running_config(spec, instance.state, link.client)
     for step in planned:

@@ -6,12 +6,13 @@ import contextlib
 import dataclasses
 import re
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 
 from ...host import files, fs, kernel, secrets, systemd, wait
 from ...host.files import File
 from ...host.findings import Finding
+from ...host.interruption import require_active_run
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
 from .. import acl, configuration, connection, data_files, flavors, runtime, tls, topology
 from ..connection import Client, Link, RedisError
@@ -44,6 +45,8 @@ class Instance:
     spec: InstanceSpec
     state: InstanceState
     link: Link
+    # Waits until the deployment can spare this instance, or raises TimeoutError. Only the phase `restart` has one.
+    health_gate: Callable[[], None] | None = None
 
     @property
     def client(self) -> Client:
@@ -535,6 +538,7 @@ class Restart(InstanceStep):
         persistence.save_data_before_restart(client, self.unit, old, new, self.save_first)
         save_seconds = int(time.monotonic() - began)
         stop_seconds = SHUTDOWN_TIMEOUT_SECONDS + 3 * save_seconds + int(old.get("shutdown-timeout", 0))
+        _require_safe_restart(target)
         # The server saves again at shutdown, after it has served the last client.
         if self.save_first:
             client.execute_command("CONFIG", "SET", "save", persistence.TEMPORARY_SAVE_POINT)
@@ -557,6 +561,22 @@ class Restart(InstanceStep):
             except (RuntimeError, ConnectionError) as error:
                 failure = rollback.restore_previous_config(self.unit, previous, start_with_previous_config, error)
         raise failure
+
+
+def _require_safe_restart(target: Instance) -> None:
+    """Repeat the checks for a restart, because the save that precedes it can take minutes."""
+    if target.health_gate:
+        target.health_gate()
+    planned = target.state.replication
+    if planned and not planned.is_primary and topology.parse_node_state(target.client.info()).is_primary:
+        raise RuntimeError(
+            Finding(
+                "REDIS_ROLE_CHANGED",
+                f"{target.spec.host} was not restarted, because it became the primary while it saved its data",
+                "Find the cause of the failover, and rerun",
+            )
+        )
+    require_active_run()
 
 
 def _run_unit(operation: str, unit: str, log: str, seconds: float = systemd.JOB_TIMEOUT_SECONDS) -> None:

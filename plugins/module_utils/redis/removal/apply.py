@@ -8,12 +8,13 @@ from collections.abc import Callable, Sequence
 
 from ...host import fs, safety
 from ...host.findings import Finding
+from ...host.interruption import require_active_run
 from ...host.steps import apply_steps, require_convergence
 from .. import connection, flavors, runtime
 from .observe import connect_to_local_instance, query_with_lost_instances, read_state_before_removal
 from .plan import plan_server_removal, refuse_removal_of_lost_instances
 from .spec import SUFFIX, RemovalResult, RemovalSpec, RemovalState
-from .steps import Delete, RemovalStep, SetAside
+from .steps import Delete, RemovalStep, SaveSnapshot, SetAside
 
 
 def remove_server(spec: RemovalSpec, check_mode: bool, begin_changes: Callable[[], None]) -> RemovalResult:
@@ -34,7 +35,15 @@ def remove_server(spec: RemovalSpec, check_mode: bool, begin_changes: Callable[[
             with contextlib.suppress(*connection.ERRORS):
                 runtime.wait_for_aof_rewrite_before_stop(connect_to_local_instance(spec))
         begin_changes()
-        apply_steps(steps, spec)
+        saves: list[RemovalStep] = [step for step in steps if isinstance(step, SaveSnapshot)]
+        apply_steps(saves, spec)
+        if spec.deployment:
+            # The rewrite and the save can take minutes, in which this instance may have become the primary.
+            state = read_state_before_removal(spec)
+            steps = saves + [step for step in plan_server_removal(spec, state) if step not in saves]
+            safety.refuse_unconfirmed_risks(steps, spec, state, spec.confirm)
+        require_active_run()
+        apply_steps([step for step in steps if step not in saves], spec)
         local_only = dataclasses.replace(spec, deployment=None)
         require_convergence(plan_server_removal(local_only, read_state_before_removal(local_only)))
     return RemovalResult(bool(steps), [str(step) for step in steps], _describe_kept_data(state, steps, check_mode))

@@ -9,6 +9,7 @@ from ...host import certificate, files, safety, secrets, wait
 from ...host.errors import FailedWithResult
 from ...host.files import Diff
 from ...host.findings import Finding, format_all
+from ...host.interruption import require_active_run
 from ...host.steps import apply_steps, require_convergence
 from .. import connection, connection_checks
 from ..connection import Link
@@ -67,6 +68,7 @@ def _converge(spec: SentinelSpec, check_mode: bool, begin_changes: Callable[[], 
         notes=list_operator_warnings(spec, state) + format_all(state.uninspected) + sorted(format_all(deferred)),
     )
     if actions and not check_mode:
+        require_active_run()
         begin_changes()
         apply_steps(actions, Sentinel(spec, state, link))
         state, planned = _observe_and_plan(_disable_rotation(spec), link, check_mode)

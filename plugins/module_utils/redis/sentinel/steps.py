@@ -11,6 +11,7 @@ from typing import ClassVar
 from ...host import files, fs, secrets, systemd, wait
 from ...host.files import File
 from ...host.findings import Finding
+from ...host.interruption import require_active_run
 from ...host.quoting import quote_yaml
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
 from .. import acl, configuration, flavors, topology
@@ -238,6 +239,7 @@ class Restart(LaterStep):
     def apply(self, target: Sentinel) -> None:
         quorate = [name for name in target.state.monitors if not topology.check_quorum(target.client, name)]
         target.client.execute_command("SENTINEL", "FLUSHCONFIG")
+        require_active_run()
         systemd.run_systemctl("stop", self.unit)
         try:
             previous = _update_config_file(target.spec, target.state)

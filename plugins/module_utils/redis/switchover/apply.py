@@ -24,6 +24,7 @@ from collections.abc import Callable, Iterable, Sequence
 from ...host import wait
 from ...host.errors import Failed, Refused
 from ...host.findings import Finding
+from ...host.interruption import require_active_run
 from ...host.steps import require_convergence
 from ..connection import ERRORS
 from ..topology import Deployment
@@ -100,6 +101,7 @@ def apply_steps(
     servers: Servers, steps: Iterable[SwitchoverStep], state: SwitchoverState, report: Callable[[str], None]
 ) -> str:
     """Apply the switchover steps and return the primary's endpoint. On an error, roll back and raise Failed."""
+    require_active_run()
     run = Run(servers, state)
     try:
         for step in steps:

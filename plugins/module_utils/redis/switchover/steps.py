@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from ...host import wait
 from ...host.errors import Failed
 from ...host.findings import Finding
+from ...host.interruption import require_active_run
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
 from .. import data_sets, topology
 from ..topology import Deployment, Node, NodeState
@@ -116,6 +117,7 @@ class StopWrites(SwitchoverStep):
 
     def prepare(self, run: Run) -> None:
         self._wait_for_sentinel_poll(run)
+        require_active_run()
         run.disable_replication_pings(self.node.endpoint)
         run.began = time.monotonic()
 
