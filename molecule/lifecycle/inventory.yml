@@ -23,6 +23,7 @@ all:
               repl-diskless-sync-delay: 0
               slowlog-max-len: 64
               # The server's defaults, which differ from Cistern's.
+              client-output-buffer-limit: [normal 0 0 0, slave 268435456 67108864 60, pubsub 33554432 8388608 60]
               latency-monitor-threshold: 0
               rdb-del-sync-files: false
               repl-backlog-size: 1mb

@@ -5,6 +5,7 @@ Expected values are derived from the inventory and the role's defaults, independ
 
 import functools
 import os
+import re
 import shlex
 import socket
 import subprocess
@@ -95,8 +96,10 @@ class Instance:
         """Return the expected directives in inventory syntax, omitting those set to null."""
         derived = yaml.safe_load((ROLE / "vars/main/baseline.yml").read_text(encoding="utf-8"))
         merged = {**derived["__redis_baseline"], **derived["__redis_mode_baseline"][self.vars["redis_mode"]]}
-        for layer in ("redis_config", "redis_group_config", "redis_host_config"):
-            merged.update(self.vars[layer])
+        declared = {**self.vars["redis_config"], **self.vars["redis_group_config"], **self.vars["redis_host_config"]}
+        if self.vars["redis_mode"] != "standalone":
+            merged.update(_compute_buffers(declared.get("maxmemory")))
+        merged.update(declared)
         merged.update(
             {
                 "port": 0 if self.requires_tls else self.port,
@@ -257,3 +260,13 @@ def close_tunnels(instances):
         if instance._tunnel:
             instance._tunnel.close()
             instance._tunnel = None
+
+
+def _compute_buffers(maxmemory):
+    """Return the defaults that docs/redis/configure.md derives from maxmemory."""
+    number, unit, binary = re.fullmatch(r"(\d+)([kmg]?)(b?)", str(maxmemory or 0).lower()).groups()
+    if not (megabytes := int(number) * (1024 if binary else 1000) ** ["", "k", "m", "g"].index(unit) >> 20):
+        return {}
+    backlog = max(megabytes // 4, 1) if megabytes < 64 else max(megabytes // 16, 16)
+    output = max(megabytes // 8, 256)
+    return {"repl-backlog-size": f"{backlog}mb", "client-output-buffer-limit": f"replica {output}mb 0 0"}

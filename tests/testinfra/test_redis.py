@@ -57,8 +57,17 @@ def test_every_declared_directive_is_in_effect_on_the_running_server(instance):
     }
     actual = {name: client.config_get(name).get(name) for name in supported}
     wanted = {name: format_config_value(name, value) for name, value in supported.items()}
+    # Redis reports all client classes, also those that the inventory omits.
+    if limits := wanted.pop("client-output-buffer-limit", None):
+        reported = parse_output_limits(actual.pop("client-output-buffer-limit"))
+        assert parse_output_limits(limits).items() <= reported.items()
     # Redis reports the directory with symbolic links resolved.
     assert actual == {**wanted, "dir": instance.run(f"realpath {wanted['dir']}")}
+
+
+def parse_output_limits(text):
+    groups = re.findall(r"(\w+) (\w+) (\w+) (\w+)", text.replace("slave", "replica"))
+    return {kind: [*map(parse_size, numbers)] for kind, *numbers in groups}
 
 
 def format_config_value(name, value):

@@ -17,7 +17,7 @@ from ...module_utils.host.findings import Finding, Severity
 from ...module_utils.redis import flavors
 from ...module_utils.redis.inspection.spec import RedisObservation
 from ..common.paths import normalize_path
-from . import directives, schema
+from . import buffers, directives, schema
 from .reporting import affect
 from .spec import OFF, REQUIRED, Host, Instance, Sentinel, Spec, group_by_machine
 from .tls import Observed
@@ -132,11 +132,13 @@ def check_memory(spec: Spec, observed: Observed) -> Iterator[Finding]:
                 problem = f"{limit} MiB exceeds the memory of {address} ({total} MiB)"
                 yield affect(Finding("REDIS_MAXMEMORY_EXCEEDS_RAM", problem, "Lower it", "maxmemory"), [name])
         need = sum(limits[each.name] * (100 + each.memory_headroom_percent) // 100 for each in instances)
+        need += sum(buffers.estimate_extra_mb(each.directives) for each in instances if each.mode.linked)
         if need > total > max(limits.values()):
             is_error = any(each.insufficient_memory_action == "refuse" for each in instances)
             finding = Finding(
                 "REDIS_MEMORY_OVERCOMMITTED",
-                f"the instances on {address} may need {need} MiB including headroom, but the machine has {total} MiB",
+                f"the instances on {address} may need {need} MiB including headroom and replica buffers, "
+                f"but the machine has {total} MiB",
                 "Lower maxmemory, or set redis_insufficient_memory_action: warn",
                 "maxmemory",
                 Severity.CRITICAL if is_error else Severity.WARNING,

@@ -24,7 +24,7 @@ from ..common import repositories, role_files
 from ..common.certificates import Authority
 from ..common.hostvars import HostVariables, Inventory, Machine
 from ..common.validation import Declared, convert_value, parse_integer_or_default, validate_value
-from . import directives, schema
+from . import buffers, directives, schema
 from .conf_syntax import Directives, parse_size
 
 T = TypeVar("T")
@@ -297,10 +297,9 @@ class Instance(Host):
     @cached_property
     def directives(self) -> Directives:
         """The role's baseline merged with the inventory's directives. Omits the directives that the role computes."""
-        merged = {**schema.get_baseline(self.mode.name), **self.baseline_overrides}
-        for values in self.layers.values():
-            merged.update(values)
-        return merged
+        declared = {name: value for values in self.layers.values() for name, value in values.items()}
+        scaled = buffers.derive_defaults(declared.get("maxmemory")) if self.mode.linked else {}
+        return {**schema.get_baseline(self.mode.name), **scaled, **self.baseline_overrides, **declared}
 
     @property
     def baseline(self) -> Directives:

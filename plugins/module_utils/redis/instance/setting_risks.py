@@ -75,6 +75,7 @@ def find_risks_of_new_settings(spec: InstanceSpec, state: InstanceState) -> Iter
         _find_risks_of_keyspace_change,
         _find_risks_of_unloading_modules,
         _find_risks_of_maxmemory_change,
+        _find_risks_of_larger_backlog,
         _find_reduced_durability_risks,
         _find_blocked_write_risks,
     ):
@@ -224,6 +225,28 @@ def _find_risks_of_maxmemory_change(change: _Change) -> Iterator[Risk]:
             yield Risk("REDIS_SETTING_EVICTS_KEYS", f"{usage} {loss}.", f"{remedy}.", spec.deployment_name)
     elif is_stricter and not state.running and not data.exact and (data.loads == "aof" or not used):
         yield _build_unverifiable_setting_risk(subject, setting, spec)
+
+
+def _find_risks_of_larger_backlog(change: _Change) -> Iterator[Risk]:
+    """The backlog counts towards maxmemory. A cache that may evict any key can give up a quarter for it."""
+    before = int(change.old["repl-backlog-size"])
+    after = int(change.new["repl-backlog-size"])
+    limit = int(change.new["maxmemory"])
+    used = _get_used_memory(change.state)
+    if not change.spec.deployment or after <= before or not 0 < limit < used + after - before:
+        return
+    policy = change.new["maxmemory-policy"]
+    if policy.startswith("allkeys-") and after <= limit // 4:
+        return
+    usage = (
+        f"{change.subject} uses {format_redis_size(used)} of maxmemory {format_redis_size(limit)}, which leaves no "
+        f"room for repl-backlog-size {format_redis_size(after)}. As the backlog fills,"
+    )
+    remedy = f"Raise maxmemory, or set repl-backlog-size: {before} in redis_config."
+    if policy == "noeviction":
+        yield Risk("REDIS_SETTING_BLOCKS_WRITES", f"{usage} writes would fail.", remedy, change.spec.deployment_name)
+    else:
+        yield Risk("REDIS_SETTING_EVICTS_KEYS", f"{usage} keys would be evicted.", remedy, change.spec.deployment_name)
 
 
 def _is_setting_changing_to(old: Settings, new: Settings, name: str, value: str) -> bool:

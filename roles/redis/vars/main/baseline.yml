@@ -16,12 +16,14 @@ __redis_baseline:
 # which bounds the data loss in a split brain.
 __redis_mode_baseline:
   standalone: {}
-  replication: {repl-backlog-size: 16mb}
-  sentinel: {repl-backlog-size: 16mb, min-replicas-to-write: 1, min-replicas-max-lag: 10}
+  # The two buffer sizes are those for the default maxmemory. plugins/plugin_utils/redis/buffers.py scales them.
+  replication: {repl-backlog-size: 16mb, client-output-buffer-limit: replica 256mb 0 0}
+  sentinel: {repl-backlog-size: 16mb, client-output-buffer-limit: replica 256mb 0 0, min-replicas-to-write: 1, min-replicas-max-lag: 10}
   # A cache keeps serving the other slots if a shard is lost. A diskless sync starts at once, because a primary rarely has a second replica to wait
   # for.
   cluster:
     repl-backlog-size: 16mb
+    client-output-buffer-limit: replica 256mb 0 0
     repl-diskless-sync-delay: 0
     cluster-node-timeout: 5000
     # Failure detection starts with an unanswered ping, and the result spreads with the next ping. By default these are 2.5 s apart. Redis 7.2 and

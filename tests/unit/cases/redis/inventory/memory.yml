@@ -66,6 +66,14 @@ rejects_total_maxmemory_of_instances_above_ram:
   errors:
     - [REDIS_MEMORY_OVERCOMMITTED, maxmemory, redis_insufficient_memory_action, [m, 5324 MiB, 4096 MiB, warn]]
 
+counts_the_replica_buffer:
+  common: {redis_mode: replication, redis_group_config: {maxmemory: 3gb}}
+  hosts:
+    a: {machine: 10.0.0.1, facts: {}}
+    b: {machine: 10.0.0.2}
+  errors:
+    - [REDIS_MEMORY_OVERCOMMITTED, maxmemory, [4377 MiB, 4096 MiB], '[a]']
+
 uses_ram_reported_by_any_host_of_machine:
   hosts:
     a: {machine: m, says: {redis_insufficient_memory_action: warn, redis_host_config: {maxmemory: 2gb}}}
