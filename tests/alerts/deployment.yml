@@ -197,6 +197,68 @@ tests:
         values: '0x30'
     alert_rule_test:
       - {eval_time: 20m, alertname: RedisReplicaLag, exp_alerts: []}
+  - name: 'RedisFullSyncRepeated: fires if the backlog keeps overflowing'
+    interval: 1m
+    input_series:
+      - {series: 'redis_instance_info{job="redis", deployment="cache", instance="redis1", role="master"}', values: '1x90'}
+      - {series: 'redis_connected_slaves{job="redis", deployment="cache", instance="redis1"}', values: '2x90'}
+      - {series: 'redis_replica_resyncs_full{job="redis", deployment="cache", instance="redis1"}', values: '0x9 5x80'}
+      - {series: 'redis_replica_partial_resync_denied{job="redis", deployment="cache", instance="redis1"}', values: '0x9 3x80'}
+      - {series: 'redis_master_link_up{job="redis", deployment="cache", instance="redis2"}', values: '1x90'}
+    alert_rule_test:
+      - {eval_time: 14m, alertname: RedisFullSyncRepeated, exp_alerts: []}
+      - eval_time: 15m
+        alertname: RedisFullSyncRepeated
+        exp_alerts:
+          - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: warning}
+            exp_annotations: {values: '<cache><redis1><5>'}
+      - {eval_time: 71m, alertname: RedisFullSyncRepeated, exp_alerts: []}
+  - name: 'RedisFullSyncRepeated: fires if a new replica never finishes'
+    interval: 1m
+    input_series:
+      - {series: 'redis_instance_info{job="redis", deployment="cache", instance="redis1", role="master"}', values: '1x90'}
+      - {series: 'redis_connected_slaves{job="redis", deployment="cache", instance="redis1"}', values: '2x90'}
+      - {series: 'redis_replica_resyncs_full{job="redis", deployment="cache", instance="redis1"}', values: '0x9 5x80'}
+      - {series: 'redis_replica_partial_resync_denied{job="redis", deployment="cache", instance="redis1"}', values: '0x9 0x80'}
+      - {series: 'redis_master_link_up{job="redis", deployment="cache", instance="redis2"}', values: '0x90'}
+    alert_rule_test:
+      - {eval_time: 14m, alertname: RedisFullSyncRepeated, exp_alerts: []}
+      - eval_time: 15m
+        alertname: RedisFullSyncRepeated
+        exp_alerts:
+          - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: warning}
+            exp_annotations: {values: '<cache><redis1><5>'}
+      - {eval_time: 71m, alertname: RedisFullSyncRepeated, exp_alerts: []}
+  - name: 'RedisFullSyncRepeated: ignores a rolling restart'
+    interval: 1m
+    input_series:
+      - {series: 'redis_instance_info{job="redis", deployment="cache", instance="redis1", role="master"}', values: '1x90'}
+      - {series: 'redis_connected_slaves{job="redis", deployment="cache", instance="redis1"}', values: '2x90'}
+      - {series: 'redis_replica_resyncs_full{job="redis", deployment="cache", instance="redis1"}', values: '0x9 4x80'}
+      - {series: 'redis_replica_partial_resync_denied{job="redis", deployment="cache", instance="redis1"}', values: '0x9 4x80'}
+      - {series: 'redis_master_link_up{job="redis", deployment="cache", instance="redis2"}', values: '0x90'}
+    alert_rule_test:
+      - {eval_time: 20m, alertname: RedisFullSyncRepeated, exp_alerts: []}
+  - name: 'RedisFullSyncRepeated: ignores backups'
+    interval: 1m
+    input_series:
+      - {series: 'redis_instance_info{job="redis", deployment="cache", instance="redis1", role="master"}', values: '1x90'}
+      - {series: 'redis_connected_slaves{job="redis", deployment="cache", instance="redis1"}', values: '2x90'}
+      - {series: 'redis_replica_resyncs_full{job="redis", deployment="cache", instance="redis1"}', values: '0x9 12x80'}
+      - {series: 'redis_replica_partial_resync_denied{job="redis", deployment="cache", instance="redis1"}', values: '0x9 2x80'}
+      - {series: 'redis_master_link_up{job="redis", deployment="cache", instance="redis2"}', values: '1x90'}
+    alert_rule_test:
+      - {eval_time: 20m, alertname: RedisFullSyncRepeated, exp_alerts: []}
+  - name: 'RedisFullSyncRepeated: ignores backups from a replica while a link is down'
+    interval: 1m
+    input_series:
+      - {series: 'redis_instance_info{job="redis", deployment="cache", instance="redis1", role="slave"}', values: '1x90'}
+      - {series: 'redis_connected_slaves{job="redis", deployment="cache", instance="redis1"}', values: '2x90'}
+      - {series: 'redis_replica_resyncs_full{job="redis", deployment="cache", instance="redis1"}', values: '0x9 12x80'}
+      - {series: 'redis_replica_partial_resync_denied{job="redis", deployment="cache", instance="redis1"}', values: '0x9 0x80'}
+      - {series: 'redis_master_link_up{job="redis", deployment="cache", instance="redis2"}', values: '0x90'}
+    alert_rule_test:
+      - {eval_time: 20m, alertname: RedisFullSyncRepeated, exp_alerts: []}
   - name: 'RedisReplicasMissing: fires if one of two replicas is missing'
     interval: 1m
     input_series:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import functools
 import re
@@ -91,6 +92,8 @@ class RedisState(service.ServerState):
     may_write: bool | None = None
     # Bytes.
     swapped: int = 0
+    # Of the last hour; see count_full_syncs().
+    full_syncs: int = 0
     # Of a server that is not running.
     blocked: BlockedStart | None = None
     corruption: startup.Corruption | None = None
@@ -126,6 +129,7 @@ def collect_instance_state(server: RedisServer, sockets: list[service.Socket]) -
         certificates={path: service.read_certificate_file(path) for path in server.certificates},
         may_write=machine.is_writable_by(server.directory, flavors.USER),
         swapped=machine.read_swap_usage(unit.pid),
+        full_syncs=count_full_syncs(logs.read_file_tail(server.log, 1 << 18, flavors.USER), unit.pid, time.time()),
         blocked=None if unit.is_active else read_blocked_start(server.unit),
         corruption=None if unit.is_active else startup.find_corrupt_data_file(server, settings, unit.journal),
     )
@@ -139,6 +143,20 @@ def collect_instance_state(server: RedisServer, sockets: list[service.Socket]) -
         ):
             state, _attempt = redis_queries.probe_endpoint(state, "127.0.0.1", port, passwords, read)
     return dataclasses.replace(state, deployment=check_deployment(server))
+
+
+def count_full_syncs(log: str, pid: int, now: float) -> int:
+    """Return how often a replica has begun to copy its primary's current data set in the hour before `now`.
+
+    sync_full in INFO has no times, and includes backups. A restart changes `pid`, and a restore or failover changes
+    the replication ID, so these start a new count.
+    """
+    ids = []
+    for logged, name in re.findall(rf"(?m)^{pid}:S ([\w :]{{20}})\.\d+ \* Full resync from \w+: (\w+):", log):
+        with contextlib.suppress(ValueError, OverflowError):
+            if now - time.mktime(time.strptime(logged, "%d %b %Y %H:%M:%S")) < HOUR:
+                ids.append(name)
+    return ids.count(ids[-1]) if ids else 0
 
 
 def check_deployment(server: RedisServer) -> DeploymentView:

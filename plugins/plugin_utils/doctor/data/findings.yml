@@ -115,6 +115,7 @@ __doctor_findings:
   REDIS_REPLICA_LOADING: {severity: warning, topic: Replication, means: a replica is running a full sync}
   REDIS_REPLICA_LAGGING: {severity: warning, topic: Replication, means: replication lag is high}
   REDIS_TOO_FEW_REPLICAS: {severity: critical, topic: Replication, means: the primary rejects writes because too few replicas are in sync, fails_run: true}
+  REPLICATION_FULL_SYNC_REPEATED: {severity: warning, topic: Replication, means: a replica began three full syncs within an hour}
   REPLICATION_UNKNOWN_REPLICA: {severity: warning, topic: Replication, means: a connected replica is not in the inventory}
 
   # Sentinel. One lost Sentinel is a warning; a lost quorum is critical.

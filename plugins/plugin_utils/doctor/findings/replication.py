@@ -22,6 +22,8 @@ from ..diagnosis import (
 )
 from .members import iter_redis_clusters
 
+REPEATED_FULL_SYNCS = 3
+
 
 def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
     for deployment in case.deployments.values():
@@ -29,6 +31,7 @@ def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
         for host, info in infos.items() if deployment.traits.linked else ():
             if not info.is_primary:
                 yield from _check_replica(case, host, hosts, infos)
+                yield from _check_full_syncs(case, host)
             # In a cluster, unknown replicas are reported as CLUSTER_UNKNOWN_NODE.
             elif deployment.traits.replicated and (
                 unknown := [each.endpoint for each in info.replicas if each.endpoint not in hosts]
@@ -113,6 +116,18 @@ def _check_replica(
         cause = _describe_lag(case, host, info, infos.get(source))
         text = f"The replica lags behind its primary {source}."
         yield case.make_finding("REDIS_REPLICA_LAGGING", host, text, cause.evidence, cause.fix)
+
+
+def _check_full_syncs(case: Diagnosis, host: str) -> Iterator[DoctorFinding]:
+    state = case.get_evidence(host).redis
+    if state and state.full_syncs >= REPEATED_FULL_SYNCS:
+        text = "The replica repeatedly needs a full synchronization."
+        evidence = {
+            "in the last hour": str(state.full_syncs),
+            "if they do not finish, raise": "client-output-buffer-limit",
+            "if they follow short outages, raise": "repl-backlog-size",
+        }
+        yield case.make_finding("REPLICATION_FULL_SYNC_REPEATED", host, text, evidence, _format_log_command(case, host))
 
 
 def _format_log_command(case: Diagnosis, host: str) -> str:

@@ -95,6 +95,19 @@ groups:
           summary: The replica {{ $labels.slave_ip }}:{{ $labels.slave_port }} of {{ $labels.deployment }} is {{ $value | humanize1024 }}B behind.
           description: Replication from the primary {{ $labels.instance }} is lagging. A failover to this replica would lose writes.
           runbook_url: https://github.com/cistern/core/blob/main/docs/alerts/RedisReplicaLag.md
+      - alert: RedisFullSyncRepeated
+        # A rolling restart may need one per replica. Backups count too, but they request no partial synchronization and break no link.
+        expr: >-
+          round(increase(redis_replica_resyncs_full{job="redis"}[1h])) > redis_connected_slaves{job="redis"} + 2
+          and on (deployment, instance) instance:redis_primary:bool == 1
+          and on (deployment) (
+            round(increase(redis_replica_partial_resync_denied{job="redis"}[1h])) > 2 or redis_master_link_up{job="redis"} == 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The primary {{ $labels.instance }} ({{ $labels.deployment }}) began {{ $value }} full synchronizations in an hour.
+          description: Each one copies all data, and the replica cannot take over until it has finished.
+          runbook_url: https://github.com/cistern/core/blob/main/docs/alerts/RedisFullSyncRepeated.md
       - alert: RedisReplicasMissing
         expr: cistern:redis_replicas - on (deployment) deployment:redis_replicas:count > 0
         for: 5m

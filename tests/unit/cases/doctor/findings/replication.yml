@@ -334,6 +334,21 @@ redis-too-few-replicas:
           config:
             min-replicas-to-write: '0'
 
+replication-full-sync-repeated:
+  fires:
+    have:
+      redis2:
+        redis: {full_syncs: 3}
+    findings:
+      - redis2 REPLICATION_FULL_SYNC_REPEATED
+    finding:
+      evidence: ['3', client-output-buffer-limit, repl-backlog-size]
+      fix: tail --lines 30 /var/log/redis/redis-server.log
+  quiet:
+    have:
+      redis2:
+        redis: {full_syncs: 2}
+
 replication-unknown-replica:
   fires:
     have:
