@@ -24,6 +24,7 @@ class ActionModule(ReportingAction):
     def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
         instance = module_args.build_instance_args(self, task_vars, args.pop("instance"))
         self._login = {name: instance[name] for name in ("host", "addresses", "port", "password")}
+        self._login |= {name: instance[name] for name in ("deployment", "sentinel_passwords") if instance.get(name)}
         if args.get("phase") == "restart" and not self._task.check_mode:
             self.announce(task_vars, f"restarting {instance['unit']}, which is ready once it has loaded its data")
         return super().execute(instance | args, task_vars)
@@ -34,7 +35,7 @@ class ActionModule(ReportingAction):
                 reply = self._execute_module(
                     "cistern.core.redis_health", self._login | {"timeout": 0}, task_vars=task_vars
                 )
-                for member in records.load(HealthResult, reply, ignore_unknown=True).members.values():
-                    if member.loaded_percent is not None:
-                        return f"Redis has loaded {member.loaded_percent}% of its data"
+                members = records.load(HealthResult, reply, ignore_unknown=True).members
+                if phrases := [f"{host} is {each.work.describe()}" for host, each in members.items() if each.work]:
+                    return ", ".join(phrases)
         return super().describe_progress(task_vars)

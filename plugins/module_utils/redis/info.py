@@ -6,6 +6,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 
 from ..host.endpoint import Endpoint
+from ..host.progress import PAUSE_SECONDS, UNMEASURED_SECONDS, Work
 
 
 @dataclass(frozen=True)
@@ -87,6 +88,36 @@ class Info:
     @property
     def is_loading(self) -> bool:
         return self.is_set("loading")
+
+    # -- Work that grows with the data
+
+    @property
+    def save_work(self) -> Work | None:
+        """The running snapshot or AOF rewrite, in keys. Redis 6.0 has no counter."""
+        if not self.is_set("rdb_bgsave_in_progress") and not self.is_set("aof_rewrite_in_progress"):
+            return None
+        if "current_save_keys_processed" not in self:
+            return Work("saving its data", pause_seconds=UNMEASURED_SECONDS)
+        # The counter advances every 1024 keys (rdbSaveDb in src/rdb.c), so a few large keys never move it.
+        previous_seconds = self.get_int("rdb_last_bgsave_time_sec", 0)
+        return Work(
+            "saving its data",
+            done=self.get_int("current_save_keys_processed"),
+            total=self.get_int("current_save_keys_total", 0),
+            pause_seconds=min(max(PAUSE_SECONDS, 2 * previous_seconds), UNMEASURED_SECONDS),
+        )
+
+    @property
+    def sync_work(self) -> Work | None:
+        """The load or transfer in bytes, or the save that a replica is waiting for."""
+        if self.is_loading or self.is_set("async_loading"):
+            done = self.get_int("loading_loaded_bytes", 0)
+            return Work("loading its data", done=done, total=self.get_int("loading_total_bytes", 0))
+        if self.is_syncing:
+            # Redis 6.0 reports only the remainder, which is negative for a transfer of unknown size.
+            done = self.get_int("master_sync_read_bytes", -self.get_int("master_sync_left_bytes", 0))
+            return Work("receiving the primary's data", done=done, total=self.get_int("master_sync_total_bytes", 0))
+        return None if all(each.is_online for each in self.replicas) else self.save_work
 
     # -- Keyspace
 

@@ -31,6 +31,9 @@ class RestartReason:
         return self.after is not None and not {"port", "bind"}.isdisjoint(self.name.split("-"))
 
 
+REQUESTED = RestartReason("requested")
+
+
 def format_reasons(reasons: Iterable[RestartReason]) -> str:
     return ", ".join(map(str, reasons))
 

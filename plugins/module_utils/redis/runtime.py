@@ -11,11 +11,16 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Protocol
 
-from ..host import versions, wait
+from ..host import progress, versions, wait
 from ..host.findings import Finding
 from . import modes, modules
 from .connection import Client, RedisError, Reply, parse_pairs
+from .info import Info
 
+# How long a wait for a save or load continues once progress has stopped.
+STALL_SECONDS = 60
+# An hour of attempts. The child process of a module blocks a save too, and has no counter.
+_MAX_START_ATTEMPTS = 36000
 # CONFIG GET patterns do not match this directive (HIDDEN_CONFIG in the server's src/config.c).
 _HIDDEN_DIRECTIVE = "cluster-ping-interval"
 # CONFIG GET also returns these, but they come from the topology or from the packaged unit's command line.
@@ -50,15 +55,19 @@ def _list_commands(client: Client) -> list[str]:
         return [command[0] for command in client.execute_command("COMMAND")]
 
 
-def wait_until_loaded(client: Client, seconds: float = 3600) -> None:
+def wait_until_loaded(client: Client, seconds: float = STALL_SECONDS) -> None:
     """Wait until the server has loaded its data. Raises TimeoutError."""
-    if wait.until(lambda: not client.info("persistence").is_loading, seconds):
-        return
+    info = Info()
+    polls = progress.follow(lambda: {"": info.sync_work}, seconds)
+    for _elapsed in polls:
+        info = client.info("persistence")
+        if not info.is_loading:
+            return
     raise TimeoutError(
         Finding(
             "REDIS_LOAD_TIMEOUT",
-            f"The server is still loading its data after {seconds} s",
-            "Rerun when it has finished.",
+            f"The server has stopped making progress after loading {info.get_int('loading_loaded_bytes', 0)} bytes",
+            "Check its log and its disk, and rerun when it has finished.",
         )
     )
 
@@ -75,7 +84,7 @@ def set_config_at_runtime(client: Client, values: Mapping[str, str], version: st
         client.execute_command("CONFIG", "SET", name, text)
 
 
-def set_appendonly_and_wait(client: Client, value: str, seconds: float = 3600) -> None:
+def set_appendonly_and_wait(client: Client, value: str, seconds: float = STALL_SECONDS) -> None:
     """Set appendonly to `value` ("yes" or "no"), and wait until Redis could restart without losing data.
 
     For "yes", wait for the first AOF rewrite: a restart before it has finished would lose all keys. For "no", save an
@@ -95,7 +104,7 @@ def set_appendonly_and_wait(client: Client, value: str, seconds: float = 3600) -
         raise
 
 
-def rewrite_aof(client: Client, seconds: float = 3600) -> None:
+def rewrite_aof(client: Client, seconds: float = STALL_SECONDS) -> None:
     """Rewrite the AOF in the background and wait for it."""
     _start_background_save(client, "BGREWRITEAOF", seconds)
     _wait_for_background_save(
@@ -103,7 +112,7 @@ def rewrite_aof(client: Client, seconds: float = 3600) -> None:
     )
 
 
-def save_snapshot(client: Client, seconds: float = 3600) -> None:
+def save_snapshot(client: Client, seconds: float = STALL_SECONDS) -> None:
     """Write a snapshot in the background and wait for it."""
     _start_background_save(client, "BGSAVE", seconds)
     _wait_for_background_save(
@@ -116,19 +125,23 @@ def _start_background_save(client: Client, command: str, seconds: float) -> None
 
     The server allows one child process, and may start one automatically at any time.
     """
-    deadline = time.monotonic() + seconds
-    for _elapsed in wait.poll(math.inf):
+    for attempt, _elapsed in enumerate(wait.poll(math.inf)):
         wait_for_aof_rewrite_before_stop(client, seconds)
-        _wait_for_background_save(client, "rdb_bgsave_in_progress", "rdb_bgsave_in_progress", None, seconds)
+        wait_for_snapshot(client, seconds)
         try:
             client.execute_command(command)
             return
         except RedisError as error:
-            if not re.search("in progress|child process is active", str(error)) or time.monotonic() > deadline:
+            if not re.search("in progress|child process is active", str(error)) or attempt >= _MAX_START_ATTEMPTS:
                 raise
 
 
-def wait_for_aof_rewrite_before_stop(client: Client, seconds: float = 3600) -> None:
+def wait_for_snapshot(client: Client, seconds: float = STALL_SECONDS) -> None:
+    """Wait until no snapshot is being written, whether or not it succeeds."""
+    _wait_for_background_save(client, "rdb_bgsave_in_progress", "rdb_bgsave_in_progress", None, seconds)
+
+
+def wait_for_aof_rewrite_before_stop(client: Client, seconds: float = STALL_SECONDS) -> None:
     """Wait for any AOF rewrite. A server refuses to shut down while it writes its first AOF, as a new replica does.
 
     See "Writing initial AOF, can't exit" in prepareForShutdown() in src/server.c.
@@ -137,7 +150,9 @@ def wait_for_aof_rewrite_before_stop(client: Client, seconds: float = 3600) -> N
 
 
 def _wait_for_background_save(client: Client, busy: str, scheduled: str, status: str | None, seconds: float) -> None:
-    for _elapsed in wait.poll(seconds, 0.05):
+    info = Info()
+    polls = progress.follow(lambda: {"": info.save_work}, seconds, 0.05)
+    for _elapsed in polls:
         info = client.info("persistence")
         # Redis keeps rescheduling an initial AOF rewrite that fails.
         has_failed = info.get_text("aof_last_bgrewrite_status", "") == "err" and not info.is_set(
@@ -155,8 +170,8 @@ def _wait_for_background_save(client: Client, busy: str, scheduled: str, status:
     raise TimeoutError(
         Finding(
             "REDIS_SAVE_TIMEOUT",
-            f"The server is still writing its data after {seconds} s ({busy})",
-            "Rerun when INFO persistence shows that it has finished",
+            f"The server has stopped making progress in writing its data ({busy})",
+            "Check its log and its disk, and rerun when INFO persistence shows that it has finished",
         )
     )
 

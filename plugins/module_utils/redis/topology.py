@@ -13,7 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from typing import Literal
 
-from ..host import versions, wait
+from ..host import progress, versions, wait
 from ..host.endpoint import Endpoint
 from ..host.findings import Finding, Severity, format_all
 from . import connection, modes
@@ -22,8 +22,13 @@ from .info import Info
 
 # Seconds. Replies take milliseconds, and an unreachable host must not delay the run.
 TIMEOUT = 2
+MAX_LAG_BYTES = 1 << 20
 # The address that the start guard announces while it downloads the data of a temporarily promoted replica.
 DOWNLOAD_ADDRESS = "cistern-start-guard"
+SYNC_REMEDY = (
+    "See the logs of the primary and the replica. If the full synchronization keeps restarting, raise "
+    "client-output-buffer-limit for replicas."
+)
 
 
 @functools.cache
@@ -111,6 +116,7 @@ class NodeState:
     replicas: list[str] = field(default_factory=list)
     version: str = ""
     run_id: str = ""
+    work: progress.Work | None = None
 
     @staticmethod
     def unreachable(error: object) -> NodeState:
@@ -235,6 +241,7 @@ def parse_node_state(info: Info) -> NodeState:
         replicas=[each.endpoint for each in info.replicas if each.is_online],
         version=info.version,
         run_id=info.get_text("run_id", ""),
+        work=info.sync_work,
     )
 
 
@@ -373,7 +380,7 @@ def _determine_primary_from_instances(deployment: Deployment, seen: View) -> Dec
 
 
 def find_replication_problems(
-    deployment: Deployment, seen: View, primary: str | None, behind: float = 1 << 20
+    deployment: Deployment, seen: View, primary: str | None, behind: float = MAX_LAG_BYTES
 ) -> list[Finding]:
     """Return the replication problems that make a restart or switchover unsafe.
 
@@ -415,12 +422,26 @@ def wait_for_primary(
     return seen, determine_primary(deployment, seen)
 
 
+def list_sync_work(seen: View) -> dict[str, progress.Work | None]:
+    """Return each instance's part in a synchronization, by endpoint."""
+    found = {endpoint: state.work for endpoint, state in seen.nodes.items()}
+    for endpoint, state in seen.nodes.items():
+        primary = seen.nodes.get(state.upstream or "")
+        if primary and state.is_link_up and (lag := primary.offset - state.offset) > MAX_LAG_BYTES:
+            found[endpoint] = progress.Work.from_lag(lag)
+    return found
+
+
 def wait_until_replicas_in_sync(
     observe_view: Callable[[], View], deployment: Deployment, primary: str | None, seconds: float
 ) -> None:
-    """Poll `observe_view()` until all replicas are in sync. Raises TimeoutError with the remaining problems."""
-    if problems := wait.until_empty(
-        lambda: find_replication_problems(deployment, observe_view(), primary), seconds, 0.2
-    ):
-        remaining = "; ".join(format_all(problems))
-        raise TimeoutError(Finding("REDIS_SYNC_TIMEOUT", f"replication is not in sync after {seconds} s: {remaining}"))
+    """Poll `observe_view()` until all replicas are in sync. Raises TimeoutError after `seconds` without progress."""
+    seen = View()
+    polls = progress.follow(lambda: list_sync_work(seen), seconds, 0.2)
+    for _elapsed in polls:
+        seen = observe_view()
+        if not (problems := find_replication_problems(deployment, seen, primary)):
+            return
+    remaining = "; ".join(format_all(problems))
+    problem = f"replication is not in sync, and has made no progress for {seconds} s: {remaining}"
+    raise TimeoutError(Finding("REDIS_SYNC_TIMEOUT", problem, SYNC_REMEDY))

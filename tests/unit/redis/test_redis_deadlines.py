@@ -1,5 +1,6 @@
 """Waits for systemd and for replication end with an error instead of hanging."""
 
+import contextlib
 import os
 from unittest import mock
 
@@ -25,8 +26,8 @@ def stuck_unit(tmp_path, monkeypatch):
 
 def test_restart_timeout_applies_only_to_the_shutdown_of_the_old_redis_process(stuck_unit):
     with raises(systemd.Timeout, "REDIS_SHUTDOWN_TIMEOUT", UNIT, PID):
-        steps._restart_unit(UNIT, PID, "", 0.1)
-    steps._restart_unit(UNIT, PID - 1, "", 0.1)
+        steps._restart_unit(UNIT, PID, "", 0.1, "/nonexistent")
+    steps._restart_unit(UNIT, PID - 1, "", 0.1, "/nonexistent")
 
 
 def test_unit_stuck_in_shutdown_times_out_instead_of_counting_as_stopped(stuck_unit, monkeypatch):
@@ -38,6 +39,22 @@ def test_unit_stuck_in_shutdown_times_out_instead_of_counting_as_stopped(stuck_u
 def test_replica_synchronization_that_never_finishes_times_out(monkeypatch):
     state = apply.topology.NodeState(role="replica", upstream="10.0.0.1 6379", is_syncing=True)
     monkeypatch.setattr(apply.topology, "parse_node_state", lambda _info: state)
-    monkeypatch.setattr(apply, "FULL_SYNC_TIMEOUT_SECONDS", 0)
     with raises(TimeoutError, "REDIS_SYNC_TIMEOUT", state.upstream):
-        apply.wait_for_replica_link(mock.Mock())
+        apply.wait_for_replica_link(mock.Mock(nodes=[]), seconds=0)
+
+
+@pytest.mark.parametrize(("sizes", "has_exited"), [(range(1, 20), True), ([1, 2] + [3] * 20, False)])
+def test_shutdown_continues_while_the_snapshot_grows(monkeypatch, sizes, has_exited):
+    states = [systemd.UnitState(pid=PID)] * 10 + [systemd.UnitState()]
+    monkeypatch.setattr(systemd, "read_unit_state", mock.Mock(side_effect=states))
+    monkeypatch.setattr(steps.fs, "stat", mock.Mock(side_effect=[mock.Mock(st_size=size) for size in sizes]))
+    assert steps._wait_for_final_save(UNIT, PID, "/data", 0) == has_exited
+
+
+@pytest.mark.parametrize("is_loading", [True, False])
+def test_start_outlasts_the_systemd_timeout_only_while_loading(monkeypatch, is_loading):
+    monkeypatch.setattr(steps.topology, "query_instance_state", lambda *_args: mock.Mock(is_loading=is_loading))
+    target = mock.Mock(**{"spec.addresses": ["127.0.0.1"]})
+    with contextlib.nullcontext() if is_loading else pytest.raises(systemd.Timeout), steps._follow_slow_load(target):
+        raise systemd.Timeout("late")
+    assert target.connect.called == is_loading

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 from ...host.findings import Finding
+from ...host.progress import Work
 from .. import health
 from ..cluster import slots
 from ..cluster.state import ClusterState, NodeView
@@ -26,8 +27,8 @@ class AvailabilityState(View):
     """The state of all members, by endpoint. An instance that is loading its data counts as unreachable."""
 
     primaries: dict[str, PrimaryState] = field(default_factory=dict)
-    # The percentage of its data that each loading instance has read.
-    loaded: dict[str, int] = field(default_factory=dict)
+    # The running saves, transfers and loads.
+    work: dict[str, Work] = field(default_factory=dict)
     # The reachable nodes of a cluster.
     cluster: dict[str, NodeView] = field(default_factory=dict)
 
@@ -38,7 +39,7 @@ class Member:
 
     role: str | None = None
     version: str | None = None
-    loaded_percent: int | None = None
+    work: Work | None = None
 
 
 @dataclass(frozen=True)

@@ -10,6 +10,7 @@ from typing import Annotated, NamedTuple
 
 from ...host import wait
 from ...host.endpoint import convert_to_connect_address
+from ...host.progress import Work
 from ...host.records import OPAQUE, Secret
 from .. import connection, modes, topology
 from ..cluster.observe import query_cluster_state_from_node
@@ -50,7 +51,7 @@ class _Reply(NamedTuple):
     state: NodeState
     primary: PrimaryState | None = None
     view: NodeView | None = None
-    loaded_percent: int | None = None
+    work: Work | None = None
 
 
 def check_availability(spec: HealthSpec) -> HealthResult:
@@ -66,7 +67,7 @@ def check_availability(spec: HealthSpec) -> HealthResult:
         scope=f"deployment {spec.deployment.name}" if spec.deployment else spec.host,
         health=problems,
         members={
-            host: Member(states[host].role, states[host].version or None, state.loaded.get(endpoint))
+            host: Member(states[host].role, states[host].version or None, state.work.get(endpoint))
             for endpoint, host in spec.members.hosts.items()
         },
         synchronized=[host for host, each in states.items() if each.is_reachable and not is_synchronizing(each)],
@@ -83,7 +84,7 @@ def query_state(spec: HealthSpec) -> AvailabilityState:
             nodes={endpoint: reply.state for endpoint, reply in replies.items()},
             sentinels={node.endpoint: state for node, state in zip(deployment.sentinels, sentinels)},
             primaries={endpoint: reply.primary for endpoint, reply in replies.items() if reply.primary},
-            loaded={at: reply.loaded_percent for at, reply in replies.items() if reply.loaded_percent is not None},
+            work={endpoint: reply.work for endpoint, reply in replies.items() if reply.work},
             cluster={endpoint: reply.view for endpoint, reply in replies.items() if reply.view},
         )
 
@@ -96,12 +97,12 @@ def _query_instance(spec: HealthSpec, node: Node) -> _Reply:
             info, primary = client.info(), None
             if info.is_loading:
                 loading = NodeState(is_reachable=False, error="loading its data", is_loading=True)
-                return _Reply(loading, loaded_percent=int(float(info.get_text("loading_loaded_perc", "0"))))
+                return _Reply(loading, work=info.sync_work)
             if info.is_primary:
                 words = [word for name in WRITE_SETTINGS for word in client.execute_command("CONFIG", "GET", name)]
                 primary = PrimaryState(info, parse_pairs(words))
             view = query_cluster_state_from_node(client, info) if spec.members.traits.has_slots else None
-            return _Reply(topology.parse_node_state(info), primary, view)
+            return _Reply(topology.parse_node_state(info), primary, view, work=info.sync_work or info.save_work)
     except connection.ERRORS as error:
         return _Reply(NodeState.unreachable(error))
 

@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-import math
 from collections.abc import Container, Iterator, Mapping
 
-from ...host import wait
+from ...host import progress
 from ...host.findings import Finding
 from .observe import Nodes
 from .slots import convert_to_ranges, format_ranges
@@ -14,8 +13,6 @@ from .state import ClusterState, NodeView, compute_slot_owners
 
 # A restarted replica reconnects within seconds. A full synchronization extends the wait.
 TIMEOUT_SECONDS = 120
-# A full synchronization that fails and restarts repeatedly must not extend a wait forever.
-SYNC_TIMEOUT_SECONDS = 3600
 
 
 def find_health_problems(state: ClusterState, hosts: Mapping[str, str], replicas: int = 0) -> list[Finding]:
@@ -94,18 +91,17 @@ def wait_until_healthy(
     Raises TimeoutError with the remaining problems.
     """
     hosts = {endpoint: host for endpoint, host in nodes.hosts.items() if endpoint not in leaving}
-    limit = seconds
-    for elapsed in wait.poll(math.inf, 0.2):
+    state = ClusterState({})
+    polls = progress.follow(lambda: {each: view.work for each, view in state.nodes.items()}, seconds, 0.2)
+    for _elapsed in polls:
         state = ClusterState({each: view for each, view in nodes.query_all_nodes().nodes.items() if each in hosts})
         found = find_health_problems(state, hosts, replicas)
         if not found:
             return state
-        if any(view.syncing for view in state.nodes.values()):
-            # A full synchronization can take a long time.
-            limit = max(limit, min(elapsed + 30, SYNC_TIMEOUT_SECONDS))
-        if elapsed >= limit:
-            break
     problems = "; ".join(map(str, found))
     raise TimeoutError(
-        Finding("CLUSTER_HEALTH_TIMEOUT", f"the cluster is still degraded after {limit:.0f} s: {problems}")
+        Finding(
+            "CLUSTER_HEALTH_TIMEOUT",
+            f"the cluster is still degraded after {seconds:.0f} s without progress: {problems}",
+        )
     )

@@ -41,6 +41,7 @@ def query_cluster_state_from_node(client: Client, info: Info | None = None) -> N
         keys=state.keys,
         link_up=state.is_link_up,
         syncing=state.is_syncing or state.is_loading,
+        work=state.work,
         offset=state.offset,
         version=state.version,
         memory=max(0, info.get_int("used_memory") - overhead),

@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 import ipaddress
-import math
 import socket
 from collections.abc import Collection, Mapping, Sequence
 
-from ...host import wait
+from ...host import progress, wait
 from ...host.findings import Finding
 from .observe import Nodes
 from .spec import Member
@@ -79,18 +78,18 @@ class Run:
 
     def wait_for_replicas(self) -> None:
         """Wait until the new replicas have synchronized."""
-        limit: float = GOSSIP_TIMEOUT_SECONDS
-        for elapsed in wait.poll(math.inf):
+
+        def read_work() -> dict[str, progress.Work | None]:
+            return {endpoint: view.work for endpoint, view in self.nodes.query_all_nodes().nodes.items()}
+
+        for _elapsed in progress.follow(read_work, GOSSIP_TIMEOUT_SECONDS, sample_seconds=5):
             while self.syncing and (view := self.nodes.query_node_state(self.syncing[0])).link_up and not view.syncing:
                 self.syncing.pop(0)
             if not self.syncing:
                 return
-            if view.syncing:
-                limit = min(elapsed + GOSSIP_TIMEOUT_SECONDS, FULL_SYNC_TIMEOUT_SECONDS)
-            if elapsed > limit:
-                host = self.nodes.hosts[self.syncing[0]]
-                problem = f"{host} has not synchronized with its primary after {limit:.0f} s; see its log"
-                raise TimeoutError(Finding("CLUSTER_REPLICA_LINK_DOWN", problem))
+        host = self.nodes.hosts[self.syncing[0]]
+        problem = f"{host} has made no progress in synchronizing for {GOSSIP_TIMEOUT_SECONDS} s; see its log"
+        raise TimeoutError(Finding("CLUSTER_REPLICA_LINK_DOWN", problem))
 
     def wait_until_ready_to_migrate(self, source: str, target: str) -> None:
         """Wait until both nodes of a slot migration accept writes and know which slots the source node owns.

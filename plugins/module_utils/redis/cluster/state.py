@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 
+from ...host.progress import Work
 from . import slots
 from .nodes import NodeEntry, OpenSlot
 
@@ -26,6 +27,7 @@ class NodeView:
     # Whether the replication link is up, and whether the node is synchronizing or loading.
     link_up: bool = False
     syncing: bool = False
+    work: Work | None = None
     offset: int = 0
     version: str = ""
     # The memory of the keys, including their hash tables.

@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 
-from ...host import certificate, files, safety, systemd, wait
+from ...host import certificate, files, progress, safety, systemd
 from ...host.errors import Failed, FailedWithResult, Refused
 from ...host.files import Diff
 from ...host.findings import Finding
 from ...host.steps import apply_steps, require_convergence
 from .. import configuration, connection_checks, topology
-from ..connection import Client, Link
+from ..connection import Link
+from ..restarts import REQUESTED
 from ..start_guard.state import read_state_file
 from . import checks, health, persistence, rollback, steps
 from .conf import adapt_to_host
@@ -24,9 +26,10 @@ from .spec import InstanceSpec
 from .state import InstanceState
 from .steps import Instance, InstanceStep
 
-# A restarted replica reconnects within seconds, unless it needs a full synchronization.
+# A restarted replica reconnects within seconds. Time in which a synchronization progresses does not count.
 IN_SYNC_SECONDS = 120
-FULL_SYNC_TIMEOUT_SECONDS = 3600
+# For this long after a restarted replica has failed to synchronize, a rerun does not restart it again.
+RESUME_SECONDS = 3600
 STEP_FAILURES = (Failed, OSError, RuntimeError)
 
 
@@ -71,6 +74,8 @@ def _converge(
     plan = _plan(spec, state)
     # In check mode, the change phase has already reported the file without writing it.
     planned = select_restart_steps(plan.steps, spec, not check_mode) if spec.phase == "restart" else plan.steps
+    if _is_restart_done(planned, spec, state):
+        return _resume_restart(Instance(spec, state, link), check_mode)
     actions, copies = _select_actions(planned), []
     for warning in warn_of_evictions(spec, state) if spec.phase == "change" else ():
         warn(str(warning))
@@ -94,6 +99,37 @@ def _converge(
     )
     # A standalone instance has no peers to wait for. Verify it now to save a module call.
     return _verify_standalone(spec, state, result) if link.client and not spec.deployment and not check_mode else result
+
+
+def _get_resume_marker(spec: InstanceSpec) -> str:
+    return f"{spec.unit}.unsynchronized"
+
+
+def _is_restart_done(planned: list[InstanceStep], spec: InstanceSpec, state: InstanceState) -> bool:
+    """Whether a run has just restarted this replica and then failed, and only the request calls for another restart."""
+    if planned != [steps.Restart(spec.unit, [REQUESTED])] or not state.replication or state.replication.is_primary:
+        return False
+    return systemd.read_reload_time(_get_resume_marker(spec)) > max(state.unit.started, time.time() - RESUME_SECONDS)
+
+
+def _resume_restart(instance: Instance, check_mode: bool) -> ConfigResult:
+    if not check_mode:
+        _wait_after_restart(instance)
+        systemd.record_reload_time(_get_resume_marker(instance.spec), 0)
+    note = Finding(
+        "REDIS_RESTART_RESUMED",
+        f"{instance.spec.unit} is not restarted again, because the previous run restarted it before it failed",
+        "To restart it anyway, rerun after this run has finished.",
+    )
+    return ConfigResult(notes=[str(note)], version=instance.state.version, role="replica")
+
+
+def _wait_after_restart(instance: Instance) -> None:
+    try:
+        _wait_until_replicas_in_sync(instance, IN_SYNC_SECONDS)
+    except TimeoutError:
+        systemd.record_reload_time(_get_resume_marker(instance.spec), time.time())
+        raise
 
 
 def _summarize_steps(planned: list[InstanceStep]) -> list[str]:
@@ -142,7 +178,7 @@ def _apply(planned: list[InstanceStep], instance: Instance) -> None:
             _apply(select_restart_steps(_plan(spec, state).steps, spec), Instance(spec, state, link))
             return
     if spec.phase == "restart":
-        _wait_until_replicas_in_sync(instance, IN_SYNC_SECONDS)
+        _wait_after_restart(instance)
 
 
 def _verify_convergence(instance: Instance, result: ConfigResult) -> tuple[InstanceState, list[InstanceStep]]:
@@ -196,7 +232,7 @@ def _wait_for_replication(spec: InstanceSpec, check_mode: bool) -> ConfigResult:
     link = Link()
     state = read_instance_state(spec, link)
     if link.client and not check_mode:
-        wait_for_replica_link(link.client)
+        wait_for_replica_link(Instance(spec, state, link))
         if spec.phase == "verify":
             connection_checks.verify_connections(checks.list_connections_to_test(spec, state, spec.hosts_in_play))
             state = read_instance_state(spec, link)
@@ -241,25 +277,27 @@ def _wait_until_replicas_in_sync(instance: Instance, seconds: float) -> None:
     topology.wait_until_replicas_in_sync(query_members, deployment, decision.primary, seconds)
 
 
-def wait_for_replica_link(client: Client, seconds: float = 60) -> None:
+def wait_for_replica_link(instance: Instance, seconds: float = 60) -> None:
     """If this instance is a replica, wait until it has synchronized with its primary. Raises TimeoutError.
 
-    `seconds` limits the time without a link and without a synchronization in progress.
+    `seconds` limits the time without progress.
     """
-    last_sync = 0.0
-    for elapsed in wait.poll(FULL_SYNC_TIMEOUT_SECONDS, 0.2):
-        own = topology.parse_node_state(client.info())
+    own = topology.NodeState()
+    has_begun = False
+
+    def read_work() -> dict[str, progress.Work | None]:
+        # The replica may receive nothing until the primary has saved.
+        primaries = [node for node in instance.nodes if own.upstream in (node.endpoint, node.other)]
+        found = {node.host: topology.query_instance_state(node, instance.state.passwords).work for node in primaries}
+        return {**found, instance.spec.host: own.work}
+
+    for _elapsed in progress.follow(read_work, seconds, 0.2, sample_seconds=1):
+        own = topology.parse_node_state(instance.client.info())
         if own.is_primary or (own.is_link_up and not own.is_syncing):
             return
-        if own.is_syncing:
-            last_sync = elapsed
-        elif elapsed - last_sync > seconds:
-            problem = f"the replica has not connected to its primary {own.upstream} after {seconds} s; see its log"
-            raise TimeoutError(Finding("REDIS_REPLICA_LINK_TIMEOUT", problem))
-    raise TimeoutError(
-        Finding(
-            "REDIS_SYNC_TIMEOUT",
-            f"Synchronization with {own.upstream} did not finish within {FULL_SYNC_TIMEOUT_SECONDS} s",
-            "If the synchronization keeps restarting, raise client-output-buffer-limit for replicas.",
-        )
-    )
+        has_begun = has_begun or own.is_syncing
+    if has_begun:
+        problem = f"Synchronization with {own.upstream} has made no progress for {seconds} s"
+        raise TimeoutError(Finding("REDIS_SYNC_TIMEOUT", problem, topology.SYNC_REMEDY))
+    problem = f"the replica has not connected to its primary {own.upstream} after {seconds} s; see its log"
+    raise TimeoutError(Finding("REDIS_REPLICA_LINK_TIMEOUT", problem))

@@ -177,7 +177,7 @@ def _plan_restart(
     reasons += restarts.find_upgrade_reasons(state.version, state.running_version, state.unit)
     reasons += restarts.find_unit_file_reasons(spec.files, state.files, state.unit)
     if spec.force_restart:
-        reasons.append(RestartReason("requested"))
+        reasons.append(restarts.REQUESTED)
     if not reasons:
         return []
     if spec.phase != "restart":

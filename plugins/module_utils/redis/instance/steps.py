@@ -9,7 +9,8 @@ import time
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
-from ...host import files, fs, kernel, secrets, systemd, wait
+from ...host import files, fs, kernel, progress, secrets, systemd, wait
+from ...host.endpoint import convert_to_connect_address
 from ...host.files import File
 from ...host.findings import Finding
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
@@ -27,7 +28,6 @@ CERTIFICATES = ("tls-cert-file", "tls-key-file", "tls-ca-cert-file")
 # How long to wait for other replicas to switch ports. They do so within a second, unless they are not in the run.
 PORT_SWITCH_WAIT_SECONDS = 5
 RECONNECT_TIMEOUT_SECONDS = 120
-SAVE_TIMEOUT_SECONDS = 3600
 # In addition to the time for the final save and for waiting for replicas.
 SHUTDOWN_TIMEOUT_SECONDS = 60
 # Directives that decide whether a server is reachable, replicates and accepts writes.
@@ -257,7 +257,7 @@ class SetAsideDataFiles(InstanceStep):
 
     def apply(self, target: Instance) -> None:
         # A snapshot that began earlier would create the file again.
-        wait.until(lambda: not target.client.info("persistence").is_set("rdb_bgsave_in_progress"), SAVE_TIMEOUT_SECONDS)
+        runtime.wait_for_snapshot(target.client)
         data_files.set_aside(target.state.wanted)
 
 
@@ -425,7 +425,12 @@ class ReconnectReplica(InstanceStep):
     def apply(self, target: Instance) -> None:
         primary = target.get_node(self.primary)
         target.client.execute_command("CLIENT", "KILL", "TYPE", "master")
-        for _elapsed in wait.poll(RECONNECT_TIMEOUT_SECONDS):
+
+        def read_work() -> dict[str, progress.Work | None]:
+            nodes = [node for node in target.nodes if node.endpoint in (self.primary, target.endpoint)]
+            return {node.host: topology.query_instance_state(node, target.state.passwords).work for node in nodes}
+
+        for _elapsed in progress.follow(read_work, RECONNECT_TIMEOUT_SECONDS, sample_seconds=1):
             if target.endpoint in topology.query_instance_state(primary, target.state.passwords).replicas:
                 return
         raise TimeoutError(
@@ -479,7 +484,8 @@ class Start(InstanceStep):
         spec, state = target.spec, target.state
 
         def start(settings: Settings) -> None:
-            _run_unit("start", self.unit, settings.get("logfile", ""))
+            with _follow_slow_load(target):
+                _run_unit("start", self.unit, settings.get("logfile", ""))
 
         with start_guard.provide_start_override_file(self.unit, replication_risks.select_start_mode(spec, state)):
             try:
@@ -548,8 +554,8 @@ class Restart(InstanceStep):
 
         with persistence.discard_temporary_snapshot(old):
             try:
-                with start_guard.provide_start_override_file(self.unit, start_guard.RESTART):
-                    _restart_unit(self.unit, state.unit.pid, new["logfile"], stop_seconds)
+                with start_guard.provide_start_override_file(self.unit, start_guard.RESTART), _follow_slow_load(target):
+                    _restart_unit(self.unit, state.unit.pid, new["logfile"], stop_seconds, old["dir"])
                 target.link.client = target.connect()
                 return
             except systemd.Timeout:
@@ -563,7 +569,35 @@ def _run_unit(operation: str, unit: str, log: str, seconds: float = systemd.JOB_
     systemd.start_or_restart_unit(operation, unit, log, flavors.USER, seconds, notifies=True)
 
 
-def _restart_unit(unit: str, pid: int, log: str, stop_seconds: float) -> None:
+@contextlib.contextmanager
+def _follow_slow_load(target: Instance) -> Iterator[None]:
+    """If the wait for systemd ends while the server is loading its data, wait for as long as the load progresses."""
+    try:
+        yield
+    except systemd.Timeout as error:
+        spec = target.spec
+        local = Node(spec.host, convert_to_connect_address(spec.addresses[0]), spec.port)
+        is_slow_start = Finding.from_error("UNIT_TIMEOUT", error).code == "UNIT_TIMEOUT"
+        if not is_slow_start or not topology.query_instance_state(local, [spec.password]).is_loading:
+            raise
+        target.connect()
+
+
+def _wait_for_final_save(unit: str, pid: int, directory: str, stall_seconds: float) -> bool:
+    """Wait while a stopping server writes its snapshot (rdbSave in src/rdb.c). Return whether it has exited."""
+
+    def read_size() -> int:
+        with contextlib.suppress(OSError, fs.UnsafePath), fs.as_user(flavors.USER):
+            return fs.stat(f"{directory}/temp-{pid}.rdb").st_size
+        return 0
+
+    if systemd.read_unit_state(unit).pid != pid:
+        return True
+    polls = wait.poll_while_progressing(read_size, stall_seconds if read_size() else 0, min(1, stall_seconds))
+    return any(systemd.read_unit_state(unit).pid != pid for _elapsed in polls)
+
+
+def _restart_unit(unit: str, pid: int, log: str, stop_seconds: float, directory: str) -> None:
     """Restart a systemd unit, with separate timeouts for stopping and starting.
 
     The restart is a single systemd job, which survives an interrupted run.
@@ -573,7 +607,7 @@ def _restart_unit(unit: str, pid: int, log: str, stop_seconds: float) -> None:
     except systemd.NotNotified:
         raise
     except systemd.Timeout as error:
-        if systemd.read_unit_state(unit).pid == pid:
+        if not _wait_for_final_save(unit, pid, directory, stop_seconds):
             stuck, cause = describe_stuck_shutdown(unit, pid), Finding.from_error("UNIT_TIMEOUT", error)
             raise systemd.Timeout(dataclasses.replace(stuck, remedy=f"{stuck.remedy}\n{cause.text}")) from error
         _run_unit("start", unit, log)

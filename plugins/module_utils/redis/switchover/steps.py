@@ -6,7 +6,7 @@ import time
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from ...host import wait
+from ...host import progress, wait
 from ...host.errors import Failed
 from ...host.findings import Finding
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
@@ -375,7 +375,9 @@ class WaitForSync(SwitchoverStep):
 
     def apply(self, target: Run) -> None:
         primary, deployment = target.new or target.old, target.servers.deployment
-        for _elapsed in wait.poll(SYNC_TIMEOUT_SECONDS):
+        seen = topology.View()
+        polls = progress.follow(lambda: topology.list_sync_work(seen), SYNC_TIMEOUT_SECONDS)
+        for _elapsed in polls:
             seen = target.servers.query_deployment_state()
             decision = topology.determine_primary(deployment, seen)
             running = {at: each for at, each in seen.nodes.items() if at not in target.state.down}
@@ -386,4 +388,4 @@ class WaitForSync(SwitchoverStep):
             reason = decision.reason
             problems = [reason if isinstance(reason, Finding) else Finding("SWITCHOVER_SYNC_TIMEOUT", reason.value)]
         cause = Finding.from_error("SWITCHOVER_SYNC_TIMEOUT", Failed(*problems))
-        raise Failed(Finding(cause.code, f"{cause.text} after {SYNC_TIMEOUT_SECONDS} s"))
+        raise Failed(Finding(cause.code, f"{cause.text} after {SYNC_TIMEOUT_SECONDS} s without progress"))
