@@ -17,6 +17,6 @@ options:
     type: str
     choices: [auto, force_logical, block_writes]
     default: auto
-  timeout: {description: Timeout for the shard moves in seconds., type: int, required: true}
+  timeout: {description: Seconds that the shard moves may make no progress., type: int, required: true}
   poll: {description: Seconds after which the module returns to report progress., type: int, default: 5}
 """

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import contextlib
+import re
 import time
 from dataclasses import dataclass
 
 from ..host import fs
+from ..host.progress import Work
 
 # Objects created after initdb have at least this OID (FirstNormalObjectId in PostgreSQL's access/transam.h).
 FIRST_USER_OID = 16384
@@ -48,6 +51,32 @@ def read_postmaster_status(path: str) -> str:
     lines = fs.read_text_or_empty(f"{path}/postmaster.pid").splitlines()
     is_alive = len(lines) > 7 and fs.read_text_or_empty(f"/proc/{lines[0]}/comm").strip() == "postgres"
     return lines[7].strip() if is_alive else ""
+
+
+def read_recovery_work(path: str) -> Work | None:
+    """Return the WAL segment that a starting server is replaying, from the title of its startup process."""
+    if read_postmaster_status(path) != "starting":
+        return None
+    with contextlib.suppress(OSError, ValueError):
+        pid = int(fs.read_text_or_empty(f"{path}/postmaster.pid").partition("\n")[0])
+        for child in fs.read_text_or_empty(f"/proc/{pid}/task/{pid}/children").split():
+            if found := re.search(r"recovering ([0-9A-F]{24})", fs.read_text_or_empty(f"/proc/{child}/cmdline")):
+                return Work("replaying WAL", done=int(found[1], 16))
+    return Work("starting")
+
+
+def measure_table_bytes(path: str) -> int:
+    """Return the size of the databases in all tablespaces. It excludes WAL, which the application's writes add."""
+    return _sum_file_sizes(f"{path}/base", depth=2) + _sum_file_sizes(f"{path}/pg_tblspc", depth=4)
+
+
+def _sum_file_sizes(path: str, depth: int) -> int:
+    try:
+        if not depth:
+            return fs.stat(path).st_size
+        return sum(_sum_file_sizes(f"{path}/{name}", depth - 1) for name in fs.listdir(path))
+    except (OSError, fs.UnsafePath):
+        return 0
 
 
 def format_timestamp_suffix() -> str:

@@ -106,13 +106,18 @@ def read_rebalance_progress(session: Session, job: int, hosts: Mapping[str, str]
     done = sum(task.status == "done" for task in tasks)
     failing = [task for task in tasks if task.message and task.status != "done" and task.tries]
     failed = [task for task in failing if task.status == "error" or task.tries >= TRIES]
+    moves = [] if failing else _list_running_moves(session)
+    # The application's writes raise the copied bytes, but not their share.
+    permille = sum(1000 * move.copied // max(1, move.bytes) for move in moves)
     if failing:
         details = [f"failed {failing[0].tries} times: {format_task_error(failing[0].message)}"]
     else:
-        details = list(_describe_running_moves(session, hosts))
+        details = list(_describe_running_moves(moves, hosts))
     summary = "; ".join([f"{done} of {len(tasks)} shard moves done", *details])
     error = format_task_error(failed[0].message) if failed else ""
-    return MoveProgress(job, state or "", done, len(tasks), f"[CITUS_MOVE_PROGRESS] {summary}", error)
+    return MoveProgress(
+        job, state or "", done, len(tasks), f"[CITUS_MOVE_PROGRESS] {summary}", error, position=[job, done, permille]
+    )
 
 
 @dataclass(frozen=True)
@@ -124,15 +129,19 @@ class _RunningMove:
     copied: int = 0
 
 
-def _describe_running_moves(session: Session, hosts: Mapping[str, str]) -> Iterator[str]:
-    """Yield a progress message for each running shard move. Colocated tables are listed together."""
-    for move in session.fetch_rows(
+def _list_running_moves(session: Session) -> list[_RunningMove]:
+    return session.fetch_rows(
         _RunningMove,
         "SELECT array_agg(DISTINCT table_name::text) AS tables, sourcename || ' ' || sourceport AS source,"
         " targetname || ' ' || targetport AS target, sum(source_shard_size)::bigint AS bytes,"
         " least(sum(target_shard_size), sum(source_shard_size))::bigint AS copied"
         " FROM pg_catalog.get_rebalance_progress() WHERE progress = 1 GROUP BY 2, 3 ORDER BY 1",
-    ):
+    )
+
+
+def _describe_running_moves(moves: list[_RunningMove], hosts: Mapping[str, str]) -> Iterator[str]:
+    """Yield a progress message for each running shard move. Colocated tables are listed together."""
+    for move in moves:
         source, target = hosts.get(move.source, move.source), hosts.get(move.target, move.target)
         copied = f"{format_pg_size(move.copied)} of {format_pg_size(move.bytes)}"
         yield f"{', '.join(map(strip_public_schema, move.tables))} from {source} to {target}, {copied}"
@@ -147,7 +156,7 @@ def format_task_error(message: str) -> str:
 def wait_for_rebalance(coordinator: Coordinator, job: int) -> MoveProgress | None:
     """Wait for a rebalance job. Return None once it has finished, or its progress after the option `poll`.
 
-    Raises Failed after the deadline for all moves, if the job is cancelled, or if a shard move fails repeatedly.
+    Raises Failed after the deadline, if the job is cancelled, or if a shard move fails repeatedly.
     """
     progress = wait.until(
         lambda: read_rebalance_progress(coordinator.session, job, coordinator.hosts),
@@ -171,7 +180,7 @@ def wait_for_rebalance(coordinator: Coordinator, job: int) -> MoveProgress | Non
         raise Failed(
             Finding(
                 "CITUS_MOVE_TIMEOUT",
-                f"timed out waiting for shard moves: {strip_code(progress.message)}",
+                f"the shard moves have stopped making progress: {strip_code(progress.message)}",
                 "If the moves need more time, raise citus_shard_move_timeout",
             )
         )

@@ -148,3 +148,5 @@ class MoveProgress:
     message: str
     # The error of a move that has failed too often, or "".
     error: str = ""
+    # Rises with progress; see plugin_utils/common/polling.py.
+    position: list[int] = field(default_factory=list)

@@ -2,7 +2,8 @@
 
 Each call is short, and the work continues on the host if the connection is lost. While the work is in progress, the
 module returns `progress`: {message, follow, notes}. `follow` contains the options with which the next call finds the
-work. The optional `notes` are added to those of the final result.
+work. The optional `notes` are added to those of the final result. The optional `position` is a list of numbers: each
+new maximum restarts the timeout.
 """
 
 from __future__ import annotations
@@ -32,6 +33,7 @@ class PollingAction(ReportingAction):
         limit = int(args.get("timeout", self.DEFAULT_TIMEOUT_SECONDS))
         total: TaskData = {"steps": [], "changed": False}
         notes: list[str] = []
+        furthest: list[int] = []
         while True:
             args["timeout"] = max(0, int(limit - (time.monotonic() - began)))
             result = self._execute_module(module_args=args, task_vars=task_vars)
@@ -39,6 +41,9 @@ class PollingAction(ReportingAction):
             moving = result.get("progress")
             if not moving or result.get("failed"):
                 return {**total, "notes": [*notes, *total.get("notes", [])]} if notes else total
+            if moving.get("position", []) > furthest:
+                furthest = moving["position"]
+                began = time.monotonic()
             notes += moving.get("notes", [])
             args.update(moving.get("follow", {}))
             if moving["message"] != last_message:

@@ -252,7 +252,7 @@ argument_specs:
         type: bool
         default: false
       citus_shard_move_timeout:
-        description: Timeout for shard moves in seconds. When it expires, the moves are cancelled and the run fails.
+        description: Seconds that shard moves may make no progress. After that, the moves are cancelled and the run fails.
         type: int
         default: 3600
       citus_backup:

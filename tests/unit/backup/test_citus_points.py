@@ -112,7 +112,7 @@ def test_restore_point_waits_until_all_nodes_have_archived_wal(tmp_path, cluster
     point.main(Job(tmp_path, Repository("db1", make_stanza("db1", FULL))))
     assert cluster.done.count("wait") == 3
     monkeypatch.setattr(point, "ARCHIVE_SECONDS", -1)
-    cluster.waits = ["000000030000000000000005"]
+    cluster.waits = ["000000030000000000000005"] * 2
     job = Job(tmp_path, Repository("db1", make_stanza("db1", FULL)))
     with raises(BackupFailed, "BACKUP_WAL_ARCHIVE_TIMEOUT", ONE, TWO):
         point.main(job)
@@ -183,7 +183,7 @@ def test_name_of_a_restore_point_stays_reserved_even_if_creating_it_failed(tmp_p
     """The name may already be in the WAL of some nodes."""
     job = Job(tmp_path, Repository("db1", make_stanza("db1", FULL)))
     monkeypatch.setattr(point, "ARCHIVE_SECONDS", -1)
-    cluster.waits = ["000000030000000000000005"]
+    cluster.waits = ["000000030000000000000005"] * 2
     for code in ("BACKUP_WAL_ARCHIVE_TIMEOUT", "BACKUP_POINT_EXISTS"):
         write_request(job, name="noon")
         with raises(BackupFailed, code):

@@ -35,3 +35,17 @@ def test_error_for_remaining_steps_has_only_its_own_code():
     with pytest.raises(RuntimeError, match=STEP.unit) as caught:
         require_convergence([STEP])
     assert extract_codes(str(caught.value)) == ["HOST_NOT_CONVERGED"]
+
+
+def test_only_a_new_furthest_position_restarts_the_timeout(monkeypatch):
+    positions = [[0, 500], [1, 0], [1, 900], [1, 800], [1, 900]]
+    timeouts = []
+
+    def run_module(module_args, task_vars):
+        timeouts.append(module_args["timeout"])
+        return {"progress": {"message": "", "position": positions.pop(0)}} if positions else {}
+
+    monkeypatch.setattr(f"{PollingAction.__module__}.time", mock.Mock(monotonic=lambda: 10 * len(timeouts)))
+    action = mock.Mock(_execute_module=run_module)
+    PollingAction.poll_until_done(action, {"timeout": 20}, {"inventory_hostname": "a"})
+    assert timeouts == [20, 20, 20, 20, 10, 0]

@@ -173,14 +173,17 @@ def parse_timeline_history(history: str) -> list[tuple[int, str]]:
 def _wait_until_wal_archived(session: Session, segments: Mapping[str, NodeValue[str]]) -> None:
     last = {node.group: node.value for node in segments.values()}
 
-    def list_late_nodes() -> list[str]:
+    # The oldest segment that each node has yet to archive. Segments after the restore point are irrelevant.
+    late: dict[str, str] = {}
+    polls = wait.poll_while_progressing(lambda: late, ARCHIVE_SECONDS, 0.5)
+    for _elapsed in polls:
         oldest = nodes.query_all_nodes(session, str, UNARCHIVED_QUERY)
-        return [endpoint for endpoint, node in oldest.items() if node.value and node.value <= last[node.group]]
-
-    if late := wait.until_empty(list_late_nodes, ARCHIVE_SECONDS):
-        names = " and ".join(split_endpoint(endpoint)[0] for endpoint in late)
-        problem = f"timed out waiting for WAL archiving on {names}; check the PostgreSQL log there"
-        raise BackupFailed(Finding("BACKUP_WAL_ARCHIVE_TIMEOUT", problem))
+        late = {at: node.value for at, node in oldest.items() if node.value and node.value <= last[node.group]}
+        if not late:
+            return
+    names = " and ".join(split_endpoint(endpoint)[0] for endpoint in late)
+    problem = f"WAL archiving on {names} has made no progress for {ARCHIVE_SECONDS} s; check the PostgreSQL log there"
+    raise BackupFailed(Finding("BACKUP_WAL_ARCHIVE_TIMEOUT", problem))
 
 
 def record_restore_points_in_repository(job: Job) -> bool:

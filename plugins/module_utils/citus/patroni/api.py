@@ -76,6 +76,8 @@ class _Member:
     name: str
     role: str
     state: str = ""
+    # Bytes, or "unknown".
+    lag: object = 0
 
 
 def parse_group(response: object, is_synchronous: bool) -> Group:
@@ -89,6 +91,7 @@ def parse_group(response: object, is_synchronous: bool) -> Group:
         streaming=[each.name for each in streaming],
         candidates=[each.name for each in streaming if each.role == "sync_standby" or not is_synchronous],
         is_paused=cluster.pause,
+        lags={each.name: each.lag for each in members if isinstance(each.lag, int) and each.lag},
     )
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Container, Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from ...host.findings import Finding, Severity
 
@@ -19,6 +19,8 @@ class Group:
     # The standbys that Patroni may promote: the synchronous ones or, with asynchronous replication, all streaming ones.
     candidates: list[str]
     is_paused: bool
+    # Bytes of WAL, for each standby that is behind.
+    lags: dict[str, int] = field(default_factory=dict)
 
 
 def evaluate_group_health(group: Group, number: int, members: Iterable[str]) -> list[Finding]:

@@ -9,11 +9,11 @@ import subprocess
 import time
 from dataclasses import dataclass
 
-from ...host import files, fs, systemd, wait
+from ...host import files, fs, progress, systemd, wait
 from ...host.errors import ConfigRejected
 from ...host.findings import Finding
 from .. import client, sandbox
-from ..data_directory import read_postmaster_status
+from ..data_directory import read_postmaster_status, read_recovery_work
 from ..patroni.spec import PatroniSpec
 from ..spec import SUPERUSER
 from .observe import Server, read_load_time
@@ -142,9 +142,13 @@ def start_or_roll_back(operation: str, server: Server) -> None:
 
 def _start_and_wait_until_ready(operation: str, server: Server) -> None:
     systemd.start_or_restart_unit(operation, server.spec.unit, server.spec.log_path)
-    if error := wait.until_empty(lambda: _try_to_connect(server), READY_SECONDS, 0.2):
-        problem = f"{server.spec.cluster} is not ready after {READY_SECONDS} s: {client.format_error(error)}"
-        raise RuntimeError(Finding("CITUS_START_TIMEOUT", problem)) from error
+    directory = server.spec.data_dir
+    for _elapsed in progress.follow(lambda: {"": read_recovery_work(directory)}, READY_SECONDS, 0.2, sample_seconds=5):
+        if not (error := _try_to_connect(server)):
+            return
+        reason = client.format_error(error)
+    problem = f"{server.spec.cluster} is not ready after {READY_SECONDS} s without progress"
+    raise RuntimeError(Finding("CITUS_START_TIMEOUT", f"{problem}: {reason}")) from error
 
 
 def _try_to_connect(server: Server) -> Exception | None:

@@ -9,10 +9,10 @@ import contextlib
 import dataclasses
 from collections.abc import Callable
 
-from ...host import fs, records, sandbox, systemd, wait
+from ...host import fs, progress, records, sandbox, systemd, wait
 from ...host.errors import Refused
 from ...host.findings import Finding
-from ..data_directory import read_postmaster_status
+from ..data_directory import measure_table_bytes, read_postmaster_status, read_recovery_work
 from ..patroni import api
 from ..patroni.health import (
     Group,
@@ -29,6 +29,8 @@ from .state import would_restart_lower_limits
 
 # Timeouts for a change of state in Patroni, and for a restart, which includes a checkpoint.
 STATE_SECONDS, RESTART_SECONDS = 120, 3600
+# A base backup copies nothing until the primary has finished a checkpoint.
+COPY_PAUSE_SECONDS = 1800
 
 
 class StateTimeout(RuntimeError):
@@ -59,10 +61,22 @@ class Patroni:
 
     # -- Waiting
 
+    def _read_work(self) -> dict[str, progress.Work | None]:
+        """Return this node's base backup or WAL replay, and the lag of the group's standbys."""
+        directory = self.node.data_dir
+        found = {"": read_recovery_work(directory)}
+        with contextlib.suppress(api.ApiError):
+            if '"creating replica"' in self.api.send_request("GET", "/patroni"):
+                with fs.as_user(SUPERUSER):
+                    copied = measure_table_bytes(directory)
+                found[""] = progress.Work("copying", done=copied, pause_seconds=COPY_PAUSE_SECONDS)
+            found.update({name: progress.Work.from_lag(lag) for name, lag in self.read_group().lags.items()})
+        return found
+
     def wait_for(self, condition: Callable[[], object], description: str, seconds: float = STATE_SECONDS) -> None:
-        """Wait until `condition()` is true. Raises StateTimeout with the last lines of Patroni's log."""
+        """Wait until `condition()` is true. After `seconds` without progress, raises StateTimeout with the log."""
         problem = ""
-        for _elapsed in wait.poll(seconds, 0.5):
+        for _elapsed in progress.follow(self._read_work, seconds, 0.5, sample_seconds=10):
             try:
                 if condition():
                     return
@@ -77,26 +91,17 @@ class Patroni:
         )
 
     def wait_until_ready(self) -> None:
-        """Wait until this node is the running leader or a streaming standby.
-
-        There is no timeout while Patroni is copying the primary's data to this node.
-        """
+        """Wait until this node is the running leader or a streaming standby."""
 
         def is_ready() -> bool:
             group = self.read_group()
             is_member = self.node.host in (group.leader, *group.streaming)
             return is_member and read_postmaster_status(self.node.data_dir) == "ready"
 
-        while True:
-            try:
-                return self.wait_for(is_ready, f"{self.node.host} is the primary or a streaming standby")
-            except StateTimeout as error:
-                with contextlib.suppress(api.ApiError):
-                    if '"creating replica"' in self.api.send_request("GET", "/patroni"):
-                        continue
-                raise StateTimeout(
-                    dataclasses.replace(error.args[0], remedy=suggest_rebuild(self.node.host))
-                ) from error
+        try:
+            self.wait_for(is_ready, f"{self.node.host} is the primary or a streaming standby")
+        except StateTimeout as error:
+            raise StateTimeout(dataclasses.replace(error.args[0], remedy=suggest_rebuild(self.node.host))) from error
 
     def wait_until_failover_is_possible(self) -> None:
         """Wait until the group has a leader and a standby that Patroni may promote."""
