@@ -112,6 +112,7 @@ nav:
       - concepts/data-safety.md
       - concepts/start-guard.md
       - concepts/locking.md
+      - concepts/timeouts.md
       - concepts/security.md
       - concepts/reliability.md
       - concepts/performance.md
