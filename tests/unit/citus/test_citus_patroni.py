@@ -23,6 +23,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server.steps im
     StartPatroni,
     StorePatroniSettings,
 )
+from ansible_collections.cistern.core.plugins.module_utils.host import systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import refuse_unconfirmed_risks
 from citus_servers import OWNERSHIP, build_server
@@ -207,3 +208,65 @@ def test_only_synchronous_standbys_can_be_promoted_in_synchronous_mode(is_synchr
 )
 def test_health_check_warns_if_a_citus_group_has_reduced_redundancy(group, codes):
     assert extract_codes(evaluate_group_health(replace(HEALTHY, **group), 1, ["a", "b"])) == codes
+
+
+def set_synchronous_standbys(names):
+    return {"running": {"settings": {"synchronous_standby_names": {"setting": names}}}}
+
+
+CONVERTING = {**UNMANAGED, "files": {CONFIG: None}, "data": {"has_databases": True}}
+
+
+@pytest.mark.parametrize("is_strict", [True, False])
+@pytest.mark.parametrize(
+    ("have", "blocks"),
+    [
+        (CONVERTING, True),
+        (CONVERTING | NEW_HOST, False),
+        (set_synchronous_standbys(""), True),
+        (set_synchronous_standbys("b") | {"files": {CONFIG: None}, "data": {"has_databases": True}}, False),
+        (deep_merge(set_synchronous_standbys(""), STANDBY), False),
+    ],
+    ids=["conversion", "new cluster", "standby down", "standby streaming", "on a standby"],
+)
+def test_strict_synchronous_mode_needs_a_synchronous_standby(have, blocks, is_strict):
+    spec, state = make_state({"patroni": {"settings": {"synchronous_mode_strict": is_strict}}}, have)
+    risks = refuse_unconfirmed_risks(plan_server_changes(spec, state), spec, state, [spec.database.name])
+    assert [risk.code for risk in risks] == (["CITUS_SETTING_BLOCKS_WRITES"] if blocks and is_strict else [])
+
+
+def test_forced_failover_is_refused_while_the_lost_host_is_still_the_leader(monkeypatch):
+    monkeypatch.setattr(api.Api, "read_group", lambda *_args: HEALTHY)
+    monkeypatch.setattr(Patroni, "wait_for_automatic_failover", lambda *_args: None)
+    patroni = Patroni(Server(*make_state({"host": "b"}, STANDBY)))
+    spec = OperationSpec(patroni.node, "failover", lost="a")
+    state = observe_member(spec, patroni)
+    with raises(Refused, "CITUS_PRIMARY_STILL_RUNNING", "a"):
+        plan_operation(spec, patroni.spec, state)
+    leaderless = replace(state, group=replace(HEALTHY, leader=""))
+    assert extract_codes(plan_operation(spec, patroni.spec, leaderless)) == ["CITUS_FORCE_FAILOVER"]
+
+
+def test_failed_takeover_starts_postgresql_as_a_primary_with_its_own_configuration(monkeypatch, tmp_path):
+    spec, state = make_state({"data_dir": str(tmp_path)}, UNMANAGED)
+    config = tmp_path / "postgresql.conf"
+    config.write_text("original")
+    calls = []
+
+    def run_systemctl(*words):
+        calls.append(words)
+        if words == ("start", spec.patroni.unit):
+            config.rename(tmp_path / "postgresql.base.conf")
+            config.write_text("written by Patroni")
+            (tmp_path / "standby.signal").touch()
+            raise RuntimeError("Patroni has exited")
+        if words == ("start", spec.unit):
+            assert {path.name: path.read_text() for path in tmp_path.iterdir()} == {config.name: "original"}
+
+    monkeypatch.setattr(type(spec), "config_dir", str(tmp_path))
+    monkeypatch.setattr(systemd, "run_systemctl", run_systemctl)
+    monkeypatch.setattr(api, "list_registered_members", lambda _config: [])
+    monkeypatch.setattr(api, "run_patronictl", lambda *_args, **_options: "")
+    with raises(RuntimeError, "CITUS_HA_ROLLED_BACK", "Patroni has exited"):
+        Patroni(Server(spec, state)).take_over()
+    assert calls[-3:] == [("disable", "--now", spec.patroni.unit), ("unmask", spec.unit), ("start", spec.unit)]

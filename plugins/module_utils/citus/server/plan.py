@@ -25,6 +25,7 @@ from .steps import (
     StartPatroni,
     StorePatroniSettings,
     WriteFile,
+    WritePatroniConfig,
     WriteSettings,
 )
 
@@ -54,7 +55,10 @@ def plan_server_changes(spec: DesiredServer, state: ServerState) -> list[ServerS
     if state.tls.renewal:
         # Install the certificate first, because the server opens it when it reads the settings.
         steps.append(InstallCertificate(state.tls.renewal))
-    steps += plan_file_changes(spec.files, state)
+    for file in spec.files:
+        changes = plan_file_changes([file], state)
+        is_patroni_config = spec.patroni and file.path == spec.patroni.config
+        steps += [WritePatroniConfig(file)] if changes and is_patroni_config else changes
     if files.list_differences(spec.conf, state.files.get(spec.conf.path)):
         steps.append(WriteSettings(spec.conf))
     if state.running is None and not is_cloned:

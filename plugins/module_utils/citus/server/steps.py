@@ -132,6 +132,26 @@ class RemoveFile(WriteFile):
         return f"remove {self.file.path}"
 
 
+class WritePatroniConfig(WriteFile):
+    """Patroni applies the settings in this file when it takes over a primary, before any standby has a copy."""
+
+    hazard = Hazard(Effect.BLOCKS_WRITES)
+
+    def find_risks(self, spec: ServerSpec, state: ServerState) -> Iterator[Risk]:
+        if state.exists and state.data.has_databases and not is_cloned_by_patroni(spec, state):
+            yield from _find_risks_of_missing_standby(spec)
+
+
+def _find_risks_of_missing_standby(spec: ServerSpec) -> Iterator[Risk]:
+    if spec.patroni and spec.patroni.settings.synchronous_mode and spec.patroni.settings.synchronous_mode_strict:
+        yield Risk(
+            "CITUS_SETTING_BLOCKS_WRITES",
+            f"With synchronous_mode_strict, commits on {spec.host} would block until it has a synchronous standby.",
+            "Run without synchronous_mode_strict in citus_patroni_config first, and set it once the standbys stream.",
+            spec.database.name,
+        )
+
+
 class WriteSettings(WriteFile):
     hazard = Hazard(Effect.REDUCES_DURABILITY | Effect.BLOCKS_WRITES)
 
@@ -189,7 +209,7 @@ class StartPatroni(_ClusterStep):
 
 @dataclass(frozen=True)
 class StorePatroniSettings(ServerStep):
-    code, hazard = "CITUS_PATRONI_CONFIGURE", Hazard(Effect.REDUCES_DURABILITY)
+    code, hazard = "CITUS_PATRONI_CONFIGURE", Hazard(Effect.REDUCES_DURABILITY | Effect.BLOCKS_WRITES)
 
     def describe(self) -> str:
         return "store the Patroni settings of this node group in etcd"
@@ -204,6 +224,11 @@ class StorePatroniSettings(ServerStep):
                 "Remove synchronous_mode from citus_patroni_config.",
                 spec.database.name,
             )
+        # Patroni lists the synchronous standbys here. If strict mode is on already, it writes * when there are none.
+        if state.running and not state.running.is_standby:
+            standbys = state.running.settings.get("synchronous_standby_names")
+            if standbys and not standbys.setting:
+                yield from _find_risks_of_missing_standby(spec)
 
     def apply(self, target: Server) -> None:
         patroni = Patroni(target)
