@@ -233,8 +233,9 @@ def test_failed_switchover_restores_settings_and_resumes_writes(monkeypatch, cha
     assert extract_messages(failure.value) == [error, Message("SWITCHOVER_PRIMARY_UNCHANGED")]
     assert (R1, "CLIENT PAUSE 3000 WRITE") in servers.done
     assert (R1, "CLIENT UNPAUSE") in servers.done
+    marked_period = 2000010 if fails is GONE else 1000010
     assert [text for endpoint, text in servers.done if endpoint == R1 and "repl-ping" in text] == [
-        "CONFIG SET repl-ping-replica-period 1000010",
+        f"CONFIG SET repl-ping-replica-period {marked_period}",
         "CONFIG SET repl-ping-replica-period 10",
     ]
     assert (R3, "CONFIG SET replica-priority 1000100") in servers.done

@@ -8,7 +8,7 @@ State after SIGKILL (no acknowledged write is lost in any case):
 
 before the pause       priorities are raised but still valid; the next run resets them
 in the first pause     the pause expires after 3 s; the old primary sends no replication pings until the next run
-in the long pause      Sentinel fails over, or the pause expires after 60 s; min-replicas-to-write may be 1 instead of 0
+in the long pause      Sentinel fails over, or the pause expires after 60 s; a rerun resets min-replicas-to-write
 during the failover    Sentinel completes it and demotes the old primary, which has no replica and so rejects writes
 after the failover     the next run makes the old primary a replica and resets the priorities
 without Sentinel       between `promote` and `follow` there are two primaries; the old one keeps its clients and

@@ -10,7 +10,7 @@ from ...host.findings import Finding, format_all
 from .. import topology
 from ..topology import Deployment, Node, View
 from . import steps
-from .spec import PING, TEMPORARY_OFFSET, MonitorState, SwitchoverState
+from .spec import NO_MIN_REPLICAS_OFFSET, PING, REPLICAS, TEMPORARY_OFFSET, MonitorState, SwitchoverState
 from .steps import SwitchoverStep
 
 
@@ -113,7 +113,10 @@ def _plan_cleanup_after_interruption(nodes: dict[str, Node], state: SwitchoverSt
             yield steps.AttachReplica(nodes[endpoint], nodes[state.primary])
         if each.priority >= TEMPORARY_OFFSET:
             yield steps.RestorePriority(nodes[endpoint], each.priority % TEMPORARY_OFFSET)
-        for name, value in state.settings[endpoint].items():
+        settings = state.settings[endpoint]
+        if settings[PING] >= NO_MIN_REPLICAS_OFFSET and settings[REPLICAS] == 1:
+            yield steps.RestoreSetting(nodes[endpoint], REPLICAS, 0)
+        for name, value in settings.items():
             if value >= TEMPORARY_OFFSET:
                 yield steps.RestoreSetting(nodes[endpoint], name, value % TEMPORARY_OFFSET)
 

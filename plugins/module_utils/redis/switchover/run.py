@@ -14,7 +14,7 @@ from ...host.findings import Finding
 from ..connection import ERRORS
 from ..topology import Node
 from .observe import Servers
-from .spec import LAG, PING, REPLICAS, TEMPORARY_OFFSET, SwitchoverState
+from .spec import LAG, NO_MIN_REPLICAS_OFFSET, PING, REPLICAS, TEMPORARY_OFFSET, SwitchoverState
 
 # Milliseconds. A pause also blocks Sentinel's messages, so the first one is too short to trigger failure detection.
 SHORT_PAUSE, LONG_PAUSE = 3000, 60000
@@ -100,7 +100,8 @@ class Run:
 
         Pings advance the replication offset. If the new primary missed one, a full synchronization would be needed.
         """
-        period = TEMPORARY_OFFSET + self.get_original_setting(endpoint, PING)
+        offset = TEMPORARY_OFFSET if self.get_original_setting(endpoint, REPLICAS) else NO_MIN_REPLICAS_OFFSET
+        period = offset + self.get_original_setting(endpoint, PING)
         self._change_settings_temporarily(endpoint, {PING: period})
 
     # -- Roles

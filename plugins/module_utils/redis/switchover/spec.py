@@ -12,6 +12,8 @@ from ..topology import Decision, Deployment, Reason, View
 # A switchover adds this offset to settings, so that a later run can recognize them and recover the original values. It
 # makes a replica the last choice (replica-priority), blocks writes (REPLICAS) and disables pings (PING).
 TEMPORARY_OFFSET = 1000000
+# The offset of PING on a primary whose min-replicas-to-write was 0. Its temporary value, 1, cannot carry an offset.
+NO_MIN_REPLICAS_OFFSET = 2 * TEMPORARY_OFFSET
 REPLICAS, LAG, PING = "min-replicas-to-write", "min-replicas-max-lag", "repl-ping-replica-period"
 
 
