@@ -30,6 +30,8 @@ def select_primary_to_replicate(spec: InstanceSpec, state: InstanceState) -> str
         cause = decision.finding
         raise Refused(Finding(cause.code, cause.text, "Nothing was changed on this host; rerun once this is resolved."))
     if not is_running and decision.reason is Reason.NEW_DEPLOYMENT and state.replicaof is not None:
+        if decision.primary != me and _is_empty_standalone_server(state):
+            return decision.primary
         # The configuration files record the previous roles. Do not start a second primary, though.
         initial = state.view.nodes.get(str(decision.primary)) if state.view else None
         return decision.primary if initial and initial.is_reachable and not state.replicaof else None
@@ -39,6 +41,12 @@ def select_primary_to_replicate(spec: InstanceSpec, state: InstanceState) -> str
         problem = f"Cannot determine the primary for this instance: {decision.finding.text}."
         raise Refused(Finding("REDIS_PRIMARY_UNKNOWN", problem))
     return "" if decision.primary == me else decision.primary
+
+
+def _is_empty_standalone_server(state: InstanceState) -> bool:
+    """Whether a stopped server has neither data nor a previous role. Only members of a deployment announce a port."""
+    was_standalone = not state.replicaof and (state.on_disk or {}).get("replica-announce-port") == "0"
+    return was_standalone and not (state.data and state.data.has_data)
 
 
 def needs_switchover(spec: InstanceSpec, state: InstanceState) -> bool:
