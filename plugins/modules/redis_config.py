@@ -72,13 +72,14 @@ options:
     description:
       - V(change) applies everything except a restart, and returns the changes that require one in RV(pending).
       - V(join) waits until a replica has synchronized with its primary.
+      - V(protect) raises C(min-replicas-to-write) if V(change) has postponed that; see RV(awaits_replicas).
       - V(verify) tests new connections to the other members, and fails if one is refused.
       - V(restart) restarts the instance if necessary, as part of a rolling restart. Before and after, it waits until
         all replicas are in sync. A primary monitored by Sentinel is switched over first.
       - V(revert) restores the files with which the running server can start again, after another member failed to
         start. It does not restart the server.
     type: str
-    choices: [change, join, restart, revert, verify]
+    choices: [change, join, protect, restart, revert, verify]
     default: change
   force_restart: {description: Whether to restart even if no change requires it., type: bool, default: false}
   deployment:
@@ -115,6 +116,10 @@ available:
   description: Whether the instance passes the check of M(cistern.core.redis_health) and needs no restart.
   type: bool
   returned: for a running standalone instance, outside check mode
+awaits_replicas:
+  description: Whether a primary keeps its previous C(min-replicas-to-write) until enough replicas have synchronized.
+  type: bool
+  returned: success
 start_failed:
   description: Whether the module failed because the server did not start.
   type: bool

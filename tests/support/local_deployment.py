@@ -234,11 +234,14 @@ class Deployment:
         for instance in self.instances:
             if instance.name in moved.values():
                 instance.configure()
-        self.configure()
+        results = self.configure()
         if self.variables["redis_mode"] == "cluster":
             self.configure_cluster()
         elif len(self.instances) > 1:
             self.configure("join")
+        for instance, result in zip(self.instances, results):
+            if result["awaits_replicas"]:
+                instance.configure("protect")
         for phase in ("change", "verify"):
             for sentinel in self.sentinels:
                 sentinel.configure(phase)

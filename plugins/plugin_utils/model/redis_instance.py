@@ -102,6 +102,7 @@ class Rollout:
     settles: bool
     forms_cluster: bool
     waits_for_sync: bool
+    raises_min_replicas: bool
     verified_hosts: list[str]
 
 
@@ -126,6 +127,7 @@ class Outcome:
     pending: list[str] = field(default_factory=list)
     phases: list[str] = field(default_factory=list)
     start_failed: bool = False
+    awaits_replicas: bool = False
 
 
 class RedisHost(Model):
@@ -665,14 +667,20 @@ class RedisInstance(RedisHost):
         # Another instance on the machine may have changed the packages since this one was observed.
         missing = packages.list_packages_to_install(self.package_names, self.observed.facts.packages, self.spec.version)
         differs = self.report.differs or bool(missing) or self.deployment_name in self.selected.moved_primaries
-        has_changes = self.deployment_name in {*self.changed_deployments, *self.selected.clusters}
+        own = self.configured.get(self.host, Outcome())
+        # After an interrupted run, the replicas may be synchronizing although this run has changed nothing.
+        awaits_replicas = self.deployment_name in self.select_deployments(
+            host for host, outcome in self.configured.items() if outcome.awaits_replicas
+        )
+        has_changes = awaits_replicas or self.deployment_name in {*self.changed_deployments, *self.selected.clusters}
         has_restarts = (self.has_rolling_restart_policy or self.has_failed_start) and bool(pending)
         return Rollout(
             configures=is_active and differs,
             settles=(has_restarts or has_changes) if self.mode.linked else has_restarts and self.host in pending,
             forms_cluster=is_active and self.mode.has_slots and self.is_leader,
             # The failed member may be the primary, and a timeout would prevent the revert in tasks/restart.yml.
-            waits_for_sync=is_active and self.mode.replicated and self.configured.get(self.host, Outcome()).changed,
+            waits_for_sync=is_active and self.mode.replicated and (own.changed or awaits_replicas),
+            raises_min_replicas=is_active and own.awaits_replicas,
             # An instance whose restart is postponed may still listen on its previous address.
             verified_hosts=[
                 host

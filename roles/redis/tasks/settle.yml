@@ -14,6 +14,12 @@
     instance: "{{ __redis_instance }}"
   when: __redis_rollout.waits_for_sync
 
+- name: Raise min-replicas-to-write now that the replicas have synchronized
+  cistern.core.redis_config:
+    phase: protect
+    instance: "{{ __redis_instance }}"
+  when: __redis_rollout.raises_min_replicas
+
 - name: Restart the instances that have a pending restart
   ansible.builtin.import_tasks: restart.yml
 

@@ -151,6 +151,18 @@ def test_replica_does_not_wait_to_sync_with_a_primary_that_failed_to_start(polic
     assert rollout.settles and not rollout.waits_for_sync
 
 
+@pytest.mark.parametrize("awaits_replicas", [True, False])
+@pytest.mark.parametrize("host", "ab")
+def test_postponed_min_replicas_is_raised_after_the_sync_even_if_nothing_else_changed(host, awaits_replicas):
+    observed = {"__redis_observed": {"instance": {"differs": True}, "facts": {"packages": {}}}}
+    registers = {"a": {**observed, "__redis_configured": {"awaits_replicas": awaits_replicas}}, "b": observed}
+    model = RedisInstance(resolve_checked(replicated("ab"), host, registers))
+    model.plan = dataclasses.replace(model.check, selected=Selection(instances=["a", "b"]))
+    rollout = model.plan_reconfiguration_and_restart()
+    assert rollout.settles == rollout.waits_for_sync == awaits_replicas
+    assert rollout.raises_min_replicas == (awaits_replicas and host == "a")
+
+
 def test_expired_certificate_is_not_renewed_after_another_host_has_failed():
     hosts = dict.fromkeys("ab", {"redis_mode": "replication", "redis_tls": "required"})
     registers = {"a": {"__redis_observed": {"facts": {}, "instance": {"certificate": {"renewal": EXPIRED}}}}}

@@ -13,7 +13,7 @@ from ...host.steps import apply_steps, require_convergence
 from .. import configuration, connection_checks, topology
 from ..connection import Client, Link
 from ..start_guard.state import read_state_file
-from . import checks, health, persistence, rollback, steps
+from . import checks, health, persistence, rollback, steps, write_protection
 from .conf import adapt_to_host
 from .drift import list_operator_warnings
 from .observe import read_instance_state
@@ -67,7 +67,15 @@ def _converge(
     spec: InstanceSpec, check_mode: bool, begin_changes: Callable[[], None], warn: Callable[[str], None]
 ) -> ConfigResult:
     link = Link()
-    state = read_instance_state(spec, link)
+    is_protecting = spec.phase == "protect"
+    state = write_protection.wait_for_replicas(spec, link) if is_protecting else read_instance_state(spec, link)
+    # Check mode reports the value at the end of the run. A restart waits for all replicas anyway.
+    awaits_replicas = spec.phase != "restart" and not check_mode and write_protection.is_premature(spec, state)
+    if awaits_replicas:
+        if is_protecting:
+            warn(str(write_protection.describe_postponement(spec, state)))
+        spec = write_protection.keep_previous_value(spec, state)
+        state = read_instance_state(spec, link)
     plan = _plan(spec, state)
     # In check mode, the change phase has already reported the file without writing it.
     planned = select_restart_steps(plan.steps, spec, not check_mode) if spec.phase == "restart" else plan.steps
@@ -88,6 +96,7 @@ def _converge(
     result = replace(
         result,
         pending=[*map(str, pending)],
+        awaits_replicas=awaits_replicas,
         restart_reasons=[reason for step in pending for reason in step.reasons],
         version=state.running_version or state.version,
         role=state.replication.role if state.replication else None,

@@ -127,3 +127,4 @@ class ConfigResult:
     health: InstanceHealth | None = None
     available: bool = False
     start_failed: bool = False
+    awaits_replicas: bool = False

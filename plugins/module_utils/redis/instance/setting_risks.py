@@ -253,7 +253,7 @@ def _find_directives_reducing_durability(old: Settings, new: Settings, state: In
         if _is_setting_changing_to(old, new, "no-appendfsync-on-rewrite", "yes"):
             yield "no-appendfsync-on-rewrite"
     # Dropping a requirement that is not met restores writes, and needs no confirmation.
-    if _count_required_replicas(new) == 0 < _count_required_replicas(old) <= (state.online_replicas or 0):
+    if count_required_replicas(new) == 0 < count_required_replicas(old) <= (state.online_replicas or 0):
         yield "min-replicas-to-write" if new["min-replicas-to-write"] == "0" else "min-replicas-max-lag"
 
 
@@ -270,7 +270,7 @@ def _find_reduced_durability_risks(change: _Change) -> Iterator[Risk]:
         )
 
 
-def _count_required_replicas(settings: Settings) -> int:
+def count_required_replicas(settings: Settings) -> int:
     return int(settings["min-replicas-to-write"]) if int(settings["min-replicas-max-lag"]) else 0
 
 
@@ -281,8 +281,8 @@ def _count_available_replicas(spec: InstanceSpec, state: InstanceState) -> int:
     mode = deployment.traits
     if online is None:
         return deployment.replicas if mode.has_slots else len(deployment.nodes) - 1
-    # Sentinel mode requires one replica by default, and the run that introduces the mode also adds the replicas.
-    return max(online, 1) if mode.has_sentinels else online
+    # Outside a cluster, a higher value is postponed until the replicas have synchronized; see write_protection.py.
+    return online if mode.has_slots else max(online, len(deployment.nodes) - 1)
 
 
 def _stops_writes_after_failed_save(settings: Settings) -> bool:
@@ -300,8 +300,8 @@ def _find_blocked_write_risks(change: _Change) -> Iterator[Risk]:
             spec.deployment_name,
         )
 
-    required = _count_required_replicas(new)
-    if required > _count_required_replicas(old) and required > (available := _count_available_replicas(spec, state)):
+    required = count_required_replicas(new)
+    if required > count_required_replicas(old) and required > (available := _count_available_replicas(spec, state)):
         yield build_blocked_write_risk(
             f"writes: min-replicas-to-write is {required}, and {available} replicas are available",
             "Add or start the replicas first, and raise the value in a later run.",

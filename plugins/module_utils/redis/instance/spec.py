@@ -13,7 +13,7 @@ from ...host.records import OPAQUE, Secret
 from ..acl import User
 from ..topology import Deployment
 
-Phase = Literal["change", "join", "restart", "revert", "verify"]
+Phase = Literal["change", "join", "protect", "restart", "revert", "verify"]
 
 
 @dataclass(frozen=True)
