@@ -1,11 +1,14 @@
 """Converting standalone servers to a replicated deployment."""
 
+from types import SimpleNamespace
+
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import write_protection
 from local_deployment import Deployment, ManagedSentinel
 from local_keys import write_keys
 from messages import Message
 from waiting import wait_for
+from writer import Writer
 
 REQUIRED = "min-replicas-to-write"
 
@@ -39,6 +42,18 @@ def test_conversion_requires_replicas_only_after_they_have_synchronized(network,
     for instance in deployment.instances:
         assert instance.get_config(REQUIRED) == "1"
         assert not instance.observe().differs
+
+
+def test_client_sees_no_error_during_a_conversion_to_sentinel(network):
+    deployment = add_replica(network, "sentinel")
+    deployment.add_instance()
+    deployment.variables["redis_group_config"]["repl-diskless-sync-delay"] = 3
+    primary = deployment.instances[0]
+    with Writer(SimpleNamespace(redis=primary.client)) as writer:
+        deployment.converge()
+    assert writer.written and writer.errors == []
+    assert primary.get_config(REQUIRED) == "1"
+    assert not any(instance.observe().differs for instance in deployment.instances)
 
 
 def test_unfinished_conversion_accepts_writes_and_the_next_run_completes_it(network, monkeypatch):
