@@ -90,6 +90,9 @@ def test_setting_change_that_endangers_keys_is_refused_unless_confirmed(old, cha
         ({}, AOF, {"data": {"free_bytes": 20 << 20}}, ["REDIS_DISK_SPACE_LOW"]),
         ({}, AOF, {"data": {"free_bytes": 20 << 20, "bytes": 10 << 20, "memory_bytes": USED_BYTES}}, []),
         (limit(64), {}, {"running": False}, EVICTS),
+        # 125% of maxmemory plus the backlog is the most that a stopped server may load.
+        (limit(64), {}, {"running": False, "data": {"exact": False, "memory_bytes": 81 << 20}}, []),
+        (limit(64), {}, {"running": False, "data": {"exact": False, "memory_bytes": (81 << 20) + 1}}, EVICTS),
         (AOF, {"databases": "4"}, {"running": False}, UNVERIFIED),
         (AOF, limit(200), {"running": False, "data": {"exact": False, "loads": "aof"}}, UNVERIFIED),
         (AOF, {}, {"running": False, "data": {"exact": False, "loads": "aof"}}, []),
