@@ -13,7 +13,7 @@ from ..module_utils.host.findings import Finding
 from ..module_utils.host.module import AnsibleModule, run_main
 from ..module_utils.host.programs import MIN_FREE_BYTES, BackupJobRunner
 from ..module_utils.host.records import FilePath
-from ..module_utils.redis.backups import FetchRequest, FetchResult
+from ..module_utils.redis.backups import MANIFEST, MAX_MANIFEST_BYTES, FetchRequest, FetchResult
 
 DOCUMENTATION = r"""
 module: redis_backup_export
@@ -74,9 +74,11 @@ def export_backup(options: Options) -> Finding:
             )
         # With O_CREAT, fs.protected_regular would deny root another user's file in /var/tmp.
         with (
+            fs.open(os.path.join(runner.downloads, MANIFEST), "rb") as manifest,
             fs.open(path, "rb") as source,
             os.fdopen(fs.open_descriptor(dest, os.O_WRONLY | os.O_TRUNC | os.O_NOFOLLOW), "wb") as file,
         ):
+            file.write(manifest.read(MAX_MANIFEST_BYTES).replace(b"\n", b"") + b"\n")
             shutil.copyfileobj(source, file)
     finally:
         fs.rmtree(runner.downloads, ignore_errors=True)

@@ -32,9 +32,9 @@ short_description: Restore a backup into a running Redis deployment
 description:
   - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Fetches and verifies the backup before any change. Then blocks writes, suspends Sentinel failover, and backs up the
-    current data. The primary replicates from a temporary server that has loaded the backup, and its replicas follow.
+    current data. The primary replicates from a source that sends it the RDB file, and its replicas follow.
   - Runs on every host of the deployment, but only the primary's host performs the restore.
-  - The next run completes an interrupted run.
+  - The next run completes an interrupted run, unless the deployment has accepted writes since.
   - A backup that follows a sharp drop in the amount of data is refused unless O(confirm) names the deployment.
 extends_documentation_fragment: [cistern.core.confirm]
 author: Cistern (@cistern)
@@ -140,6 +140,7 @@ class Operation:
         options, deployment = self.options, self.options.deployment
         servers = Servers(deployment, [options.password], options.sentinel_passwords)
         state = observe.read_state_before_restore(servers, deployment.me or "", options.state)
+        self._discard_stale_journal(state.journal)
         if reason := plan.explain_why_host_skips_restore(deployment, state):
             return RestoreResult(reason=reason)
         spec = self._build_spec(state.journal)
@@ -156,6 +157,7 @@ class Operation:
         options, deployment = self.options, self.options.deployment
         nodes = Nodes(deployment.nodes, [options.password])
         state = read_cluster_state_before_restore(nodes, deployment.me or "", options.state)
+        self._discard_stale_journal(state.journal)
         if reason := cluster_plan.explain_why_host_skips_restore(deployment, state):
             return RestoreResult(reason=reason)
         spec = self._build_spec(state.journal)
@@ -166,6 +168,11 @@ class Operation:
         run, self.has_begun = ClusterRun(nodes, self.context, spec, state), True
         run.apply_steps(steps)
         return self._build_result(spec, run.journal.rollback_backup)
+
+    def _discard_stale_journal(self, valid: observe.Journal | None) -> None:
+        """The journal of an abandoned restore would appear valid again once this restore blocks writes."""
+        if valid is None and not self.check_mode:
+            observe.delete_journal(self.options.state)
 
     def _build_spec(self, journal: observe.Journal | None) -> RestoreSpec:
         options, hosts, path = self.options, self.options.deployment.hosts, None

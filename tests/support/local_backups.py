@@ -130,6 +130,12 @@ class BackupJobs:
         }
         self._environment["OVERRIDES"] = json.dumps(defaults | (overrides or {}))
 
+    def exhaust_memory(self):
+        """Give the jobs a cgroup limit that leaves no room for a temporary server, until the next configure()."""
+        directory = self.host.make_directory("/run/cgroup")
+        (directory / "memory.max").write_text("1000000")
+        self.configure({"host.memory.CGROUPS": str(directory)})
+
     def run(self, operation, fails=False):
         """Run a job as its timer would, and return its result. Jobs of different hosts may run in parallel threads."""
         path = self.state / f"{operation}.json"

@@ -11,7 +11,7 @@ import time
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 
-from ..host import exporters, facts, fs, kernel, systemd
+from ..host import exporters, facts, fs, kernel, memory, systemd
 from ..host.logs import read_command_output
 
 KERNEL_SETTINGS = ("vm.overcommit_memory", "transparent_hugepage", "net.core.somaxconn")
@@ -91,8 +91,7 @@ def collect_machine_state(directories: Iterable[str]) -> MachineState:
 
 
 def read_memory() -> Memory:
-    available = re.search(r"^MemAvailable:\s+(\d+)", fs.read_text_or_empty("/proc/meminfo"), re.MULTILINE)
-    return Memory(facts.read_memory_mb() << 20, int(available[1]) * 1024 if available else 0)
+    return Memory(facts.read_memory_mb() << 20, memory.read_available_bytes())
 
 
 def list_oom_kills() -> list[str]:

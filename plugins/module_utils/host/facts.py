@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 import os
-import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 
-from . import files, fs, kernel, packages
+from . import files, fs, kernel, memory, packages
 from .claims.observe import Usage, observe_usage
 from .claims.spec import Claims
 from .files import Fingerprint
@@ -79,11 +78,4 @@ def _read_os_release() -> dict[str, str]:
 
 
 def read_memory_mb() -> int:
-    with fs.open("/proc/meminfo", encoding="utf-8") as file:
-        total = int(re.findall(r"MemTotal:\s+(\d+)", file.read())[0]) // 1024
-    for path in ("/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"):
-        if fs.exists(path):
-            with fs.open(path, encoding="utf-8") as file:
-                limit = file.read().strip()
-            return min(total, int(limit) >> 20) if limit.isdigit() else total
-    return total
+    return memory.read_total_bytes() >> 20

@@ -30,6 +30,8 @@ PREFIX = "cistern-"
 ADMIN = ADMIN_USER
 # The users of replicas, cluster nodes and Sentinels when `default` is disabled.
 REPLICA, SENTINEL = PREFIX + "replica", PREFIX + "sentinel"
+# The only user that can write during a cluster restore.
+RESTORE = PREFIX + "restore"
 # In the list of users to remove, matches every undeclared user.
 ALL = "*"
 # Cistern, replicas and Sentinels normally log in as this user, with redis_password.

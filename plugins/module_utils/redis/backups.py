@@ -6,6 +6,10 @@ from dataclasses import dataclass, field
 
 from ..host.programs import BackupResult, JobResult, SizeDrop
 
+# An exported backup consists of this file on one line, followed by the RDB file.
+MANIFEST = "manifest.json"
+MAX_MANIFEST_BYTES = 64 << 20
+
 
 @dataclass(frozen=True)
 class Baseline:
@@ -118,6 +122,13 @@ class FetchRequest(ListRequest):
     moment: int | None = None
     # The original ID of one shard's snapshot.
     part: str | None = None
+    # The backup, if its files are already in the download directory.
+    present: Backup | None = None
+    # Regular expressions of the keys to keep and to delete.
+    include_patterns: list[str] = field(default_factory=list)
+    exclude_patterns: list[str] = field(default_factory=list)
+    # Whether the caller can free memory and repeat the request.
+    may_defer: bool = False
 
 
 @dataclass(frozen=True)
@@ -131,6 +142,12 @@ class FetchResult(JobResult):
     memory: int
     # The types of the state that Redis modules have saved outside the keys.
     module_state: list[str]
+    # The number of keys with a TTL.
+    expires: int = 0
+    # Whether the recovery time and the patterns are not applied yet, because a temporary server did not fit.
+    is_deferred: bool = False
+    # The number of keys that the patterns have removed.
+    excluded_keys: int = 0
 
 
 @dataclass(frozen=True)

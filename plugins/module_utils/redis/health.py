@@ -17,6 +17,12 @@ from .topology import Deployment, NodeState, SentinelState, View
 
 # The directives that check_writes() needs.
 WRITE_SETTINGS = ("min-replicas-to-write", "save", "stop-writes-on-bgsave-error")
+# A restore blocks writes by adding this to min-replicas-to-write. It is larger than any real value.
+MIN_REPLICAS_OFFSET = 1_000_000
+UNBLOCK_REMEDY = (
+    "A restore or a switchover has blocked writes. If it is no longer running, repeat its command to resume it, or run "
+    "cistern.core.redis to abandon it and keep the current data."
+)
 # A full server falls slightly below its limit whenever a client buffer is released.
 HEADROOM_BYTES, HEADROOM_RATIO = 1 << 20, 0.01
 
@@ -43,9 +49,13 @@ def check_writes(host: str, info: Info, settings: Mapping[str, str]) -> Iterator
             "REDIS_TOO_FEW_REPLICAS",
             f"{host} rejects writes: {info.get_int('min_slaves_good_slaves')} replicas are in sync, and "
             f"min-replicas-to-write is {settings['min-replicas-to-write']}",
-            "Start or reconnect the replicas.",
+            UNBLOCK_REMEDY if is_blocked_by_operation(settings) else "Start or reconnect the replicas.",
             values={"host": host},
         )
+
+
+def is_blocked_by_operation(settings: Mapping[str, str]) -> bool:
+    return int(settings.get("min-replicas-to-write") or 0) >= MIN_REPLICAS_OFFSET
 
 
 def can_evict(info: Info) -> bool:

@@ -30,6 +30,10 @@ RESERVED = (
     *("dir", "logfile", "pidfile", "syslog-enabled", "unixsocket", "unixsocketperm"),
     *("daemonize", "supervised"),
 )
+LOAD_STALL_SECONDS = 300
+# Bytes allowed for the process itself and its buffers. With 16384 databases, an empty Redis 8.8 uses 107 MiB of memory
+# and 167 MiB of address space.
+OVERHEAD_BYTES = 128 << 20
 _SOCKET, _SENTINEL_CONF = "socket", "sentinel.conf"
 _BASELINE = (("port", "0"), ("unixsocket", _SOCKET), ("unixsocketperm", "700"), ("logfile", ""))
 
@@ -75,12 +79,33 @@ class Server:
             with contextlib.suppress(OSError):
                 if result := query():
                     return result
-            if self._process.has_exited():
-                done = self._process.wait()
-                raise Exited(done.stdout + done.stderr)
+            self._require_running()
         raise TimeoutError(
             Finding("REDIS_TEMPORARY_SERVER_TIMEOUT", f"the temporary server was not ready within {seconds} s")
         )
+
+    def wait_until_loaded(self, client: Client) -> None:
+        """Wait while the server makes progress loading its data. Raises the errors of wait_for()."""
+        loaded = ""
+        for _elapsed in wait.poll_while_progressing(lambda: loaded, LOAD_STALL_SECONDS, 0.05):  # noqa: B023 (the latest value)
+            with contextlib.suppress(OSError, RedisError):
+                info = client.info("persistence")
+                if not info.is_loading:
+                    return
+                loaded = info.get_text("loading_loaded_bytes", "")
+            self._require_running()
+        problem = f"the temporary server made no progress for {LOAD_STALL_SECONDS} s after loading {loaded or 0} bytes"
+        raise TimeoutError(problem)
+
+    def _require_running(self) -> None:
+        if self._process.has_exited():
+            done = self._process.wait()
+            raise Exited(done.stdout + done.stderr)
+
+
+def estimate_memory(data_bytes: int) -> int:
+    """Return the bytes that a temporary server needs for data that occupied `data_bytes` in another server."""
+    return data_bytes * 11 // 10 + OVERHEAD_BYTES
 
 
 @contextlib.contextmanager

@@ -76,6 +76,10 @@ def plan_cluster_restore(
         to = _resolve_target(request.to, unfinished, repository.points)
         has_ended = any(journal.state == "done" and journal.point == to for journal in journals.values())
         resumed = RestorePlan(to, is_resumed=bool(unfinished), admits_clients=bool(unfinished) and has_ended)
+        if resumed.admits_clients and request.to == LATEST:
+            name = PREVIOUS if to == FORMER else to
+            problem = f"a restore to {name} is unfinished, but some nodes admit clients and may have newer data"
+            raise BackupFailed(Finding("RESTORE_IN_PROGRESS", problem, f"Specify {name} to finish it first"))
         have_data = all(_has_downloaded_backup(journals.get(node.host, Journal()), to) for node in request.nodes)
         if to == FORMER or (unfinished and have_data):
             # The nodes already have the data, so this works even if the repository is unreachable.

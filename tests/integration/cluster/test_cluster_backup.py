@@ -7,6 +7,7 @@ from unittest import mock
 import pytest
 import redis
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.send import Sender
+from contents import fill_cache
 from local_backups import build_backup_settings, install_backups, kill_current_process, run_until_killed
 from local_cluster import LocalCluster
 from local_host import ModuleFailed
@@ -53,8 +54,7 @@ def test_cluster_restore_covers_all_shards_and_can_be_rolled_back(cluster, jobs,
 
 
 def test_rerun_completes_a_cluster_restore_that_was_killed(cluster, jobs, data):
-    # The comparison first runs after the keys of one shard have been sent.
-    with mock.patch.object(Sender, "compare_sampled_values_with_backup", kill_current_process):
+    with mock.patch.object(Sender, "send_keys", kill_current_process):
         run_until_killed(jobs["feed1"].restore)
     client = cluster.client()
     with pytest.raises(redis.exceptions.NoPermissionError):
@@ -119,3 +119,37 @@ def test_latest_good_backup_is_retained_after_a_shard_is_emptied(cluster, jobs):
     for node in cluster.nodes:
         assert len(node.call("FUNCTION", "LIST")) == 3
         assert node.call("INFO", "persistence")["rdb_changes_since_last_save"] == 0
+
+
+@pytest.mark.parametrize("policy", ["allkeys-lru", "noeviction"])
+def test_full_cluster_is_restored_after_an_abandoned_restore(cluster, jobs, data, policy):
+    job = jobs["feed1"]
+    with (
+        mock.patch.object(Sender, "send_keys", side_effect=OSError("failed")),
+        raises(ModuleFailed, "RESTORE_INCOMPLETE"),
+    ):
+        job.restore(cistern_confirm="feed")
+    cluster.deployment.converge()
+
+    limit = 24 << 20
+    for node in cluster.nodes:
+        node.call("CONFIG", "SET", "maxmemory", limit, "maxmemory-policy", policy)
+    primaries = cluster.primaries()
+    router = cluster.client()
+    for primary in primaries:
+        tag = next(each for each in map(str, range(100)) if router.get_node_from_key(each).host == primary.address)
+        fill_cache(primary.client(), f"{{{tag}}}")
+    cluster.wait_for_replication()
+    assert run_together(jobs, "take") == 3
+    keys = job.list()[0]["keys"]
+    # Like the buffers of more clients, this leaves less room than the backup had.
+    limit -= 200_000
+    for node in cluster.nodes:
+        node.call("CONFIG", "SET", "maxmemory", limit)
+    job.exhaust_memory()
+    job.restore(cistern_confirm="feed")
+    job.configure()
+    restored = sum(primary.call("DBSIZE") for primary in primaries)
+    assert keys * (1 if policy == "noeviction" else 0.8) <= restored <= keys
+    assert {primary.get_config("maxmemory") for primary in primaries} == {str(limit)}
+    assert router.delete("missing") == 0

@@ -48,7 +48,7 @@ def check_rdb(monkeypatch, tmp_path):
 @pytest.mark.parametrize(("magic", "version"), [(b"REDIS0010", 10), (b"REDIS0012", 12), (b"VALKEY080", 80)])
 def test_accepts_intact_rdb_file(check_rdb, magic, version):
     found = check_rdb(magic + b"\xfa" * 91, INTACT_OUTPUT)
-    assert found == rdb.RdbFile(keys=17, expires=3, version=version, size=100)
+    assert found == rdb.RdbFile(keys=17, expires=3, version=version, size=100, databases=[0])
 
 
 @pytest.mark.parametrize("content", [b"", b"REDIS", b"redis0010..", b"SSIDER0010", b"<html>\n<body>", b"REDIS 010."])

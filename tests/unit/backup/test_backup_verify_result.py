@@ -99,8 +99,9 @@ def test_verification_compares_the_downloaded_rdb_file_with_the_backup_manifest(
     monkeypatch.setattr(verify.rdb, "validate_rdb", lambda _path: file)
     restic = types.SimpleNamespace(call=restore)
     before = contextlib.nullcontext() if why is None else raises(Damaged, "BACKUP_MANIFEST_MISMATCH", 1, why)
+    verify.download_snapshot(restic, build_backup("1", bytes=900), str(tmp_path / "verify"))
     with before:
-        assert verify.download_snapshot(restic, build_backup("1", bytes=900), str(tmp_path / "verify")) == MANIFEST
+        assert verify.check_files(build_backup("1"), str(tmp_path / "verify")) == (MANIFEST, file)
     assert expected == [(str(tmp_path / "verify/dump.rdb"), 900)]
 
 
@@ -141,7 +142,7 @@ def test_backup_from_newer_redis_is_not_reported_as_corrupt(monkeypatch, tmp_pat
         verify.rdb, "validate_rdb", mock.Mock(side_effect=BackupFailed("[BACKUP_RDB_VERSION_UNSUPPORTED]"))
     )
     with raises(BackupFailed, "BACKUP_RDB_VERSION_UNSUPPORTED"):
-        verify.download_snapshot(mock.Mock(), build_backup("1"), str(tmp_path))
+        verify.check_files(build_backup("1"), str(tmp_path))
 
 
 def test_reads_and_writes_the_manifest_format_of_existing_backups(tmp_path):

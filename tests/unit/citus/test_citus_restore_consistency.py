@@ -43,6 +43,9 @@ class Cluster:
         journals = {host: journal.read_journal(node.state) for host, node in self.nodes.items()}
         plan = restore.plan_cluster_restore(restore.Request(to, TARGETS, database="chat"), REPOSITORY, journals, {})
         role = next(filter(None, [node.role() for node in self.nodes.values()]), "")
+        if to == "latest" and plan.errors:
+            assert [error.code for error in plan.errors] == ["RESTORE_IN_PROGRESS"] and self.moments()
+            return self.play("noon")
         assert plan.errors == []
         problems, ended = [], []
         for phase in ("fetch", "close", "replace", "verify", "finish"):

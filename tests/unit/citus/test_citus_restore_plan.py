@@ -122,7 +122,7 @@ def test_restore_plan_of_each_node_includes_all_node_addresses():
     ],
 )
 def test_restore_plan_always_reports_whether_it_resumes_an_earlier_restore(journals, is_resumed, admits_clients):
-    found = plan({"have": {"journals": journals}}).nodes
+    found = plan({"want": {"to": "noon" if admits_clients else "latest"}, "have": {"journals": journals}}).nodes
     assert {(each.is_resumed, each.admits_clients) for each in found.values()} == {
         (is_resumed, admits_clients)
     } and len(found) == 3

@@ -17,11 +17,11 @@ from ansible_collections.cistern.core.plugins.module_utils.host.errors import Fa
 from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
 from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner
 from ansible_collections.cistern.core.plugins.module_utils.redis import runtime
-from ansible_collections.cistern.core.plugins.module_utils.redis.backups import FetchRequest, SaveResult
+from ansible_collections.cistern.core.plugins.module_utils.redis.backups import FetchRequest, FetchResult, SaveResult
 from ansible_collections.cistern.core.plugins.module_utils.redis.backups import Source as Repository
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import RedisError
 from ansible_collections.cistern.core.plugins.module_utils.redis.info import Database, Info
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore import observe
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore import observe, server
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore import steps as restore_steps
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.observe import Journal, RestoreState
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.plan import (
@@ -180,8 +180,8 @@ def test_refuses_backup_that_exceeds_maxmemory_or_the_database_count():
     limit = 64 << 20
     settings = {"maxmemory": str(limit), "databases": "16"}
     validate_backup_fits_server(settings, limit, 16)
-    with raises(Refused, "RESTORE_EXCEEDS_MAXMEMORY", [64, 64]):
-        validate_backup_fits_server(settings, limit + 1, 16)
+    with raises(Refused, "RESTORE_EXCEEDS_MAXMEMORY", [66, 64]):
+        validate_backup_fits_server(settings, limit + (2 << 20), 16)
     with raises(Refused, "RESTORE_TOO_FEW_DATABASES", [16, 16]):
         validate_backup_fits_server(settings, limit, 17)
     validate_backup_fits_server({"maxmemory": "0", "databases": "17"}, 1 << 60, 17)
@@ -201,25 +201,14 @@ class Server:
 
     def __init__(self, world, name, keys=None, ttl=()):
         self.world, self.name, self.keys, self.ttl = world, name, keys or {}, ttl
-        self.number, self.replid, self.follows = 0, f"id of {name}", None
-        self.draws, self.status, self.busy = [], "ok", []
+        self.evicted, self.replid, self.follows = 0, f"id of {name}", None
+        self.status, self.busy = "ok", []
 
     def execute_command(self, *words):
-        command = words[0]
-        if command == "SELECT":
-            self.number = words[1]
-            return "OK"
         if words == ("CONFIG", "GET", "save"):
             return ["save", self.world.have.settings.get("save", "")]
-        found = self.keys.get(self.number, {})
-        if command == "RANDOMKEY":
-            self.draws = self.draws or sorted(found)
-            return self.draws.pop() if self.draws else None
-        if command == "MEMORY":
-            return len(found[words[2]]) if words[2] in found else None
-        if command in ("TYPE", "GET"):
-            known = "string" if words[1] in found else "none"
-            return known if command == "TYPE" else found.get(words[1])
+        if words == ("CONFIG", "GET", REPLICAS):
+            return [REPLICAS, self.world.settings[REPLICAS]]
         return self.world.do(self.name, words)
 
     def info(self, section=None):
@@ -240,7 +229,9 @@ class Server:
             status = self.busy.pop(0) if self.busy else self.status
             return {**busy, "rdb_last_bgsave_status": "ok", "aof_last_bgrewrite_status": status}
         if section == "replication":
-            return {"master_replid": self.replid}
+            return {"master_replid": self.replid, "role": "slave" if self.follows else "master"}
+        if section == "stats":
+            return {"evicted_keys": self.evicted}
         return self.world.loading()
 
 
@@ -263,7 +254,7 @@ class FakeDeployment:
         old = {0: {"old": "1", "more": "2"}}
         self.nodes = {endpoint: Server(self, host, copy.deepcopy(old)) for endpoint, host in self.hosts.items()}
         self.source = Server(self, "source", {0: {"a": "1", "b": "2"}, 3: {"c": "3"}}, ttl=("b",))
-        self.states, self.steps, self.requests, self.renews = [], [], [], False
+        self.states, self.steps, self.requests = [], [], []
         if have.journal:
             observe.write_journal(self.state, have.journal)
 
@@ -275,10 +266,6 @@ class FakeDeployment:
 
     def command(self, endpoint, *words):
         self.do(self.hosts[endpoint], words)
-
-    def execute_transaction(self, endpoint, *commands):
-        for words in commands:
-            self.do(self.hosts[endpoint], words)
 
     def run_sentinel_command(self, endpoint, *words):
         if words[0] == "MASTER":
@@ -312,8 +299,6 @@ class FakeDeployment:
         elif list(words[:2]) == ["CONFIG", "SET"]:
             self.settings[words[2]] = int(words[3])
         elif words[0] == "REPLICAOF":
-            if self.renews:
-                self.source.replid = "id of the source of a replica"
             me.follows = None if words[1] == "NO" else (words[1], words[2])
         elif words[0] == "BGSAVE":
             self.dump.write_bytes(b"REDIS")
@@ -343,7 +328,16 @@ class FakeDeployment:
             directory = self.state / "restore"
             directory.mkdir()
             (directory / "dump.rdb").write_bytes(b"REDIS")
-            return None
+            return FetchResult(
+                Finding("RESTORE_FETCH", "fetched"),
+                snapshot=self.want.backup,
+                databases=[0, 3],
+                keys=3,
+                redis="7.0.15",
+                memory=self.memory,
+                module_state=[],
+                expires=1,
+            )
         return SaveResult(Finding("RESTORE_SAVE_CURRENT_DATA", "saved"), "4e00c3e7")
 
     def copy_into_state_directory(self, source, name):
@@ -366,15 +360,15 @@ class FakeDeployment:
 
 
 class Source:
-    """A fake temporary server that has loaded the backup from a directory."""
+    """A fake FileSource."""
 
     world = None
+    link = PORT
+    replication_id = "id of source"
+    transfers = 1
 
-    def __init__(self, directory, login, _settings, _module_lines):
-        self.world.do("source", ("login", *login))
-        assert os.listdir(directory) == ["dump.rdb"] and os.stat(directory).st_mode & 0o777 == 0o700
-        self.port = self.link = PORT
-        self.client, self.ended = self.world.source, 0
+    def __init__(self, path, _settings):
+        assert os.path.exists(path) and Path(path).parent.stat().st_mode & 0o777 == 0o700
 
     def __enter__(self):
         self.world.do("source", ("begin",))
@@ -383,14 +377,11 @@ class Source:
     def __exit__(self, *_):
         self.world.do("source", ("end",))
 
-    def delete_excluded_keys(self, only, without):
-        self.world.do("source", ("leave out", only, without))
-
 
 @pytest.fixture
 def run_restore(tmp_path, monkeypatch):
     """Return a function that applies the plan of a case and returns (fake deployment, error message or None)."""
-    monkeypatch.setattr(restore_steps, "TemporaryServer", Source)
+    monkeypatch.setattr(restore_steps, "FileSource", Source)
     monkeypatch.setattr(time, "sleep", lambda _seconds: None)
 
     def take(fails=None, change=None, before=None):
@@ -418,12 +409,12 @@ WRITE_GATE = {"refuse": ("redis1", f"CONFIG SET {REPLICAS} 1000001"), "take": ("
 FAILOVER_SUSPENDED = [(each, f"{DOWN} 1000005000") for each in (S1, S2, S3)]
 FAILOVER_RESUMED = [(each, f"{DOWN} 5000") for each in (S1, S2, S3)]
 LOADED = [("redis1", f"REPLICAOF 127.0.0.1 {PORT}"), ("redis1", "REPLICAOF NO ONE")]
-FETCHED = [*(("program", "fetch 3810fb4c"), ("source", "login  "), ("source", "begin"), ("source", "leave out [] []"))]
+FETCHED = [("program", "fetch 3810fb4c"), ("source", "begin")]
 WRITTEN = [(f"redis{number}", "BGSAVE") for number in (1, 2, 3)]
 WRITES_RESUMED = [WRITE_GATE["take"], ("redis1", "CONFIG REWRITE")]
 
 
-def test_restore_fetches_and_loads_the_backup_before_changing_the_deployment(run_restore):
+def test_restore_fetches_the_backup_before_changing_the_deployment(run_restore):
     world, error = run_restore()
     assert error is None
     saved = [("redis1", "BGSAVE"), ("program", "store")]
@@ -472,20 +463,17 @@ def test_restore_into_an_empty_server_takes_no_safety_backup(run_restore):
     assert [journal for name, text, journal in world.done if text.startswith("REPLICAOF")] == [True, True]
 
 
-def test_temporary_restore_server_gets_the_replication_credentials_and_key_filters(run_restore):
-    login = {"masteruser": "replica", "masterauth": "geheim"}
-    world, error = run_restore(
-        change={"want": {"include_patterns": ["a"], "exclude_patterns": ["b"]}, "have": {"settings": login}}
-    )
+def test_fetch_job_gets_the_key_filters(run_restore):
+    world, error = run_restore(change={"want": {"include_patterns": ["a"], "exclude_patterns": ["b"]}})
     assert error is None
-    assert world.commands()[1:4:2] == [("source", "login replica geheim"), ("source", "leave out ['a'] ['b']")]
+    assert [(each.include_patterns, each.exclude_patterns) for each in world.requests] == [(["a"], ["b"])]
 
 
 @pytest.mark.parametrize("moment", [None, 1795867201])
 def test_backup_download_request_includes_the_recovery_time_and_source_repository(run_restore, moment):
     source = Repository("/srv/other", "x")
     world, error = run_restore(change={"want": {"source": source, "backup": {"moment": moment}}})
-    assert error is None and world.requests == [FetchRequest("3810fb4c", source, moment=moment)]
+    assert error is None and world.requests == [FetchRequest("3810fb4c", source, moment=moment, may_defer=True)]
 
 
 # -- Failures before the data is replaced
@@ -498,7 +486,6 @@ LOST = TimeoutError("timed out")
     [
         (("program", "fetch"), Refused("backup 3810fb4c: 6 keys are loaded of 7")),
         (("source", "begin"), Failed("the server for the backup ended")),
-        (("source", "leave out"), ConnectionError("gone")),
         ((S1, f"{DOWN} 1000005000"), LOST),
         ((S2, f"{DOWN} 1000005000"), LOST),
         ((S3, f"{DOWN} 1000005000"), RedisError("NOAUTH")),
@@ -530,7 +517,7 @@ def test_restore_rolls_back_on_sigterm(run_restore):
     [
         ({"min-replicas-max-lag": "0"}, Message("RESTORE_CANNOT_BLOCK_WRITES", "min-replicas-max-lag")),
         ({"min-replicas-max-lag": "1"}, None),
-        ({"maxmemory": "999"}, Message("RESTORE_EXCEEDS_MAXMEMORY", [0, 0])),
+        ({"maxmemory": "980"}, Message("RESTORE_EXCEEDS_MAXMEMORY", [0, 0])),
         ({"maxmemory": "1000"}, None),
         ({"databases": "3"}, Message("RESTORE_TOO_FEW_DATABASES", [3, 3])),
         ({"databases": "4"}, None),
@@ -600,7 +587,7 @@ def test_restore_is_not_rolled_back_once_loading_the_backup_has_started(run_rest
     ("states", "restored_nothing"), [([{"master_sync_read_bytes": 5}] * 9, True), ([{"loading": 1}] * 9, False)]
 )
 def test_restore_fails_if_loading_stalls(run_restore, monkeypatch, states, restored_nothing):
-    monkeypatch.setattr(restore_steps, "STALL_TIMEOUT_SECONDS", 0)
+    monkeypatch.setattr(server, "STALL_TIMEOUT_SECONDS", 0)
     world, found = run_restore(before=lambda world: world.states.extend(states))
     assert found == Message("RESTORE_LOAD_STALLED", "redis1")
     assert (world.has_original_state() and "RESTORE_ROLLED_BACK" in extract_codes(found)) is restored_nothing
@@ -610,22 +597,21 @@ def test_restore_fails_if_loading_stalls(run_restore, monkeypatch, states, resto
 def test_restore_waits_while_loading_makes_progress(run_restore, monkeypatch):
     clock = iter(range(0, 10**6, 100))
     monkeypatch.setattr(time, "monotonic", lambda: next(clock))
-    monkeypatch.setattr(restore_steps, "STALL_TIMEOUT_SECONDS", 250)
+    monkeypatch.setattr(server, "STALL_TIMEOUT_SECONDS", 250)
     states = [{"master_sync_read_bytes": number} for number in range(20)]
     states += [{"loading": 1, "loading_loaded_bytes": number} for number in range(20)]
     world, error = run_restore(before=lambda world: world.states.extend(states))
     assert error is None and world.states == []
 
 
-def test_restore_succeeds_if_the_temporary_server_with_the_backup_changes_its_replication_id(run_restore, monkeypatch):
-    """The ID changes with the first replica if the backed-up server had none, and always in 6.x (syncCommand)."""
-    monkeypatch.setattr(restore_steps, "STALL_TIMEOUT_SECONDS", 0)
-    world, error = run_restore(before=lambda world: setattr(world, "renews", True))
-    assert error is None and world.has_original_state()
+def test_restore_fails_if_the_server_keeps_requesting_the_file(run_restore, monkeypatch):
+    monkeypatch.setattr(Source, "transfers", server.MAX_TRANSFERS + 1)
+    world, found = run_restore(before=lambda world: world.states.append({"db0": {"keys": 2, "expires": 0}}))
+    assert found == Message("RESTORE_LOAD_STALLED", "RESTORE_ROLLED_BACK") and world.has_original_state()
 
 
 def test_restore_fails_if_redis_replicates_from_a_server_other_than_the_one_with_the_backup(run_restore, monkeypatch):
-    monkeypatch.setattr(restore_steps, "STALL_TIMEOUT_SECONDS", 0)
+    monkeypatch.setattr(server, "STALL_TIMEOUT_SECONDS", 0)
     other = {"master_link_status": "up", "master_replid": "id of an older source"}
     world, found = run_restore(before=lambda world: world.states.extend([other] * 9))
     assert found == Message("RESTORE_LOAD_STALLED", "redis1") and assert_not_rolled_back(world)
@@ -646,7 +632,7 @@ LOADED_ALL = {"role": "slave", "master_port": PORT, "master_link_status": "up", 
 
 def drop_a_key(world):
     world.loading()
-    del world.nodes[R3].keys[3]["c"]
+    del world.nodes[R3].keys[0]
     world.loading = lambda: LOADED_ALL
 
 
@@ -656,12 +642,12 @@ def drop_a_key(world):
         ({("redis1", "REPLICAOF NO"): RedisError("NOPERM")}, None, Message("RESTORE_FAILED", "NOPERM")),
         ({}, make_unreachable, Message("REDIS_SYNC_TIMEOUT", "REDIS_PRIMARY_UNAVAILABLE", "redis1")),
         ({}, lambda world: setattr(world.nodes[R1], "status", "err"), Message("RESTORE_AOF_REWRITE_FAILED")),
-        ({}, drop_a_key, Message("RESTORE_KEY_COUNT_MISMATCH", "redis3", [0, 3, 1])),
+        ({}, drop_a_key, Message("RESTORE_KEY_COUNT_MISMATCH", "redis3", [1, 3])),
     ],
     ids=["promotion fails", "primary unreachable", "AOF rewrite fails", "keys missing"],
 )
 def test_failure_after_loading_reports_an_incomplete_restore(run_restore, monkeypatch, fails, before, outcome):
-    monkeypatch.setattr(restore_steps, "TOTAL_TIMEOUT_SECONDS", 0)
+    monkeypatch.setattr(server, "STALL_TIMEOUT_SECONDS", 0)
     world, found = run_restore(fails, before=before)
     assert found == outcome and INCOMPLETE in extract_messages(found) and assert_not_rolled_back(world)
 
@@ -708,9 +694,7 @@ def test_resumed_restore_keeps_the_safety_backup_of_the_first_attempt(run_restor
 
 
 @pytest.mark.parametrize(
-    "where",
-    [("program", "fetch"), ("source", "begin"), ("source", "leave out"), ("redis1", "REPLICAOF 127.0.0.1")],
-    ids=" ".join,
+    "where", [("program", "fetch"), ("source", "begin"), ("redis1", "REPLICAOF 127.0.0.1")], ids=" ".join
 )
 def test_resumed_restore_that_fails_early_keeps_the_progress_file(run_restore, where):
     world, found = run_restore({where: Refused("no")}, {"have": INTERRUPTED})
@@ -725,96 +709,47 @@ def test_incomplete_restore_suggests_no_rollback_if_there_is_no_safety_backup(ru
     assert extract_codes(found)[-1] == "RESTORE_INCOMPLETE"
 
 
+def test_journal_follows_a_resumed_restore_that_selects_another_backup(run_restore):
+    change = {"have": INTERRUPTED, "want": {"backup": {"id": "4e00c3e7"}}}
+    world, _found = run_restore({("redis1", "REPLICAOF NO"): LOST}, change)
+    assert world.journal() == Journal(snapshot="4e00c3e7", rollback_backup="4e00c3e7")
+
+
+@pytest.mark.parametrize(
+    ("change", "is_pending"),
+    [
+        ({}, True),
+        ({"settings": {REPLICAS: "1000000"}}, True),
+        ({"settings": {REPLICAS: "1"}}, False),
+        ({"settings": {REPLICAS: "1"}, "nodes": {"r1": {"role": "replica", "upstream": f"127.0.0.1 {PORT}"}}}, True),
+        ({"nodes": {"r1": {"role": "replica", "upstream": R2}}}, False),
+        ({"primary": "r2"}, False),
+        ({"settings": None}, True),
+    ],
+)
+def test_journal_is_valid_only_while_the_deployment_rejects_writes(change, is_pending):
+    assert observe.is_restore_pending(build_state({"have": {**INTERRUPTED, **change}})[1], R1) is is_pending
+
+
 # -- Verification
 
 
-@pytest.fixture
-def compare_with_backup(tmp_path):
-    """Return a function that compares the servers with a backup and returns the error, or '' if they match.
-
-    The backup has 5 keys in database 0, of which 2 expire.
-    """
+@pytest.mark.parametrize(
+    ("keys", "evicted", "is_accepted"),
+    [(5, 0, True), (3, 0, True), (2, 0, False), (6, 0, False), (2, 1, True), (1, 1, False)],
+)
+@pytest.mark.parametrize("endpoint", [R1, R3])
+def test_only_expired_and_evicted_keys_may_be_missing(tmp_path, endpoint, keys, evicted, is_accepted):
     want, have = build_state()
     world = FakeDeployment(tmp_path, want, have)
-
-    def compare(source=None, keyspace=None, **keys):
-        restore = Run(world, Context(BackupJobRunner("", ""), None, None), want, have)
-        world.source.keys = {0: source or {}}
-        world.source.draws = []
-        restore.keyspace = {0: Database(5, 2)} if keyspace is None else keyspace
-        restore.source = type("Source", (), {"client": world.source})
-        for endpoint in world.nodes:
-            world.nodes[endpoint].keys = keys.get(world.hosts[endpoint], {0: dict.fromkeys("abcde", "1")})
-        try:
+    restore = Run(world, Context(BackupJobRunner("", ""), world.steps.append, None), want, have)
+    restore.expected = Database(keys=5, expires=2)
+    restore.evictions = 100
+    world.nodes[R1].evicted = 100 + evicted
+    for each, node in world.nodes.items():
+        node.keys = {0: dict.fromkeys(range(keys if each == endpoint else 5))}
+    if is_accepted:
+        CompareData([]).apply(restore)
+    else:
+        with raises(Failed, "RESTORE_KEY_COUNT_MISMATCH", world.hosts[endpoint], [keys, 5]):
             CompareData([]).apply(restore)
-        except Failed as error:
-            return str(error)
-        return ""
-
-    return compare
-
-
-def make_keys(number):
-    return {f"key{each}": "1" for each in range(number)}
-
-
-@pytest.mark.parametrize(
-    ("keys", "outcome"),
-    [
-        ({0: make_keys(5)}, None),
-        ({0: make_keys(4)}, None),
-        # Up to two keys may have expired.
-        ({0: make_keys(3)}, None),
-        ({0: make_keys(2)}, [2, 0, 5]),
-        ({0: make_keys(6)}, [6, 0, 5]),
-        ({}, [0, 0, 5]),
-        ({0: make_keys(5), 12: make_keys(1)}, [1, 12, 0]),
-        ({1: make_keys(5)}, [5]),
-    ],
-)
-@pytest.mark.parametrize("host", ["redis1", "redis3"])
-def test_restore_verifies_the_key_count_of_every_instance(compare_with_backup, host, keys, outcome):
-    found = compare_with_backup(**{host: keys})
-    assert found == (Message("RESTORE_KEY_COUNT_MISMATCH", host, outcome) if outcome else "")
-
-
-def test_restore_verification_accepts_an_empty_database_if_all_its_keys_had_a_ttl(compare_with_backup):
-    assert compare_with_backup(keyspace={0: Database(5, 0), 7: Database(2, 2)}) == ""
-    assert compare_with_backup(keyspace={}, redis1={}, redis2={}, redis3={}) == ""
-
-
-@pytest.mark.parametrize(
-    ("source", "outcome"),
-    [
-        ({"a": "1", "b": "1"}, ""),
-        ({"a": "1", "b": "2"}, Message("RESTORE_VALUE_MISMATCH", "b", 0)),
-        ({"f": "1"}, Message("RESTORE_VALUE_MISMATCH", "f", 0)),
-        # Large values are skipped, because reading them would block the server.
-        ({"a": "2" * ((1 << 20) + 1)}, ""),
-        ({"a": "2" * (1 << 20)}, Message("RESTORE_VALUE_MISMATCH", "a", 0)),
-    ],
-)
-def test_restore_verifies_sampled_values_against_the_backup(compare_with_backup, source, outcome):
-    found = compare_with_backup(source=source)
-    assert found == outcome
-
-
-def test_restore_verification_does_not_report_a_key_that_expires_while_it_is_checked(compare_with_backup, monkeypatch):
-    gone = iter(["one", "other", ""])
-    monkeypatch.setattr(runtime, "hash_value", lambda *_: next(gone))
-    assert compare_with_backup(source={"a": "1"}) == ""
-
-
-def test_restore_verifies_values_in_every_database(run_restore):
-    def other(world):
-        world.loading = lambda: LOADED_ALL
-        for node in world.nodes.values():
-            node.keys = {**copy.deepcopy(world.source.keys), 3: {"c": "4"}}
-
-    world, found = run_restore(before=other)
-    assert found == Message("RESTORE_VALUE_MISMATCH", "c", 3) and assert_not_rolled_back(world)
-
-
-def test_restore_verification_leaves_connections_on_database_zero(run_restore):
-    world, error = run_restore()
-    assert error is None and (world.nodes[R1].number, world.source.number) == (0, 0)

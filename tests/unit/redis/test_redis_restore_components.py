@@ -9,11 +9,16 @@ from ansible_collections.cistern.core.plugins.module_utils.host import fs, recor
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
 from ansible_collections.cistern.core.plugins.module_utils.host.programs import BackupJobRunner, JobResult
-from ansible_collections.cistern.core.plugins.module_utils.redis import configuration, runtime, temporary_server
+from ansible_collections.cistern.core.plugins.module_utils.redis import (
+    configuration,
+    key_filter,
+    runtime,
+    temporary_server,
+)
 from ansible_collections.cistern.core.plugins.module_utils.redis.backups import FetchRequest, ListRequest, Source
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import RedisError, WrongPassword
 from ansible_collections.cistern.core.plugins.module_utils.redis.info import Info
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore import observe, server
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore import observe
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.observe import Journal, RestoreState
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.run import Context, Run
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.spec import RestoreSpec
@@ -84,6 +89,8 @@ def test_state_read_before_a_restore_includes_redis_settings_sentinel_timeouts_a
     servers = Servers(
         {S1: ["name", "cache", "down-after-milliseconds", "1000005000"], **answers}, sentinels=[S1, S2, S3, S4]
     )
+    assert observe.read_state_before_restore(Servers({}), R1, str(tmp_path), 0).journal is None
+    servers.running = {"min-replicas-to-write": "1000001"}
     found = observe.read_state_before_restore(servers, R1, str(tmp_path), 0)
     assert (found.decision.primary, found.decision.settled) == (R1, True)
     assert found.settings == servers.running and [endpoint for endpoint, _seconds in servers.connected] == [R1]
@@ -310,10 +317,9 @@ def test_arbitrary_bytes_survive_quoting_in_the_config_of_the_temporary_restore_
     ],
 )
 def test_restore_filters_keys_by_include_and_exclude_patterns(key, include, exclude, is_removed):
-    source = server.TemporaryServer.__new__(server.TemporaryServer)
-    source.client = Client({0: [key.decode("utf-8", "surrogateescape")]})
-    source.delete_excluded_keys(include, exclude)
-    assert source.client.keys == {0: [] if is_removed else [key.decode("utf-8", "surrogateescape")]}
+    client = Client({0: [key.decode("utf-8", "surrogateescape")]})
+    key_filter.delete_excluded_keys(client, include, exclude)
+    assert client.keys == {0: [] if is_removed else [key.decode("utf-8", "surrogateescape")]}
 
 
 class Client:
@@ -345,16 +351,14 @@ class Client:
 
 
 def test_restore_filters_keys_in_every_database():
-    source = server.TemporaryServer.__new__(server.TemporaryServer)
-    source.client = Client({0: ["a:1", "a:2", "b:1", "c:1", "a:3"], 12: ["b:2"], 3: ["a:4", "b:\udcff"]})
-    source.delete_excluded_keys([], ["a:[^:]+"])
-    assert source.client.keys == {0: ["b:1", "c:1"], 12: ["b:2"], 3: ["b:\udcff"]}
+    client = Client({0: ["a:1", "a:2", "b:1", "c:1", "a:3"], 12: ["b:2"], 3: ["a:4", "b:\udcff"]})
+    key_filter.delete_excluded_keys(client, [], ["a:[^:]+"])
+    assert client.keys == {0: ["b:1", "c:1"], 12: ["b:2"], 3: ["b:\udcff"]}
     # Later commands expect database 0.
-    assert source.client.number == 0
+    assert client.number == 0
 
 
 def test_restore_does_not_scan_keys_without_key_filters():
-    source = server.TemporaryServer.__new__(server.TemporaryServer)
-    source.client = Client({0: ["a"]})
-    source.delete_excluded_keys([], [])
-    assert {command for command, *_words in source.client.done} <= {"SELECT"}
+    client = Client({0: ["a"]})
+    key_filter.delete_excluded_keys(client, [], [])
+    assert {command for command, *_words in client.done} <= {"SELECT"}

@@ -7,6 +7,7 @@ skips the restore) are message codes with their values. f1 is the endpoint of fe
 
 import copy
 import time
+import types
 from dataclasses import replace
 
 import messages
@@ -15,7 +16,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import slots as redis_slots
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import RedisError
-from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import send, users
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import observe, send, spool, users
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.observe import ClusterRestoreState
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.plan import (
     explain_why_host_skips_restore,
@@ -118,8 +119,8 @@ def test_refuses_a_shard_backup_that_exceeds_the_maxmemory_of_the_node_that_woul
     size = 100 << 20
     want, have = build_state({"have": {"nodes": {"f1": {"maxmemory": size}}}})
     validate_backup_fits_maxmemory(want.backup.parts, [size, 9 * size], have.cluster, HOSTS)
-    with messages.raises(Refused, "RESTORE_EXCEEDS_MAXMEMORY", "feed1", [101, 100]):
-        validate_backup_fits_maxmemory(want.backup.parts, [size + (1 << 20), 0], have.cluster, HOSTS)
+    with messages.raises(Refused, "RESTORE_EXCEEDS_MAXMEMORY", "feed1", [103, 100]):
+        validate_backup_fits_maxmemory(want.backup.parts, [size + (3 << 20), 0], have.cluster, HOSTS)
     # The backup of a single server is spread across all shards.
     with messages.raises(Refused, "RESTORE_EXCEEDS_MAXMEMORY", 150):
         validate_backup_fits_maxmemory(list_shard_backups(build_backup("3810fb4c")), [3 * size], have.cluster, HOSTS)
@@ -181,19 +182,30 @@ def test_unreachable_node_does_not_prevent_unblocking_writes_on_the_other_nodes(
 
 
 class Source:
-    """A fake temporary server with these keys. `refuse` has the errors of the first MIGRATE calls."""
+    """A fake temporary server with these keys. Its script dumps two keys per call, and the key `gone` has expired."""
 
-    def __init__(self, keys, refuse=()):
-        self.keys, self.refuse, self.sent = keys, list(refuse), []
+    def __init__(self, keys):
+        self.keys = keys
 
     def execute_command(self, *words):
         if words[0] == "SCAN":
             return "0", list(self.keys)
-        assert words[0] == "MIGRATE" and words[3:9] == ("", 0, 60000, "COPY", "REPLACE", "AUTH2"), words
-        if self.refuse:
-            raise RedisError(self.refuse.pop())
-        self.sent.append((f"{words[1]} {words[2]}", list(words[12:])))
-        return "OK"
+        return [[-2, ""] if key == b"gone" else [-1, "\udcff"] for key in words[3:-1][:2]]
+
+
+def send_keys(sender, keys, errors=()):
+    """Return {endpoint: keys}. The first pipelines fail with `errors`."""
+    sent = {}
+    errors = list(errors)
+
+    def execute(endpoint, commands):
+        if errors:
+            raise RedisError(errors.pop())
+        sent[endpoint] = [words[1] for words in commands]
+
+    sender.connect_as_restore_user = lambda to: types.SimpleNamespace(execute_pipeline=lambda each: execute(to, each))
+    sender.send_keys([spool.Entry(key, 0, b"value") for key in keys])
+    return sent
 
 
 @pytest.fixture
@@ -211,37 +223,36 @@ def sender(monkeypatch):
 
 
 def test_cluster_restore_sends_each_key_to_the_owner_of_its_slot(sender):
-    keys = [f"key:{number}" for number in range(50)] + ["a{tag}", "b{tag}", "\udcff\udcfe"]
-    source = Source(keys)
-    assert sender.copy_keys_to_cluster(source, ["0-16383"]) == len(keys)
-    sent = dict(source.sent)
-    assert sorted(sent) == [F1, F2] and sorted(sent[F1] + sent[F2]) == sorted(keys)
-    for endpoint, first in ((F1, True), (F2, False)):
-        slots = [redis_slots.compute_key_slot(key.encode(errors="surrogateescape")) for key in sent[endpoint]]
-        assert all((slot < 8192) == first for slot in slots)
+    keys = [b"key:%d" % number for number in range(50)] + [b"a{tag}", b"b{tag}", b"\xff\xfe"]
+    sent = send_keys(sender, keys)
+    assert sorted(sent[F1] + sent[F2]) == sorted(keys)
+    assert max(map(redis_slots.compute_key_slot, sent[F1])) < 8192 <= min(map(redis_slots.compute_key_slot, sent[F2]))
 
 
-def test_cluster_restore_skips_keys_outside_the_slots_of_the_shard_backup(sender):
+def test_cluster_restore_skips_expired_keys_and_keys_outside_the_slots_of_the_shard_backup(tmp_path):
     """A shard's backup can contain keys of a slot that had already migrated to another shard."""
-    source = Source(["key:1", "key:2", "key:3"])
-    slot = redis_slots.compute_key_slot(b"key:2")
-    assert sender.copy_keys_to_cluster(source, [str(slot)]) == 1 and [keys for _endpoint, keys in source.sent] == [
-        ["key:2"]
-    ]
+    kept = [b"a", b"b", b"\xfe"]
+    slots = [str(redis_slots.compute_key_slot(key)) for key in [*kept, b"gone"]]
+    path = str(tmp_path / "keys")
+    spool.write_keys(Source(["a", "gone", "migrated", "b", "\udcfe"]), slots, path)
+    assert list(spool.read_batches(path)) == [[(key, 0, b"\xff") for key in kept]]
 
 
 def test_cluster_restore_refreshes_slot_ownership_after_a_moved_reply(sender):
-    source = Source(["key:1"], refuse=["Target instance replied with error: MOVED 5 192.0.2.12:6379"])
-    assert (
-        sender.copy_keys_to_cluster(source, ["0-16383"]) == 1
-        and len(source.sent) == 1
-        and sender.nodes.observations == 2
-    )
+    assert send_keys(sender, [b"key:1"], ["MOVED 5 192.0.2.12:6379"]) == {F1: [b"key:1"]}
+    assert sender.nodes.observations == 2
 
 
 def test_restore_fails_if_a_node_keeps_rejecting_keys(sender, monkeypatch):
     monkeypatch.setattr(send, "RETRY_SECONDS", -1)
-    with messages.raises(Failed, "RESTORE_KEY_TRANSFER_FAILED", "feed1", "IOERR"):
-        sender.copy_keys_to_cluster(
-            Source(["key:1"], refuse=["IOERR error or timeout writing to target instance"]), ["0-16383"]
-        )
+    with messages.raises(Failed, "RESTORE_KEY_TRANSFER_FAILED", "feed1", "MISCONF"):
+        send_keys(sender, [b"key:1"], ["MISCONF"])
+
+
+def test_journal_selects_no_backup_once_a_primary_accepts_writes():
+    cluster = build_state({})[1].cluster
+    journal = observe.Journal(snapshot="6b0ac240", users={F1: {}, F2: {}})
+    replicas = cluster.reachable.keys() - {F1, F2}
+    assert observe._drop_stale_progress(journal, cluster, replicas) == journal
+    assert observe._drop_stale_progress(journal, cluster, {F1}) == observe.Journal(users={F2: {}})
+    assert observe._drop_stale_progress(journal, cluster, set(cluster.reachable)) is None

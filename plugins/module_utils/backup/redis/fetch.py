@@ -7,34 +7,40 @@ from dataclasses import replace
 
 from ...host import fs
 from ...host.findings import Finding
+from ...redis import key_filter, runtime
 from ...redis.backups import Backup, FetchRequest, FetchResult
 from ...redis.connection import query_info
 from ..errors import BackupFailed
 from ..timestamps import format_timestamp
-from . import aof, rdb
+from . import aof, rdb, take
 from .job import Job
 from .listing import list_backups, select_backup
-from .manifest import DUMP, Manifest
-from .temporary_server import TemporaryServer
-from .verify import download_snapshot, require_match_with_manifest
+from .manifest import DUMP, Keyspace, Manifest, write_manifest
+from .temporary_server import MemoryLow, TemporaryServer, require_memory
+from .verify import check_files, download_snapshot, require_match_with_manifest
 
 DIRECTORY = "restore"
+MEMORY_REMEDY = "Restore all keys of a backup by its ID, which needs no temporary server, or add memory"
 
 
 def main(job: Job) -> FetchResult:
     with job.locked():
         request = job.request(FetchRequest) or FetchRequest()
-        restic, series = job.open_source_repository(request)
-        found = select_backup(list_backups(restic.snapshots(series)), request.backup)
-        if request.part is not None:
-            found = _find_shard_snapshot(found, request.part)
         directory = job.path(DIRECTORY)
-        fs.rmtree(directory, ignore_errors=True)
+        is_deferred = False
         try:
-            manifest = download_snapshot(restic, found, directory)
-            require_match_with_manifest(job, found, directory, manifest)
-            if request.moment:
-                manifest = _recover_to_time(job, directory, manifest, request.moment)
+            found = request.present or _download(job, request, directory)
+            manifest, file = check_files(found, directory)
+            if manifest.modules and (missing := {*manifest.modules} - {*take.list_modules(job.connect())}):
+                _require_no_module_data(job, found, manifest, missing)
+            keys = manifest.keys
+            if request.moment or request.include_patterns or request.exclude_patterns:
+                try:
+                    manifest, file, keys = _rebuild(job, directory, manifest, request)
+                except MemoryLow as error:
+                    if not request.may_defer:
+                        raise BackupFailed(replace(error.args[0], remedy=MEMORY_REMEDY)) from None
+                    is_deferred = True
         except BaseException:
             fs.rmtree(directory, ignore_errors=True)
             raise
@@ -44,12 +50,40 @@ def main(job: Job) -> FetchResult:
             "RESTORE_FETCH", f"downloaded and verified backup {found.id} from {timestamp}: {manifest.keys} keys"
         ),
         snapshot=found,
-        databases=list(manifest.keyspace.after),
+        databases=file.databases,
         keys=manifest.keys,
         redis=manifest.redis,
-        memory=manifest.memory,
+        memory=_estimate_data_memory(manifest),
         module_state=manifest.module_state,
+        expires=manifest.expires,
+        is_deferred=is_deferred,
+        excluded_keys=max(0, keys - manifest.keys),
     )
+
+
+def _estimate_data_memory(manifest: Manifest) -> int:
+    """A full server exceeds its maxmemory at times, and a replica ignores it."""
+    memory = manifest.data_memory or manifest.memory
+    return min(memory, manifest.maxmemory or memory)
+
+
+def _download(job: Job, request: FetchRequest, directory: str) -> Backup:
+    restic, series = job.open_source_repository(request)
+    found = select_backup(list_backups(restic.snapshots(series)), request.backup)
+    if request.part is not None:
+        found = _find_shard_snapshot(found, request.part)
+    fs.rmtree(directory, ignore_errors=True)
+    download_snapshot(restic, found, directory)
+    return found
+
+
+def _require_no_module_data(job: Job, found: Backup, manifest: Manifest, missing: set[str]) -> None:
+    """Load the backup of a server that had more modules. redis-check-rdb accepts the data of any module."""
+    try:
+        require_match_with_manifest(job, found, job.path(DIRECTORY), manifest)
+    except MemoryLow as error:
+        remedy = f"Load the modules {', '.join(sorted(missing))}, as the backed-up server did, to avoid this test"
+        raise BackupFailed(replace(error.args[0], remedy=remedy)) from None
 
 
 def _find_shard_snapshot(found: Backup, original_id: str) -> Backup:
@@ -67,15 +101,37 @@ def _find_shard_snapshot(found: Backup, original_id: str) -> Backup:
     return part
 
 
-def _recover_to_time(job: Job, directory: str, manifest: Manifest, moment: int) -> Manifest:
-    """Rebuild the backup's RDB file with the data as of the Unix time `moment`, by replaying the AOF up to then."""
-    name = aof.truncate_aof(directory, moment)
-    fs.unlink(os.path.join(directory, DUMP))
-    with TemporaryServer(directory, manifest.memory, job.config.modules, (aof.DIRECTORY, name)) as shadow:
-        shadow.client(0).save()
+def _rebuild(job: Job, directory: str, manifest: Manifest, request: FetchRequest) -> tuple[Manifest, rdb.RdbFile, int]:
+    """Rewrite the RDB file with the requested keys, as of the recovery time. Raises MemoryLow before any change.
+
+    Also return the number of keys before the patterns were applied.
+    """
+    require_memory(_estimate_data_memory(manifest))
+    appended = None
+    if request.moment:
+        appended = (aof.DIRECTORY, aof.truncate_aof(directory, request.moment))
+        fs.unlink(os.path.join(directory, DUMP))
+    with TemporaryServer(directory, manifest.memory, job.config.modules, appended) as shadow:
+        total = sum(take.count_keys(shadow.client(0)).values())
+        key_filter.delete_excluded_keys(shadow.connection, request.include_patterns, request.exclude_patterns)
+        runtime.save_snapshot(shadow.connection)
+        keys = take.count_keys(shadow.client(0))
         usage = query_info(shadow.client(0), "memory")
         # The temporary server's many empty databases take about 100 MB in Redis 8.8.
         memory = usage.get_int("used_memory") - usage.get_int("used_memory_startup")
     fs.rmtree(os.path.join(directory, aof.DIRECTORY), ignore_errors=True)
     file = rdb.validate_rdb(os.path.join(directory, DUMP))
-    return replace(manifest, memory=memory, keys=file.keys, module_state=file.module_state or manifest.module_state)
+    recovered = replace(
+        manifest,
+        memory=memory,
+        data_memory=memory,
+        keyspace=Keyspace(before=keys, after=keys),
+        sample=[],
+        keys=file.keys,
+        expires=file.expires,
+        rdb=file.version,
+        bytes=file.size,
+        module_state=file.module_state or manifest.module_state,
+    )
+    write_manifest(directory, recovered)
+    return recovered, file, total

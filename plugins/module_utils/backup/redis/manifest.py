@@ -7,8 +7,9 @@ import os
 from dataclasses import dataclass, field
 
 from ...host import fs, records
+from ...redis.backups import MANIFEST
 
-DUMP, MANIFEST = "dump.rdb", "manifest.json"
+DUMP = "dump.rdb"
 
 
 @dataclass(frozen=True)
@@ -50,6 +51,10 @@ class Manifest:
     rdb: int
     bytes: int
     module_state: list[str] = field(default_factory=list)
+    # The part of `memory` that is not in buffers, the server's maxmemory, and the names of its modules.
+    data_memory: int | None = None
+    maxmemory: int | None = None
+    modules: list[str] | None = None
     latency: Latency | None = None
     aof_since: int | None = None
     aof_until: int | None = None

@@ -35,6 +35,8 @@ class RdbFile:
     size: int
     # The data types of the state that Redis modules have saved outside the keys, such as Search indexes.
     module_state: list[str] = field(default_factory=list)
+    # The numbers of the databases that have keys.
+    databases: list[int] = field(default_factory=list)
 
 
 def download_rdb(job: Job, client: LibraryClient, path: str) -> Latency:
@@ -148,6 +150,7 @@ def validate_rdb(path: str) -> RdbFile:
         version=int(re.findall(rb"\d+", magic)[0]),
         size=fs.stat(path).st_size,
         module_state=sorted({*re.findall(r"MODULE AUX for: ([\w-]+)", output)}),
+        databases=sorted({*map(int, re.findall(r"Selecting DB ID (\d+)", output))}),
     )
 
 

@@ -29,6 +29,8 @@ FIRST = "first"
 SET_COMPLETION_TIMEOUT_SECONDS = 1800
 # Repeated runs in one schedule interval use the following seconds as their set numbers.
 REPEAT_SECONDS = 60
+# The INFO fields of the memory that restored data does not need.
+BUFFERS = ("mem_replication_backlog", "mem_clients_slaves", "mem_clients_normal", "mem_aof_buffer")
 
 
 @dataclass(frozen=True)
@@ -117,6 +119,11 @@ def count_keys(client: LibraryClient) -> dict[int, int]:
     return query_info(client, "keyspace").keys_by_database
 
 
+def list_modules(client: LibraryClient) -> list[str]:
+    """Return the names of the loaded modules. The backup user may not run MODULE LIST."""
+    return sorted(str(each["name"]) for each in client.info("modules").get("modules", ()))
+
+
 def _take_backup(job: Job, begun: float, moment: int | None, is_accepted: bool) -> tuple[Finding, float | None]:
     """Return the summary, and the server's highest latency. `moment` identifies a cluster backup."""
     if query_info(job.connect(), "persistence").is_loading:
@@ -170,7 +177,9 @@ def create_snapshot(job: Job, tags: Sequence[str], moment: int | None = None) ->
 def build_manifest(job: Job, client: LibraryClient, copy: Copy) -> Manifest:
     """Validate the copied RDB file and describe it. Raises Damaged."""
     seconds, replication = round(time.time() - copy.at, 1), query_info(client, "replication")
-    memory, version = query_info(client, "memory").get_int("used_memory"), query_info(client, "server").version
+    usage = query_info(client, "memory")
+    memory = usage.get_int("used_memory")
+    version = query_info(client, "server").version
     file = rdb.validate_rdb(job.path("copy", DUMP))
     return Manifest(
         deployment=job.config.deployment,
@@ -181,6 +190,9 @@ def build_manifest(job: Job, client: LibraryClient, copy: Copy) -> Manifest:
         offset=replication.get_int("slave_repl_offset", replication.get_int("master_repl_offset")),
         redis=version,
         memory=memory,
+        data_memory=max(0, memory - sum(usage.get_int(name, 0) for name in BUFFERS)),
+        maxmemory=usage.get_int("maxmemory", 0),
+        modules=list_modules(client),
         keyspace=copy.keyspace,
         sample=samples.serialize_samples(copy.unchanged),
         keys=file.keys,

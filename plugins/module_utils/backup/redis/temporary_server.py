@@ -5,22 +5,31 @@ from __future__ import annotations
 import contextlib
 import re
 
-from ...host import fs
 from ...host.findings import Finding
+from ...host.memory import read_available_bytes
 from ...redis import flavors, modules, temporary_server
-from ...redis.connection import LibraryClient, build_resp2_option, query_info, redis
+from ...redis.connection import Client, LibraryClient, build_resp2_option, query_info, redis
 from ..errors import BackupFailed, Damaged
 from .manifest import DUMP
 
 BINARY = flavors.LOCAL.format_program_path("server")
-# Bytes allowed for the process itself, its buffers and fragmentation. With 16384 databases, an empty Redis 8.8 uses
-# 107 MiB of memory and 167 MiB of address space.
-OVERHEAD_BYTES = 128 << 20
 # Address space allowed for each Redis module. The stacks of its threads count, although they are mostly unused.
 MODULE_BYTES = 256 << 20
-LOAD_SECONDS = 3600
 # The errors of rdbLoadObject() and rdbLoadRioWithLoadingCtx() in src/rdb.c.
 MISSING_MODULE = re.compile(r"no matching module (?:type )?'([\w-]+)'")
+
+
+class MemoryLow(BackupFailed):
+    """The host cannot hold another copy of the data."""
+
+
+def require_memory(data_bytes: int) -> None:
+    """Raise MemoryLow unless a temporary server with this much data fits."""
+    needed = temporary_server.estimate_memory(data_bytes)
+    free = read_available_bytes()
+    if free < needed:
+        problem = f"loading the backup may need {needed >> 20} MiB of memory, but {free >> 20} MiB are available"
+        raise MemoryLow(Finding("BACKUP_MEMORY_LOW", problem))
 
 
 class TemporaryServer:
@@ -29,7 +38,7 @@ class TemporaryServer:
     def __init__(
         self, directory: str, memory: int, wanted_modules: modules.Modules, appended: tuple[str, str] | None = None
     ) -> None:
-        """Check that the host has enough free memory to load the backup.
+        """The caller must have called require_memory().
 
         `memory` is the source server's used_memory in bytes. `appended` is (appenddirname, appendfilename) of an AOF to
         load instead of the RDB file.
@@ -37,16 +46,7 @@ class TemporaryServer:
         self._directory, self.version, self._appended = directory, "", appended
         self._clients: dict[int, LibraryClient] = {}
         self._modules = modules.format_lines(wanted_modules)
-        self._limit = memory * 5 // 4 + OVERHEAD_BYTES
-        free = _read_available_memory()
-        if free < self._limit:
-            raise BackupFailed(
-                Finding(
-                    "BACKUP_MEMORY_LOW",
-                    f"loading the backup may need {self._limit >> 20} MiB of memory, but this host "
-                    f"has {free >> 20} MiB available",
-                )
-            )
+        self._limit = temporary_server.estimate_memory(memory)
 
     def __enter__(self) -> TemporaryServer:
         directives: list[temporary_server.Directive] = [
@@ -59,33 +59,23 @@ class TemporaryServer:
             directory, name = self._appended
             directives += [("appendonly", "yes"), ("appenddirname", directory), ("appendfilename", name)]
             directives += [("auto-aof-rewrite-percentage", "0")]
-        data_limit = self._limit * 2 + MODULE_BYTES * len(self._modules.splitlines())
+        data_limit = self._limit * 5 // 2 + MODULE_BYTES * len(self._modules.splitlines())
         launch = temporary_server.Launch(BINARY, None, directives, self._modules, memory_bytes=data_limit)
         with contextlib.ExitStack() as stack:
             try:
                 self._server = stack.enter_context(temporary_server.run_server(self._directory, launch))
-                self._server.wait_for(self._is_loaded, LOAD_SECONDS)
+                self.connection = Client(socket=self._server.socket)
+                self._server.wait_until_loaded(self.connection)
             except temporary_server.Exited as error:
                 raise _explain_exit(str(error)) from None
-            except TimeoutError:
-                raise BackupFailed(
-                    Finding(
-                        "BACKUP_LOAD_TIMEOUT",
-                        f"the temporary Redis server did not load the backup within {LOAD_SECONDS} s",
-                    )
-                ) from None
+            except TimeoutError as error:
+                raise BackupFailed(Finding.from_error("BACKUP_LOAD_TIMEOUT", error)) from None
             self.version = query_info(self.client(0), "server").version
             self._cleanup = stack.pop_all()
         return self
 
     def __exit__(self, *_: object) -> None:
         self._cleanup.close()
-
-    def _is_loaded(self) -> bool:
-        try:
-            return not query_info(self.client(0), "persistence").is_loading
-        except redis.RedisError:
-            return False
 
     def client(self, number: int) -> LibraryClient:
         """Return a client for the database with this number."""
@@ -104,11 +94,6 @@ class TemporaryServer:
         info = query_info(self.client(0), "persistence")
         loaded = info.get_int("rdb_last_load_keys_loaded") if "rdb_last_load_keys_loaded" in info else None
         return loaded, info.get_int("rdb_last_load_keys_expired", 0)
-
-
-def _read_available_memory() -> int:
-    with fs.open("/proc/meminfo", encoding="utf-8") as file:
-        return int(re.findall(r"MemAvailable:\s+(\d+)", file.read())[0]) << 10
 
 
 def _explain_exit(output: str) -> Damaged:

@@ -1,4 +1,7 @@
-"""The `verify` operation: load the newest backup into a temporary server and compare it with its manifest."""
+"""The `verify` operation: load the newest backup into a temporary server and compare it with its manifest.
+
+A host without memory for a second copy of the data checks only the files.
+"""
 
 from __future__ import annotations
 
@@ -18,7 +21,7 @@ from . import aof, metrics, rdb, samples, sets, shards, take
 from .job import Job, Verification
 from .listing import VERIFIED, list_backups, read_backups, select_backup
 from .manifest import DUMP, Manifest, read_manifest
-from .temporary_server import TemporaryServer
+from .temporary_server import MemoryLow, TemporaryServer, require_memory
 
 # Each verification reads one of this many parts of the repository.
 PARTS = 8
@@ -59,11 +62,14 @@ def main(job: Job) -> TakeResult:
 def _verify_newest_backup(job: Job) -> Finding:
     found = job.restic.snapshots(job.config.series)
     newest = select_backup(list_backups(found), "latest")
-    manifest = _verify_snapshot(job, newest)
+    manifest, shortage = _verify_snapshot(job, newest)
     _check_repository(job)
     _tag_snapshot_as_verified(job, found, newest.id)
+    if shortage:
+        return _describe_file_check(f"backup {newest.id}", manifest.keys, shortage)
     return Finding.step(
-        "BACKUP_VERIFY", f"backup {newest.id} is intact: {manifest.keys} keys, {len(manifest.sample)} values compared"
+        "BACKUP_VERIFY",
+        f"backup {newest.id} passed a test restore: {manifest.keys} keys, {len(manifest.sample)} values compared",
     )
 
 
@@ -72,31 +78,47 @@ def _verify_shard(job: Job) -> Finding:
     newest = select_backup(read_backups(job), "latest")
     slots = shards.query_own_slots(job.connect())
     own = sets.select_snapshots_for_shard_to_verify(newest, slots)
-    manifests = [_verify_snapshot(job, part) for part in own]
+    results = [_verify_snapshot(job, part) for part in own]
+    manifests = [manifest for manifest, _shortage in results]
     if sets.includes_slot_zero(slots):
         _check_repository(job)
     _tag_shard_snapshots_as_verified(job, newest.id, own)
     keys, values = sum(each.keys for each in manifests), sum(len(each.sample) for each in manifests)
     which = "1 shard" if len(own) == 1 else f"{len(own)} shards"
+    if shortage := next((text for _manifest, text in results if text), ""):
+        return _describe_file_check(f"{which} of backup {newest.id}", keys, shortage)
     return Finding.step(
         "BACKUP_VERIFY_SHARD", f"verified {which} of backup {newest.id}: {keys} keys, {values} sampled values compared"
     )
 
 
-def _verify_snapshot(job: Job, snapshot: Backup) -> Manifest:
-    """Test-restore a restic snapshot in a temporary Redis server, and return the backup's manifest.
+def _describe_file_check(subject: str, keys: int, shortage: str) -> Finding:
+    return Finding.step(
+        "BACKUP_VERIFY_FILE",
+        f"{subject} passed a file check (checksum, structure, {keys} keys). No test restore was made: {shortage}",
+    )
+
+
+def _verify_snapshot(job: Job, snapshot: Backup) -> tuple[Manifest, str]:
+    """Test-restore a restic snapshot. Return its manifest, and the reason if only its files were checked.
 
     The manifest has the key counts and value hashes recorded at backup time. Raise Damaged if the restored data differs
     from them.
     """
     fs.rmtree(job.path("verify"), ignore_errors=True)
-    manifest = download_snapshot(job.restic, snapshot, job.path("verify"))
-    require_match_with_manifest(job, snapshot, job.path("verify"), manifest)
-    return manifest
+    download_snapshot(job.restic, snapshot, job.path("verify"))
+    manifest, _file = check_files(snapshot, job.path("verify"))
+    try:
+        require_match_with_manifest(job, snapshot, job.path("verify"), manifest)
+    except MemoryLow as error:
+        return manifest, error.args[0].problem
+    return manifest, ""
 
 
 def require_match_with_manifest(job: Job, snapshot: Backup, directory: str, manifest: Manifest) -> None:
     """Load a downloaded backup into a temporary server, and raise Damaged if its data differs from its manifest."""
+    # Leave a margin for the running server, which may fork meanwhile.
+    require_memory(manifest.memory * 5 // 4)
     with TemporaryServer(directory, manifest.memory, job.config.modules) as shadow:
         problems = list(find_differences_from_manifest(shadow, manifest))
     if problems:
@@ -108,11 +130,14 @@ def _check_repository(job: Job) -> None:
     job.restic.call("check", f"--read-data-subset={part}/{PARTS}")
 
 
-def download_snapshot(restic: Restic, snapshot: Backup, directory: str) -> Manifest:
-    """Download a restic snapshot into a directory and return its manifest. Raise Damaged if it is corrupt."""
+def download_snapshot(restic: Restic, snapshot: Backup, directory: str) -> None:
     fs.makedirs(directory, mode=0o700)
     rdb.require_free_space(os.path.join(directory, DUMP), (snapshot.bytes or 0) + (snapshot.aof_bytes or 0))
     restic.call("restore", snapshot.id, "--target", directory)
+
+
+def check_files(snapshot: Backup, directory: str) -> tuple[Manifest, rdb.RdbFile]:
+    """Check a downloaded backup without loading it, and describe it. Raise Damaged if it is corrupt."""
     # Check the RDB file first: redis-check-aof reports a newer format as corruption.
     found = rdb.validate_rdb(os.path.join(directory, DUMP))
     aof.validate_aof(directory)
@@ -133,7 +158,7 @@ def download_snapshot(restic: Restic, snapshot: Backup, directory: str) -> Manif
                     "See docs/alerts/RedisBackupVerificationFailed.md",
                 )
             )
-    return manifest
+    return manifest, found
 
 
 def find_differences_from_manifest(shadow: TemporaryServer, manifest: Manifest) -> Iterator[Finding]:

@@ -45,9 +45,8 @@ class Restore:
 
         A restore is unfinished until all nodes of the cluster have completed it.
         """
-        # After a failover, data that an earlier run fetched has the addresses of nodes that are now standbys.
-        outdated = ("fetched", "done") if self.plan.has_ha else ("done",)
-        has_ended = self.journal.state in outdated and not self.plan.is_resumed
+        # Clients have used the cluster since an earlier run fetched its data, so the node addresses in it may be stale.
+        has_ended = self.journal.state in ("fetched", "done") and not self.plan.is_resumed
         return not has_ended and self.journal.point == self.plan.point
 
     # -- Phases, in order

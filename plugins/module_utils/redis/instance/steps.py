@@ -315,6 +315,17 @@ class SetDefaultPassword(InstanceStep):
 
 
 @dataclass(frozen=True)
+class AbandonRestore(InstanceStep):
+    code, hazard = "ACL_ABANDON_RESTORE", HARMLESS
+
+    def describe(self) -> str:
+        return "abandon an unfinished restore, and allow the default user to write again"
+
+    def apply(self, target: Instance) -> None:
+        target.execute_acl_command("SETUSER", acl.DEFAULT, "+@write")
+
+
+@dataclass(frozen=True)
 class EnableDefaultUser(InstanceStep):
     code, hazard = "ACL_ENABLE_DEFAULT_USER", HARMLESS
 

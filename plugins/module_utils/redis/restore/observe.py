@@ -4,17 +4,20 @@ from __future__ import annotations
 
 import json
 import os
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from ...host import fs, records, wait
 from ...host.errors import Refused
 from ...host.findings import Finding
 from .. import runtime, topology
 from ..connection import ERRORS, parse_pairs
+from ..health import MIN_REPLICAS_OFFSET
 from ..switchover.observe import Servers
 from ..topology import Decision, View
+from .server import ADDRESS
 from .spec import RestoreSpec
 
+REPLICAS = "min-replicas-to-write"
 JOURNAL = "journal.json"
 # Sentinel refreshes a primary's role every 10 s.
 ROLE_REFRESH_TIMEOUT_SECONDS = 30
@@ -48,13 +51,28 @@ def read_state_before_restore(servers: Servers, me: str, directory: str, seconds
     """`me` is the local endpoint, and `directory` is where an interrupted restore has saved its progress."""
     view, decision = topology.wait_for_primary(servers.query_deployment_state, servers.deployment, seconds)
     is_reachable = view.nodes[me].is_reachable
-    return RestoreState(
+    state = RestoreState(
         view,
         decision,
         settings=runtime.read_running_settings(servers.connect(me, topology.TIMEOUT)) if is_reachable else {},
         down_after={endpoint: _read_sentinel_down_after(servers, endpoint) for endpoint in view.sentinels},
         journal=read_journal(directory),
     )
+    return state if is_restore_pending(state, me) else replace(state, journal=None)
+
+
+def is_restore_pending(state: RestoreState, me: str) -> bool:
+    """Whether the local instance is still as an interrupted restore leaves it.
+
+    Otherwise the deployment may have served writes since, and a journal must not select a backup, a host or a step.
+    """
+    upstream = state.view.nodes[me].upstream
+    if state.decision.primary in state.view.nodes.keys() - {me} or upstream in state.view.nodes:
+        return False
+    if not state.settings:  # The plan refuses an unreachable instance.
+        return True
+    follows_backup = (upstream or "").startswith(f"{ADDRESS} ")
+    return follows_backup or int(state.settings[REPLICAS]) >= MIN_REPLICAS_OFFSET
 
 
 def _query_monitor(servers: Servers, endpoint: str) -> dict[str, str]:

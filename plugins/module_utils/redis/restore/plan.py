@@ -1,6 +1,6 @@
 """Plan the restore of a backup into a running deployment. Does no I/O.
 
-The primary temporarily replicates from a server that has loaded the backup. Its replicas resynchronize and its AOF is
+The primary temporarily replicates from a source that sends it the RDB file. Its replicas resynchronize and its AOF is
 rewritten automatically. Writes are blocked with min-replicas-to-write, and failover with down-after-milliseconds. Both
 are raised by a large offset, so that a later run can recognize them and recover the original values.
 
@@ -12,6 +12,7 @@ during LoadBackup         the primary has the backup's data, or has its own and 
 after LoadBackup          the data is restored; writes are still blocked
 
 The next run completes the restore. The journal prevents it from using partially restored data as the rollback backup.
+It is valid only while writes stay blocked; see observe.is_restore_pending().
 """
 
 from __future__ import annotations
@@ -20,9 +21,10 @@ from ...host import safety
 from ...host.errors import Refused
 from ...host.findings import Finding
 from .. import topology
+from ..health import MIN_REPLICAS_OFFSET
 from ..topology import Deployment
-from .observe import Journal, RestoreState
-from .run import DOWN_AFTER_OFFSET_MS, MIN_REPLICAS_OFFSET, REPLICAS
+from .observe import REPLICAS, Journal, RestoreState
+from .run import DOWN_AFTER_OFFSET_MS
 from .spec import RestoreSpec
 from .steps import (
     AllowWrites,

@@ -35,10 +35,15 @@ def find_risk_of_restoring_much_smaller_backup(spec: RestoreSpec, journal: Journ
         )
 
 
+def exceeds_maxmemory(memory: float, limit: int) -> bool:
+    """Sizes are estimates, and a full server's backup must fit a server of about the same size."""
+    return limit > 0 and memory > limit * 1.02
+
+
 def validate_backup_fits_server(settings: Mapping[str, str], memory: int, databases: int) -> None:
     """Raise Refused if the backup needs more bytes of memory or more databases than the server has."""
     limit = int(settings.get("maxmemory", 0))
-    if limit and memory > limit:
+    if exceeds_maxmemory(memory, limit):
         raise Refused(
             Finding(
                 "RESTORE_EXCEEDS_MAXMEMORY",

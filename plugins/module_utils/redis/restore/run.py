@@ -14,18 +14,18 @@ from ...host.errors import Failed, LosesData, Refused
 from ...host.findings import Finding
 from ...host.programs import BackupJobRunner, SizeDrop
 from ...host.quoting import format_extra_variable
-from ..backups import Backup
+from ..backups import Backup, FetchRequest
 from ..connection import ERRORS, Client
+from ..health import MIN_REPLICAS_OFFSET
 from ..info import Database
 from ..switchover.observe import Servers
 from . import observe
-from .observe import Journal, RestoreState
-from .server import TemporaryServer
+from .file_source import FileSource
+from .observe import REPLICAS, Journal, RestoreState
 from .spec import RestoreSpec
 
-REPLICAS, LAG = "min-replicas-to-write", "min-replicas-max-lag"
-# Offsets for min-replicas-to-write and down-after-milliseconds, larger than any real value.
-MIN_REPLICAS_OFFSET = 1_000_000
+LAG = "min-replicas-max-lag"
+# The offset for down-after-milliseconds, larger than any real value.
 DOWN_AFTER_OFFSET_MS = 1_000_000_000
 COMMAND_TIMEOUT_SECONDS = 120
 
@@ -68,9 +68,9 @@ class BaseRun(abc.ABC, Generic[State, Self]):
                 for step in steps:
                     self._apply_step(step)
                     self.report(step)
-            except LosesData:
-                raise
             except (*ERRORS, Failed, Refused, RuntimeError) as error:
+                if isinstance(error, LosesData) and step is steps[0]:
+                    raise
                 cause = Finding.from_error("RESTORE_FAILED", error)
                 raise Failed(Finding(cause.code, cause.text, str(self._handle_failure()))) from error
 
@@ -82,13 +82,30 @@ class BaseRun(abc.ABC, Generic[State, Self]):
     def _handle_failure(self) -> Finding:
         """Roll back if that is possible, and describe the resulting state."""
 
-    def _explain_incomplete_restore(self, state: str) -> Finding:
-        previous = self.journal.rollback_backup
-        hint = f" The previous data is in backup {previous}." if previous else ""
-        return Finding("RESTORE_INCOMPLETE", state, f"Rerun to resume the restore.{hint}")
+    def _explain_incomplete_restore(self, state: str, can_keep_data: bool = True) -> Finding:
+        backup = self.spec.backup
+        resume = self._format_command(str(backup.moment or backup.id))
+        if self.spec.is_filtered or self.spec.source:
+            resume += " with the other redis_restore_* variables of this run"
+        remedies = [f"To resume the restore, run {resume}"]
+        if previous := self.journal.rollback_backup:
+            remedies.append(f"to abandon it and return to the previous data, run {self._format_command(previous)}")
+        first = "" if can_keep_data else f"send REPLICAOF NO ONE to {self.spec.host} and "
+        remedies.append(f"to abandon it and allow writes to data that may be incomplete, {first}run cistern.core.redis")
+        return Finding("RESTORE_INCOMPLETE", state, "; ".join(remedies))
+
+    def _format_command(self, selector: str) -> str:
+        target = format_extra_variable("cistern_target", self.spec.deployment.name)
+        return f"cistern.core.redis_restore {target} {format_extra_variable('redis_restore_to', selector)}"
 
     def _explain_rollback(self) -> Finding:
-        return Finding("RESTORE_ROLLED_BACK", "Nothing was restored, and all changes were rolled back")
+        return Finding(
+            "RESTORE_ROLLED_BACK", "Nothing was restored, all changes were rolled back, and writes are not blocked"
+        )
+
+    def report_evictions(self, evicted: int) -> None:
+        if evicted:
+            self.report(Finding.step("RESTORE_KEYS_EVICTED", f"Redis evicted {evicted} keys to stay within maxmemory"))
 
     def report(self, message: object) -> None:
         self.context.report(str(message))
@@ -123,9 +140,13 @@ def describe_undo(saved: str) -> str:
 class Run(BaseRun[RestoreState, "Run"]):
     """A restore into a running primary."""
 
-    # The server that has loaded the backup, and its keyspace. The first step sets them.
-    source: TemporaryServer
-    keyspace: dict[int, Database]
+    # The sender of the backup, and its key counts over all databases. The first step sets them.
+    source: FileSource
+    expected: Database
+    # The primary's evicted_keys before it loaded the backup.
+    evictions = 0
+    # The request to repeat once the server is empty. `source` and `expected` are set only then.
+    deferred: FetchRequest | None = None
 
     def __init__(self, servers: Servers, context: Context, spec: RestoreSpec, state: RestoreState) -> None:
         super().__init__(context, spec, state, state.journal)
@@ -169,11 +190,13 @@ class Run(BaseRun[RestoreState, "Run"]):
     def _handle_failure(self) -> Finding:
         if self.is_verified:
             remedy = "Run cistern.core.redis to reset the temporary settings"
-            return Finding("RESTORE_CLEANUP_INCOMPLETE", "The backup was restored", remedy)
-        if self.is_loaded:
-            return self._explain_incomplete_restore(
-                f"{self.spec.host} rejects writes, and Sentinel failover is suspended"
+            return Finding(
+                "RESTORE_CLEANUP_INCOMPLETE",
+                "The backup was restored, but writes or failover may still be blocked",
+                remedy,
             )
+        if self.is_loaded:
+            return self._explain_current_state()
         failures = []
         for undo in reversed(self.undo):
             try:
@@ -185,7 +208,25 @@ class Run(BaseRun[RestoreState, "Run"]):
             return Finding(
                 "RESTORE_ROLLBACK_INCOMPLETE",
                 problem,
-                "Writes may still be blocked. Fix the cause, then repeat the restore",
+                "Writes may still be blocked. Fix the cause, then repeat the command to resume the restore, "
+                "or run cistern.core.redis to abandon it",
             )
         observe.delete_journal(self.jobs.state)
         return self._explain_rollback()
+
+    def _explain_current_state(self) -> Finding:
+        host = self.spec.host
+        is_primary = True
+        try:
+            # A signal may have interrupted a command on the existing connection.
+            client = self.servers.connect(self.spec.me, COMMAND_TIMEOUT_SECONDS)
+            is_primary = client.info("replication").is_primary
+            if not is_primary or int(client.execute_command("CONFIG", "GET", REPLICAS)[1]) >= MIN_REPLICAS_OFFSET:
+                state = f"Writes to {host} are blocked"
+            else:
+                state = f"Writes to {host} are no longer blocked, and its data may be incomplete"
+        except ERRORS:
+            state = f"{host} does not respond. Writes are blocked unless it restarts"
+        if self.spec.deployment.sentinels:
+            state += ". Sentinel failover is suspended"
+        return self._explain_incomplete_restore(state, can_keep_data=is_primary)

@@ -1,51 +1,47 @@
-"""The temporary server that loads a backup and serves it on the loopback interface."""
+"""The temporary server that loads a shard's backup, and the checks and waits that all restores share."""
 
 from __future__ import annotations
 
 import contextlib
 import os
-import re
-import socket
 from collections.abc import Callable, Iterator, Mapping, Sequence
 
-from ...host import fs, sandbox, secrets, wait
+from ...host import fs, memory, sandbox, secrets, wait
 from ...host.errors import ConfigRejected, Failed, Refused
 from ...host.findings import Finding
 from .. import flavors, modules, runtime, temporary_server
 from ..connection import Client, RedisError
+from ..info import Info
 
 DUMP = "dump.rdb"
 ADDRESS = "127.0.0.1"
-LOAD_SECONDS = 3600
-SCAN_COUNT = 1000
-# The number of values to compare, and their maximum size in bytes. Reading a larger value would block the server.
-SAMPLES, MAX_SAMPLE_BYTES = 200, 1 << 20
-CERTIFICATES = ("tls-cert-file", "tls-key-file", "tls-ca-cert-file", "tls-ca-cert-dir")
+STALL_TIMEOUT_SECONDS = 300
+# A replica that cannot store or load the data requests it again and again.
+MAX_TRANSFERS = 5
+# The INFO fields that change while a server saves, receives, loads or frees data.
+PROGRESS_FIELDS = (
+    "current_save_keys_processed",
+    "master_sync_left_bytes",
+    "master_sync_read_bytes",
+    "loading_loaded_bytes",
+    "lazyfree_pending_objects",
+)
+# Redis 6.0 reports only the duration of a save.
+DURATION_FIELDS = ("rdb_current_bgsave_time_sec", "aof_current_rewrite_time_sec")
 
 
 class TemporaryServer:
     """A context manager that runs a temporary server, as the Redis OS user, on the RDB file in root's `directory`.
 
-    `login` is the (user, password) that the primary uses for replication. `settings` are those of the target server. If
-    it replicates over TLS, the temporary server uses the same certificate. `link` is the port to replicate from.
     `module_lines` are the inventory's loadmodule lines. The directory is removed afterwards.
     """
 
-    def __init__(
-        self, directory: str, login: tuple[str, str], settings: Mapping[str, str] | None = None, module_lines: str = ""
-    ) -> None:
-        self.directory, (self._user, self._password), self._module_lines = directory, login, module_lines
-        target_settings = settings or {}
-        uses_tls = "yes" in (target_settings.get("tls-replication"), target_settings.get("tls-cluster"))
-        self._certificates = (
-            {name: target_settings[name] for name in CERTIFICATES if target_settings.get(name)} if uses_tls else {}
-        )
-        self.port = _find_free_port()
-        self.link = _find_free_port() if uses_tls else self.port
+    def __init__(self, directory: str, module_lines: str = "") -> None:
+        self.directory = directory
+        self._module_lines = module_lines
 
     def __enter__(self) -> TemporaryServer:
-        # The primary replicates from this server, and MIGRATE connects to the cluster's nodes.
-        limits = sandbox.Limits(seconds=0, has_network=True)
+        limits = sandbox.Limits(seconds=0)
         launch = temporary_server.Launch(
             flavors.BINARY, flavors.USER, list(self._generate_directives()), self._module_lines, limits
         )
@@ -56,8 +52,8 @@ class TemporaryServer:
             fs.set_attributes(self.directory, mode=0o711)
             try:
                 server = stack.enter_context(temporary_server.run_server(scratch, launch))
-                self.client = Client(socket=server.socket, password=self._password or None)
-                server.wait_for(self._is_loaded, LOAD_SECONDS)
+                self.client = Client(socket=server.socket)
+                server.wait_until_loaded(self.client)
             except temporary_server.Exited as error:
                 # The output quotes the rejected line, which may contain a password.
                 output = " ".join(map(secrets.mask_log_line, str(error).splitlines()[-3:]))
@@ -66,13 +62,8 @@ class TemporaryServer:
                         "RESTORE_TEMPORARY_SERVER_FAILED", f"the temporary server for the backup exited: {output[:300]}"
                     )
                 ) from None
-            except TimeoutError:
-                raise Failed(
-                    Finding(
-                        "RESTORE_TEMPORARY_SERVER_TIMEOUT",
-                        f"the temporary server did not load the backup within {LOAD_SECONDS} s",
-                    )
-                ) from None
+            except TimeoutError as error:
+                raise Failed(Finding.from_error("RESTORE_TEMPORARY_SERVER_TIMEOUT", error)) from None
             self._cleanup = stack.pop_all()
         return self
 
@@ -81,43 +72,8 @@ class TemporaryServer:
 
     def _generate_directives(self) -> Iterator[temporary_server.Directive]:
         yield from temporary_server.DATA_DIRECTIVES
-        yield from (("port", str(self.port)), ("bind", ADDRESS), ("dbfilename", DUMP), ("databases", "16384"))
-        yield from (("repl-diskless-sync", "yes"), ("repl-diskless-sync-delay", "0"), ("repl-timeout", "3600"))
-        yield "client-output-buffer-limit", "replica", "0", "0", "0"
+        yield from (("dbfilename", DUMP), ("databases", "16384"))
         yield from temporary_server.parse_lines(self._module_lines)
-        if self._certificates:
-            yield from (("tls-port", str(self.link)), ("tls-auth-clients", "no"), ("tls-cluster", "yes"))
-            yield from self._certificates.items()
-        if self._password:
-            yield "requirepass", self._password
-        if self._user:
-            # Redis 6.0 has no channel rules.
-            yield "user", self._user, "on", f">{self._password}", "~*", "+@all"
-
-    def _is_loaded(self) -> bool:
-        try:
-            return not self.client.info("persistence").is_loading
-        except RedisError:
-            return False
-
-    def delete_excluded_keys(self, only: Sequence[str], without: Sequence[str]) -> None:
-        """Delete keys from the temporary server that holds the backup, so that they are not restored.
-
-        Both arguments are lists of regular expressions:
-
-        * only: keep only the keys that match one of these. An empty list keeps all keys.
-        * without: delete the keys that match one of these, even if they also match the first list.
-        """
-        includes, excludes = ([re.compile(text.encode(), re.DOTALL) for text in texts] for texts in (only, without))
-        for number in self.client.info("keyspace").keyspace if includes or excludes else ():
-            self.client.execute_command("SELECT", number)
-            for page in scan_keys_in_batches(self.client):
-                excluded = [
-                    key for key in page if _is_key_excluded(key.encode("utf-8", "surrogateescape"), includes, excludes)
-                ]
-                if excluded:
-                    self.client.execute_command("UNLINK", *excluded)
-        self.client.execute_command("SELECT", 0)
 
 
 def require_loaded_modules(module_lines: str, hosts: Mapping[str, str], connect: Callable[[str], Client]) -> None:
@@ -158,7 +114,7 @@ def persist_data_to_disk(client: Client) -> None:
 
     Otherwise the server would load the data from before the restore at its next start.
     """
-    for _elapsed in wait.poll(LOAD_SECONDS):
+    for _elapsed in poll_while_working([client]):
         info = client.info("persistence")
         is_busy = info.is_set("aof_rewrite_in_progress") or info.is_set("aof_rewrite_scheduled")
         if not is_busy:
@@ -169,39 +125,51 @@ def persist_data_to_disk(client: Client) -> None:
         runtime.save_snapshot(client)
 
 
-def sample_keys(source: Client, keys: int) -> Iterator[str]:
-    """Yield random keys of moderate size from the selected database, which has `keys` keys."""
-    for _each in range(min(SAMPLES, keys)):
-        key = source.execute_command("RANDOMKEY")
-        if key is None:
-            return
-        if int(source.execute_command("MEMORY", "USAGE", key) or 0) <= MAX_SAMPLE_BYTES:
-            yield key
+def read_progress(info: Info) -> list[str]:
+    names = PROGRESS_FIELDS if "current_save_keys_processed" in info else (*PROGRESS_FIELDS, *DURATION_FIELDS)
+    return [info.get_text(name, "") for name in names]
 
 
-def has_different_value(source: Client, restored: Client, key: str) -> bool:
-    """Whether a restored key differs from the backup, in which it has not expired meanwhile."""
-    one, other = (runtime.hash_value(each.execute_command, key) for each in (source, restored))
-    return one != other and bool(one) and runtime.hash_value(source.execute_command, key) == one
+def poll_while_working(clients: Sequence[Client]) -> Iterator[float]:
+    """Poll until none of the servers makes progress. Endlessly repeated synchronizations are not progress."""
+    initial_syncs: dict[Client, int] = {}
+
+    def measure() -> list[list[str]]:
+        progress = []
+        for client in clients:
+            with contextlib.suppress(OSError, RedisError):
+                info = client.info()
+                syncs = info.get_int("sync_full", 0)
+                if syncs - initial_syncs.setdefault(client, syncs) > MAX_TRANSFERS * len(clients):
+                    return []
+                progress.append(read_progress(info))
+        return progress
+
+    return wait.poll_while_progressing(measure, STALL_TIMEOUT_SECONDS, 0.2)
 
 
-def _is_key_excluded(key: bytes, includes: list[re.Pattern[bytes]], excludes: list[re.Pattern[bytes]]) -> bool:
-    return (bool(includes) and not any(each.fullmatch(key) for each in includes)) or any(
-        each.fullmatch(key) for each in excludes
-    )
+def count_evictions(client: Client) -> int:
+    return client.info("stats").get_int("evicted_keys", 0)
 
 
-def scan_keys_in_batches(client: Client) -> Iterator[list[str]]:
-    """Yield the keys of the selected database in SCAN batches."""
-    cursor = "0"
-    while True:
-        cursor, keys = client.execute_command("SCAN", cursor, "COUNT", SCAN_COUNT)
-        yield keys
-        if str(cursor) == "0":
-            return
+def release_memory(client: Client) -> None:
+    """Wait until a flushed server has freed its data, and make it return the memory to the kernel."""
+    with contextlib.suppress(OSError, RedisError):
+        for _elapsed in poll_while_working([client]):
+            info = client.info()
+            if not info.keys and not info.get_int("lazyfree_pending_objects", 0):
+                break
+        client.execute_command("MEMORY", "PURGE")
 
 
-def _find_free_port() -> int:
-    with socket.socket() as listener:
-        listener.bind((ADDRESS, 0))
-        return listener.getsockname()[1]
+def require_memory(data_bytes: int, local_servers: Sequence[Client]) -> None:
+    """Raise Refused unless a temporary server fits once the local servers are empty."""
+    released_bytes = sum(each.info("memory").get_int("used_memory") for each in local_servers)
+    needed = temporary_server.estimate_memory(data_bytes)
+    available = memory.read_available_bytes() + released_bytes
+    if needed > available:
+        problem = (
+            f"loading the backup may need {needed >> 20} MiB of memory, but this host can free only "
+            f" {available >> 20} MiB"
+        )
+        raise Refused(Finding("BACKUP_MEMORY_LOW", problem, "Stop other programs on this host, or add memory"))

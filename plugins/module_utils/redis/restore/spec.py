@@ -64,7 +64,14 @@ class RestoreSpec:
         return bool(self.include_patterns or self.exclude_patterns)
 
     def build_fetch_request(self, part: str | None = None) -> FetchRequest:
-        return FetchRequest(self.backup.id, self.source, self.source_deployment, self.backup.moment, part)
+        return FetchRequest(
+            backup=self.backup.id,
+            source=self.source,
+            series=self.source_deployment,
+            moment=self.backup.moment,
+            part=part,
+            may_defer=True,
+        )
 
 
 @dataclass(frozen=True)

@@ -6,25 +6,24 @@ import functools
 import os
 import time
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ...host import fs, wait
 from ...host.errors import Failed, Refused
-from ...host.findings import Finding
+from ...host.findings import Finding, format_all
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
 from .. import flavors, runtime, topology
-from ..backups import Backup, FetchResult, SaveResult
+from ..backups import MANIFEST, MAX_MANIFEST_BYTES, Backup, FetchRequest, FetchResult, SaveResult
 from ..connection import Client
+from ..health import MIN_REPLICAS_OFFSET
 from ..info import Database
 from ..topology import Node
 from . import observe, risks, server
+from .file_source import EMPTY_RDB, FileSource
 from .observe import RestoreState
-from .run import DOWN_AFTER_OFFSET_MS, LAG, MIN_REPLICAS_OFFSET, REPLICAS, Run, describe_undo
-from .server import ADDRESS, DUMP, TemporaryServer
+from .run import DOWN_AFTER_OFFSET_MS, LAG, Run, describe_undo
+from .server import ADDRESS, DUMP
 from .spec import RestoreSpec
-
-# Timeouts in seconds: for a transfer without progress, and for the whole transfer.
-STALL_TIMEOUT_SECONDS, TOTAL_TIMEOUT_SECONDS = 120, 6 * 3600
 
 RestoreStep = Step[RestoreSpec, RestoreState, Run]
 
@@ -41,24 +40,45 @@ class FetchBackup(RestoreStep):
     host: str
 
     def describe(self) -> str:
-        return f"fetch {_describe_backup(self.backup)} to {self.host} and verify it in a temporary server"
+        return f"fetch {_describe_backup(self.backup)} to {self.host} and verify it"
 
     def apply(self, run: Run) -> None:
-        spec, settings = run.spec, run.state.settings
+        spec = run.spec
         server.require_loaded_modules(spec.modules, spec.deployment.hosts, run.get_client)
-        if not spec.path:
-            run.jobs.run_backup_operation("fetch", FetchResult, spec.build_fetch_request())
+        request = self._unpack_transfer(run, spec.path) if spec.path else spec.build_fetch_request()
+        request = replace(request, include_patterns=spec.include_patterns, exclude_patterns=spec.exclude_patterns)
+        found = run.jobs.run_backup_operation("fetch", FetchResult, request)
         fs.rmtree(run.directory, ignore_errors=True)
         fs.makedirs(run.directory, mode=0o700)
-        fs.rename(spec.path or os.path.join(run.jobs.downloads, DUMP), os.path.join(run.directory, DUMP))
-        login = (settings.get("masteruser", ""), settings.get("masterauth", ""))
-        run.source = run.cleanup.enter_context(TemporaryServer(run.directory, login, settings, spec.modules))
-        client = run.source.client
-        run.refuse_unconfirmed_key_count_drop(client.info("keyspace").keys)
-        run.source.delete_excluded_keys(spec.include_patterns, spec.exclude_patterns)
-        run.keyspace = client.info("keyspace").keyspace
-        memory = client.info("memory").get_int("used_memory_dataset")
-        risks.validate_backup_fits_server(settings, memory, max(run.keyspace, default=0) + 1)
+        if found.is_deferred:
+            server.require_memory(found.memory, [run.get_client(spec.me)])
+            if not spec.is_filtered:
+                _require_fit(run, found)
+            run.deferred = replace(request, present=self.backup, may_defer=False)
+        else:
+            _serve_backup(run, found)
+
+    def _unpack_transfer(self, run: Run, path: str) -> FetchRequest:
+        """Hand another member's backup to the fetch job, which checks it with this host's Redis version."""
+        fs.rmtree(run.jobs.downloads, ignore_errors=True)
+        with fs.open(path, "rb") as file:
+            fs.unlink(path)
+            run.jobs.write_file(f"restore/{MANIFEST}", file.readline(MAX_MANIFEST_BYTES))
+            run.jobs.copy_into_state_directory(file, f"restore/{DUMP}")
+        return FetchRequest(backup=self.backup.id, present=self.backup, may_defer=True)
+
+
+def _require_fit(run: Run, found: FetchResult) -> None:
+    risks.validate_backup_fits_server(run.state.settings, found.memory, max(found.databases, default=0) + 1)
+
+
+def _serve_backup(run: Run, found: FetchResult) -> None:
+    run.refuse_unconfirmed_key_count_drop(found.keys + found.excluded_keys)
+    _require_fit(run, found)
+    path = os.path.join(run.directory, DUMP)
+    fs.rename(os.path.join(run.jobs.downloads, DUMP), path)
+    run.source = run.cleanup.enter_context(FileSource(path, run.state.settings))
+    run.expected = Database(keys=found.keys, expires=found.expires)
 
 
 # -- Suspending failover and writes
@@ -123,10 +143,10 @@ class AllowWrites(RestoreStep):
     def apply(self, run: Run) -> None:
         # New writes follow, so a later restore must take its own rollback backup.
         observe.delete_journal(run.jobs.state)
+        # A full server without eviction would reject a transaction.
+        run.set_min_replicas(self.min_replicas)
         # A role change may have written the temporary value to redis.conf.
-        run.servers.execute_transaction(
-            run.spec.me, ["CONFIG", "SET", REPLICAS, self.min_replicas], ["CONFIG", "REWRITE"]
-        )
+        run.servers.command(run.spec.me, "CONFIG", "REWRITE")
 
 
 # -- Replacing the data
@@ -166,7 +186,7 @@ class SaveCurrentData(RestoreStep):
 
 @dataclass(frozen=True)
 class LoadBackup(RestoreStep):
-    """Makes the primary a replica of the temporary server until it has that server's data."""
+    """Makes the primary a replica of the backup's source until it has loaded the data."""
 
     code, hazard = "RESTORE_LOAD", Hazard(Effect.DESTROYS_DATA, risks.SAVED_FIRST)
     backup: Backup
@@ -180,34 +200,44 @@ class LoadBackup(RestoreStep):
 
     def apply(self, run: Run) -> None:
         client = run.get_client(run.spec.me)
-        original_id = _read_replication_id(client)
+        # A resumed restore may have selected another backup.
+        run.record_rollback_backup("")
+        run.evictions = server.count_evictions(client)
         # Register the undo action first, in case the command succeeds but its reply is lost.
         run.undo.append(lambda: run.servers.command(run.spec.me, "REPLICAOF", "NO", "ONE"))
-        client.execute_command("REPLICAOF", ADDRESS, run.source.link)
-        self._wait_until_loaded(run, client, original_id)
-        run.is_loaded = True
+        if run.deferred:
+            self._empty_server(run, client)
+            _serve_backup(run, run.jobs.run_backup_operation("fetch", FetchResult, run.deferred))
+        self._replicate(run, client, run.source)
         client.execute_command("REPLICAOF", "NO", "ONE")
 
-    def _wait_until_loaded(self, run: Run, client: Client, original_id: str) -> None:
-        last_progress, last_change = None, 0.0
-        for elapsed in wait.poll(TOTAL_TIMEOUT_SECONDS, 0.05):
+    def _empty_server(self, run: Run, client: Client) -> None:
+        """Load an empty file, because the write block also rejects FLUSHALL."""
+        path = os.path.join(run.directory, "empty.rdb")
+        with fs.open(path, "wb", permissions=0o600) as file:
+            file.write(EMPTY_RDB)
+        self._replicate(run, client, run.cleanup.enter_context(FileSource(path, run.state.settings)))
+        server.release_memory(client)
+        run.report(Finding.step("RESTORE_FREE_MEMORY", f"empty {self.host} first, to make room for a temporary server"))
+
+    def _replicate(self, run: Run, client: Client, source: FileSource) -> None:
+        original_id = _read_replication_id(client)
+        client.execute_command("REPLICAOF", ADDRESS, source.link)
+        progress: list[str] = []
+        for _elapsed in wait.poll_while_progressing(progress.copy, server.STALL_TIMEOUT_SECONDS, 0.05):
             info = client.info()
-            if info.is_primary or info.get_int("master_port", 0) != run.source.link:
+            if info.is_primary or info.get_int("master_port", 0) != source.link:
                 problem = f"{self.host} was restarted, or another client changed its role"
                 raise Failed(Finding("RESTORE_ROLE_CHANGED", problem))
             replication_id = info.get_text("master_replid")
             # A rollback is possible until the server flushes its data.
             run.is_loaded = run.is_loaded or info.is_loading or replication_id != original_id
-            # Read the source's replication ID each time: it can change when the first replica connects.
-            if info.is_link_up and replication_id == _read_replication_id(run.source.client):
+            if info.is_link_up and replication_id == source.replication_id:
                 return
-            progress = [
-                info.get_text(name, "")
-                for name in ("master_sync_read_bytes", "loading_loaded_bytes", "master_link_status")
-            ]
-            if progress != last_progress:
-                last_progress, last_change = progress, elapsed
-            elif elapsed - last_change > STALL_TIMEOUT_SECONDS:
+            progress[:] = server.read_progress(info)
+            if source.transfers > server.MAX_TRANSFERS:
+                # The server may have flushed its data between two polls.
+                run.is_loaded = run.is_loaded or not info.keys
                 break
         raise Failed(
             Finding("RESTORE_LOAD_STALLED", f"{self.host} is making no progress loading the backup; see its log")
@@ -216,7 +246,7 @@ class LoadBackup(RestoreStep):
 
 @dataclass(frozen=True)
 class LoadSelectedKeys(LoadBackup):
-    """FetchBackup has deleted the other keys from the temporary server."""
+    """The fetch job deletes the other keys from the file."""
 
     code = "RESTORE_LOAD_FILTERED"
 
@@ -255,9 +285,13 @@ class WaitForDisk(RestoreStep):
 
 def _wait_until_synchronized_and_saved(run: Run) -> None:
     servers = run.servers
-    topology.wait_until_replicas_in_sync(
-        servers.query_deployment_state, servers.deployment, run.spec.me, TOTAL_TIMEOUT_SECONDS
-    )
+    for _elapsed in server.poll_while_working([run.get_client(each) for each in run.spec.deployment.hosts]):
+        problems = topology.find_replication_problems(servers.deployment, servers.query_deployment_state(), run.spec.me)
+        if not problems:
+            break
+    else:
+        problem = f"replication is making no progress: {'; '.join(format_all(problems))}"
+        raise Failed(Finding("REDIS_SYNC_TIMEOUT", problem))
     for endpoint in run.spec.deployment.hosts:
         server.persist_data_to_disk(run.get_client(endpoint))
 
@@ -271,31 +305,13 @@ class CompareData(RestoreStep):
         return f"compare the keys of {', '.join(self.hosts)} with those of the backup"
 
     def apply(self, run: Run) -> None:
-        for endpoint, host in run.spec.deployment.hosts.items():
-            self._compare_key_counts(host, run.get_client(endpoint).info("keyspace").keys_by_database, run.keyspace)
-        self._compare_sampled_values(run.get_client(run.spec.me), run.source.client)
-        run.is_verified = True
-
-    def _compare_key_counts(self, host: str, counts: dict[int, int], backup: dict[int, Database]) -> None:
-        for number in sorted({*counts, *backup}):
-            expected, actual = backup.get(number, Database()), counts.get(number, 0)
+        counts = {host: run.get_client(each).info("keyspace").keys for each, host in run.spec.deployment.hosts.items()}
+        # Read this last, because a full primary can evict at any time. Its replicas delete the same keys.
+        evicted = max(0, server.count_evictions(run.get_client(run.spec.me)) - run.evictions)
+        for host, actual in counts.items():
             # Keys with a TTL may have expired, at different times on each server.
-            if not 0 <= expected.keys - actual <= expected.expires:
-                raise Failed(
-                    Finding(
-                        "RESTORE_KEY_COUNT_MISMATCH",
-                        f"the key count is wrong after the restore: {host} has {actual} keys in database {number}, "
-                        f"but the backup has {expected.keys}",
-                    )
-                )
-
-    def _compare_sampled_values(self, client: Client, source: Client) -> None:
-        for number, keys in source.info("keyspace").keys_by_database.items():
-            for each in (client, source):
-                each.execute_command("SELECT", number)
-            for key in server.sample_keys(source, keys):
-                if server.has_different_value(source, client, key):
-                    problem = f"the value of {key} in database {number} differs from the backup"
-                    raise Failed(Finding("RESTORE_VALUE_MISMATCH", problem))
-            for each in (client, source):
-                each.execute_command("SELECT", 0)
+            if not 0 <= run.expected.keys - actual <= run.expected.expires + evicted:
+                problem = f"{host} has {actual} keys after the restore, but the backup has {run.expected.keys}"
+                raise Failed(Finding("RESTORE_KEY_COUNT_MISMATCH", problem))
+        run.report_evictions(evicted)
+        run.is_verified = True

@@ -30,6 +30,7 @@ from .steps import (
     BlockWrites,
     ClusterRestoreStep,
     CompareData,
+    ExtractKeys,
     FetchBackup,
     FlushCluster,
     SaveCurrentData,
@@ -81,7 +82,8 @@ def plan_cluster_restore(spec: RestoreSpec, state: ClusterRestoreState) -> list[
     if not state.is_write_blocked or not (state.journal and state.journal.snapshot):
         steps.append(SaveCurrentData())
     steps.append(FlushCluster())
-    steps += [SendKeys(part, number, len(parts), spec.host, spec.is_filtered) for number, part in enumerate(parts)]
+    steps.append(ExtractKeys(parts, spec.host, spec.is_filtered))
+    steps += [SendKeys(number, len(parts), spec.host) for number in range(len(parts))]
     steps += [CompareData(), AllowWrites()]
     refuse_unconfirmed_risks(steps, spec, state, spec.confirm)
     return steps

@@ -6,6 +6,7 @@ import os
 
 from ....host.findings import Finding
 from ....host.safety import Step
+from ...backups import FetchResult
 from ...cluster.observe import Nodes
 from ...connection import ERRORS
 from ..observe import delete_journal
@@ -29,9 +30,16 @@ class ClusterRun(BaseRun[ClusterRestoreState, "ClusterRun"]):
         self.is_replaced = bool(self.journal.snapshot)
         # The number of keys that were sent, and of those with a TTL.
         self.sent, self.expiring = 0, 0
+        # {endpoint: evicted_keys before any key was sent}
+        self.evictions: dict[str, int] = {}
+        # The result of fetching each part.
+        self.fetched: list[FetchResult] = []
 
     def get_shard_path(self, number: int) -> str:
         return os.path.join(self.directory, str(number))
+
+    def get_spool_path(self, number: int) -> str:
+        return f"{self.get_shard_path(number)}.keys"
 
     def unblock_writes(self) -> None:
         for endpoint in WriteBlock(self.nodes, self.journal.users).restore_write_permissions():
@@ -45,11 +53,17 @@ class ClusterRun(BaseRun[ClusterRestoreState, "ClusterRun"]):
 
     def _handle_failure(self) -> Finding:
         if self.is_replaced:
-            return self._explain_incomplete_restore(f"Writes to {self.spec.deployment.name} are blocked")
+            return self._explain_incomplete_restore(
+                f"Writes to {self.spec.deployment.name} are blocked, except on nodes that have restarted"
+            )
         try:
             if self.journal.users:
                 self.unblock_writes()
         except ERRORS as error:
             problem = f"Nothing was restored, but writes are still blocked ({error})"
-            return Finding("RESTORE_ROLLBACK_INCOMPLETE", problem, "Rerun the restore")
+            return Finding(
+                "RESTORE_ROLLBACK_INCOMPLETE",
+                problem,
+                "Repeat the command to resume the restore, or run cistern.core.redis to abandon it",
+            )
         return self._explain_rollback()

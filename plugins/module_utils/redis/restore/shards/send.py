@@ -1,4 +1,4 @@
-"""Send the keys from a temporary server to the cluster nodes that own their slots."""
+"""Send the keys of a backup to the cluster nodes that own their slots."""
 
 from __future__ import annotations
 
@@ -6,13 +6,13 @@ from ....host import wait
 from ....host.errors import Failed
 from ....host.findings import Finding
 from ...cluster.observe import Nodes
-from ...cluster.slots import compute_key_slot, convert_to_ranges, expand_ranges, format_ranges
+from ...cluster.slots import compute_key_slot, convert_to_ranges, format_ranges
 from ...connection import Client, RedisError
-from ..server import has_different_value, sample_keys, scan_keys_in_batches
+from .spool import Entry
 from .users import USER
 
-# The idle timeout of MIGRATE in milliseconds.
-MIGRATE_TIMEOUT_MS = 60000
+# A node without eviction may exceed maxmemory by a tenth and this many bytes to accept the last keys.
+HEADROOM_BYTES = 4 << 20
 # How long to retry a batch, which allows a replica to replace a failed primary.
 RETRY_SECONDS = 120
 
@@ -23,6 +23,7 @@ class Sender:
     def __init__(self, nodes: Nodes, password: str) -> None:
         self.nodes, self.password = nodes, password
         self._serving: list[str] = []
+        self._clients: dict[str, Client] = {}
 
     def list_slot_owners(self) -> list[str]:
         """Return the endpoint of each hash slot's owner.
@@ -44,53 +45,38 @@ class Sender:
             self._serving = found
         return self._serving
 
-    def copy_keys_to_cluster(self, source: Client, slots: list[str]) -> int:
-        """Copy the backup's keys in the hash slot ranges `slots` to the cluster. Return the number of keys copied.
-
-        Existing keys with the same names are replaced.
-        """
-        wanted, count = set(expand_ranges(slots)), 0
-        for page in scan_keys_in_batches(source):
-            keys = {key: compute_key_slot(key.encode(errors="surrogateescape")) for key in page}
-            keys = {key: slot for key, slot in keys.items() if slot in wanted}
-            count += len(keys)
-            self._send_with_retries(source, keys)
-        return count
-
-    def _send_with_retries(self, source: Client, keys: dict[str, int]) -> None:
+    def send_keys(self, entries: list[Entry]) -> None:
+        """Write keys to the owners of their slots, replacing existing keys. Raises Failed."""
         for _elapsed in wait.poll(RETRY_SECONDS, 1):
-            failure = self._migrate_keys_to_slot_owners(source, keys)
-            if not failure:
+            batches: dict[str, list[Entry]] = {}
+            for entry in entries:
+                batches.setdefault(self.list_slot_owners()[compute_key_slot(entry.key)], []).append(entry)
+            entries = []
+            for endpoint, batch in batches.items():
+                try:
+                    self._send_to_node(endpoint, batch)
+                except (RedisError, OSError) as error:
+                    problem = f"cannot send keys to {self.nodes.hosts.get(endpoint, 'an unknown node')}: {error}"
+                    entries += batch
+            if not entries:
                 return
             self._serving = []
-        raise Failed(failure)
+        raise Failed(Finding("RESTORE_KEY_TRANSFER_FAILED", problem))
 
-    def _migrate_keys_to_slot_owners(self, source: Client, keys: dict[str, int]) -> Finding | None:
-        """Send `keys` ({key: slot}) with one MIGRATE per node, and remove the sent ones. Return the last error."""
-        batches: dict[str, list[str]] = {}
-        for key, slot in keys.items():
-            batches.setdefault(self.list_slot_owners()[slot], []).append(key)
-        failure = None
-        for endpoint, batch in batches.items():
+    def _send_to_node(self, endpoint: str, batch: list[Entry]) -> None:
+        commands = [("RESTORE", each.key, each.expiry, each.value, "REPLACE", "ABSTTL") for each in batch]
+        client = self.connect_as_restore_user(endpoint)
+        try:
+            client.execute_pipeline(commands)
+        except RedisError as error:
+            if "maxmemory" not in str(error):
+                raise
+            limit = int(self.nodes.command(endpoint, "CONFIG", "GET", "maxmemory")[1])
             try:
-                address, port = endpoint.rsplit(" ", 1)
-                to = [address, port, "", 0, MIGRATE_TIMEOUT_MS, "COPY", "REPLACE", "AUTH2", USER, self.password]
-                source.execute_command("MIGRATE", *to, "KEYS", *batch)
-            except (RedisError, ValueError) as error:
-                host = self.nodes.hosts.get(endpoint, "an unknown node")
-                failure = Finding("RESTORE_KEY_TRANSFER_FAILED", f"cannot send keys to {host}: {error}")
-                continue
-            for key in batch:
-                del keys[key]
-        return failure
-
-    def compare_sampled_values_with_backup(self, source: Client, slots: list[str]) -> None:
-        """Compare a random sample of restored values in the cluster with the backup. Raises Failed on a mismatch."""
-        wanted = set(expand_ranges(slots))
-        for key in sample_keys(source, int(source.execute_command("DBSIZE"))):
-            slot = compute_key_slot(key.encode(errors="surrogateescape"))
-            if slot in wanted and has_different_value(source, self.nodes.client(self.list_slot_owners()[slot]), key):
-                raise Failed(Finding("RESTORE_VALUE_MISMATCH", f"the value of {key} differs from the backup"))
+                self.nodes.command(endpoint, "CONFIG", "SET", "maxmemory", limit + limit // 10 + HEADROOM_BYTES)
+                client.execute_pipeline(commands)
+            finally:
+                self.nodes.command(endpoint, "CONFIG", "SET", "maxmemory", limit)
 
     def copy_functions(self, source: Client, policy: str = "FLUSH") -> str:
         """Copy the backup's Redis function libraries to each primary, using FUNCTION RESTORE with the given `policy`.
@@ -117,7 +103,11 @@ class Sender:
     def connect_as_restore_user(self, endpoint: str) -> Client:
         """Return a connection to a node as the temporary ACL user that may write during the restore."""
         address, port = endpoint.rsplit(" ", 1)
-        return Client(address, int(port), username=USER, password=self.password)
+        if endpoint not in self._clients:
+            self._clients[endpoint] = Client(
+                address, int(port), username=USER, password=self.password, seconds=RETRY_SECONDS
+            )
+        return self._clients[endpoint]
 
     def count_keys(self) -> int:
         """Return the number of keys in the cluster."""

@@ -6,24 +6,24 @@ import os
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from ....host import fs, wait
+from ....host import fs
 from ....host.errors import Failed, Refused
 from ....host.findings import Finding
+from ....host.programs import MIN_FREE_BYTES
 from ....host.safety import HARMLESS, Effect, Hazard, Risk, Step
+from ... import key_filter
 from ...backups import Backup, FetchResult, SaveResult
 from ...cluster.slots import expand_ranges
 from ...cluster.state import ClusterState
-from .. import risks
+from ...connection import Client
+from .. import risks, server
 from ..run import describe_undo
 from ..server import DUMP, TemporaryServer, has_data, persist_data_to_disk, require_loaded_modules
 from ..spec import RestoreSpec
-from . import users
+from . import spool, users
 from .observe import ClusterRestoreState
 from .run import ClusterRun
 from .send import Sender
-
-# Seconds to wait for the replicas to synchronize.
-REPLICA_SYNC_TIMEOUT_SECONDS = 3600
 
 ClusterRestoreStep = Step[RestoreSpec, ClusterRestoreState, ClusterRun]
 
@@ -44,26 +44,48 @@ class FetchBackup(ClusterRestoreStep):
     def apply(self, run: ClusterRun) -> None:
         require_loaded_modules(run.spec.modules, run.nodes.hosts, run.nodes.client)
         fs.rmtree(run.directory, ignore_errors=True)
-        fetched = [self._fetch(run, part, run.get_shard_path(number)) for number, part in enumerate(self.parts)]
-        run.refuse_unconfirmed_key_count_drop(sum(each.keys for each in fetched))
+        fetched = [_fetch(run, part, run.get_shard_path(number)) for number, part in enumerate(self.parts)]
+        run.fetched = fetched
+        if not any(each.is_deferred for each in fetched):
+            run.refuse_unconfirmed_key_count_drop(sum(each.keys for each in fetched))
         if not run.spec.is_filtered:
             memory = [each.memory for each in fetched]
             validate_backup_fits_maxmemory(self.parts, memory, run.state.cluster, run.nodes.hosts)
+        self._require_room_to_extract(run, fetched)
 
-    def _fetch(self, run: ClusterRun, part: Backup, directory: str) -> FetchResult:
-        request = run.spec.build_fetch_request(part.original_id if self.backup.parts else None)
-        found = run.jobs.run_backup_operation("fetch", FetchResult, request)
-        if set(found.databases) - {0}:
-            problem = "the backup has keys outside database 0, which a cluster does not support"
-            raise Refused(
-                Finding("RESTORE_MULTIPLE_DATABASES", problem, "Restore it into a deployment that is not a cluster")
-            )
-        if found.module_state:
-            run.refuse_unconfirmed_risks(replace(run.spec, module_state=found.module_state))
-        fs.makedirs(directory, mode=0o700)
-        fs.rename(os.path.join(run.jobs.downloads, DUMP), os.path.join(directory, DUMP))
-        fs.rmtree(run.jobs.downloads, ignore_errors=True)
-        return found
+    def _require_room_to_extract(self, run: ClusterRun, fetched: list[FetchResult]) -> None:
+        server.require_memory(max(each.memory for each in fetched), _connect_to_local_nodes(run))
+        growth = sum(each.keys for each in fetched) * spool.OVERHEAD_BYTES
+        needed = max(part.bytes or 0 for part in self.parts) + growth + MIN_FREE_BYTES
+        if (free := fs.read_free_bytes(run.directory)) < needed:
+            problem = f"{run.directory} has {free >> 20} MiB free, but the restore needs {needed >> 20} MiB"
+            raise Refused(Finding("BACKUP_NO_SPACE", problem, "Free disk space first"))
+
+
+def _fetch(run: ClusterRun, part: Backup, directory: str, may_defer: bool = True) -> FetchResult:
+    request = run.spec.build_fetch_request(part.original_id if run.spec.backup.parts else None)
+    found = run.jobs.run_backup_operation("fetch", FetchResult, replace(request, may_defer=may_defer))
+    if set(found.databases) - {0}:
+        problem = "the backup has keys outside database 0, which a cluster does not support"
+        raise Refused(
+            Finding("RESTORE_MULTIPLE_DATABASES", problem, "Restore it into a deployment that is not a cluster")
+        )
+    if found.module_state:
+        run.refuse_unconfirmed_risks(replace(run.spec, module_state=found.module_state))
+    fs.rmtree(directory, ignore_errors=True)
+    fs.makedirs(directory, mode=0o700)
+    fs.rename(os.path.join(run.jobs.downloads, DUMP), os.path.join(directory, DUMP))
+    fs.rmtree(run.jobs.downloads, ignore_errors=True)
+    return found
+
+
+def _connect_to_local_nodes(run: ClusterRun) -> list[Client]:
+    address = run.spec.me.split()[0]
+    return [run.nodes.client(each) for each in run.state.cluster.reachable if each.split()[0] == address]
+
+
+def _count_evictions(run: ClusterRun) -> dict[str, int]:
+    return {each: server.count_evictions(run.nodes.client(each)) for each in run.nodes.query_all_nodes().reachable}
 
 
 def validate_backup_fits_maxmemory(
@@ -80,7 +102,7 @@ def validate_backup_fits_maxmemory(
         for part, size in zip(parts, memory):
             slots = set(expand_ranges(part.slots))
             needed += size * len(slots & own) / len(slots)
-        if view.maxmemory and needed > view.maxmemory:
+        if risks.exceeds_maxmemory(needed, view.maxmemory):
             raise Refused(
                 Finding(
                     "RESTORE_EXCEEDS_MAXMEMORY",
@@ -146,43 +168,71 @@ class FlushCluster(ClusterRestoreStep):
             )
 
     def apply(self, run: ClusterRun) -> None:
+        # A resumed restore may have selected another backup.
+        run.record_rollback_backup("")
         run.is_replaced = True
         run.sender.flush_all_primaries()
+        run.evictions = _count_evictions(run)
+
+
+@dataclass(frozen=True)
+class ExtractKeys(ClusterRestoreStep):
+    """Runs while the cluster is empty, so that the temporary server can use the memory of the local nodes."""
+
+    code, hazard = "RESTORE_EXTRACT_KEYS", Hazard(Effect.DESTROYS_DATA, safeguard=risks.SAVED_FIRST)
+    parts: list[Backup]
+    host: str
+    is_filtered: bool
+
+    def describe(self) -> str:
+        keys = "keys that match the filters" if self.is_filtered else "keys"
+        return f"extract the {keys} from the backup on {self.host}, and restore the function libraries"
+
+    def apply(self, run: ClusterRun) -> None:
+        for client in _connect_to_local_nodes(run):
+            server.release_memory(client)
+        for number, part in enumerate(self.parts):
+            if run.fetched[number].is_deferred:
+                run.fetched[number] = _fetch(run, part, run.get_shard_path(number), may_defer=False)
+        run.refuse_unconfirmed_key_count_drop(sum(each.keys for each in run.fetched))
+        for number, part in enumerate(self.parts):
+            self._extract(run, number, part)
+
+    def _extract(self, run: ClusterRun, number: int, part: Backup) -> None:
+        spec = run.spec
+        with TemporaryServer(run.get_shard_path(number), spec.modules) as source:
+            key_filter.delete_excluded_keys(source.client, spec.include_patterns, spec.exclude_patterns)
+            if conflict := run.sender.copy_functions(source.client, "REPLACE" if number else "FLUSH"):
+                run.warn(
+                    Finding(
+                        "RESTORE_FUNCTION_CONFLICT",
+                        f"The function libraries in the backup of {part.host} conflict with those in the backup "
+                        f"of another shard and were not restored ({conflict})",
+                        "Load them with FUNCTION LOAD.",
+                    )
+                )
+            spool.write_keys(source.client, part.slots, run.get_spool_path(number))
 
 
 @dataclass(frozen=True)
 class SendKeys(ClusterRestoreStep):
     code, hazard = "RESTORE_SEND_KEYS", Hazard(Effect.DESTROYS_DATA, safeguard=risks.SAVED_FIRST)
-    part: Backup
     # The part's index, and the number of parts.
     number: int
     count: int
     host: str
-    is_filtered: bool
 
     def describe(self) -> str:
         part = f"part {self.number + 1} of {self.count} of the backup" if self.count > 1 else "the backup"
-        keys = "each key that matches the filters" if self.is_filtered else "each key"
-        return f"load {part} into a temporary server on {self.host} and send {keys} to the primary that owns its slot"
+        return f"send each key of {part} from {self.host} to the primary that owns its slot"
 
     def apply(self, run: ClusterRun) -> None:
-        spec, sender = run.spec, run.sender
-        with TemporaryServer(
-            run.get_shard_path(self.number), ("", sender.password), run.state.settings, spec.modules
-        ) as source:
-            source.delete_excluded_keys(spec.include_patterns, spec.exclude_patterns)
-            run.expiring += source.client.info("keyspace").expiring_keys
-            if conflict := sender.copy_functions(source.client, "REPLACE" if self.number else "FLUSH"):
-                run.warn(
-                    Finding(
-                        "RESTORE_FUNCTION_CONFLICT",
-                        f"The function libraries in the backup of {self.part.host} conflict with those in the backup "
-                        f"of another shard and were not restored ({conflict})",
-                        "Load them with FUNCTION LOAD.",
-                    )
-                )
-            run.sent += sender.copy_keys_to_cluster(source.client, self.part.slots)
-            sender.compare_sampled_values_with_backup(source.client, self.part.slots)
+        path = run.get_spool_path(self.number)
+        for batch in spool.read_batches(path):
+            run.sender.send_keys(batch)
+            run.sent += len(batch)
+            run.expiring += sum(1 for each in batch if each.expiry)
+        fs.unlink(path)
 
 
 @dataclass(frozen=True)
@@ -195,8 +245,9 @@ class CompareData(ClusterRestoreStep):
     def apply(self, run: ClusterRun) -> None:
         self._wait_for_replicas(run)
         keys = run.sender.count_keys()
+        evicted = sum(max(0, count - run.evictions.get(each, count)) for each, count in _count_evictions(run).items())
         # Keys with a TTL may have expired.
-        if not 0 <= run.sent - keys <= run.expiring:
+        if not 0 <= run.sent - keys <= run.expiring + evicted:
             raise Failed(
                 Finding(
                     "RESTORE_KEY_COUNT_MISMATCH",
@@ -204,6 +255,7 @@ class CompareData(ClusterRestoreStep):
                     "it from the backup",
                 )
             )
+        run.report_evictions(evicted)
         for endpoint in run.nodes.query_all_nodes().reachable:
             persist_data_to_disk(run.nodes.client(endpoint))
 
@@ -216,7 +268,11 @@ class CompareData(ClusterRestoreStep):
                 each for each, view in views.items() if view.myself.primary_id and (view.syncing or not view.link_up)
             ]
 
-        if behind := wait.until_empty(list_lagging_replicas, REPLICA_SYNC_TIMEOUT_SECONDS):
+        clients = [run.nodes.client(each) for each in run.nodes.query_all_nodes().reachable]
+        for _elapsed in server.poll_while_working(clients):
+            if not (behind := list_lagging_replicas()):
+                break
+        else:
             problem = f"{run.nodes.hosts[behind[0]]} has not synchronized with its primary; see its log"
             raise Failed(Finding("RESTORE_REPLICA_SYNC_TIMEOUT", problem))
 

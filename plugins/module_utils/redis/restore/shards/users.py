@@ -5,10 +5,11 @@ from __future__ import annotations
 import secrets
 from collections.abc import Callable, Mapping
 
+from ... import acl
 from ...cluster.observe import Nodes
 
-# The only user that can write during a restore. If it is left behind, cistern.core.redis removes it.
-USER = "cistern-restore"
+# cistern.core.redis abandons a restore: it removes this user, and resets the users that it manages.
+USER = acl.RESTORE
 # {user: rules}
 Rules = dict[str, list[str]]
 

@@ -22,7 +22,13 @@ refuses_reserved_name_former:
   refused:
     - [VAR_INVALID_CHOICE, citus_restore_to, former, previous]
 
+refuses_latest_once_a_node_admits_clients_again:
+  have: {journals: {db1: {state: done, point: noon}, db2: {state: replaced, point: noon}}}
+  refused:
+    - [RESTORE_IN_PROGRESS, noon]
+
 resumes_fetched_restore_without_repository:
+  want: {to: noon}
   have:
     repository_error: {code: BACKUP_REPOSITORY_UNREACHABLE, problem: timeout}
     journals: {db1: {state: fetched, point: noon}, db2: {state: closed, point: noon}, db3: {state: done, point: noon}}

@@ -217,26 +217,6 @@ resumes_load_while_no_primary_exists:
     - [RESTORE_RESUME_FAILOVER, redis2]
     - [RESTORE_RESUME_FAILOVER, redis3]
 
-resumes_on_host_that_started_restore_despite_other_primary:
-  # The host with the restore journal continues, whichever primary the others report.
-  have:
-    primary: r2
-    journal: {snapshot: 3810fb4c, rollback_backup: ''}
-  steps:
-    - [RESTORE_FETCH, 3810fb4c, 7, redis1]
-    - [RESTORE_SUSPEND_FAILOVER, redis1]
-    - [RESTORE_SUSPEND_FAILOVER, redis2]
-    - [RESTORE_SUSPEND_FAILOVER, redis3]
-    - [RESTORE_BLOCK_WRITES, redis1]
-    - [RESTORE_SAVE_CURRENT_DATA, redis1]
-    - [RESTORE_LOAD, 3810fb4c, 7, redis1]
-    - [RESTORE_WAIT_FOR_REPLICAS, redis2, redis3]
-    - [RESTORE_VERIFY, redis1, redis2, redis3]
-    - [RESTORE_ALLOW_WRITES, redis1]
-    - [RESTORE_RESUME_FAILOVER, redis1]
-    - [RESTORE_RESUME_FAILOVER, redis2]
-    - [RESTORE_RESUME_FAILOVER, redis3]
-
 resumes_while_suspending_failover:
   # Failover is already suspended on two Sentinels.
   have: {down_after: {s1: 1000005000, s2: 1000005000}}

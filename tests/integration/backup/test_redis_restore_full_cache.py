@@ -1,0 +1,121 @@
+"""Restoring a full cache on a machine without memory for a second copy, and abandoning a failed restore."""
+
+import time
+from unittest import mock
+
+import pytest
+import redis
+from ansible_collections.cistern.core.plugins.module_utils.redis import health
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore import server
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.steps import CompareData
+from contents import fill_cache
+from local_backups import build_backup_settings, install_backups
+from local_deployment import Deployment
+from local_host import ModuleFailed
+from messages import Message, extract_codes, raises
+from waiting import wait_for
+
+
+def deploy(network, size=1, mode="standalone", **settings):
+    """Return the deployment, its jobs and a client of its primary. The jobs have no free memory."""
+    config = {"maxmemory": "16mb", "repl-backlog-size": "1mb", **settings}
+    backup = build_backup_settings(network)
+    deployment = Deployment(network, size, redis_mode=mode, redis_backup=backup, redis_config=config).converge()
+    jobs = install_backups(deployment)
+    for job in jobs.values():
+        job.exhaust_memory()
+    return deployment, jobs, deployment.instances[0].client()
+
+
+@pytest.mark.parametrize(
+    ("mode", "size", "policy", "ttl"),
+    [
+        pytest.param("standalone", 1, "allkeys-lru", None, marks=pytest.mark.smoke),
+        ("standalone", 1, "noeviction", None),
+        ("replication", 2, "volatile-lru", 3600),
+        ("sentinel", 3, "allkeys-lru", None),
+    ],
+)
+def test_full_cache_is_restored_without_a_second_copy(network, mode, size, policy, ttl):
+    deployment, jobs, client = deploy(network, size, mode, **{"maxmemory-policy": policy})
+    fill_cache(client, ttl=ttl)
+    assert client.wait(size - 1, 20000) == size - 1
+    source = jobs["cache2" if size > 1 else "cache1"]
+    keys = source.run("take")["snapshot"]["keys"]
+    client.flushall()
+    fill_cache(client, "stray")
+    # Like the buffers of more clients, this leaves less room than the backup had.
+    client.config_set("maxmemory", (16 << 20) - 200_000)
+
+    result = jobs["cache1"].restore()
+    assert result["rollback_backup"]
+    if policy == "noeviction":
+        assert client.dbsize() == keys
+    for instance in deployment.instances:
+        assert keys * 0.9 < instance.call("DBSIZE") <= keys
+        assert not instance.call("KEYS", "stray:*")
+    key = client.randomkey()
+    assert len(client.get(key)) == 2000
+    assert client.delete(key)
+
+
+def test_verification_reports_which_check_it_made(network):
+    _deployment, jobs, client = deploy(network)
+    job = jobs["cache1"]
+    client.set("key", 1)
+    job.run("take")
+    result = job.run("verify")
+    assert result["message"]["code"] == "BACKUP_VERIFY_FILE"
+    assert result["snapshot"]["verified"]
+    job.configure()
+    assert job.run("verify")["message"]["code"] == "BACKUP_VERIFY"
+
+
+def test_server_is_emptied_first_if_replaying_and_filtering_need_its_memory(network):
+    _deployment, jobs, client = deploy(network, appendonly="yes", **{"aof-timestamp-enabled": "yes"})
+    job = jobs["cache1"]
+    client.mset({"user_online:1": 1, "other": 1})
+    moment = int(time.time()) + 1
+    wait_for(lambda: time.time() > moment + 1)
+    client.set("user_online:2", 1)
+    job.run("take")
+    release = server.release_memory
+
+    def release_memory(connection):
+        assert client.dbsize() == 0
+        release(connection)
+        job.configure()
+
+    with mock.patch.object(server, "release_memory", release_memory):
+        result = job.restore(str(moment), redis_restore_families="user_online")
+    assert "RESTORE_FREE_MEMORY" in extract_codes(result["steps"])
+    assert client.keys() == ["user_online:1"]
+    job.restore(result["rollback_backup"])
+    assert client.dbsize() == 3
+
+
+@pytest.mark.smoke
+def test_abandoned_restore_does_not_select_the_next_backup(network):
+    deployment, jobs, client = deploy(network)
+    job = jobs["cache1"]
+    client.set("old", 1)
+    old = job.run("take")["snapshot"]["id"]
+    with (
+        mock.patch.object(CompareData, "apply", side_effect=OSError("failed")),
+        raises(ModuleFailed, "RESTORE_INCOMPLETE", f"-e cistern_target=cache -e redis_restore_to={old}"),
+    ):
+        job.restore()
+    with pytest.raises(redis.ResponseError, match="NOREPLICAS"):
+        client.set("new", 1)
+    assert health.UNBLOCK_REMEDY in str(deployment.health())
+
+    deployment.converge()
+    client.set("new", 1)
+    client.set("expiring", 1, ex=2)
+    new = job.run("take")["snapshot"]["id"]
+    client.set("newest", 1)
+    wait_for(lambda: not client.exists("expiring"))
+    result = job.restore()
+    assert result["snapshot"]["id"] == new
+    assert sorted(client.keys()) == ["new", "old"]
+    assert Message("RESTORE_ROLLBACK_POINT", result["rollback_backup"]) in result["steps"]
