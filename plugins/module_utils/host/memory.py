@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Iterable, Iterator
-from pathlib import PurePosixPath
 from typing import NamedTuple
 
 from . import fs
@@ -43,12 +42,12 @@ def _read_counters(path: str) -> dict[str, int]:
 
 def _read_limits(groups: Iterable[str]) -> Iterator[_Limit]:
     """Yield the limits of cgroups and their ancestors, in cgroup v2 and v1."""
-    for group in {each for path in map(PurePosixPath, groups) for each in (path, *path.parents)}:
+    for group in {path.rsplit("/", depth)[0] for path in groups for depth in range(path.count("/") + 1)}:
         for root, limit_file, usage_file, prefix in (
             (CGROUPS, "memory.max", "memory.current", ""),
             (f"{CGROUPS}/memory", "memory.limit_in_bytes", "memory.usage_in_bytes", "total_"),
         ):
-            directory = f"{root}{group}".rstrip("/")
+            directory = f"{root}{group}"
             size = fs.read_text_or_empty(f"{directory}/{limit_file}").strip()
             if size.isdigit():
                 counters = _read_counters(f"{directory}/memory.stat")
