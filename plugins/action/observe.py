@@ -25,6 +25,8 @@ UNITS = {
     "exporters": "monitoring",
     "firewall": "firewall",
 }
+# {request for the module backup_probe: the component that installs the settings}
+PROBES = {"backup_probe": "backup", "node_backup_probe": "node"}
 
 
 def decide_changes(result: Variables, due: Variables) -> dict[str, bool]:
@@ -76,6 +78,21 @@ class ActionModule(ReportingAction):
             host_facts = records.load(facts.Facts, result["facts"])
             result["differing_files"] = self._find_differing_apt_files(files, host_facts, task_vars)
             result["needs_changes"] = decide_changes(result, due)
+            return self._probe_backup_settings(args, result, host_facts, task_vars)
+        return result
+
+    def _probe_backup_settings(
+        self, args: TaskData, result: TaskData, host_facts: facts.Facts, task_vars: Variables
+    ) -> TaskData:
+        """Add the findings about changed backup settings to `result`. Only installed jobs with drift cost a call."""
+        for name, component in PROBES.items():
+            is_installed = name in args and any(f"{args[name]['unit']}@" in path for path in host_facts.programs)
+            if is_installed and result[component]["differs"]:
+                options = {"repository": args[name]}
+                probed = self._execute_module("cistern.core.backup_probe", options, task_vars=task_vars)
+                if probed.get("failed"):
+                    return probed
+                result[name] = probed["findings"]
         return result
 
     def _inspect(self, args: TaskData, task_vars: Variables) -> TaskData:

@@ -23,6 +23,7 @@ if tuple(int(part) for part in release.__version__.split(".")[:2]) < MINIMUM_VER
 
 from ansible._internal._task import TaskContext  # noqa: E402 - missing in unsupported versions
 from ansible._internal._templating._engine import TemplateMode  # noqa: E402 - see above
+from ansible.parsing.vault import VaultSecretsContext  # noqa: E402 - see above
 from ansible.plugins.loader import filter_loader, test_loader  # noqa: E402 - see above
 from ansible.template import Templar, trust_as_template  # noqa: E402 - see above
 from ansible.vars.plugins import get_vars_from_inventory_sources, get_vars_from_path  # noqa: E402 - see above
@@ -57,6 +58,15 @@ def preload_jinja_plugins() -> None:
 def get_vault(loader: DataLoader) -> VaultLib:
     """Return the VaultLib of a DataLoader. Its `secrets` are the run's Vault passwords, and the first one encrypts."""
     return loader._vault
+
+
+def decrypt_vault(data: bytes) -> bytes | None:
+    """Return the plain content of a vault-encrypted file, or None if the run has no password for it."""
+    context = VaultSecretsContext.current(optional=True)
+    try:
+        return VaultLib(context.secrets).decrypt(data) if context else None
+    except AnsibleError:
+        return None
 
 
 def _get_origin(value: object) -> Any:

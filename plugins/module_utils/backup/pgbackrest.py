@@ -126,11 +126,15 @@ class PgBackRest:
 
     def __init__(self, config: str, stanza: str) -> None:
         self.config, self.stanza = config, stanza
+        # A command prefix, such as one that changes the user.
+        self.launcher: list[str] = []
 
-    def call(self, command: str, *options: str, seconds: float | None = None, stanza: bool = True) -> str:
+    def call(
+        self, command: str, *options: str, seconds: float | None = None, stanza: bool = True, path: str = ""
+    ) -> str:
         """Run a pgBackRest command with a timeout of `seconds`, and return its output. Raises BackupFailed."""
-        words = [BINARY, f"--config={self.config}", *([f"--stanza={self.stanza}"] if stanza else [])]
-        words += ["--log-level-console=off", "--log-level-stderr=error", *options, command]
+        words = [*self.launcher, BINARY, f"--config={self.config}", *([f"--stanza={self.stanza}"] if stanza else [])]
+        words += ["--log-level-console=off", "--log-level-stderr=error", *options, command, *([path] if path else [])]
         try:
             done = subprocess.run(
                 words, stdin=subprocess.DEVNULL, capture_output=True, timeout=seconds, check=False, cwd="/"

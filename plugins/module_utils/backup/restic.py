@@ -115,6 +115,8 @@ class Restic:
 
     def __init__(self, repository: str, environment: Mapping[str, str], credentials: str, state: str) -> None:
         self.repository = repository
+        # A command prefix, such as one that changes the user.
+        self.launcher: list[str] = []
         # Seconds to wait for another job's exclusive lock.
         self.timeout: float = 0
         self._environment = {
@@ -141,7 +143,7 @@ class Restic:
     def _run_restic(self, words: Sequence[str], seconds: float | None, cwd: str | None) -> str:
         try:
             done = subprocess.run(
-                [BINARY, *self._options, *words],
+                [*self.launcher, BINARY, *self._options, *words],
                 env=self._environment,
                 cwd=cwd,
                 stdin=subprocess.DEVNULL,

@@ -270,6 +270,16 @@ def install_certificate_and_key(tls: Certificate, user: str) -> None:
     # libpq reads both files for each connection, so both are flushed to disk before the first one is replaced.
     files.write_managed_file(files.File(f"{tls.key}.next", user, user, "0600", key))
     files.write_managed_file(files.File(f"{tls.certificate}.next", user, user, "0644", tls.certificate_content))
+    if not _key_matches_certificate(f"{tls.certificate}.next", f"{tls.key}.next", object()):
+        for path in (f"{tls.key}.next", f"{tls.certificate}.next", f"{tls.key}.new"):
+            fs.unlink(path)
+        raise RuntimeError(
+            Finding(
+                "TLS_CERT_KEY_MISMATCH",
+                f"the new certificate does not match the new key, so {tls.certificate} was not replaced",
+                "Provide a matching certificate and key, and rerun",
+            )
+        )
     for path in (tls.key, tls.certificate):
         fs.rename(f"{path}.next", path)
     fs.unlink(f"{tls.key}.new")

@@ -57,6 +57,9 @@ class HostObservation:
     # The action adds these: the requested files that differ, and whether each component needs changes.
     differing_files: list[str] = field(default_factory=list)
     needs_changes: dict[str, bool] = field(default_factory=dict)
+    # The action also adds the results of testing changed settings in redis_backup and citus_backup.
+    backup_probe: list[Finding] = field(default_factory=list)
+    node_backup_probe: list[Finding] = field(default_factory=list)
 
 
 def observe_host(request: HostRequest) -> HostObservation:

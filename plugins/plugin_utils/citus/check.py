@@ -19,7 +19,7 @@ from ..common import certificates
 from ..common.check import find_hosts_that_skipped_role, list_excluded_hosts, require_removal_confirmation, require_tags
 from ..common.hostvars import HostVariables
 from ..common.results import Register
-from ..common.validation import name_hosts
+from ..common.validation import merge_by_host, name_hosts
 from ..host import opt_in
 from ..host.claims import find_resource_problems
 from . import backup, claims, data_safety, etcd, groups, high_availability, inventory, observation, spec, targets
@@ -188,6 +188,7 @@ class _Hosts:
             *errors,
             *self._find_resource_problems(self.result.claims),
             *self._find_node_errors(),
+            *self._report_backup_probes(),
             *opt_in.find_services_installed_without_opt_in(
                 self.variables.inventory, self.variables["ansible_play_hosts_all"], [self.register]
             ),
@@ -290,6 +291,12 @@ class _Hosts:
                     f"Finish the restore: cistern.core.citus_restore -e cistern_target={self.cluster.database} "
                     "-e citus_restore_to=latest",
                 )
+
+    def _report_backup_probes(self) -> list[Finding]:
+        """Return the problems of changed backup settings. A switchover does not install them, and may be urgent."""
+        if self.request.operation == "citus_switchover":
+            return []
+        return merge_by_host((found, host) for host, each in self.observed.items() for found in each.node_backup_probe)
 
     def _check_authority(self, etcd_reports: Mapping[str, EtcdDrift], excluded_members: set[str]) -> Iterator[Finding]:
         """Yield the findings about a lost, new or replaced CA."""

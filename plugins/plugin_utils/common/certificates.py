@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from ...module_utils.host.certificate import CA_MISSING, OTHER_CA, UNTRUSTED
 from ...module_utils.host.findings import Finding, Severity
-from ..ansible_compat import Unchecked
+from ..ansible_compat import Unchecked, decrypt_vault
 
 if TYPE_CHECKING:
     from cryptography import x509
@@ -135,6 +135,12 @@ def format_subject_alternative_name(address: str) -> str:
 def read_text_file(path: pathlib.Path) -> str:
     """Return the content of a file on the controller, with exactly one trailing newline."""
     return pathlib.Path(path).read_text(encoding="utf-8").rstrip("\n") + "\n"
+
+
+def read_private_key(path: pathlib.Path) -> bytes | None:
+    """Return a key file's content without vault encryption, or None if this run cannot decrypt and thus use it."""
+    data = path.read_bytes()
+    return decrypt_vault(data) if data.startswith(VAULT_HEADER) else data
 
 
 def read_signing_ca(directory: str, certificate: str = "") -> str:
@@ -461,24 +467,30 @@ def _format_date(seconds: float) -> str:
 
 def _check_key_file(certificate: pathlib.Path, key: pathlib.Path, passphrase: str, variable: str) -> Finding | None:
     """Return the error in a CA's private key file. A missing passphrase is reported later, when signing."""
-    import ssl
+    from cryptography.exceptions import UnsupportedAlgorithm
+    from cryptography.hazmat.primitives.serialization import load_pem_private_key
 
     try:
-        # With an empty string instead of a function, OpenSSL would prompt on the terminal.
-        ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(certificate, key, password=lambda: passphrase)
-    except ssl.SSLError as error:
-        if error.reason == "KEY_VALUES_MISMATCH":
-            return Finding("TLS_CA_KEY_MISMATCH", "does not match ca.crt", "Provide a matching certificate and key")
-        if key.read_bytes().startswith(VAULT_HEADER):
-            # The signing task decrypts the key and compares it with the certificate.
-            return None
-        if b"ENCRYPTED" not in key.read_bytes():
-            return Finding(
-                "TLS_CA_KEY_UNREADABLE",
-                "is corrupt or is not a PEM private key",
-                f"Restore the file, either unencrypted or encrypted with {variable}",
-            )
-        return Finding("TLS_CA_WRONG_PASSPHRASE", "cannot be decrypted", f"Correct {variable}") if passphrase else None
+        text = read_private_key(key)
     except OSError:
         return None
+    is_encrypted = b"ENCRYPTED" in (text or b"")
+    if text is None or (is_encrypted and not passphrase):
+        return None
+    try:
+        # The validation of an RSA key takes up to a second, and only the public part is used here.
+        loaded = load_pem_private_key(
+            text, passphrase.encode() if is_encrypted else None, unsafe_skip_rsa_key_validation=True
+        )
+    except (ValueError, TypeError, UnsupportedAlgorithm):
+        if is_encrypted:
+            return Finding("TLS_CA_WRONG_PASSPHRASE", "cannot be decrypted", f"Correct {variable}")
+        return Finding(
+            "TLS_CA_KEY_UNREADABLE",
+            "is corrupt or is not a PEM private key",
+            f"Restore the file, either unencrypted or encrypted with {variable}",
+        )
+    authority = _load_certificate(read_text_file(certificate))
+    if authority and authority.public_key() != loaded.public_key():
+        return Finding("TLS_CA_KEY_MISMATCH", "does not match ca.crt", "Provide a matching certificate and key")
     return None

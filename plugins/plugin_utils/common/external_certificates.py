@@ -119,9 +119,8 @@ def _check_certificate(
     try:
         leaf, *intermediates = x509.load_pem_x509_certificates(path.read_bytes())
         trusted = x509.load_pem_x509_certificates(authorities.encode())
-        key_text = key_path.read_bytes()
-        encrypted = key_text.startswith(certificates.VAULT_HEADER)
-        key = None if encrypted else serialization.load_pem_private_key(key_text, None)
+        key_text = certificates.read_private_key(key_path)
+        key = None if key_text is None else serialization.load_pem_private_key(key_text, None)
     except (ValueError, TypeError):
         yield unreadable
         return

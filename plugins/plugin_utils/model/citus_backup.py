@@ -6,6 +6,7 @@ import posixpath
 import re
 
 from ...module_utils.backup.citus.spec import BackedUpNode, CitusJobConfig, Coordinator, Retention
+from ...module_utils.backup.probe_spec import ProbeSpec, SettingsFile
 from ...module_utils.host.findings import Finding
 from ...module_utils.units.spec import Check, Unit, UnitsSpec
 from ..citus import backup
@@ -49,6 +50,7 @@ class BackupModel:
             f"{self.node.backup_state_dir}/pgbackrest", f"{prefix}.ssh-key", f"{prefix}.known-hosts"
         )
         self.stanza = self.node.format_stanza_name(self.node)
+        self._job_path = f"/etc/cistern/citus-backup-{self.node.cluster}.json"
         self._metrics_path = f"{METRICS_DIR}/{self.node.backup_unit}.prom"
 
     @property
@@ -96,6 +98,29 @@ class BackupModel:
             build_file_spec(self.paths.known_hosts, content=f"{known_hosts.strip()}\n", absent=not known_hosts),
             *directories,
         ]
+
+    def describe_probe(self) -> ProbeSpec | None:
+        """Return the settings for the module backup_probe, or None if backups are disabled."""
+        if not self.settings:
+            return None
+        names = {
+            self.config_path: "pgbackrest.conf",
+            self.paths.ssh_key: "ssh.key",
+            self.paths.known_hosts: "known_hosts",
+        }
+        contents = {file.path: file.content for file in self.list_archiving_files() if not file.absent}
+        return ProbeSpec(
+            variable="citus_backup",
+            unit=self.node.backup_unit,
+            user="postgres",
+            files=[
+                SettingsFile(name=name, path=path, content=contents.get(path) or "") for path, name in names.items()
+            ],
+            job_file=self._job_path,
+            location=backup.describe_repository(self.settings),
+            series=self.stanza,
+            directory=self.repository_dir,
+        )
 
     def build_units_spec(self) -> UnitsSpec:
         """Return the backup services and timers."""
@@ -146,9 +171,9 @@ class BackupModel:
         }
 
     def _list_service_files(self) -> list[FileTemplate]:
-        job_path, prefix = f"/etc/cistern/citus-backup-{self.node.cluster}.json", f"{UNIT_DIR}/{self.node.backup_unit}"
+        prefix = f"{UNIT_DIR}/{self.node.backup_unit}"
         templates = {
-            job_path: "etc/cistern/citus-backup.json.j2",
+            self._job_path: "etc/cistern/citus-backup.json.j2",
             f"{prefix}@.service": "etc/systemd/system/cistern-citus-backup@.service.j2",
             f"{prefix}-stanza.service": "etc/systemd/system/cistern-citus-backup-stanza.service.j2",
         }
@@ -157,7 +182,7 @@ class BackupModel:
         values = {
             "job": self._build_job_config(self.settings),
             "server_unit": self.node.unit,
-            "job_path": job_path,
+            "job_path": self._job_path,
             "state_dir": self.node.backup_state_dir.removeprefix("/var/lib/"),
             "metrics_dir": METRICS_DIR if self.cluster.is_monitored else "",
             "repository_dir": backup.get_local_directory(self.settings),

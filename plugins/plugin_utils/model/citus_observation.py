@@ -5,6 +5,7 @@ from __future__ import annotations
 import dataclasses
 from dataclasses import dataclass, field
 
+from ...module_utils.backup.probe_spec import ProbeSpec
 from ...module_utils.citus.catalog import CatalogSpec
 from ...module_utils.citus.nodes.spec import NodesSpec
 from ...module_utils.citus.restore import journal
@@ -42,6 +43,7 @@ class Request:
     catalog: CatalogSpec | None = None
     pgbouncer: UnitsSpec | None = None
     node_backup: UnitsSpec | None = None
+    node_backup_probe: ProbeSpec | None = None
     etcd: EtcdSpec | None = None
     needs_changes: dict[str, Requirements | None] = field(default_factory=dict)
 
@@ -92,5 +94,6 @@ def _build_node_request(model: ServerModel) -> Request:
         catalog=citus_catalog.build_catalog_spec(model),
         pgbouncer=citus_pgbouncer.build_units_spec(model) if has_pgbouncer else None,
         node_backup=model.backup.build_units_spec() if model.is_backed_up else None,
+        node_backup_probe=model.backup.describe_probe(),
         needs_changes={"node": requirements},
     )

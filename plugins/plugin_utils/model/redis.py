@@ -119,6 +119,7 @@ def build_host_inspection_options(variables: HostVariables) -> dict[str, object]
         )
         if instance.is_backed_up:
             request["backup"], requirements["backup"] = instance.describe_systemd_units(), {}
+            request["backup_probe"] = instance.describe_probe()
         else:
             requirements["backup_left"] = {"unit": instance.job_unit}
     return {**request, "needs_changes": requirements}
@@ -336,6 +337,7 @@ SPECS: dict[str, Callable[[HostVariables], object]] = {
     "sentinel_rollout": _bind(Sentinel, Sentinel.plan_reconfiguration_and_restart),
     "backup": _bind(Backup, Backup.build_backup_task_options),
     "backup_units": _bind(Backup, Backup.describe_units_to_install),
+    "backup_probe": _bind(Backup, Backup.describe_probe),
     "backup_errors": _bind(Backup, Backup.validate_backup_request),
     "backup_listing": _bind(Backup, Backup.format_backup_list),
     "restore": _bind(Backup, Backup.build_restore_task_options),

@@ -12,6 +12,7 @@ import time
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
+from ...module_utils.backup.probe_spec import ProbeSpec, SettingsFile
 from ...module_utils.backup.redis import listing
 from ...module_utils.backup.redis.job import Access, AofLocation, Config
 from ...module_utils.backup.timestamps import format_timestamp
@@ -54,6 +55,9 @@ class BackupTasks:
     # The name prefix of their systemd units, and their state directory.
     unit: str
     state: str
+    # Whether the settings need a test before they are installed, and whether this host creates a new repository.
+    needs_probe: bool
+    creates_repository: bool
 
 
 @dataclass(frozen=True)
@@ -153,7 +157,7 @@ class Backup(RedisInstance):
             )
 
         files = [
-            build(f"/etc/cistern/redis-backup-{self.name}.json", "cistern/redis-backup.json", "0600"),
+            build(self._job_path, "cistern/redis-backup.json", "0600"),
             *secrets,
             build(
                 f"/etc/tmpfiles.d/{self.job_unit}.conf",
@@ -191,6 +195,29 @@ class Backup(RedisInstance):
                 for file, calendar in zip(timers, (backup.schedule, backup.verify))
             ],
             packages=packages + (["acl", "python3-prometheus-client"] if self.is_monitored else []),
+        )
+
+    @property
+    def _job_path(self) -> str:
+        return f"/etc/cistern/redis-backup-{self.name}.json"
+
+    def describe_probe(self) -> ProbeSpec | None:
+        """Return the settings for the module backup_probe, or None if backups are disabled."""
+        backup = self.spec.backup
+        if not backup:
+            return None
+        job = self.describe_job(backup)
+        files = zip(("repository.password", "repository.json", "ssh.key"), self._list_secret_files(backup))
+        return ProbeSpec(
+            variable="redis_backup",
+            unit=self.job_unit,
+            user=USER,
+            files=[SettingsFile(name=name, path=file.path, content=file.content or "") for name, file in files],
+            job_file=self._job_path,
+            location=job.repository,
+            series=job.series,
+            directory=backup.repository if self.has_local_repository else "",
+            state_file=f"{self.state_directory}/facts.json",
         )
 
     def describe_units_to_install(self) -> UnitsSpec:
@@ -246,7 +273,17 @@ class Backup(RedisInstance):
         may_have_jobs = observed is None or any(f"{self.job_unit}@" in path for path in observed.facts.programs)
         # `plan` is `check` in a playbook that does not inspect the hosts.
         is_halted = self.plan is not self.check and self.is_halted
-        return BackupTasks((self.is_backed_up or may_have_jobs) and not is_halted, self.job_unit, self.state_directory)
+        # After an inspection, only the creation of a new remote repository is untested.
+        is_untested = observed is None or (bool(observed.backup_probe) and not self.has_local_repository)
+        needs_probe = self.has_instance and self.is_backed_up and is_untested
+        members = self.deployment.instance_hosts if needs_probe else []
+        return BackupTasks(
+            is_needed=(self.is_backed_up or may_have_jobs) and not is_halted,
+            unit=self.job_unit,
+            state=self.state_directory,
+            needs_probe=needs_probe,
+            creates_repository=self.host == next((host for host in members if host in self["ansible_play_hosts"]), ""),
+        )
 
     # -- Requests
 

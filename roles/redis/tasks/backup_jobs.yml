@@ -1,6 +1,15 @@
 ---
 # Installs the backup jobs, or removes them if redis_backup is no longer set.
 
+- name: Test changed backup settings before installing them
+  cistern.core.backup_probe:
+    repository: "{{ lookup('cistern.core.spec', 'redis.backup_probe') }}"
+    create: "{{ __redis_backup.creates_repository }}"
+    enforce: true
+  when: __redis_backup.needs_probe
+  # The hosts of a deployment must keep using the same repository.
+  any_errors_fatal: true
+
 - name: Configure the backup jobs
   cistern.core.systemd_units:
     service: "{{ __redis_backup_units }}"

@@ -61,15 +61,13 @@ def test_rejects_wrong_repository_password(cache, playbook, tmp_path):
     show_timer = f"systemctl show --property ActiveEnterTimestampMonotonic {cache.unit}@take.timer"
     timer_started = cache.sh(show_timer)
 
-    planned = playbook.check(None, options, name="redis_backup")
+    planned = playbook.run(None, [*options, "--check", "--diff"], fails=True, name="redis")
     run = playbook.run(None, [*options, "--diff"], fails=True, name="redis_backup")
-    assert planned.changed == 1 and "OnCalendar=daily" in planned.output
+    assert Message("BACKUP_WRONG_PASSWORD") in planned.messages and run.changed == 0
     for password in (settings["password"], wrong["password"]):
         assert password not in planned.output + run.output
     assert Message("BACKUP_WRONG_PASSWORD") in run.messages
     assert cache.sh(show_timer) == timer_started
-
-    playbook.run(None, limit, name="redis_backup")
     assert cache.run("take")["took"]
 
 

@@ -46,6 +46,15 @@ def test_reports_why_a_client_certificate_needs_renewal(authority, tmp_path):
     assert renewal_reason(soon, authority) == Message("TLS_CERT_EXPIRING", 30)
 
 
+def test_mismatched_pair_does_not_replace_the_installed_one(authority, tmp_path):
+    current, renewed = (authority.certificate_for(tmp_path / name, "chat") for name in ("has", "gets"))
+    before = {path: path.read_text() for path in (tmp_path / "has").iterdir()}
+    Path(f"{current['sslkey']}.new").write_text(Path(current["sslkey"]).read_text())
+    with pytest.raises(RuntimeError, match="TLS_CERT_KEY_MISMATCH"):
+        install({"certificate": current["sslcert"], "key": current["sslkey"]}, Path(renewed["sslcert"]).read_text())
+    assert {path: path.read_text() for path in (tmp_path / "has").iterdir()} == before
+
+
 def test_certificate_and_key_are_replaced_together(authority, tmp_path):
     current, renewed = (authority.certificate_for(tmp_path / name, "chat") for name in ("has", "gets"))
     pair = {"certificate": current["sslcert"], "key": current["sslkey"]}

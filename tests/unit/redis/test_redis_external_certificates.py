@@ -1,6 +1,7 @@
 """Externally issued certificates for Redis."""
 
 import pytest
+from ansible.parsing.vault import VaultLib, VaultSecret, VaultSecretsContext
 from ansible_collections.cistern.core.plugins.module_utils.host.certificate import OTHER_CA, ROTATION_REQUESTED
 from ansible_collections.cistern.core.plugins.plugin_utils.common import external_certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import Authority
@@ -45,6 +46,19 @@ def test_external_certificate_is_used_only_for_its_host(directory, certificate_e
     for host, expected in {"redis1": (True, text), "redis2": (False, "")}.items():
         found = certificates.describe_server_certificate(Authority(str(directory)), host, "cache", "redis", [])
         assert (found.issued, found.certificate_content) == expected
+
+
+@pytest.mark.parametrize(
+    ("name", "code"), [("issued/redis1.key", "TLS_CERT_KEY_MISMATCH"), ("ca.key", "TLS_CA_KEY_MISMATCH")]
+)
+def test_vault_encrypted_key_must_match_its_certificate(directory, certificate_errors, monkeypatch, name, code):
+    secret = VaultSecret(b"secret")
+    monkeypatch.setattr(VaultSecretsContext, "_current", VaultSecretsContext([("default", secret)]))
+    issue_certificate(directory, "ca")
+    create_authority(directory, "other")
+    for source, expected in ((name, []), ("other.key", [Message(code)])):
+        (directory / name).write_bytes(VaultLib().encrypt((directory / source).read_bytes(), secret))
+        assert certificate_errors() == expected
 
 
 def warnings(directory, **values):
