@@ -60,8 +60,8 @@ IN_SYNC = {host: observed() for host in HOSTS[:3]}
 @pytest.mark.parametrize(
     ("host", "parts"),
     [
-        ("db1", {"node", "citus_facts", "needs_changes", "cluster", "tables", "node_backup"}),
-        ("db2", {"node", "citus_facts", "needs_changes", "node_backup"}),
+        ("db1", {"node", "citus_facts", "needs_changes", "cluster", "tables", "node_backup", "node_backup_probe"}),
+        ("db2", {"node", "citus_facts", "needs_changes", "node_backup", "node_backup_probe"}),
         ("db3", {"node", "citus_facts", "needs_changes"}),
         ("cache", set()),
     ],
