@@ -125,9 +125,9 @@ def _check_repository_is_not_lost(spec: ProbeSpec, detail: str) -> None:
 
 
 def _parse_object(text: str) -> dict[str, object]:
-    """Return a JSON object, or {} if the text is anything else."""
+    """Return a JSON object that may follow a comment, or {} if the text is anything else."""
     try:
-        found = json.loads(text)
+        found = json.loads("\n".join(files.strip_comments(text)))
     except ValueError:
         return {}
     return found if isinstance(found, dict) else {}

@@ -106,7 +106,7 @@ class CitusWithBackups:
         self.node = cluster.coordinator
         self.repository = repository_of(cluster)
         self.settings = enable_archiving(cluster, self.node)
-        (self.node.directory / "job.json").write_text(json.dumps({"shown": f"posix:{self.repository}"}))
+        (self.node.directory / "job.json").write_text("# Header\n" + json.dumps({"shown": f"posix:{self.repository}"}))
         cluster.run("citus_node")
         for operation in ("stanza", "full"):
             run_job(cluster, self.node, operation)
