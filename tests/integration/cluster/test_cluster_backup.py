@@ -133,7 +133,8 @@ def test_full_cluster_is_restored_after_an_abandoned_restore(cluster, jobs, data
 
     limit = 24 << 20
     for node in cluster.nodes:
-        node.call("CONFIG", "SET", "maxmemory", limit, "maxmemory-policy", policy)
+        # The backlog counts towards maxmemory. A large one would still be growing during the restore.
+        node.call("CONFIG", "SET", "repl-backlog-size", "1mb", "maxmemory", limit, "maxmemory-policy", policy)
     primaries = cluster.primaries()
     router = cluster.client()
     for primary in primaries:
