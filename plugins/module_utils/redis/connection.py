@@ -405,15 +405,22 @@ class Client:
             return decode_reply(self._ensure_connection().call(*words), "surrogateescape")
 
     def execute_transaction(self, *commands: Sequence[object]) -> None:
-        """Run commands in a transaction, so that an interruption executes all or none. Raises the first error."""
+        """Run commands in a transaction, so that an interruption executes all or none. Raises the first error.
+
+        A server above maxmemory refuses to queue any command (processCommand in src/server.c). It receives the
+        commands as one pipeline instead.
+        """
         self.execute_command("MULTI")
         self._in_transaction = True
         try:
             for words in [*commands, ("EXEC",)]:
                 replies = self.execute_command(*words)
-        except RedisError:
+        except RedisError as error:
             self.close()  # Discards the transaction.
-            raise
+            if "OOM command not allowed" not in str(error):
+                raise
+            self._in_transaction = False
+            replies = self.execute_pipeline(commands)
         finally:
             self._in_transaction = False
         _raise_first_error(replies)

@@ -155,3 +155,15 @@ def test_next_run_completes_a_switchover_whose_process_was_killed(cache, method)
     assert cache.primary is target
     assert read_settings(cache) == settings
     cache.assert_unchanged()
+
+
+def test_switchover_works_while_the_primary_is_out_of_memory(network):
+    config = {"maxmemory": "16mb", "maxmemory-policy": "noeviction"}
+    cache = SentinelDeployment(network, redis_config=config).converge().wait_until_healthy()
+    settings = read_settings(cache)
+    target = cache.replicas[0]
+    cache.primary.call("SETRANGE", "large", 20 << 20, "x")
+    wait_for(lambda: all(each.call("EXISTS", "large") for each in cache.replicas))
+    assert cache.switch_over(target)["changed"]
+    assert cache.primary is target and target.call("EXISTS", "large")
+    assert read_settings(cache) == settings
