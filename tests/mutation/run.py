@@ -4,6 +4,7 @@
 tests/mutation/run.py                       200 mutants with seed 1; takes ten minutes
 tests/mutation/run.py --count 20 --seed 7   a different sample
 tests/mutation/run.py --only redis/instance only files whose path contains this string
+tests/mutation/run.py --safety --count 2000 all mutants of the code that protects data; takes hours
 
 Runs in a temporary copy of the repository and prints each mutant that no test detects. survivors.yml lists the accepted
 survivors with a reason. Exits with status 1 if more than 5% of the mutants survive without being listed.
