@@ -6,10 +6,12 @@ The tests share one deployment. A change that was applied stays in its inventory
 import pytest
 import redis
 from ansible_collections.cistern.core.plugins.module_utils.redis import connection_checks
+from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel import steps as sentinel_steps
 from local_host import ModuleFailed
 from local_sentinel import SentinelDeployment
 from messages import Message, extract_codes, raises
 from sentinel_health import QuorumProbe, read_monitors
+from waiting import wait_for
 
 UNIT = "redis-sentinel.service"
 
@@ -131,6 +133,23 @@ def test_sentinel_port_change_takes_effect_only_when_sentinel_is_restarted(cache
     assert set(read_pids(cache)).isdisjoint(pids)
     assert read_ids(cache) == ids
     cache.wait_until_healthy().assert_sentinels_unchanged()
+
+
+def test_sentinel_keeps_running_while_the_quorum_depends_on_it(cache, monkeypatch):
+    sentinel, peer, _ = cache.sentinels
+    pid = sentinel.service.pid
+    sentinel.host.path(f"/etc/systemd/system/{UNIT}.d/cistern.conf").touch()
+    peer.service.stop()
+    try:
+        wait_for(lambda: any(each["is_disconnected"] for each in sentinel.client().sentinel_sentinels("cache")), 30)
+        with monkeypatch.context() as patch, raises(ModuleFailed, "SENTINEL_RESTART_UNSAFE", peer.name):
+            patch.setattr(sentinel_steps, "QUORUM_TIMEOUT_SECONDS", 1)
+            sentinel.configure("restart")
+        assert sentinel.service.pid == pid
+    finally:
+        peer.service.start()
+    sentinel.configure("restart")
+    assert sentinel.service.pid != pid
 
 
 def test_rerun_completes_a_sentinel_restart_that_was_interrupted_while_sentinel_was_stopped(cache):

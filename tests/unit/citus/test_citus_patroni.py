@@ -1,5 +1,6 @@
 """Planning for a node under Patroni: the server's steps, their hazards, and the operations of citus_patroni."""
 
+from contextlib import nullcontext
 from dataclasses import replace
 
 import pytest
@@ -23,7 +24,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server.steps im
     StartPatroni,
     StorePatroniSettings,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host import systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import systemd, wait
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import refuse_unconfirmed_risks
 from citus_servers import OWNERSHIP, build_server
@@ -149,6 +150,21 @@ def test_primary_restarts_without_a_switchover_if_max_connections_is_lowered_or_
         monkeypatch.setattr(Patroni, name, lambda *_args: None)
     Patroni(Server(*make_state(want))).restart_server()
     assert paths == [expected]
+
+
+@pytest.mark.parametrize("restart", [Patroni.restart_server, Patroni.restart_service])
+@pytest.mark.parametrize(("leaders", "is_safe"), [(["b"], True), (["", "b"], True), ([""], False), (["", "a"], False)])
+def test_standby_restarts_only_while_another_member_is_the_primary(monkeypatch, restart, leaders, is_safe):
+    restarts = []
+    groups = [replace(HEALTHY, leader=leader, streaming=[]) for leader in leaders]
+    monkeypatch.setattr(api.Api, "read_group", lambda *_args: groups.pop(0) if groups[1:] else groups[0])
+    monkeypatch.setattr(api.Api, "send_request", lambda *args: restarts.append(args))
+    monkeypatch.setattr(systemd, "run_systemctl", lambda *args: restarts.append(args))
+    monkeypatch.setattr(wait, "poll", lambda *_args: range(3))
+    monkeypatch.setattr(Patroni, "wait_for", lambda *_args: None)
+    with nullcontext() if is_safe else raises(RuntimeError, "CITUS_RESTART_UNSAFE"):
+        restart(Patroni(Server(*make_state(have=STANDBY))))
+    assert bool(restarts) == is_safe
 
 
 @pytest.mark.parametrize(

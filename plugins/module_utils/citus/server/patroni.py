@@ -253,12 +253,29 @@ class Patroni:
                 raise
         self.wait_for(lambda: self.api.send_request("GET", "/primary"), f"{self.node.host} is the primary")
 
+    def _read_group_before_restart(self) -> Group:
+        """Return the group. Raises RuntimeError if this standby has lost its primary, or has replaced it."""
+        running = self.server.state.running
+        if not running or not running.is_standby:
+            return self.read_group()
+        group = wait.until(self.read_group, STATE_SECONDS, 1, accept=lambda found: found.leader)
+        if group.leader in ("", self.node.host):
+            reason = "it has become the primary" if group.leader else f"group {self.spec.group} has no running primary"
+            raise RuntimeError(
+                Finding(
+                    "CITUS_RESTART_UNSAFE",
+                    f"The standby {self.node.host} was not restarted, because {reason}",
+                    "Run cistern.core.doctor, repair the group, and rerun",
+                )
+            )
+        return group
+
     def restart_server(self) -> None:
         """Restart this node's PostgreSQL server through Patroni. A primary is restarted by a switchover if possible.
 
         If a standby was streaming before, wait until a failover is possible again.
         """
-        group = self.read_group()
+        group = self._read_group_before_restart()
         is_leader = group.leader == self.node.host
         if is_leader and group.streaming:
             self.wait_until_failover_is_possible()
@@ -277,7 +294,7 @@ class Patroni:
 
     def restart_service(self) -> None:
         """Restart Patroni itself, and with it PostgreSQL. A primary first hands over to a standby, if it has one."""
-        group = self.read_group()
+        group = self._read_group_before_restart()
         if group.leader == self.node.host and group.streaming:
             self.switch_over()
         require_active_run()

@@ -20,7 +20,7 @@ from ..restarts import RestartReason, format_reasons
 from . import conf, logins, observe
 from .conf import Monitor
 from .health import DOWN_FLAGS
-from .spec import Phase, SentinelSpec
+from .spec import MonitoredDeployment, Phase, SentinelSpec
 from .state import LocalSentinelState, Members
 
 # Suffix of the copy of a drop-in that a rollback restores. systemd reads only *.conf.
@@ -238,6 +238,9 @@ class Restart(LaterStep):
 
     def apply(self, target: Sentinel) -> None:
         quorate = [name for name in target.state.monitors if not topology.check_quorum(target.client, name)]
+        # A Sentinel without a quorum, or one that has yet to follow the instances to TLS, may need the restart to work.
+        if not isinstance(self, RestartForTls):
+            _wait_until_restart_is_safe(target, quorate)
         target.client.execute_command("SENTINEL", "FLUSHCONFIG")
         require_active_run()
         systemd.run_systemctl("stop", self.unit)
@@ -260,6 +263,37 @@ class RestartForTls(Restart):
     """Follows the instances to or from TLS, regardless of redis_restart_policy."""
 
     phase = "move"
+
+
+def _wait_until_restart_is_safe(target: Sentinel, names: Collection[str]) -> None:
+    """Raise RuntimeError if other Sentinels stay down, so that a failover of a named monitor depends on this one."""
+    monitored = [each for each in target.spec.deployments if each.name in names]
+    if down := wait.until_empty(
+        lambda: {host for each in monitored for host in _list_missing_voters(target, each)}, QUORUM_TIMEOUT_SECONDS
+    ):
+        raise RuntimeError(
+            Finding(
+                "SENTINEL_RESTART_UNSAFE",
+                f"a failover would be impossible without this Sentinel, because Sentinel on {', '.join(sorted(down))} "
+                "does not respond",
+                "Start it or replace its machine (docs/recovery/replace-machine.md), and rerun. To apply the other "
+                "changes first, run with -e redis_restart_policy=report",
+            )
+        )
+
+
+def _list_missing_voters(target: Sentinel, monitored: MonitoredDeployment) -> list[str]:
+    """Return the hosts whose Sentinel is down, or [] if enough others remain for a failover without this one."""
+    flags = topology.list_replicas_or_sentinels(target.client, "SENTINELS", monitored.name)
+    down = [
+        peer.host
+        for peer in monitored.sentinels
+        if {*flags.get(peer.endpoint, [])} & {*DOWN_FLAGS}
+        # A peer that has restarted with a new password or certificate may reject only this Sentinel.
+        and not topology.query_sentinel_state(peer, monitored.name, target.spec.passwords).is_reachable
+    ]
+    voters = len(monitored.sentinels)
+    return down if voters - len(down) - 1 < max(monitored.quorum, voters // 2 + 1) else []
 
 
 def _reconnect(spec: SentinelSpec) -> Client:
