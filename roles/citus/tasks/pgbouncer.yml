@@ -5,6 +5,19 @@
     requires_packages: true
   register: __citus_pgbouncer_configured
 
+# A package applies presets only at its first installation, which leaves existing services alone.
+- name: Keep new packages from enabling their services
+  cistern.core.managed_files:
+    files:
+      - path: /run/systemd/system-preset/00-cistern-pgbouncer.preset
+        owner: root
+        group: root
+        mode: "0644"
+        content: |
+          disable pgbouncer.service
+  changed_when: false
+  when: __citus_pgbouncer_configured.missing != [] and not ansible_check_mode
+
 - name: Install PgBouncer without starting the package's default instance
   ansible.builtin.apt:
     name: "{{ __citus_pgbouncer_configured.missing }}"
@@ -13,6 +26,13 @@
     lock_timeout: 600
   environment: {SYSTEMD_OFFLINE: "1"}
   when: __citus_pgbouncer_configured.missing != [] and (not ansible_check_mode or __citus_pgbouncer_configured.versions_unknown_reason == '')
+
+- name: Remove the temporary systemd preset
+  ansible.builtin.file:
+    path: /run/systemd/system-preset/00-cistern-pgbouncer.preset
+    state: absent
+  changed_when: false
+  when: __citus_pgbouncer_configured.missing != [] and not ansible_check_mode
 
 - name: Configure PgBouncer after installing the package
   cistern.core.systemd_units:

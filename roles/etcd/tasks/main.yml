@@ -4,6 +4,19 @@
 - name: Provision etcd
   any_errors_fatal: true
   block:
+    # A package applies presets only at its first installation, which leaves existing services alone.
+    - name: Keep new packages from enabling their services
+      cistern.core.managed_files:
+        files:
+          - path: /run/systemd/system-preset/00-cistern-etcd.preset
+            owner: root
+            group: root
+            mode: "0644"
+            content: |
+              disable etcd.service
+      changed_when: false
+      when: __etcd_state.needs_package and not ansible_check_mode
+
     - name: Install etcd without starting the package's instance
       ansible.builtin.apt:
         name: [etcd-server, python3-cryptography]
@@ -14,6 +27,13 @@
       environment: {SYSTEMD_OFFLINE: "1"}
       # In check mode, a new machine may have no package lists.
       when: (__etcd_state.needs_package or __etcd_state.needs_signature) and not ansible_check_mode
+
+    - name: Remove the temporary systemd preset
+      ansible.builtin.file:
+        path: /run/systemd/system-preset/00-cistern-etcd.preset
+        state: absent
+      changed_when: false
+      when: __etcd_state.needs_package and not ansible_check_mode
 
     - name: Disable the package's instance
       ansible.builtin.systemd_service:

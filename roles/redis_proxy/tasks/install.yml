@@ -5,6 +5,19 @@
     fail_if_refused: true
   register: __redis_proxy_prepared
 
+# A package applies presets only at its first installation, which leaves existing services alone.
+- name: Keep new packages from enabling their services
+  cistern.core.managed_files:
+    files:
+      - path: /run/systemd/system-preset/00-cistern-haproxy.preset
+        owner: root
+        group: root
+        mode: "0644"
+        content: |
+          disable haproxy.service
+  changed_when: false
+  when: "'haproxy' in __redis_proxy_prepared.missing and not ansible_check_mode"
+
 - name: Install the packages without starting the package's HAProxy service
   ansible.builtin.apt:
     name: "{{ __redis_proxy_prepared.missing }}"
@@ -14,6 +27,13 @@
   environment: {SYSTEMD_OFFLINE: "1"}
   # In check mode, a new machine may have no package lists.
   when: __redis_proxy_prepared.missing != [] and not ansible_check_mode
+
+- name: Remove the temporary systemd preset
+  ansible.builtin.file:
+    path: /run/systemd/system-preset/00-cistern-haproxy.preset
+    state: absent
+  changed_when: false
+  when: "'haproxy' in __redis_proxy_prepared.missing and not ansible_check_mode"
 
 - name: Disable the HAProxy service that this run has installed
   ansible.builtin.systemd_service:
