@@ -33,8 +33,8 @@ def has_run_ended() -> bool:
 def require_active_run() -> None:
     """Raise RunEnded if the playbook run has ended.
 
-    Call this after the last wait before a disruptive action. Never call it while a server is stopped or its writes are
-    paused, or in a rollback.
+    Call this after the last wait before a disruptive action. Never call it in a rollback. While a server is stopped or
+    its writes are paused, the caller must catch RunEnded and roll back.
     """
     if has_run_ended():
         raise RunEnded(Finding("HOST_RUN_ENDED", "The playbook run ended before this step began", "Rerun the playbook"))

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 
 from ..host import files, fs, lock, packages, safety
 from ..host.findings import Finding
+from ..host.interruption import require_active_run
 from ..host.steps import WriteFile, apply_steps, require_convergence
 from . import observe, validate
 from .plan import plan_unit_changes, summarize_steps
@@ -53,6 +54,7 @@ def _apply(
     health = observe.find_failed_units(spec)
     validate.validate_files_before_install(validate.select_validation_commands(spec, steps), spec.files, check_mode)
     if steps and not check_mode:
+        require_active_run()
         begin_changes()
         apply_steps(steps, spec, (OSError, RuntimeError, KeyError))
         # Skip each `check_command` during verification: newly loaded state may still await confirmation.

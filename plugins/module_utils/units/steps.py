@@ -8,6 +8,7 @@ from dataclasses import dataclass
 
 from ..host import fs, systemd, wait
 from ..host.findings import Finding
+from ..host.interruption import require_active_run
 from ..host.safety import HARMLESS, Step
 from .observe import request_url
 from .spec import COMMAND_TIMEOUT_SECONDS
@@ -93,6 +94,8 @@ class RestartUnit(UnitsStep):
         return f"restart {self.unit}"
 
     def apply(self, target: object) -> None:
+        # The next run finds that the unit's files are newer than its process.
+        require_active_run()
         systemd.run_systemctl("restart", self.unit)
 
 

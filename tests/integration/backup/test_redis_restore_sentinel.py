@@ -6,6 +6,7 @@ import types
 import background
 import pytest
 import redis
+from ansible_collections.cistern.core.plugins.module_utils.host import interruption
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import Client
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.steps import SaveCurrentData, WaitForReplicas
 from contents import dump_keys, write_mixed_keys
@@ -128,6 +129,24 @@ def test_refused_restore_leaves_the_data_unchanged(job, primary, data, assert_se
     finally:
         primary.call("CONFIG", "SET", "maxmemory", limit, "maxmemory-policy", policy)
     assert_serves(data.damaged)
+
+
+@pytest.mark.parametrize("last_step", [SaveCurrentData, WaitForReplicas])
+def test_ended_run_rolls_back_unless_the_data_is_already_replaced(job, data, assert_serves, monkeypatch, last_step):
+    apply = last_step.apply
+
+    def end_run(step, run):
+        monkeypatch.setattr(interruption, "has_run_ended", lambda: True)
+        apply(step, run)
+
+    monkeypatch.setattr(last_step, "apply", end_run)
+    if last_step is SaveCurrentData:
+        with raises(ModuleFailed, "HOST_RUN_ENDED", "RESTORE_ROLLED_BACK"):
+            job.restore()
+        assert_serves(data.damaged)
+    else:
+        job.restore()
+        assert_serves(data.backed_up)
 
 
 def kill_before_saving():

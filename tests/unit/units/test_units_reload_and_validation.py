@@ -1,15 +1,16 @@
 """Reloading units, and validating new files before they replace the current ones."""
 
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host import interruption, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.files import File, FileState
 from ansible_collections.cistern.core.plugins.module_utils.host.steps import WriteFile
 from ansible_collections.cistern.core.plugins.module_utils.host.systemd import UnitState
-from ansible_collections.cistern.core.plugins.module_utils.units import validate
+from ansible_collections.cistern.core.plugins.module_utils.units import apply, validate
 from ansible_collections.cistern.core.plugins.module_utils.units.observe import UnitsState
 from ansible_collections.cistern.core.plugins.module_utils.units.plan import plan_unit_changes
 from ansible_collections.cistern.core.plugins.module_utils.units.spec import Check, Unit, UnitsSpec
-from ansible_collections.cistern.core.plugins.module_utils.units.steps import StartUnit
+from ansible_collections.cistern.core.plugins.module_utils.units.steps import RestartUnit, StartUnit
 from messages import Message, raises
 
 OWNER = ("root", "root", "0644")
@@ -99,3 +100,14 @@ def test_missing_config_validator_is_tolerated_only_in_check_mode():
     validate.validate_files_before_install(missing, WANTED, True)
     with raises(Refused, "FILE_VALIDATOR_MISSING", "no-such-program"):
         validate.validate_files_before_install(missing, WANTED, False)
+
+
+@pytest.mark.parametrize("completed", [0, 1])
+def test_ended_run_begins_no_changes_and_no_further_restart(monkeypatch, completed):
+    calls = []
+    monkeypatch.setattr(apply, "plan_unit_changes", lambda *_args: [StartUnit("a.service"), RestartUnit("b.service")])
+    monkeypatch.setattr(systemd, "run_systemctl", lambda *args: calls.append(args))
+    monkeypatch.setattr(interruption, "has_run_ended", lambda: len(calls) >= completed)
+    with pytest.raises(interruption.RunEnded):
+        apply._apply(UnitsSpec([]), None, apply.UnitsResult(), False, lambda: None)
+    assert len(calls) == completed

@@ -12,6 +12,7 @@ from typing import Generic, TypeVar
 from ...host import fs, safety
 from ...host.errors import Failed, LosesData, Refused
 from ...host.findings import Finding
+from ...host.interruption import RunEnded, require_active_run
 from ...host.programs import BackupJobRunner, SizeDrop
 from ...host.quoting import format_extra_variable
 from ..backups import Backup, FetchRequest
@@ -65,10 +66,15 @@ class BaseRun(abc.ABC, Generic[State, Self]):
             for path in (self.jobs.downloads, self.directory):
                 self.cleanup.callback(fs.rmtree, path, ignore_errors=True)
             try:
+                may_stop = True
                 for step in steps:
+                    if may_stop:
+                        require_active_run()
+                    # Once the data is being replaced, only the remaining steps make the deployment writable again.
+                    may_stop = may_stop and safety.Effect.DESTROYS_DATA not in step.hazard.effects
                     self._apply_step(step)
                     self.report(step)
-            except (*ERRORS, Failed, Refused, RuntimeError) as error:
+            except (*ERRORS, Failed, Refused, RuntimeError, RunEnded) as error:
                 if isinstance(error, LosesData) and step is steps[0]:
                     raise
                 cause = Finding.from_error("RESTORE_FAILED", error)
