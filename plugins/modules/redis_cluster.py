@@ -58,7 +58,7 @@ options:
     default: ''
   stop: {description: Only stop a running slot migration after its current slots., type: bool, default: false}
   poll: {description: Seconds between progress reports of a slot migration., type: int, default: 10}
-  timeout: {description: Time limit for slot migration in seconds., type: int, default: 86400}
+  timeout: {description: Seconds after which a migration that moves no slot fails., type: int, default: 86400}
   total: {description: Total number of slots to migrate. Set by the action plugin., type: int, default: 0}
 """
 EXAMPLES = r"""
@@ -78,7 +78,7 @@ EXAMPLES = r"""
 RETURN = r"""
 steps: {description: "The steps that were applied, or would be in check mode.", type: list, returned: always}
 notes: {description: Notices for the operator., type: list, returned: always}
-progress: {description: "Progress, as C(message) and C(follow).", type: dict, returned: during a slot migration}
+progress: {description: "C(message), C(follow) and C(position).", type: dict, returned: during a slot migration}
 """
 
 OPTIONS = ClusterOptions

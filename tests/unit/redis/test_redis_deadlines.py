@@ -33,7 +33,17 @@ def test_restart_timeout_applies_only_to_the_shutdown_of_the_old_redis_process(s
 def test_unit_stuck_in_shutdown_times_out_instead_of_counting_as_stopped(stuck_unit, monkeypatch):
     monkeypatch.setattr(observe, "SHUTDOWN_WAIT_SECONDS", 0)
     with raises(Refused, "REDIS_SHUTDOWN_TIMEOUT", UNIT, PID):
-        observe._read_unit_state_after_shutdown(UNIT)
+        observe._read_unit_state_after_shutdown(UNIT, "")
+
+
+def test_earlier_shutdown_is_awaited_while_the_snapshot_grows(monkeypatch):
+    states = [systemd.UnitState(active="deactivating", pid=PID)] * 2 + [systemd.UnitState(active="inactive")]
+    stat = mock.Mock(side_effect=[mock.Mock(st_size=1), mock.Mock(st_size=2)])
+    monkeypatch.setattr(observe, "SHUTDOWN_WAIT_SECONDS", 0)
+    monkeypatch.setattr(systemd, "read_unit_state", mock.Mock(side_effect=states))
+    monkeypatch.setattr(steps.fs, "stat", stat)
+    assert observe._read_unit_state_after_shutdown(UNIT, 'dir "/data"\n').active == "inactive"
+    stat.assert_called_with(f"/data/temp-{PID}.rdb")
 
 
 def test_replica_synchronization_that_never_finishes_times_out(monkeypatch):

@@ -34,6 +34,8 @@ class Progress:
     # The module options that continue the migration.
     follow: dict[str, int]
     notes: list[str]
+    # The number of moved slots. Each new maximum restarts the timeout.
+    position: list[int]
 
 
 @dataclass(frozen=True)
@@ -192,7 +194,7 @@ class Convergence:
     def _report_progress(self, total: int) -> None:
         left = _count_moved_slots(self._plan(self.nodes.query_all_nodes()))
         message = Finding.step("CLUSTER_MIGRATION_PROGRESS", f"{max(0, total - left)} of {total} slots have moved")
-        self._progress = Progress(str(message), {"total": total}, self.result.notes)
+        self._progress = Progress(str(message), {"total": total}, self.result.notes, position=[total - left])
 
     def _clear_slot_migration_states(self) -> None:
         """Clear the MIGRATING and IMPORTING state of slots after the operator stops a rebalance.

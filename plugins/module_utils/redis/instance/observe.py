@@ -34,7 +34,7 @@ def read_instance_state(spec: InstanceSpec, link: Link, seconds: float = FAILOVE
     link.client = None
     state = InstanceState(
         files=files.read_file_states(file.path for file in [spec.conf, *spec.files]),
-        unit=_read_unit_state_after_shutdown(spec.unit),
+        unit=_read_unit_state_after_shutdown(spec.unit, spec.conf_text),
         kernel=kernel.read_kernel_settings(spec.kernel),
         is_container=kernel.is_container(),
         users_without_password=acl.list_users_needing_password_file(spec.users),
@@ -58,12 +58,16 @@ def read_instance_state(spec: InstanceSpec, link: Link, seconds: float = FAILOVE
     return _add_other_members(spec, spec.deployment, state, link.client, seconds)
 
 
-def _read_unit_state_after_shutdown(unit: str) -> systemd.UnitState:
+def _read_unit_state_after_shutdown(unit: str, conf_text: str) -> systemd.UnitState:
     """Return the state of a systemd unit, after waiting for any shutdown in progress to finish.
 
     During a shutdown, the server is neither running nor stopped.
     """
-    for _elapsed in wait.poll(SHUTDOWN_WAIT_SECONDS, 0.5):
+
+    def read_size() -> int:
+        return persistence.measure_final_snapshot(configuration.get_directive_value(conf_text, "dir", ""), state.pid)
+
+    for _elapsed in wait.poll_while_progressing(read_size, SHUTDOWN_WAIT_SECONDS, 0.5):
         state = systemd.read_unit_state(unit)
         if state.active != "deactivating" or not state.pid:
             break

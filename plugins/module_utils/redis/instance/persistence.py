@@ -176,6 +176,13 @@ def save_data_before_restart(client: Client, unit: str, old: Settings, new: Sett
         ) from error
 
 
+def measure_final_snapshot(directory: str, pid: int) -> int:
+    """Return the bytes of the snapshot that a stopping server is writing (rdbSave in src/rdb.c), or 0."""
+    with contextlib.suppress(OSError, fs.UnsafePath), fs.as_user(flavors.USER):
+        return fs.stat(f"{directory}/temp-{pid}.rdb").st_size
+    return 0
+
+
 def needs_safety_copy(state: InstanceState, has_confirmed_risks: bool) -> bool:
     """Whether the RDB and AOF files must be copied before the change is applied.
 

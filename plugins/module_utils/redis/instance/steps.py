@@ -615,12 +615,10 @@ def _follow_slow_load(target: Instance) -> Iterator[None]:
 
 
 def _wait_for_final_save(unit: str, pid: int, directory: str, stall_seconds: float) -> bool:
-    """Wait while a stopping server writes its snapshot (rdbSave in src/rdb.c). Return whether it has exited."""
+    """Wait while a stopping server writes its snapshot. Return whether it has exited."""
 
     def read_size() -> int:
-        with contextlib.suppress(OSError, fs.UnsafePath), fs.as_user(flavors.USER):
-            return fs.stat(f"{directory}/temp-{pid}.rdb").st_size
-        return 0
+        return persistence.measure_final_snapshot(directory, pid)
 
     if systemd.read_unit_state(unit).pid != pid:
         return True
