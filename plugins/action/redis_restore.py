@@ -2,11 +2,14 @@
 
 from ..module_utils.host.findings import Finding
 from ..plugin_utils.ansible_compat import TaskData, Variables
-from ..plugin_utils.common.action import ReportingAction
+from ..plugin_utils.redis.progress import RedisProgressAction
 
 
-class ActionModule(ReportingAction):
+class ActionModule(RedisProgressAction):
     def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
+        # Without a local host, all instances are queried at the addresses in `deployment`, as the restore does.
+        self._login = {"host": "", "addresses": [], "port": 0}
+        self._login |= {name: args[name] for name in ("deployment", "password", "sentinel_passwords") if name in args}
         result = super().execute(args, task_vars)
         transfer = result.get("transfer")
         # The role connects to this host, and sends its backup to the current one.

@@ -65,6 +65,16 @@ def read_recovery_work(path: str) -> Work | None:
     return Work("starting")
 
 
+def describe_work(path: str) -> str:
+    """Return the progress of a crash recovery or of a copy into this directory as a phrase, or ""."""
+    if (work := read_recovery_work(path)) and work.done:
+        return f"replaying WAL segment {work.done:024X}"
+    # pg_basebackup and pgBackRest write pg_control last.
+    if not fs.exists(f"{path}/global/pg_control") and (copied := measure_table_bytes(path)):
+        return Work("copying tables", done=copied).describe()
+    return ""
+
+
 def measure_table_bytes(path: str) -> int:
     """Return the size of the databases in all tablespaces. It excludes WAL, which the application's writes add."""
     return _sum_file_sizes(f"{path}/base", depth=2) + _sum_file_sizes(f"{path}/pg_tblspc", depth=4)

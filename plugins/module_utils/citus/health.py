@@ -18,6 +18,7 @@ class HealthSpec(Connection):
 
     nodes: list[Node] = field(default_factory=list)
     timeout: int = 10
+    progress_of: str = ""
 
 
 @dataclass(frozen=True)
@@ -26,6 +27,7 @@ class HealthResult:
 
     health: list[Finding] = field(default_factory=list)
     scope: str = "Citus"
+    work: str = ""
 
 
 def evaluate_health(topology: Topology, hosts: Mapping[str, str]) -> list[Finding]:

@@ -5,7 +5,7 @@ import time
 from unittest import mock
 
 import pytest
-from ansible_collections.cistern.core.plugins.action import redis_config
+from ansible_collections.cistern.core.plugins.action import redis_config, redis_restore
 from ansible_collections.cistern.core.plugins.module_utils.doctor.redis import count_full_syncs
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import apply
 from local_deployment import Deployment
@@ -65,6 +65,9 @@ def test_reports_progress_and_repeated_synchronizations(cache):
     )
     line = redis_config.ActionModule.describe_progress(action, {})
     assert primary.name in line and replica.name in line and "%" in line
+    # A restore names no local instance.
+    action._login |= {"host": "", "addresses": [], "port": 0}
+    assert primary.name in redis_restore.ActionModule.describe_progress(action, {})
 
 
 def test_buffers_follow_maxmemory_unless_the_backlog_would_block_writes(cache):
