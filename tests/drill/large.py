@@ -6,7 +6,9 @@ or exceeds its limits. The output of the playbooks goes to lab/.state/drill-larg
 """
 
 import argparse
+import contextlib
 import datetime
+import itertools
 import os
 import subprocess
 import sys
@@ -64,6 +66,21 @@ class Writer(Background):
                 self.client.connection_pool.disconnect()
 
 
+def describe_largest_processes(cgroup: Path) -> str:
+    """List processes by anonymous memory. A fork, such as redis-rdb-bgsave, includes the pages that it shares."""
+    pids = []
+    for directory, _directories, _files in os.walk(cgroup):
+        with contextlib.suppress(OSError):
+            pids += Path(directory, "cgroup.procs").read_text().split()
+    found = []
+    for pid in pids:
+        with contextlib.suppress(OSError, IndexError):  # The process has exited.
+            kilobytes = int(Path(f"/proc/{pid}/status").read_text().split("RssAnon:")[1].split()[0])
+            program = Path(f"/proc/{pid}/cmdline").read_text(errors="replace").replace("\0", " ").split()[0]
+            found.append((kilobytes >> 10, Path(program).name))
+    return ", ".join(f"{name} {size} MB" for size, name in sorted(found, reverse=True)[:6])
+
+
 class MemorySampler(Background):
     """Records the highest memory use of any machine in bytes: anonymous and shared memory, without the page cache."""
 
@@ -72,18 +89,33 @@ class MemorySampler(Background):
         names = [machine.vars["lab_container"] for machine in machines]
         cgroups = faults.run_podman("inspect", "--format", "{{.State.CgroupPath}}", *names).split()
         root = "/sys/fs/cgroup/memory" if Path("/sys/fs/cgroup/memory").exists() else "/sys/fs/cgroup"
-        self.files = [Path(f"{root}{cgroup}/memory.stat") for cgroup in cgroups]
-        self.peak = self._sample()
+        self.cgroups = {name: Path(f"{root}{cgroup}") for name, cgroup in zip(names, cgroups, strict=True)}
+        self.began = time.monotonic()
+        self.peaks = dict.fromkeys(names, 0)
+        # {machine: the time of its peak, and its largest processes then}
+        self.details: dict[str, str] = {}
+        self._sample()
 
-    def _sample(self) -> int:
-        stats = [dict(map(str.split, file.read_text().splitlines())) for file in self.files]
-        # The names in cgroup v2 and v1.
-        names = ("anon", "shmem") if "anon" in stats[0] else ("total_rss", "total_shmem")
-        return max(sum(int(stat[name]) for name in names) for stat in stats)
+    @property
+    def peak(self) -> int:
+        return max(self.peaks.values())
+
+    def _sample(self) -> None:
+        for machine, cgroup in self.cgroups.items():
+            stat = dict(map(str.split, (cgroup / "memory.stat").read_text().splitlines()))
+            # The names in cgroup v2 and v1.
+            names = ("anon", "shmem") if "anon" in stat else ("total_rss", "total_shmem")
+            anonymous, shared = (int(stat[name]) for name in names)
+            if anonymous + shared > self.peaks[machine]:
+                self.peaks[machine] = anonymous + shared
+                self.details[machine] = (
+                    f"  {machine}: {self.peaks[machine] >> 20} MB ({shared >> 20} MB shared) after "
+                    f"{time.monotonic() - self.began:.0f} s: {describe_largest_processes(cgroup)}"
+                )
 
     def _run(self) -> None:
         while not self._stop.wait(0.1):
-            self.peak = max(self.peak, self._sample())
+            self._sample()
 
 
 class Drill:
@@ -145,12 +177,14 @@ class Drill:
             ended = time.monotonic()
             wait_for(lambda: writer.acknowledged[-1] > ended, 60)
         gap = find_longest_gap(writer.acknowledged, writer.acknowledged[0], writer.acknowledged[-1])[0]
+        paused, _resumed = max(itertools.pairwise(writer.acknowledged), key=lambda pair: pair[1] - pair[0])
         ratio = memory.peak / self.size
         has_passed = ratio < MAX_RESTORE_MEMORY_RATIO if is_restore else gap <= MAX_GAP_SECONDS
         self.has_passed &= has_passed
         title += "" if has_passed else " (**above its limit**)"
         row = f"| {title} | {ended - began:.0f} s | {gap:.1f} s | {memory.peak >> 20:,} MB | {ratio:.2f} |"
-        print(row, flush=True)
+        print(row, *memory.details.values(), sep="\n")
+        print(f"  The longest write gap began after {paused - memory.began:.0f} s.", flush=True)
         return row
 
     def run_operations(self) -> Iterator[str]:
