@@ -48,6 +48,8 @@ class Facts:
     versions_unknown_reason: str = ""
     # None without claims.
     usage: Usage | None = None
+    # {unit: limit} for the running services that may use less than memory_mb.
+    unit_memory_mb: dict[str, int] = field(default_factory=dict)
 
 
 def gather_host_facts(names: Sequence[str], paths: Iterable[str], claims: Claims | None = None) -> Facts:
@@ -59,6 +61,7 @@ def gather_host_facts(names: Sequence[str], paths: Iterable[str], claims: Claims
         distribution=release.get("ID", "").capitalize(),
         release=release.get("VERSION_CODENAME", ""),
         memory_mb=read_memory_mb(),
+        unit_memory_mb={unit: size >> 20 for unit, size in memory.read_unit_limits().items()},
         cores=len(os.sched_getaffinity(0)),
         container=kernel.is_container(),
         packages=installed,

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import re
 from collections.abc import Iterable, Iterator
@@ -23,6 +24,20 @@ class _Limit(NamedTuple):
 def read_total_bytes() -> int:
     """Return the machine's memory, or the cgroup limit that applies to all services if that is lower."""
     return min([_read_meminfo("MemTotal"), *(limit.size for limit in _read_limits([SERVICES]))])
+
+
+def read_unit_limits() -> dict[str, int]:
+    """Return {unit: bytes} for the running services whose MemoryMax, or that of their slice, is below the total."""
+    total = read_total_bytes()
+    found = {}
+    for root in (CGROUPS, f"{CGROUPS}/memory"):
+        # The instances of a template unit have a slice of their own.
+        for path in (*fs.glob(f"{root}{SERVICES}/*.service"), *fs.glob(f"{root}{SERVICES}/*.slice/*.service")):
+            with contextlib.suppress(OSError):  # The service has just stopped.
+                size = min((limit.size for limit in _read_limits([path.removeprefix(root)])), default=total)
+                if size < total:
+                    found[os.path.basename(path)] = size
+    return found
 
 
 def read_available_bytes() -> int:

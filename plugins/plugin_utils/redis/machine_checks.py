@@ -131,8 +131,9 @@ def check_memory(spec: Spec, observed: Observed) -> Iterator[Finding]:
             if limit >= total:
                 problem = f"{limit} MiB exceeds the memory of {address} ({total} MiB)"
                 yield affect(Finding("REDIS_MAXMEMORY_EXCEEDS_RAM", problem, "Lower it", "maxmemory"), [name])
-        need = sum(limits[each.name] * (100 + each.memory_headroom_percent) // 100 for each in instances)
-        need += sum(buffers.estimate_extra_mb(each.directives) for each in instances if each.mode.linked)
+        for each in instances:
+            yield from _check_unit_memory(each, observed.get(each.name))
+        need = sum(map(_estimate_memory_mb, instances))
         if need > total > max(limits.values()):
             is_error = any(each.insufficient_memory_action == "refuse" for each in instances)
             finding = Finding(
@@ -144,6 +145,28 @@ def check_memory(spec: Spec, observed: Observed) -> Iterator[Finding]:
                 Severity.CRITICAL if is_error else Severity.WARNING,
             )
             yield affect(finding, limits)
+
+
+def _estimate_memory_mb(instance: Instance) -> int:
+    extra = buffers.estimate_extra_mb(instance.directives) if instance.mode.linked else 0
+    return (instance.maxmemory >> 20) * (100 + instance.memory_headroom_percent) // 100 + extra
+
+
+def _check_unit_memory(instance: Instance, observed: RedisObservation | None) -> Iterator[Finding]:
+    limit = observed.facts.unit_memory_mb.get(instance.unit) if observed else None
+    need = _estimate_memory_mb(instance)
+    if limit is None or need <= limit:
+        return
+    is_exceeded = instance.maxmemory >> 20 >= limit
+    finding = Finding(
+        "REDIS_MAXMEMORY_EXCEEDS_RAM" if is_exceeded else "REDIS_MEMORY_OVERCOMMITTED",
+        f"the server may need {need} MiB including headroom and replica buffers, but systemd limits "
+        f"{instance.unit} to {limit} MiB",
+        "Lower maxmemory, or raise MemoryMax of the unit or its slice",
+        "maxmemory",
+        Severity.CRITICAL if is_exceeded or instance.insufficient_memory_action == "refuse" else Severity.WARNING,
+    )
+    yield affect(finding, [instance.name])
 
 
 def check_flavors(spec: Spec, observed: Observed) -> Iterator[Finding]:

@@ -33,3 +33,18 @@ def test_cgroup_limits_lower_the_memory(tmp_path, monkeypatch, group, files, tot
     monkeypatch.setattr(memory, "PROC", str(tmp_path))
     monkeypatch.setattr(memory, "CGROUPS", str(tmp_path / "cgroup"))
     assert (memory.read_total_bytes(), memory.read_available_bytes()) == (total, available)
+
+
+@pytest.mark.parametrize(("root", "name"), [("", "memory.max"), ("memory", "memory.limit_in_bytes")])
+def test_units_are_limited_by_their_own_cgroup_and_their_slice(tmp_path, monkeypatch, root, name):
+    for group, limit in {
+        "a.service": 5000,
+        "b.service": 1 << 62,
+        "c.slice": 3000,
+        "c.slice/c@1.service": "max",
+    }.items():
+        directory = tmp_path / root / "system.slice" / group
+        directory.mkdir(parents=True)
+        (directory / name).write_text(f"{limit}\n")
+    monkeypatch.setattr(memory, "CGROUPS", str(tmp_path))
+    assert memory.read_unit_limits() == {"a.service": 5000, "c@1.service": 3000}

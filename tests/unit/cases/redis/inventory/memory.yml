@@ -98,3 +98,16 @@ warns_of_unlimited_memory_when_maxmemory_is_null:
   hosts: {a: {machine: m, says: {redis_host_config: {maxmemory: null}}, facts: {}}}
   warnings:
     - [REDIS_MAXMEMORY_UNLIMITED, maxmemory, 0, m, '[a]']
+
+rejects_maxmemory_above_the_limit_of_the_unit:
+  hosts: {a: {machine: m, facts: {unit_memory_mb: {redis-server.service: 256}}}}
+  errors:
+    - [REDIS_MAXMEMORY_EXCEEDS_RAM, maxmemory, [redis-server.service, 256 MiB], '[a]']
+
+requires_headroom_within_the_limit_of_the_unit:
+  hosts: {a: {machine: m, facts: {unit_memory_mb: {redis-server.service: 260}}}}
+  errors:
+    - [REDIS_MEMORY_OVERCOMMITTED, maxmemory, [redis-server.service, 260 MiB], '[a]']
+
+accepts_maxmemory_within_the_limit_of_the_unit:
+  hosts: {a: {machine: m, facts: {unit_memory_mb: {redis-server.service: 1024, other.service: 10}}}}
