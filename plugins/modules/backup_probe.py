@@ -38,7 +38,8 @@ options:
       directory: {description: The directory of a local repository., type: str, default: ''}
       state_file: {description: The file in which Redis backup jobs record their repository., type: str, default: ''}
   create: {description: Whether to create a missing remote restic repository., type: bool, default: false}
-  enforce: {description: Whether to fail on an error and to print a warning., type: bool, default: false}
+  enforce: {description: Whether to fail on an error., type: bool, default: false}
+  print_warnings: {description: Whether to print the warnings., type: bool, default: false}
 """
 EXAMPLES = r"""
 - name: Test changed backup settings
@@ -57,10 +58,11 @@ def main() -> None:
     module = AnsibleModule(OPTIONS, supports_check_mode=True)
     options = module.options
     findings = probe_changed_settings(options.repository, create=options.create and not module.check_mode)
-    for finding in findings if options.enforce else ():
-        if finding.is_critical:
+    for finding in findings:
+        if options.enforce and finding.is_critical:
             module.fail_json(finding)
-        module.warn(str(finding))
+        if options.print_warnings:
+            module.warn(str(finding))
     module.exit_json(changed=False, findings=findings)
 
 

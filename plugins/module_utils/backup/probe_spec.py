@@ -33,3 +33,4 @@ class ProbeOptions:
     repository: ProbeSpec
     create: bool = False
     enforce: bool = False
+    print_warnings: bool = False

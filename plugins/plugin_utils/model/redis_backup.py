@@ -58,6 +58,8 @@ class BackupTasks:
     # Whether the settings need a test before they are installed, and whether this host creates a new repository.
     needs_probe: bool
     creates_repository: bool
+    # False if the inspection has already reported the warnings of that test.
+    is_first_probe: bool
 
 
 @dataclass(frozen=True)
@@ -282,6 +284,7 @@ class Backup(RedisInstance):
             unit=self.job_unit,
             state=self.state_directory,
             needs_probe=needs_probe,
+            is_first_probe=observed is None,
             creates_repository=self.host == next((host for host in members if host in self["ansible_play_hosts"]), ""),
         )
 

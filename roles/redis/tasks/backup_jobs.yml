@@ -6,6 +6,7 @@
     repository: "{{ lookup('cistern.core.spec', 'redis.backup_probe') }}"
     create: "{{ __redis_backup.creates_repository }}"
     enforce: true
+    print_warnings: "{{ __redis_backup.is_first_probe }}"
   when: __redis_backup.needs_probe
   # The hosts of a deployment must keep using the same repository.
   any_errors_fatal: true
