@@ -24,7 +24,9 @@ QUERY_TIMEOUT_SECONDS = 120
 LOCK_RETRY_SECONDS = 2
 # Errors of restic 0.14 and 0.18, for all backends. "Is there a repository?" follows any error, so it is not used.
 ABSENT = re.compile(
-    r"unable to open config file.*(does not exist|no such file|not found|NoSuchBucket|\(404\))", re.IGNORECASE
+    r"repository does not exist: unable to open config file"
+    r"|unable to open config file.*(does not exist|no such file|not found|NoSuchBucket|\(404\))",
+    re.IGNORECASE,
 )
 # restic 0.18 does not create a missing bucket, and retries for 15 minutes.
 NO_BUCKET = re.compile(r"bucket does not exist|NoSuchBucket", re.IGNORECASE)
@@ -124,6 +126,8 @@ class Restic:
             "TMPDIR": state,
             # restic reads and prints local times, which are ambiguous when daylight saving time ends.
             "TZ": "UTC",
+            # restic shares the machine with a server that may be full. By default, Go lets the heap double.
+            "GOGC": "20",
             "RESTIC_REPOSITORY": self.repository,
             "RESTIC_PASSWORD_FILE": os.path.join(credentials, "repository.password"),
             "RESTIC_CACHE_DIR": os.path.join(state, "cache"),
@@ -218,7 +222,8 @@ def _classify_error(text: str, operation: str) -> BackupFailed:
     detail = _summarize_errors(text)
     if operation == "init" and re.search("already (exists|initialized)", detail):
         return AlreadyInitialized(Finding("BACKUP_RESTIC_FAILED", f"restic init failed: {detail}"))
-    if ABSENT.search(text) and not UNREACHABLE.search(text):
+    # Other lines may be an SSH server's banner, or errors that a retry has overcome.
+    if any(ABSENT.search(line) and not UNREACHABLE.search(line) for line in text.splitlines()):
         return NoRepository(
             Finding(
                 "BACKUP_REPOSITORY_MISSING",

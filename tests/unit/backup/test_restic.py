@@ -57,6 +57,8 @@ ABSENT = [
     f"Fatal: unable to open config file: Lstat: file does not exist{ASKS}",
     f"Fatal: unable to open config file: Stat: The specified key does not exist.{ASKS}",
     f"Fatal: unable to open config file: unexpected HTTP response (404): 404 Not Found{ASKS}",
+    f"Fatal: repository does not exist: unable to open config file: Stat: b2_download_file_by_name: 404: {ASKS}",
+    f"subprocess ssh: Authorized use only\nFatal: unable to open config file: Lstat: file does not exist{ASKS}",
 ]
 UNREACHABLE = [
     f"Fatal: unable to open config file: client.Head: {REFUSED}{ASKS}",
