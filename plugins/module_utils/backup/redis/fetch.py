@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 from dataclasses import replace
 
-from ...host import fs
+from ...host import fs, wait
 from ...host.findings import Finding
 from ...redis import key_filter, runtime
 from ...redis.backups import Backup, FetchRequest, FetchResult
-from ...redis.connection import query_info
+from ...redis.connection import query_info, redis
 from ..errors import BackupFailed
 from ..timestamps import format_timestamp
 from . import aof, rdb, take
@@ -20,6 +21,8 @@ from .temporary_server import MemoryLow, TemporaryServer, require_memory
 from .verify import check_files, download_snapshot, require_match_with_manifest
 
 DIRECTORY = "restore"
+# After this time, the download starts even if the server is still saving. A restore is urgent.
+SNAPSHOT_WAIT_SECONDS = 120
 MEMORY_REMEDY = "Restore all keys of a backup by its ID, which needs no temporary server, or add memory"
 
 
@@ -73,8 +76,18 @@ def _download(job: Job, request: FetchRequest, directory: str) -> Backup:
     if request.part is not None:
         found = _find_shard_snapshot(found, request.part)
     fs.rmtree(directory, ignore_errors=True)
+    _wait_for_running_snapshot(job)
     download_snapshot(restic, found, directory)
     return found
+
+
+def _wait_for_running_snapshot(job: Job) -> None:
+    """Under writes, a snapshot's copy-on-write memory peaks at its end. Avoid adding restic's memory to that peak."""
+    with contextlib.suppress(BackupFailed, OSError, redis.RedisError):
+        client = job.connect()
+        wait.until(
+            lambda: not query_info(client, "persistence").is_set("rdb_bgsave_in_progress"), SNAPSHOT_WAIT_SECONDS, 0.2
+        )
 
 
 def _require_no_module_data(job: Job, found: Backup, manifest: Manifest, missing: set[str]) -> None:
