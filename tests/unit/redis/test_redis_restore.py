@@ -207,6 +207,8 @@ class Server:
     def execute_command(self, *words):
         if words == ("CONFIG", "GET", "save"):
             return ["save", self.world.have.settings.get("save", "")]
+        if words == ("CONFIG", "GET", "repl-diskless-load"):
+            return [words[2], "swapdb" if self.name == "redis3" else "disabled"]
         if words == ("CONFIG", "GET", REPLICAS):
             return [REPLICAS, self.world.settings[REPLICAS]]
         return self.world.do(self.name, words)
@@ -410,7 +412,8 @@ FAILOVER_SUSPENDED = [(each, f"{DOWN} 1000005000") for each in (S1, S2, S3)]
 FAILOVER_RESUMED = [(each, f"{DOWN} 5000") for each in (S1, S2, S3)]
 LOADED = [("redis1", f"REPLICAOF 127.0.0.1 {PORT}"), ("redis1", "REPLICAOF NO ONE")]
 FETCHED = [("program", "fetch 3810fb4c"), ("source", "begin")]
-WRITTEN = [(f"redis{number}", "BGSAVE") for number in (1, 2, 3)]
+# redis2 keeps the file of its synchronization.
+WRITTEN = [("redis1", "BGSAVE"), ("redis3", "BGSAVE")]
 WRITES_RESUMED = [WRITE_GATE["take"], ("redis1", "CONFIG REWRITE")]
 
 

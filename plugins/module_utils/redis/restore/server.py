@@ -109,8 +109,8 @@ def has_data(client: Client) -> bool:
     return bool(client.info("keyspace").keys or client.info("memory").is_set("number_of_libraries"))
 
 
-def persist_data_to_disk(client: Client) -> None:
-    """Wait for any AOF rewrite, and save an RDB snapshot if snapshots are enabled.
+def persist_data_to_disk(client: Client, has_snapshot: bool = False) -> None:
+    """Wait for any AOF rewrite, and save an RDB snapshot if snapshots are enabled, unless it `has_snapshot`.
 
     Otherwise the server would load the data from before the restore at its next start.
     """
@@ -121,7 +121,7 @@ def persist_data_to_disk(client: Client) -> None:
             break
     if is_busy or info.get_text("aof_last_bgrewrite_status", "ok") != "ok":
         raise Failed(Finding("RESTORE_AOF_REWRITE_FAILED", "a server cannot rewrite its append-only file; see its log"))
-    if client.execute_command("CONFIG", "GET", "save")[1]:
+    if not has_snapshot and client.execute_command("CONFIG", "GET", "save")[1]:
         runtime.save_snapshot(client)
 
 

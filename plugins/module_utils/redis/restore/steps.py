@@ -293,7 +293,11 @@ def _wait_until_synchronized_and_saved(run: Run) -> None:
         problem = f"replication is making no progress: {'; '.join(format_all(problems))}"
         raise Failed(Finding("REDIS_SYNC_TIMEOUT", problem))
     for endpoint in run.spec.deployment.hosts:
-        server.persist_data_to_disk(run.get_client(endpoint))
+        client = run.get_client(endpoint)
+        # The file of a synchronization becomes the snapshot (readSyncBulkPayload in src/replication.c). The primary's
+        # file still needs replacing, because it has the replication ID of the backup.
+        loads_from_disk = "disabled" in client.execute_command("CONFIG", "GET", "repl-diskless-load")
+        server.persist_data_to_disk(client, has_snapshot=loads_from_disk and endpoint != run.spec.me)
 
 
 @dataclass(frozen=True)
