@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import dataclasses
 import hashlib
+import itertools
 import os
 import re
 import secrets
@@ -32,6 +33,8 @@ ADMIN = ADMIN_USER
 REPLICA, SENTINEL = PREFIX + "replica", PREFIX + "sentinel"
 # The only user that can write during a cluster restore.
 RESTORE = PREFIX + "restore"
+# During a cluster restore, a disabled user with this prefix keeps the original permissions of each user.
+ORIGINAL_PREFIX = RESTORE + "-original-"
 # In the list of users to remove, matches every undeclared user.
 ALL = "*"
 # Cistern, replicas and Sentinels normally log in as this user, with redis_password.
@@ -139,6 +142,11 @@ def list_managed_users(names: Iterable[str], users: Iterable[User], former: Coll
 def parse_users(text: str) -> dict[str, list[str]]:
     """Return {name: list of rules} for the user lines in a configuration."""
     return {args[0]: args[1:] for key, args, _line in configuration.parse_directives(text) if key == "user" and args}
+
+
+def select_command_rules(words: Sequence[str]) -> list[str]:
+    """Return the command rules and selectors in a line of ACL LIST. They come last, and start with +@all or -@all."""
+    return list(itertools.dropwhile(lambda word: word not in ("+@all", "-@all"), words))
 
 
 def read_users(client: Client) -> dict[str, str]:

@@ -124,12 +124,20 @@ def test_latest_good_backup_is_retained_after_a_shard_is_emptied(cluster, jobs):
 @pytest.mark.parametrize("policy", ["allkeys-lru", "noeviction"])
 def test_full_cluster_is_restored_after_an_abandoned_restore(cluster, jobs, data, policy):
     job = jobs["feed1"]
+    for node in cluster.nodes:
+        node.call("ACL", "SETUSER", "undeclared", "reset", "on", ">secret", "~a:*", "+get", "+set", "(~b:* +del)")
+    users = [node.call("ACL", "LIST") for node in cluster.nodes]
     with (
         mock.patch.object(Sender, "send_keys", side_effect=OSError("failed")),
         raises(ModuleFailed, "RESTORE_INCOMPLETE"),
     ):
         job.restore(cistern_confirm="feed")
     cluster.deployment.converge()
+    for node, before in zip(cluster.nodes, users, strict=True):
+        # Resetting a user adds this default flag.
+        assert str(node.call("ACL", "LIST")).replace(" sanitize-payload", "") == str(before).replace(
+            " sanitize-payload", ""
+        )
 
     limit = 24 << 20
     for node in cluster.nodes:

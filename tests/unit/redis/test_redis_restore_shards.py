@@ -154,7 +154,9 @@ def test_unblocking_writes_after_a_restore_brings_back_the_original_acl_rules():
     write_gate.revoke_write_permissions()
     assert [words for _endpoint, words in nodes.commands] == [
         f"ACL SETUSER cistern-restore reset on >{write_gate.password} ~* +@write +select +ping",
+        "ACL SETUSER cistern-restore-original-default reset +@all",
         "ACL SETUSER default -@write",
+        "ACL SETUSER cistern-restore-original-app reset -@all +get +set (~x +@write)",
         "ACL SETUSER app clearselectors -@write",
     ]
     nodes.commands.clear()
@@ -162,7 +164,7 @@ def test_unblocking_writes_after_a_restore_brings_back_the_original_acl_rules():
     assert [words for _endpoint, words in nodes.commands] == [
         "ACL SETUSER default reset on #a1 ~* &* +@all",
         "ACL SETUSER app reset on #b2 ~app:* -@all +get +set (~x +@write)",
-        "ACL DELUSER cistern-restore",
+        "ACL DELUSER cistern-restore cistern-restore-original-default cistern-restore-original-app",
     ]
 
 

@@ -100,7 +100,7 @@ def _plan_default_user_switch(spec: InstanceSpec, state: InstanceState) -> list[
 def _plan_user_changes(state: InstanceState, running: Settings) -> list[InstanceStep]:
     """Return the steps that create, update or remove the managed ACL users, and update the ACL file if there is one."""
     planned: list[InstanceStep] = [*acl.plan_acl_user_changes(state.wanted, running)]
-    if running.get(acl.KEY + acl.RESTORE) and state.is_default_user_enabled:
+    if running.get(acl.KEY + acl.RESTORE):
         planned.insert(0, steps.AbandonRestore())
     if state.acl_file and running["aclfile"] != state.acl_file:
         return planned + plan_acl_file_update(state)

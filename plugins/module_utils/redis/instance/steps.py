@@ -322,10 +322,16 @@ class AbandonRestore(InstanceStep):
     code, hazard = "ACL_ABANDON_RESTORE", HARMLESS
 
     def describe(self) -> str:
-        return "abandon an unfinished restore, and allow the default user to write again"
+        return "abandon an unfinished restore, and allow the users to write again"
 
     def apply(self, target: Instance) -> None:
-        target.execute_acl_command("SETUSER", acl.DEFAULT, "+@write")
+        lines = [line.split(" ") for line in target.client.execute_command("ACL", "LIST")]
+        rules = {name: acl.select_command_rules(words) for _user, name, *words in lines}
+        # The declared users get the rules of the inventory.
+        for name in rules.keys() - {user.name for user in target.users}:
+            if original := rules.get(acl.ORIGINAL_PREFIX + name):
+                clear = ["clearselectors"] if any(word.startswith("(") for word in original) else []
+                target.execute_acl_command("SETUSER", name, *clear, *original)
 
 
 @dataclass(frozen=True)

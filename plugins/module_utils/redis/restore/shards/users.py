@@ -8,7 +8,7 @@ from collections.abc import Callable, Mapping
 from ... import acl
 from ...cluster.observe import Nodes
 
-# cistern.core.redis abandons a restore: it removes this user, and resets the users that it manages.
+# cistern.core.redis abandons a restore: it removes this user, and gives the others their permissions back.
 USER = acl.RESTORE
 # {user: rules}
 Rules = dict[str, list[str]]
@@ -17,7 +17,7 @@ Rules = dict[str, list[str]]
 def read_user_rules(nodes: Nodes, endpoint: str) -> Rules:
     """Return {name: rules} for a node's users, in a form that ACL SETUSER accepts."""
     lines = [line.split(" ") for line in nodes.command(endpoint, "ACL", "LIST")]
-    return {name: rules for _user, name, *rules in lines if name != USER}
+    return {name: rules for _user, name, *rules in lines if name != USER and not name.startswith(acl.ORIGINAL_PREFIX)}
 
 
 def is_write_blocked(nodes: Nodes, endpoint: str) -> bool:
@@ -51,6 +51,9 @@ class WriteBlock:
         rules = ["on", f">{self.password}", "~*", "+@write", "+select", "+ping"]
         self.nodes.command(endpoint, "ACL", "SETUSER", USER, "reset", *rules)
         for name, words in users.items():
+            # Only one host has the journal, but each host abandons a restore by itself.
+            original = acl.select_command_rules(words)
+            self.nodes.command(endpoint, "ACL", "SETUSER", acl.ORIGINAL_PREFIX + name, "reset", *original)
             # Selectors grant permissions independently of the user's root rules.
             more = ["clearselectors"] if any(word.startswith("(") for word in words) else []
             self.nodes.command(endpoint, "ACL", "SETUSER", name, *more, "-@write")
@@ -58,4 +61,4 @@ class WriteBlock:
     def _restore_permissions(self, endpoint: str, users: Rules) -> None:
         for name, words in users.items():
             self.nodes.command(endpoint, "ACL", "SETUSER", name, "reset", *words)
-        self.nodes.command(endpoint, "ACL", "DELUSER", USER)
+        self.nodes.command(endpoint, "ACL", "DELUSER", USER, *(acl.ORIGINAL_PREFIX + name for name in users))
