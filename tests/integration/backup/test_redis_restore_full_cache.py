@@ -1,12 +1,14 @@
 """Restoring a full cache on a machine without memory for a second copy, and abandoning a failed restore."""
 
 import time
+from pathlib import Path
 from unittest import mock
 
 import pytest
 import redis
 from ansible_collections.cistern.core.plugins.module_utils.redis import health
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore import server
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import users
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.steps import CompareData
 from contents import fill_cache
 from local_backups import build_backup_settings, install_backups
@@ -54,9 +56,46 @@ def test_full_cache_is_restored_without_a_second_copy(network, mode, size, polic
     for instance in deployment.instances:
         assert keys * 0.9 < instance.call("DBSIZE") <= keys
         assert not instance.call("KEYS", "stray:*")
+        snapshot = Path(instance.get_config("dir"), instance.get_config("dbfilename")).read_bytes()
+        assert snapshot.count(b"filler:") > keys * 0.9
+        assert snapshot.count(b"stray:") == 0
     key = client.randomkey()
     assert len(client.get(key)) == 2000
     assert client.delete(key)
+
+
+@pytest.mark.parametrize(("mode", "size", "policy"), [("standalone", 1, "noeviction"), ("sentinel", 3, "allkeys-lru")])
+def test_full_cache_is_restored_onto_empty_machines_of_the_same_size(network, mode, size, policy):
+    lost, jobs, client = deploy(network, size, mode, **{"maxmemory-policy": policy})
+    fill_cache(client)
+    assert client.wait(size - 1, 20000) == size - 1
+    values = set(client.mget(client.keys()[:100]))
+    keys = jobs["cache2" if size > 1 else "cache1"].run("take")["snapshot"]["keys"]
+    for each in lost.sentinels + lost.instances:
+        each.service.kill(power_loss=True)
+
+    deployment, jobs, client = deploy(network, size, mode, **{"maxmemory-policy": policy})
+    assert client.dbsize() == 0
+    assert not jobs["cache1"].restore().get("rollback_backup")
+    for instance in deployment.instances:
+        assert keys * (1 if policy == "noeviction" else 0.9) <= instance.call("DBSIZE") <= keys
+    assert len(values & {client.get(key) for key in client.scan_iter()}) > 70
+    assert client.delete(client.randomkey())
+
+
+def test_download_waits_for_a_running_snapshot(network):
+    _deployment, jobs, client = deploy(network)
+    client.set("key", 1)
+    job = jobs["cache1"]
+    job.run("take")
+    dest = job.host.path("/run/export")
+    dest.touch()
+    client.config_set("rdb-key-save-delay", 6_000_000)
+    client.bgsave()
+    job.host.run(
+        "redis_backup_export", {"unit": job.unit, "state": str(job.state), "dest": str(dest), "backup": "latest"}
+    )
+    assert not client.info("persistence")["rdb_bgsave_in_progress"]
 
 
 def test_verification_reports_which_check_it_made(network):
@@ -119,3 +158,16 @@ def test_abandoned_restore_does_not_select_the_next_backup(network):
     assert result["snapshot"]["id"] == new
     assert sorted(client.keys()) == ["new", "old"]
     assert Message("RESTORE_ROLLBACK_POINT", result["rollback_backup"]) in result["steps"]
+
+
+def test_abandoning_the_write_block_of_a_cluster_restores_undeclared_users(network):
+    deployment = Deployment(network).converge()
+    client = deployment.instances[0].client()
+    client.execute_command("ACL", "SETUSER", "app", "on", ">secret", "~a:*", "+get", "+set", "(~b:* +del)")
+    before = client.acl_list()
+    nodes = mock.Mock(command=lambda _endpoint, *words: client.execute_command(*words))
+    users.WriteBlock(nodes, {"": users.read_user_rules(nodes, "")}).revoke_write_permissions()
+    with pytest.raises(redis.exceptions.NoPermissionError):
+        client.set("key", 1)
+    deployment.converge()
+    assert client.acl_list() == before
