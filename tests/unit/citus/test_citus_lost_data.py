@@ -2,13 +2,14 @@
 
 import citus_specs
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.citus import membership
 from ansible_collections.cistern.core.plugins.module_utils.citus.inspection.spec import (
     CitusObservation,
     ClusterDrift,
     GroupMember,
     NodeDrift,
 )
-from ansible_collections.cistern.core.plugins.module_utils.citus.state import Metadata
+from ansible_collections.cistern.core.plugins.module_utils.citus.state import COORDINATOR, Metadata, Topology
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.facts import Facts
 from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
@@ -54,9 +55,11 @@ CLUSTERS = {
     "limit to empty worker": ({"c": EXCLUDED, "w1": EMPTY}, [["CITUS_MEMBERSHIP_UNKNOWN", "w1"]]),
     "limit to empty coordinator": ({"c": EMPTY, "w1": EXCLUDED, "w2": EXCLUDED}, ["CITUS_MEMBERSHIP_UNKNOWN"]),
     "swapped workers": ({"w1": member(2), "w2": member(1)}, ["CITUS_NODE_IDENTITY_MISMATCH"] * 2),
-    "swapped coordinator": ({"c": member(1), "w1": member(0)}, [["CITUS_NODE_IDENTITY_MISMATCH", "c"]]),
+    "swapped coordinator": ({"c": member(1), "w1": member(0)}, [["CITUS_NODE_IDENTITY_MISMATCH", "c", 0]]),
     "foreign worker added": ({"w3": member(1, ["x", "w3"])}, [["CITUS_NODE_FOREIGN", "w3", "x 5432"]]),
     "foreign worker in place": ({"w1": member(1, ["x", "y"])}, [["CITUS_NODE_FOREIGN", "w1"]]),
+    "unregistered worker with shards": ({"w3": member(3, sole_copies={"3": 1})}, [["CITUS_NODE_FOREIGN", "w3"]]),
+    "copy of the coordinator added": ({"w3": member(0)}, [["CITUS_NODE_FOREIGN", "w3"]]),
     "moved worker": ({"w2": EXCLUDED, "w3": member(2)}, [["CITUS_NODE_ADDRESS_CHANGED", "(3, 'w3', 5432)"]]),
 }
 
@@ -105,3 +108,14 @@ def test_refusals_of_the_coordinator_apply_unless_it_awaits_a_restore(replaces_d
     observed = {"c": CitusObservation(Facts(), node=node, cluster=ClusterDrift(True, refused=refusals))}
     found = check_for_lost_data([citus_specs.build_member("c", True)], observed, Provision(), [])
     assert found == (([], ["c"]) if replaces_data else (refusals, []))
+
+
+@pytest.mark.parametrize(("worker", "errors"), [(STOPPED, ["CITUS_MEMBERSHIP_UNKNOWN"]), (EXCLUDED, [])])
+def test_absent_worker_may_hold_the_cluster_only_if_it_was_observed(worker, errors):
+    assert check({"c": EMPTY, "w1": EMPTY, "w2": worker}, absent=["w2"]) == (parse_expected_messages(errors), [])
+
+
+@pytest.mark.parametrize(("shards", "expected"), [("1 2 3", True), ("1 2", False)])
+def test_cluster_is_intact_only_if_its_workers_have_their_shards(shards, expected):
+    topology = Topology(metadata={COORDINATOR: member(0), "w1 5432": member(1, shard_tables=shards)})
+    assert membership.are_all_nodes_up_with_their_shards(topology) is expected

@@ -35,6 +35,8 @@ def case(data, *peers, missing=(), **options):
     return Situation(data, list(peers), list(missing), **options)
 
 
+LARGER = replace(RESTARTED, keys=600)
+SUCCESSOR = primary(490, previous_id="x", fork_offset=150)
 CASES = {
     "current files": (case(NEWER, follower(RDB)), "START"),
     "newest of two replicas": (case(EMPTY, follower(RDB), follower(NEWER, "c")), "RECOVER c"),
@@ -70,6 +72,26 @@ CASES = {
     "expired keys": (case(RDB, primary(3, expired=490), is_replica=True), "JOIN b"),
     "missed two failovers": (case(RDB, primary(3, fork_offset=900, uptime=900), is_replica=True), "JOIN b"),
     "drained queue": (case(AOF, primary(0, uptime=900), is_replica=True), "JOIN b"),
+    "empty replica": (case(EMPTY, is_replica=True), "START"),
+    "replica of another primary": (case(RDB, Peer("b", EMPTY, is_primary=True), is_replica=True), "JOIN"),
+    "restarted primary lacks many keys": (case(replace(AOF, keys=100), primary(3), is_replica=True), "BLOCK"),
+    "restarted primary lacks a few keys": (case(replace(AOF, keys=99), primary(3), is_replica=True), "JOIN b"),
+    "cluster failover expected": (case(RDB, follower(NEWER), is_cluster=True), "WAIT"),
+    "cluster replica restarted": (case(RDB, follower(replace(NEWER, age=None)), is_cluster=True), "RECOVER b"),
+    "current files with Sentinel": (case(NEWER, follower(RDB), has_sentinels=True), "START"),
+    "unrelated primary with Sentinel": (case(RDB, primary(9), follower(RDB, "c"), has_sentinels=True), "JOIN"),
+    "peer promoted at offset 0": (case(AOF, primary(490, fork_offset=0, uptime=900)), "JOIN b"),
+    "peer was never promoted": (case(AOF, primary(490, uptime=900)), "BLOCK"),
+    "successor has all writes": (case(RDB, SUCCESSOR), "JOIN b"),
+    "run selects the primary": (case(RDB, SUCCESSOR, request=state.START), "START"),
+    "Sentinel overrules the run": (case(RDB, SUCCESSOR, request=state.START, has_sentinels=True), "JOIN b"),
+    "cluster overrules the run": (case(RDB, SUCCESSOR, request=state.START, is_cluster=True), "JOIN b"),
+    "one replica kept running": (case(RDB, follower(RDB), missing="c"), "START"),
+    "one replica restarted": (case(RDB, follower(replace(RDB, age=None)), missing="c"), "WAIT"),
+    "larger replica with a higher offset": (case(AOF, follower(replace(LARGER, offset=2))), "RECOVER b"),
+    "larger replica that loaded an AOF": (case(AOF, follower(replace(LARGER, offset=1))), "START"),
+    "larger replica after a clean shutdown": (case(replace(AOF, origin="complete"), follower(LARGER)), "START"),
+    "larger replica that the run compared": (case(AOF, follower(LARGER), request=state.START), "START"),
 }
 
 
@@ -89,6 +111,7 @@ def test_startup_check_decides_from_local_data_and_peer_state_whether_redis_may_
         (AOF, replace(AOF, keys=400), "a", False, ["REDIS_STOPPED_REPLICA_NEWER"]),
         (AOF, replace(AOF, keys=400, expired=100), "a", False, []),
         (replace(AOF, origin="complete"), replace(AOF, keys=400), "a", False, []),
+        (replace(AOF, origin="replaced"), EMPTY, "a", False, []),
         (EMPTY, EMPTY, "b", False, []),
         (EMPTY, RDB, "b", True, ["REDIS_STOPPED_PRIMARIES"]),
     ],

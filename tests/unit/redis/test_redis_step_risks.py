@@ -1,22 +1,27 @@
 """The risks of single Redis steps, and the host that confirms each. The integration tier shows their effects."""
 
+import re
+from dataclasses import replace
+
 import pytest
 import redis_specs
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.systemd import UnitState
 from ansible_collections.cistern.core.plugins.module_utils.redis import data_sets
-from ansible_collections.cistern.core.plugins.module_utils.redis.backups import Backup
+from ansible_collections.cistern.core.plugins.module_utils.redis.backups import Backup, SizeDrop
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import failover
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import steps as cluster_steps
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.nodes import NodeEntry
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.risks import Transfer
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.spec import ClusterSpec, NodeRef
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.state import ClusterState, NodeView
+from ansible_collections.cistern.core.plugins.module_utils.redis.data_files import DataFiles
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import replication_risks
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.steps import RewriteAof
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.spec import RemovalSpec, RemovalState
 from ansible_collections.cistern.core.plugins.module_utils.redis.removal.steps import StopUnit
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.observe import Journal
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.risks import exceeds_maxmemory
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.observe import ClusterRestoreState
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.steps import FlushCluster
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.spec import RestoreSpec
@@ -24,7 +29,10 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.conf i
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.steps import AddMonitor
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Deployment, Node, NodeState, Reason
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import build_deployments
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.start_risks import find_split_brain_errors
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.start_risks import (
+    find_split_brain_errors,
+    select_primary_to_start_first,
+)
 from converged_instance import load_instance, make_converged_instance
 from deep_merge import deep_merge
 from test_redis_sentinel import load as load_sentinel
@@ -84,6 +92,7 @@ def test_replica_with_unrelated_data_must_be_stopped_unless_it_has_kept_a_copy(a
     (risk,) = replication_risks.find_risks_of_starting_server(spec, state)
     assert (risk.code, risk.target) == ("REDIS_PRIMARY_MAY_BE_STALE", target)
     assert ("stop b" in risk.alternative) is (target is None)
+    assert "cistern_confirm=a" in risk.alternative
 
 
 def test_replica_that_was_linked_last_has_the_newest_data():
@@ -173,3 +182,92 @@ def find_restore_risks(backup, journal=None, **values):
 )
 def test_restore_that_loses_module_state_needs_confirmation_unless_it_is_resumed(journal, expected):
     assert summarize(find_restore_risks(Backup("3810fb4c", "", 0), journal, module_state=["search"])) == expected
+
+
+@pytest.mark.parametrize(("memory", "limit", "expected"), [(102, 100, False), (103, 100, True), (2, 1, True)])
+def test_backup_may_exceed_maxmemory_by_two_percent(memory, limit, expected):
+    assert exceeds_maxmemory(memory, limit) is expected
+
+
+@pytest.mark.parametrize(
+    ("journal", "expected"), [(None, [("RESTORE_BACKUP_SHRUNK", "cache")]), (Journal("3810fb4c"), [])]
+)
+def test_restore_of_a_shrunk_backup_needs_confirmation_unless_it_is_resumed(journal, expected):
+    drop = SizeDrop(measure="keys", before=500, after=3, earlier="0a1b2c3d")
+    assert summarize(find_restore_risks(Backup("3810fb4c", "", 0, shrunk=drop), journal)) == expected
+
+
+# -- Removal
+
+LINKED = NodeState(role="replica", keys=500, replication_id="x", offset=100, upstream=A.endpoint, is_link_up=True)
+PRIMARY = NodeState(role="primary", keys=499, replication_id="x", offset=100)
+PROMOTED = replace(PRIMARY, replication_id="y", previous_id="x", fork_offset=101)
+DOWN = NodeState.unreachable("refused")
+STORED = {"server": None, "stored": DataFiles(has_data=True, keys=1)}
+LAST_COPY = ["REDIS_REMOVAL_LAST_COPY"]
+REMOVALS = {
+    "key was deleted": ({}, []),
+    "key was deleted after a failover": ({"primary": PROMOTED}, []),
+    "write was lost in a failover": ({"primary": replace(PROMOTED, fork_offset=100)}, LAST_COPY),
+    "stopped, as many keys": (STORED | {"primary": replace(PRIMARY, keys=1)}, []),
+    "stopped, empty primary": (STORED | {"primary": replace(PRIMARY, keys=0)}, LAST_COPY),
+    "no data": ({"server": NodeState(), "primary": DOWN}, []),
+    "primary is down": ({"primary": DOWN}, LAST_COPY),
+    "primary leaves": (
+        {"primary": DOWN, "server": replace(LINKED, upstream="10.0.0.9 6379")},
+        ["REDIS_REMOVAL_PRIMARY_LEAVES"],
+    ),
+    "enough replicas remain": ({"required_replicas": 1, "remaining_replicas": 1}, []),
+    "too few replicas remain": ({"required_replicas": 1}, ["REDIS_REMOVAL_BLOCKS_WRITES"]),
+}
+
+
+@pytest.mark.parametrize(("observed", "codes"), REMOVALS.values(), ids=REMOVALS)
+def test_removal_that_loses_data_or_blocks_writes_is_confirmed_with_the_host(observed, codes):
+    spec = RemovalSpec("redis-server.service", host="cache2", deployment=DEPLOYMENT)
+    state = RemovalState(UnitState(), **{"server": LINKED, "primary": PRIMARY, **observed})
+    risks = list(StopUnit(spec.unit).find_risks(spec, state))
+    assert summarize(risks) == [(code, "cache2") for code in codes]
+    assert all("cache2" in each.loss for each in risks)
+
+
+@pytest.mark.parametrize(("name", "expected"), [("cache", []), ("other", [("SENTINEL_REMOVAL_HAS_MONITORS", None)])])
+def test_sentinel_with_a_foreign_monitor_is_not_removed(name, expected):
+    spec = RemovalSpec("redis-sentinel.service", monitors=["cache"])
+    assert summarize(StopUnit(spec.unit).find_risks(spec, RemovalState(UnitState(), monitors=[name]))) == expected
+
+
+# -- The first primary
+
+VISIBLE = {"data": "5 keys", "running": True, "is_elected": True, "is_hidden": False, "confirmed": False}
+HIDDEN = VISIBLE | {"is_hidden": True}
+
+
+def observe_candidates(candidates):
+    """Return the deployments and observations of the hosts a (the initial primary), b and c. None is an empty host."""
+    observed = {host: redis_specs.build_observation({"candidate": each}) for host, each in candidates.items()}
+    return build_deployments(redis_specs.build_spec(dict.fromkeys("abc"), redis_mode="replication")), observed
+
+
+ELECTIONS = {
+    "visible data": ({"a": None, "b": VISIBLE}, "", False),
+    "stopped host with data": ({"a": None, "b": VISIBLE | {"running": False}}, "b", False),
+    "hidden data on the initial primary": ({"a": HIDDEN, "b": None}, "a", False),
+    "hidden data on another host": ({"a": None, "b": HIDDEN}, "b", True),
+    "no peer in the run": ({"a": HIDDEN}, "", False),
+    "rival of the initial primary": ({"a": VISIBLE, "b": VISIBLE}, "a", True),
+    "two other rivals": ({"b": VISIBLE, "c": VISIBLE}, "", True),
+}
+
+
+@pytest.mark.parametrize(("candidates", "first", "is_refused"), ELECTIONS.values(), ids=ELECTIONS)
+def test_host_with_data_starts_first_and_must_be_the_only_primary(candidates, first, is_refused):
+    deployments, observed = observe_candidates(candidates)
+    assert [select_primary_to_start_first(each, observed) for each in deployments.values()] == [first]
+    assert bool(find_split_brain_errors(deployments, observed)) is is_refused
+
+
+def test_remedy_for_two_primaries_confirms_the_host_whose_data_is_not_kept():
+    (error,) = find_split_brain_errors(*observe_candidates({"a": HIDDEN, "b": HIDDEN}))
+    options = re.findall("`(.*?)`", error.remedy)
+    assert options == ["-e cistern_confirm=b", "redis_initial_primary: b", "-e cistern_confirm=a"]
