@@ -61,7 +61,7 @@ def _find_mutations(node, text, lines):
             yield f"{match[0]} -> {other}", begin + match.start(), begin + match.end(), other
     elif isinstance(node, ast.UnaryOp) and isinstance(node.op, ast.Not):
         begin, end = lines.of(node)
-        yield "remove not", begin, lines.of(node.operand)[0], ""
+        yield "remove not", begin, begin + len("not "), ""
     elif isinstance(node, ast.BinOp) and type(node.op) in OPERATOR_SWAPS and not isinstance(node.left, ast.Constant):
         begin, end = lines.of(node.left)[1], lines.of(node.right)[0]
         match = re.search(r"//|[-+*%]", text[begin:end])

@@ -1,36 +1,40 @@
 #!/usr/bin/env python3
 """Mutation testing: change one place in pure code or data, and check that a unit test fails.
 
-tests/mutation/run.py                       200 mutants with seed 1; takes ten minutes
+tests/mutation/run.py                       200 mutants with seed 1
 tests/mutation/run.py --count 20 --seed 7   a different sample
 tests/mutation/run.py --only redis/instance only files whose path contains this string
-tests/mutation/run.py --safety --count 2000 all mutants of the code that protects data; takes hours
+tests/mutation/run.py --safety --count 2000 all mutants of the code that protects data; takes minutes
+tests/mutation/run.py ... --rerun           only the survivors of the previous run
 
 Runs in a temporary copy of the repository and prints each mutant that no test detects. survivors.yml lists the accepted
-survivors with a reason. Exits with status 1 if more than 5% of the mutants survive without being listed.
+survivors with a reason. Exits with status 1 if more than 5% of the mutants survive without being listed, or with
+--safety if any does.
+
+A mutant of a function runs only the tests that execute its line. Execution during an import or in a subprocess is not
+recorded, so such a mutant is reported as a survivor. Other mutants need a new import, which takes seconds.
 """
 
 import argparse
 import ast
-import contextlib
+import difflib
 import functools
-import multiprocessing
 import os
 import random
 import shutil
-import signal
 import sys
 import tempfile
 import time
+import zlib
 from pathlib import Path
 
+import forked_tests
 import mutators
-import pytest
 import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
 PREFIX = "ansible_collections.cistern.core.plugins."
-RUN_TIMEOUT, TEST_CPU_SECONDS = 300, 30  # a test that uses more CPU time is assumed to be in an infinite loop
+LAST_SURVIVORS = ROOT / "reports/mutation-survivors.txt"
 MAX_SURVIVAL_RATIO = 0.05
 # Only code without side effects is mutated. The Molecule scenarios cover code that reads or changes hosts.
 HOST, CONTROLLER = "plugins/module_utils", "plugins/plugin_utils"
@@ -44,6 +48,14 @@ SAFETY = [
     *(f"{HOST}/citus/{name}/steps.py" for name in ("server", "nodes", "rebalance", "restore")),
     f"{HOST}/citus/membership.py",
     *(f"{CONTROLLER}/{name}.py" for name in ("citus/data_safety", "redis/start_risks")),
+]
+# Its own tests. Others, such as the simulations of whole clusters, would add seconds to each mutant.
+SAFETY_TESTS = [
+    "test_safety.py",
+    "_risks.py",
+    "test_redis_restore_shards.py",
+    *(f"test_redis_{name}.py" for name in ("data_sets", "start_guard", "plan", "removal", "failover", "restore")),
+    *(f"test_citus_{name}.py" for name in ("data_safety", "lost_data", "node", "patroni", "rebalance", "restore_plan")),
 ]
 # Of these files, which also change hosts, only the methods find_risks() are mutated.
 MIXED = {"steps.py", "failover.py"}
@@ -62,8 +74,6 @@ PURE = [
 # These files read variables or controller files through Ansible.
 NOT_PURE = {"hostvars.py", "rendering.py", "role_files.py", "polling.py", "module_args.py", "__init__.py", "check.py"}
 DATA = [f"{CONTROLLER}/**/data/*.yml", "roles/*/defaults/main.yml", "roles/*/vars/main/baseline.yml"]
-# Skip tests that compare generated documentation with its source, because they would detect any change to data.
-TEST_FILTER = "not (generated_reference or test_ansible_doc)"
 
 
 def list_python_mutants(path, text):
@@ -156,52 +166,6 @@ def read_text(path):
     return path.read_text(encoding="utf-8")
 
 
-def preload():
-    """Import third-party dependencies once, so that forked runs inherit them, and compile the project's modules."""
-    with quiet():
-        pytest.main(["--collect-only", "-q", "-p", "no:cacheprovider", "tests/unit"])
-    here = f"{Path.cwd()}/"
-    for name, module in list(sys.modules.items()):
-        if name.startswith("ansible_collections") or (getattr(module, "__file__", None) or "").startswith(here):
-            del sys.modules[name]
-
-
-@contextlib.contextmanager
-def quiet():
-    with open(os.devnull, "w", encoding="utf-8") as nowhere, contextlib.redirect_stdout(nowhere):
-        yield
-
-
-def is_detected(tests, expression):
-    """Run the tests that match the -k expression, and return whether one fails or times out."""
-    if not tests:
-        return False
-    process = multiprocessing.get_context("fork").Process(target=_run, args=(tests, expression))
-    process.start()
-    process.join(RUN_TIMEOUT)
-    if process.exitcode is None:
-        os.killpg(process.pid, signal.SIGKILL)
-    process.join()
-    return process.exitcode not in (0, 5)
-
-
-class CpuTimeLimit:
-    """A pytest plugin that kills the run if collection or a single test exceeds the CPU time limit."""
-
-    def pytest_sessionstart(self):
-        signal.setitimer(signal.ITIMER_PROF, TEST_CPU_SECONDS)
-
-    def pytest_runtest_logstart(self):
-        signal.setitimer(signal.ITIMER_PROF, TEST_CPU_SECONDS)
-
-
-def _run(tests, expression):
-    os.setpgid(0, 0)
-    for name in ("stdout", "stderr"):
-        os.dup2(os.open(os.devnull, os.O_WRONLY), getattr(sys, name).fileno())
-    os._exit(pytest.main(["-q", "-x", "-p", "no:cacheprovider", "-k", expression, *tests], [CpuTimeLimit()]))
-
-
 def copy_repository(directory):
     copy = Path(directory) / "copy"
     ignored = shutil.ignore_patterns(".git", ".venv", ".state", "site", "__pycache__", ".*_cache")
@@ -209,14 +173,35 @@ def copy_repository(directory):
     return copy
 
 
-@contextlib.contextmanager
-def replaced_content(target, text):
-    """Replace a file's content temporarily. Its mtime is restored too, so that cached bytecode stays valid."""
-    original, times = target.read_bytes(), target.stat()
-    target.write_text(text, encoding="utf-8")
-    yield original.decode()
-    target.write_bytes(original)
-    os.utime(target, ns=(times.st_atime_ns, times.st_mtime_ns))
+def run_mutants(mutants, test_files, items):
+    """Print the survivors and a summary. Return the survivors that survivors.yml does not list."""
+    listed = yaml.safe_load(read_text(Path(__file__).with_name("survivors.yml")))
+    accepted = {(each["file"], each["line"], each["mutation"]) for each in listed}
+    session = forked_tests.Session(items, test_files)
+    print(f"{len(items)} tests pass without a mutation in {sum(session.seconds.values()):.0f} s", flush=True)
+    began = time.monotonic()
+    survivors = []
+    killed = 0
+    for number, mutant in enumerate(mutants, start=1):
+        name, line, description, text = mutant
+        if name.endswith(".py"):
+            ast.parse(text, name)  # a syntax error is a bug in mutators.py, and must not count as detected
+        if session.find_killer(name, line, text):
+            killed += 1
+        elif (name, session.sources[name].text.splitlines()[line - 1].strip(), description) not in accepted:
+            survivors.append(mutant)
+            changed = difflib.unified_diff(session.sources[name].text.splitlines(), text.splitlines(), n=0)
+            print(f"SURVIVED {name}:{line}: {description}", *list(changed)[3:], sep="\n", flush=True)
+        if number % 100 == 0:
+            print(f"{number} of {len(mutants)}, {time.monotonic() - began:.0f} s", flush=True)
+    total = len(mutants)
+    print(f"{total} mutants: {killed} detected, {total - killed - len(survivors)} accepted, {len(survivors)} survived")
+    return survivors
+
+
+def identify(mutant):
+    name, line, _description, text = mutant
+    return f"{name}:{line}:{zlib.crc32(text.encode()):08x}"
 
 
 def main():
@@ -224,34 +209,30 @@ def main():
     parser.add_argument("--count", type=int, default=200)
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--only", nargs="*", default=[])
+    parser.add_argument("--tests", nargs="+", help="only test files whose path contains such a string")
     parser.add_argument("--safety", action="store_true", help="only the code that protects data")
-    parser.add_argument("--skip", type=int, default=0, help="skip this many mutants")
+    parser.add_argument("--rerun", action="store_true", help="only the previous run's survivors, in unchanged files")
     args = parser.parse_args()
-    listed = yaml.safe_load((Path(__file__).parent / "survivors.yml").read_text(encoding="utf-8"))
-    reasons = {(each["file"], each["line"], each["mutation"]): each["reason"] for each in listed}
-    imports, survived, accepted, began = map_test_imports(), [], [], time.monotonic()
-    chosen = sample_mutants(args.count, args.seed, args.only, SAFETY if args.safety else [*PURE, *DATA])[args.skip :]
-    tests_by_file = {name: select_tests(name, imports) for name, *_more in chosen}
+    mutants = sorted(sample_mutants(args.count, args.seed, args.only, SAFETY if args.safety else [*PURE, *DATA]))
+    if args.rerun:
+        mutants = [each for each in mutants if identify(each) in read_text(LAST_SURVIVORS).split()]
+    imports = map_test_imports()
+    words = args.tests or (SAFETY_TESTS if args.safety else [""])
+    test_files = {
+        name: [test for test in select_tests(name, imports) if any(word in test for word in words)]
+        for name in {name for name, *_more in mutants}
+    }
+    files = sorted(set().union(*test_files.values()))
+    if not files:
+        sys.exit("The options select no mutant or no test. Check --only, --tests and --rerun.")
     with tempfile.TemporaryDirectory(prefix="cistern-mutants-") as directory:
-        copy = copy_repository(directory)
-        os.chdir(copy)
-        preload()
-        if is_detected(sorted({test for tests in tests_by_file.values() for test in tests}), TEST_FILTER):
-            sys.exit("The unit tests fail without any mutation. Run `pytest tests/unit` and fix them first.")
-        sys.dont_write_bytecode = True
-        for number, (name, line, description, text) in enumerate(chosen, start=1):
-            with replaced_content(copy / name, text) as original:
-                detected = is_detected(tests_by_file[name], TEST_FILTER)
-            if not detected:
-                source, location = original.splitlines()[line - 1].strip(), f"{name}:{line}: {description}"
-                reason = reasons.get((name, source, description))
-                (accepted if reason else survived).append(location)
-                print(f"{'accepted' if reason else 'SURVIVED'}  {location}\n          {source}", flush=True)
-            if number % 20 == 0:
-                print(f"{number} of {len(chosen)}, {time.monotonic() - began:.0f} s", flush=True)
-    ratio = len(survived) / max(1, len(chosen))
-    print(f"{len(chosen)} mutants, seed {args.seed}: {len(survived)} survived ({ratio:.1%}), {len(accepted)} accepted")
-    sys.exit(ratio > MAX_SURVIVAL_RATIO)
+        os.chdir(copy_repository(directory))
+        survivors = forked_tests.collect(files, functools.partial(run_mutants, mutants, test_files))
+    if survivors is None:
+        sys.exit(2)
+    LAST_SURVIVORS.parent.mkdir(exist_ok=True)
+    LAST_SURVIVORS.write_text("\n".join(map(identify, survivors)), encoding="utf-8")
+    sys.exit(len(survivors) > (0 if args.safety else MAX_SURVIVAL_RATIO * len(mutants)))
 
 
 if __name__ == "__main__":

@@ -108,3 +108,148 @@
     f"{member.host} lacks {len(missing)} of its {len(expected)} shards, including {', '.join(missing[:5])}. "
   mutation: 5 -> 6
   reason: It changes only how many shards the refusal lists as examples.
+- file: plugins/module_utils/citus/restore/steps.py
+  line: >-
+    f"{self.host} has {disk.free >> 20} MiB free next to {disk.data_dir}, but the restore needs "
+  mutation: 20 -> 21
+  reason: It changes only a size that the refusal shows.
+- file: plugins/module_utils/citus/restore/steps.py
+  line: >-
+    f"{needed >> 20} MiB.",
+  mutation: 20 -> 21
+  reason: It changes only a size that the refusal shows.
+- file: plugins/module_utils/host/safety.py
+  line: >-
+    Spec_contra = TypeVar("Spec_contra", contravariant=True)
+  mutation: True -> False
+  reason: Only the type checker uses the variance.
+- file: plugins/module_utils/host/safety.py
+  line: >-
+    State_contra = TypeVar("State_contra", contravariant=True)
+  mutation: True -> False
+  reason: Only the type checker uses the variance.
+- file: plugins/module_utils/host/safety.py
+  line: >-
+    Target_contra = TypeVar("Target_contra", contravariant=True)
+  mutation: True -> False
+  reason: Only the type checker uses the variance.
+- file: plugins/module_utils/redis/cluster/failover.py
+  line: >-
+    f"the primary of {self.replica} ({primary or 'address unknown'}) does not respond. A forced failover "
+  mutation: or -> and
+  reason: It changes only the wording of the refusal.
+- file: plugins/module_utils/redis/cluster/risks.py
+  line: >-
+    f"{replica} uses {format_size(view.memory + view.overhead)}, but its maxmemory is "
+  mutation: '+ -> -'
+  reason: It changes only a size that the refusal shows.
+- file: plugins/module_utils/redis/cluster/risks.py
+  line: >-
+    if source.evicted and 0 < before * (1 - CAPACITY_TOLERANCE) <= view.maxmemory / (slots + received):
+  mutation: 0 -> 1
+  reason: No server works with a maxmemory of one byte per slot.
+- file: plugins/module_utils/redis/data_sets.py
+  line: >-
+    return copy.has_data and 2 * (source.keys + source.expired) < max(copy.keys, 1)
+  mutation: 1 -> 2
+  reason: An even number is below 1 exactly if it is below 2.
+- file: plugins/module_utils/redis/instance/replication_risks.py
+  line: >-
+    if not spec.deployment or not state.view:
+  mutation: or -> and
+  reason: The callers have a deployment, and without a view no peer has data.
+- file: plugins/module_utils/redis/instance/replication_risks.py
+  line: >-
+    return False
+  mutation: return None
+  reason: The callers only test the result for truth.
+- file: plugins/module_utils/redis/instance/replication_risks.py
+  line: >-
+    return spec.deployment.hosts.get(endpoint, endpoint) if spec.deployment and endpoint else endpoint
+  mutation: and -> or
+  reason: The callers have a deployment, and a missing endpoint is returned unchanged either way.
+- file: plugins/module_utils/redis/instance/setting_risks.py
+  line: >-
+    if used > limit
+  mutation: '> -> >='
+  reason: It changes only the wording of the refusal.
+- file: plugins/module_utils/redis/instance/setting_risks.py
+  line: >-
+    remedy = f"Set maxmemory to at least {(int(used / FULL_RATIO) >> 20) + 2}mb in redis_config"
+  mutation: 2 -> 3
+  reason: The suggested limit is 1 MB higher, and still sufficient.
+- file: plugins/module_utils/redis/instance/setting_risks.py
+  line: >-
+    if limit < EMPTY_SERVER_BYTES:
+  mutation: '< -> <='
+  reason: It changes only the wording of the refusal.
+- file: plugins/module_utils/redis/instance/setting_risks.py
+  line: >-
+    if limit < EMPTY_SERVER_BYTES:
+  mutation: negate condition
+  reason: It changes only the wording of the refusal.
+- file: plugins/module_utils/redis/instance/setting_risks.py
+  line: >-
+    "keys with a TTL would be evicted, and then writes would fail"
+  mutation: negate condition
+  reason: It changes only the wording of the refusal.
+- file: plugins/module_utils/redis/instance/setting_risks.py
+  line: >-
+    if scope == 1
+  mutation: 1 -> 2
+  reason: It changes only the wording of the refusal.
+- file: plugins/module_utils/redis/instance/setting_risks.py
+  line: >-
+    if scope == 1
+  mutation: '== -> !='
+  reason: It changes only the wording of the refusal.
+- file: plugins/module_utils/redis/instance/setting_risks.py
+  line: >-
+    f"A failure would then lose {'more writes' if data_files.is_persistent(new) else 'all keys'}.",
+  mutation: negate condition
+  reason: It changes only the wording of the refusal.
+- file: plugins/module_utils/redis/removal/risks.py
+  line: >-
+    return ""
+  mutation: return None
+  reason: The callers only test the result for truth.
+- file: plugins/module_utils/redis/removal/risks.py
+  line: >-
+    return False
+  mutation: return None
+  reason: The callers only test the result for truth.
+- file: plugins/module_utils/redis/removal/risks.py
+  line: >-
+    others = f"its primary has only {primary.keys} keys" if primary.is_reachable else "no primary responds"
+  mutation: negate condition
+  reason: It changes only the wording of the refusal.
+- file: plugins/module_utils/redis/start_guard/decision.py
+  line: >-
+    return False
+  mutation: return None
+  reason: The callers only test the result for truth.
+- file: plugins/plugin_utils/citus/data_safety.py
+  line: >-
+    return "provision the Citus nodes"
+  mutation: return None
+  reason: It changes only the description of a step that is assessed but never shown.
+- file: plugins/plugin_utils/citus/data_safety.py
+  line: >-
+    return "run a maintenance operation on the Citus nodes"
+  mutation: return None
+  reason: It changes only the description of a step that is assessed but never shown.
+- file: plugins/plugin_utils/redis/start_risks.py
+  line: >-
+    if len(candidates) > 1:
+  mutation: 1 -> 2
+  reason: It changes only the wording of the refusal.
+- file: plugins/plugin_utils/redis/start_risks.py
+  line: >-
+    if len(candidates) > 1:
+  mutation: '> -> >='
+  reason: It changes only the wording of the refusal.
+- file: plugins/plugin_utils/redis/start_risks.py
+  line: >-
+    if len(candidates) > 1:
+  mutation: negate condition
+  reason: It changes only the wording of the refusal.
