@@ -241,7 +241,7 @@ def remove_hosts(path, images):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("command", choices=["up", "show", "down"])
-    parser.add_argument("-i", "--inventory", type=Path)
+    parser.add_argument("-i", "--inventory", type=lambda path: Path(path).absolute())
     parser.add_argument("--all", action="store_true", help="with down: remove the hosts of all inventories")
     parser.add_argument("--images", action="store_true", help="with down --all: also remove the host images")
     args = parser.parse_args()

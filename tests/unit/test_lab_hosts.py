@@ -27,3 +27,13 @@ def test_reports_a_container_that_cannot_be_removed(tmp_path):
     script = load_script(tmp_path, failures=100)
     with pytest.raises(script["LabError"]):
         script["remove_containers"]("host1")
+
+
+def test_inventory_is_relative_to_the_current_directory(tmp_path, monkeypatch):
+    main = load_script(tmp_path, failures=0)["main"]
+    shown = []
+    main.__globals__["show_hosts"] = lambda path: shown.append(path.absolute())
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr("sys.argv", ["hosts.py", "show", "-i", "lab.yml"])
+    main()
+    assert shown == [tmp_path / "lab.yml"]
