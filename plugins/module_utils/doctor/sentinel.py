@@ -10,7 +10,7 @@ from ..redis import configuration
 from ..redis.connection import ErrorReply, parse_pairs
 from ..redis.info import Info
 from ..redis.sentinel import conf, observe
-from ..redis.topology import normalize_endpoint
+from ..redis.topology import normalize_endpoint, parse_member_flags
 from . import redis_queries, service
 from .redis_queries import Connection
 from .spec import Server
@@ -89,4 +89,4 @@ def _query_monitor(client: Connection, entry: dict[str, str]) -> Monitor:
 
 def _query_flags(client: Connection, kind: str, name: str) -> dict[str, list[str]]:
     known: list[dict[str, str]] = [parse_pairs(entry) for entry in client.call("SENTINEL", kind, name)]
-    return {normalize_endpoint(each["ip"], each["port"]): each["flags"].split(",") for each in known}
+    return parse_member_flags(known)

@@ -266,7 +266,12 @@ def list_replicas_or_sentinels(
     client: Client, kind: Literal["REPLICAS", "SENTINELS"], name: str
 ) -> dict[str, list[str]]:
     """Return {endpoint: flags} from SENTINEL REPLICAS or SENTINEL SENTINELS."""
-    found = map(parse_pairs, client.execute_command("SENTINEL", kind, name))
+    return parse_member_flags(map(parse_pairs, client.execute_command("SENTINEL", kind, name)))
+
+
+def parse_member_flags(members: Iterable[Mapping[str, str]]) -> dict[str, list[str]]:
+    """Omit port 0: Sentinel lists a client that has downloaded a snapshot as a replica, but can never promote it."""
+    found = (each for each in members if int(each["port"]))
     return {normalize_endpoint(each["ip"], each["port"]): each["flags"].split(",") for each in found}
 
 
