@@ -145,12 +145,14 @@ class Operation:
             return RestoreResult(reason=reason)
         spec = self._build_spec(state.journal)
         steps = plan.plan_restore(spec, state)
+        warnings = [f"warning: {each}" for each in plan.list_skipped_members(deployment, state)]
         if self.check_mode:
-            self.steps += map(str, steps)
+            self.steps += [*map(str, steps), *warnings]
             return self._build_result(spec)
         observe.require_transferred_backup(spec)
         run, self.has_begun = Run(servers, self.context, spec, state), True
         run.apply_steps(steps)
+        self.steps += warnings
         return self._build_result(spec, run.journal.rollback_backup)
 
     def restore_cluster(self) -> RestoreResult:

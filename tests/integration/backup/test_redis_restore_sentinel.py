@@ -13,6 +13,7 @@ from contents import dump_keys, write_mixed_keys
 from local_backups import kill_current_process, run_until_killed
 from local_host import ModuleFailed
 from messages import Message, extract_codes, raises
+from waiting import wait_for
 
 DOWN_AFTER_MILLISECONDS = 5000
 # A restore adds these to down-after-milliseconds and min-replicas-to-write.
@@ -203,3 +204,43 @@ def test_rerun_completes_restore_after_a_primary_crash(cache, jobs, job, primary
     assert read_down_after(cache) == {DOWN_AFTER_MILLISECONDS}
     jobs[find_primary().name].restore()
     assert_serves(data.backed_up)
+
+
+@pytest.mark.parametrize("rolls_back", [False, True])
+def test_killed_restore_ends_without_a_dead_machine(cache, job, primary, replicas, data, assert_serves, rolls_back):
+    def restore():
+        kill_while_loading()
+        job.restore()
+
+    survivor, dead = replicas
+    sentinel = cache.sentinels[cache.instances.index(dead)]
+    stale_offset = dead.client().info()["slave_repl_offset"]
+    run_until_killed(restore)
+    saved = json.loads((job.state / "journal.json").read_text())["rollback_backup"]
+    expected = data.damaged if rolls_back else data.backed_up
+    for each in (dead, sentinel):
+        each.service.kill(power_loss=True)
+    try:
+        steps = job.restore(saved if rolls_back else "latest")["steps"]
+        for code in ("RESTORE_REPLICA_SKIPPED", "RESTORE_SENTINEL_SKIPPED"):
+            assert [dead.name in step for step in steps if code in step] == [True]
+        assert primary.call("DEL", "missing") == 0
+        assert dump_keys(survivor.client()) == expected
+        # Sentinel promotes the replica with the highest offset.
+        assert survivor.client().info()["slave_repl_offset"] > stale_offset
+    finally:
+        for each in (dead, sentinel):
+            each.service.start()
+    sentinel.configure()
+    assert_serves(expected)
+
+
+def test_download_that_sentinel_has_seen_is_not_reported_as_a_replica(cache, primary):
+    sentinel = cache.sentinels[0]
+    with primary.client() as client:
+        client.connection_pool.get_connection().send_command("SYNC")
+        wait_for(lambda: any(each["port"] == 0 for each in sentinel.client().sentinel_slaves("cache")), 30)
+        client.connection_pool.disconnect()
+    result = sentinel.configure(check=True)
+    assert not result["changed"]
+    assert "SENTINEL_UNKNOWN_REPLICA" not in str(result)

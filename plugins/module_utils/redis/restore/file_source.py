@@ -42,6 +42,7 @@ class FileSource:
         self._path = path
         self._password = settings.get("masterauth", "").encode(errors="surrogateescape")
         self.replication_id = secrets.token_hex(20)
+        self.offset = 0
         self.transfers = 0
         self._tls = None
         if settings.get("tls-replication") == "yes":
@@ -86,7 +87,7 @@ class FileSource:
             self._answer_handshake(connection, stack.enter_context(connection.makefile("rb")))
             self.transfers += 1
             connection.settimeout(None)
-            connection.sendall(f"+FULLRESYNC {self.replication_id} 0\r\n${self._size}\r\n".encode())
+            connection.sendall(f"+FULLRESYNC {self.replication_id} {self.offset}\r\n${self._size}\r\n".encode())
             for offset in range(0, self._size, CHUNK_BYTES):
                 # The replica would execute any bytes after the announced size as commands.
                 connection.sendall(os.pread(self._file.fileno(), min(CHUNK_BYTES, self._size - offset), offset))

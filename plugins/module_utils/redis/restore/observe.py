@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
 from ...host import fs, records, wait
@@ -45,6 +46,10 @@ class RestoreState:
     down_after: dict[str, int | None]
     # None unless a restore is in progress.
     journal: Journal | None
+
+    def select_reachable(self, hosts: Mapping[str, str]) -> dict[str, str]:
+        """Filter {endpoint: inventory host}. Only a resumed restore accepts unreachable instances, and skips them."""
+        return {endpoint: host for endpoint, host in hosts.items() if self.view.nodes[endpoint].is_reachable}
 
 
 def read_state_before_restore(servers: Servers, me: str, directory: str, seconds: float = 30) -> RestoreState:

@@ -64,7 +64,7 @@ def plan_restore(spec: RestoreSpec, state: RestoreState) -> list[RestoreStep]:
         return []
     _require_usable_target(spec, state)
     host, backup = spec.host, spec.backup
-    replicas = [node.host for node in spec.deployment.nodes if node.endpoint != spec.me]
+    replicas = [name for each, name in state.select_reachable(spec.deployment.hosts).items() if each != spec.me]
     timeouts = {each: value for each in spec.deployment.sentinels if (value := state.down_after.get(each.endpoint))}
     min_replicas = int(state.settings[REPLICAS])
     steps: list[RestoreStep] = [FetchBackup(backup, host)]
@@ -83,6 +83,28 @@ def plan_restore(spec: RestoreSpec, state: RestoreState) -> list[RestoreStep]:
     steps += [ResumeFailover(each, value % DOWN_AFTER_OFFSET_MS) for each, value in timeouts.items()]
     safety.refuse_unconfirmed_risks(steps, spec, state, spec.confirm)
     return steps
+
+
+def list_skipped_members(deployment: Deployment, state: RestoreState) -> list[Finding]:
+    """Return a warning for each replica and Sentinel that a resumed restore cannot reach."""
+    replicas = [
+        Finding(
+            "RESTORE_REPLICA_SKIPPED",
+            f"{each.host} is unreachable, and keeps its previous data until it has synchronized with the primary",
+            "Start it only while the primary is running, or replace it (docs/recovery/replace-machine.md)",
+        )
+        for each in deployment.nodes
+        if not state.view.nodes[each.endpoint].is_reachable
+    ]
+    return replicas + [
+        Finding(
+            "RESTORE_SENTINEL_SKIPPED",
+            f"failover may stay suspended in the Sentinel on {each.host}, which is unavailable",
+            "Run cistern.core.redis when it returns, to reset its down-after-milliseconds",
+        )
+        for each in deployment.sentinels
+        if state.down_after.get(each.endpoint) is None
+    ]
 
 
 def _require_usable_target(spec: RestoreSpec, state: RestoreState) -> None:

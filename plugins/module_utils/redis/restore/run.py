@@ -157,6 +157,7 @@ class Run(BaseRun[RestoreState, "Run"]):
     def __init__(self, servers: Servers, context: Context, spec: RestoreSpec, state: RestoreState) -> None:
         super().__init__(context, spec, state, state.journal)
         self.servers = servers
+        self.hosts = state.select_reachable(spec.deployment.hosts)
         # An interrupted restore may already have replaced the data.
         self.is_loaded = state.journal is not None
         self.is_verified = False

@@ -44,7 +44,7 @@ class FetchBackup(RestoreStep):
 
     def apply(self, run: Run) -> None:
         spec = run.spec
-        server.require_loaded_modules(spec.modules, spec.deployment.hosts, run.get_client)
+        server.require_loaded_modules(spec.modules, run.hosts, run.get_client)
         request = self._unpack_transfer(run, spec.path) if spec.path else spec.build_fetch_request()
         request = replace(request, include_patterns=spec.include_patterns, exclude_patterns=spec.exclude_patterns)
         found = run.jobs.run_backup_operation("fetch", FetchResult, request)
@@ -221,7 +221,10 @@ class LoadBackup(RestoreStep):
         run.report(Finding.step("RESTORE_FREE_MEMORY", f"empty {self.host} first, to make room for a temporary server"))
 
     def _replicate(self, run: Run, client: Client, source: FileSource) -> None:
-        original_id = _read_replication_id(client)
+        original = client.info("replication")
+        original_id = original.get_text("master_replid")
+        # Sentinel promotes the replica with the highest offset, which must not be one that has missed the restore.
+        source.offset = original.get_int("master_repl_offset", 0) + topology.MAX_LAG_BYTES
         client.execute_command("REPLICAOF", ADDRESS, source.link)
         progress: list[str] = []
         for _elapsed in wait.poll_while_progressing(progress.copy, server.STALL_TIMEOUT_SECONDS, 0.05):
@@ -254,11 +257,6 @@ class LoadSelectedKeys(LoadBackup):
         return f"load the selected keys of {_describe_backup(self.backup)} into {self.host}"
 
 
-def _read_replication_id(client: Client) -> str:
-    """Return a server's replication ID (master_replid), which identifies its data set."""
-    return client.info("replication").get_text("master_replid")
-
-
 @dataclass(frozen=True)
 class WaitForReplicas(RestoreStep):
     code, hazard = "RESTORE_WAIT_FOR_REPLICAS", HARMLESS
@@ -285,14 +283,16 @@ class WaitForDisk(RestoreStep):
 
 def _wait_until_synchronized_and_saved(run: Run) -> None:
     servers = run.servers
-    for _elapsed in server.poll_while_working([run.get_client(each) for each in run.spec.deployment.hosts]):
-        problems = topology.find_replication_problems(servers.deployment, servers.query_deployment_state(), run.spec.me)
+    for _elapsed in server.poll_while_working([run.get_client(each) for each in run.hosts]):
+        nodes = servers.query_deployment_state().nodes
+        view = topology.View({endpoint: state for endpoint, state in nodes.items() if endpoint in run.hosts})
+        problems = topology.find_replication_problems(servers.deployment, view, run.spec.me)
         if not problems:
             break
     else:
         problem = f"replication is making no progress: {'; '.join(format_all(problems))}"
         raise Failed(Finding("REDIS_SYNC_TIMEOUT", problem))
-    for endpoint in run.spec.deployment.hosts:
+    for endpoint in run.hosts:
         client = run.get_client(endpoint)
         # The file of a synchronization becomes the snapshot (readSyncBulkPayload in src/replication.c). The primary's
         # file still needs replacing, because it has the replication ID of the backup.
@@ -309,7 +309,7 @@ class CompareData(RestoreStep):
         return f"compare the keys of {', '.join(self.hosts)} with those of the backup"
 
     def apply(self, run: Run) -> None:
-        counts = {host: run.get_client(each).info("keyspace").keys for each, host in run.spec.deployment.hosts.items()}
+        counts = {host: run.get_client(each).info("keyspace").keys for each, host in run.hosts.items()}
         # Read this last, because a full primary can evict at any time. Its replicas delete the same keys.
         evicted = max(0, server.count_evictions(run.get_client(run.spec.me)) - run.evictions)
         for host, actual in counts.items():
