@@ -46,7 +46,7 @@ def test_reconnects_to_a_sentinel_after_its_restart(link, monkeypatch):
     monkeypatch.setattr(sentinel, "_update_config_file", lambda _spec, _state: "")
     monkeypatch.setattr(sentinel, "_reconnect", lambda _spec: new)
     monkeypatch.setattr(topology, "check_quorum", lambda client, _name: "" if client in (old, new) else "nobody")
-    spec = SimpleNamespace(unit="redis-sentinel.service", files=[], conf_text="")
+    spec = SimpleNamespace(unit="redis-sentinel.service", files=[], conf_text="", deployments=[])
     target = sentinel.Sentinel(spec, SimpleNamespace(monitors={"cache": {}}), link)
     sentinel.Restart(spec.unit, []).apply(target)
     assert old.commands == [("SENTINEL", "FLUSHCONFIG")] and link.client is new
