@@ -79,5 +79,6 @@ def follow(
                         progressed = elapsed
         return progressed
 
-    for elapsed in wait.poll_while_progressing(measure, seconds, interval):  # noqa: UP028 - measure() reads it
+    for now in wait.poll_while_progressing(measure, seconds, interval):
+        elapsed = now  # measure() reads it.
         yield elapsed

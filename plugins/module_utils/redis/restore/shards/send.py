@@ -47,6 +47,7 @@ class Sender:
 
     def send_keys(self, entries: list[Entry]) -> None:
         """Write keys to the owners of their slots, replacing existing keys. Raises Failed."""
+        problem = ""
         for _elapsed in wait.poll(RETRY_SECONDS, 1):
             batches: dict[str, list[Entry]] = {}
             for entry in entries:
