@@ -115,7 +115,7 @@ class Source:
                     self.function_by_line |= dict.fromkeys(range(node.body[0].lineno, node.end_lineno + 1), key)
 
     def swap(self, source, keys):
-        """Replace the code of the functions `keys` with that in `source`, a text or syntax tree of the whole file."""
+        """Replace the code of the functions `keys` with that in `source`: the whole file, as a string or AST."""
         module = compile(source, os.path.abspath(self.name), "exec")
         codes = {(code.co_name, code.co_firstlineno): code for code in walk_code(module)}
         for key in keys:
