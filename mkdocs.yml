@@ -71,6 +71,7 @@ nav:
           - citus/setup.md
           - citus/ha.md
           - citus/ha-operations.md
+          - citus/proxy.md
           - citus/workers.md
           - citus/upgrade.md
           - citus/users.md
@@ -123,6 +124,7 @@ nav:
       - Variables:
           - reference/redis.md
           - reference/redis-proxy.md
+          - reference/citus-proxy.md
           - reference/citus.md
           - reference/cache.md
           - reference/app-env.md

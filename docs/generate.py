@@ -32,6 +32,7 @@ def render_pages():
         "monitoring.md": render_variables("monitoring"),
         "etcd.md": render_variables("etcd"),
         "redis-proxy.md": render_variables("redis_proxy"),
+        "citus-proxy.md": render_variables("citus_proxy"),
         "firewall.md": render_variables("firewall"),
         "health.md": render_variables("health"),
         "modules.md": render_modules(),

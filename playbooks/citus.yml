@@ -5,7 +5,7 @@
 #   ansible-playbook -i inventories/<environment> cistern.core.citus
 #
 # The playbook is idempotent. Variables: docs/reference/citus.md. Page: docs/citus/setup.md.
-# Tags: citus, citus_install, citus_configure, citus_topology, citus_tables, citus_backup. Validation runs with every tag.
+# Tags: citus, citus_install, citus_configure, citus_topology, citus_tables, citus_backup, citus_proxy. Validation runs with every tag.
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: preflight.yml
@@ -16,6 +16,10 @@
   hosts: ~^(citus|citus_etcd)$
   become: true
   gather_facts: false
+  vars: {__cistern_updates_proxies: true}
   tasks:
     - name: Apply the Citus role
       ansible.builtin.import_role: {name: cistern.core.citus, rolespec_validate: false}
+
+- name: Update the Citus proxies
+  ansible.builtin.import_playbook: plays/update_citus_proxies.yml

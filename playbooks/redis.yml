@@ -15,6 +15,7 @@
   hosts: ~^(redis|redis_sentinel)$
   become: true
   gather_facts: false
+  vars: {__cistern_updates_proxies: true}
   tasks:
     # Unlike `roles:`, this skips Ansible's argument validation, which the role's own validation includes.
     - name: Apply the Redis role

@@ -7,7 +7,8 @@
 #
 # It validates all variables, inspects each host once, and runs the roles only where they have changes to make.
 # Tags: firewall, redis, redis_install, redis_configure, redis_sentinel, redis_backup, citus, citus_install, citus_configure,
-# citus_topology, citus_tables, citus_backup, cache, cache_install, monitoring, redis_proxy. Validation runs with every tag.
+# citus_topology, citus_tables, citus_backup, cache, cache_install, monitoring, redis_proxy, citus_proxy.
+# Validation runs with every tag.
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: preflight.yml
@@ -20,6 +21,7 @@
   gather_facts: false
   vars:
     __cistern_in_site: true
+    __cistern_updates_proxies: true
     __site_has: "{{ lookup('cistern.core.spec', 'preflight.groups') }}"
   tasks:
     - name: Validate the inventory and inspect the hosts
@@ -92,3 +94,6 @@
 
 - name: Update the Redis proxies
   ansible.builtin.import_playbook: plays/update_proxies.yml
+
+- name: Update the Citus proxies
+  ansible.builtin.import_playbook: plays/update_citus_proxies.yml

@@ -8,11 +8,11 @@
   # A password rotation must not revoke a password that a proxy still uses.
   max_fail_percentage: "{{ 0 if __redis_proxy_is_required | default(false) else 100 }}"
   tags: [redis, redis_proxy]
-  vars: {__cistern_operation: redis_proxy}
+  vars: {__cistern_operation: redis_proxy, __proxy_service: redis}
   tasks:
     - name: Skip hosts without a proxy
       ansible.builtin.meta: end_host
-      when: not lookup('cistern.core.spec', 'redis_proxy.is_enabled')
+      when: not lookup('cistern.core.spec', 'proxy.is_declared')
 
     - name: Apply the Redis proxy role
       ansible.builtin.import_role: {name: cistern.core.redis_proxy, rolespec_validate: false}

@@ -61,7 +61,7 @@ options:
       path: {description: Path of the file., type: path, required: true}
       values: {description: The expected keys and values that are not secret., type: dict, required: true}
       secrets: {description: The expected keys and values that contain passwords., type: dict, required: true}
-  proxy: {description: The Redis proxy; see M(cistern.core.redis_proxy_health)., type: dict}
+  proxy: {description: The Redis and Citus proxies; see M(cistern.core.proxy_health)., type: dict}
   citus:
     description: The host's Citus node.
     type: dict

@@ -141,6 +141,11 @@ class TaskVariableSource:
         hosts = self._manager._inventory.get_hosts(self._play.hosts, ignore_limits=True, ignore_restrictions=True)
         return [host.name for host in hosts]
 
+    def list_hosts_outside_limit(self) -> set[str]:
+        """Return the hosts of the whole inventory that --limit excludes, whichever hosts the play has."""
+        inventory = self._manager._inventory
+        return {*inventory.hosts} - {host.name for host in inventory.get_hosts("all", ignore_restrictions=True)}
+
     def get_task_variables(self, name: str) -> Variables:
         if name == self.current["inventory_hostname"]:
             return self.current

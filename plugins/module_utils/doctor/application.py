@@ -135,10 +135,8 @@ def _probe_database(url: str) -> DatabaseAttempt:
     A host that accepts the login is preferred, then one that refuses it, then an unreachable one. A standby is expected
     to be rejected by target_session_attrs, so its result is returned only if all hosts are standbys.
     """
-    parts = re.fullmatch(r"([^/]*//(?:[^@/]*@)?)([^@/?]*)([/?].*)", url)
-    urls = [f"{parts[1]}{host}{parts[3]}" for host in parts[2].split(",")] if parts else [url]
     with ThreadPoolExecutor(max_workers=8) as pool:
-        results = list(pool.map(postgres.probe_postgres_url, urls))
+        results = list(pool.map(postgres.probe_postgres_url, postgres.split_by_host(url)))
     return max(results, key=lambda each: (each.login == "accepted", not each.is_standby, each.connects))
 
 

@@ -11,11 +11,11 @@ from typing import TypeVar
 from ..host import fs
 from ..host.findings import Finding
 from ..redis.connection import LibraryMissing
-from ..redis.proxy import check_proxy
 from . import application, citus, machine, redis, sentinel, service
 from .application import AppState
 from .citus import CitusState, EtcdState
 from .machine import MachineState
+from .proxies import check_proxies
 from .redis import RedisState
 from .sentinel import SentinelState
 from .spec import ProbeSpec
@@ -33,7 +33,7 @@ class Evidence:
     app: AppState | None = None
     citus: CitusState | None = None
     etcd: EtcdState | None = None
-    # The problems of the Redis proxy.
+    # The problems of the Redis and Citus proxies.
     proxy: list[Finding] = field(default_factory=list)
     # Which of "redis" and "sentinel" were not inspected because redis-py is missing.
     needs_redis_py: list[str] = field(default_factory=list)
@@ -76,7 +76,7 @@ def observe_host(spec: ProbeSpec) -> ProbeResult:
         app=app,
         citus=_get_result(of_citus),
         etcd=_get_result(of_etcd),
-        proxy=check_proxy(spec.proxy) if spec.proxy else [],
+        proxy=check_proxies(spec.proxy) if spec.proxy else [],
         needs_redis_py=[name for name, is_skipped in skipped.items() if is_skipped],
     )
     return ProbeResult(evidence, began=began, ended=time.time())

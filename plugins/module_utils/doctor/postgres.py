@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import itertools
 import re
 import shutil
 import socket
@@ -11,8 +12,9 @@ import subprocess
 import time
 from dataclasses import dataclass, replace
 from typing import Literal
-from urllib.parse import urlsplit
+from urllib.parse import unquote, urlsplit
 
+from ..host.endpoint import Endpoint
 from .redis_queries import TIMEOUT_SECONDS, describe_error
 
 try:
@@ -44,6 +46,23 @@ class DatabaseAttempt:
     expires: float | None = None
     # A package without which the test is incomplete.
     missing_package: str = ""
+
+
+def split_by_host(url: str) -> list[str]:
+    """Return a URL for each host that a PostgreSQL URL lists, before its path or in `host` and `port`."""
+    parts = re.fullmatch(r"([^/]*//(?:[^@/]*@)?)([^@/?]*)([/?].*)", url)
+    if not parts:
+        return [url]
+    start, addresses, end = parts.groups()
+    path, _mark, query = end.partition("?")
+    options = {name: value for name, _sign, value in (each.partition("=") for each in query.split("&"))}
+    hosts = unquote(options.pop("host", "")).split(",")
+    ports = unquote(options.pop("port", "5432")).split(",")
+    if addresses or not all(hosts) or not all(map(str.isdecimal, ports)):
+        return [f"{start}{address}{end}" for address in addresses.split(",")]
+    rest = "&".join(f"{name}={value}" for name, value in options.items())
+    # libpq applies a single port to every host.
+    return [f"{start}{Endpoint(host, int(port))}{path}?{rest}" for host, port in zip(hosts, itertools.cycle(ports))]
 
 
 def probe_postgres_url(url: str) -> DatabaseAttempt:

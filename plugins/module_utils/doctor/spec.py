@@ -10,8 +10,8 @@ from ..citus.spec import Node
 from ..etcd.spec import Peer
 from ..host.certificate import Certificate
 from ..host.records import NO_LOG, OPAQUE, FilePath, Secret
-from ..redis.proxy import ProxySpec
 from ..redis.topology import Deployment
+from .proxies import ProxySpec
 
 
 @dataclass(frozen=True)

@@ -1,19 +1,24 @@
-"""The health rules of the HAProxy on an application host, for runs and the doctor. Read-only."""
+"""The Redis proxy on an application host: its health rules, and the signal with which a switchover drains it."""
 
 from __future__ import annotations
 
-import csv
-import socket
+import time
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from ..host import wait
+from ..host import haproxy
 from ..host.findings import Finding
+from ..host.haproxy import Server
 
-UNIT = "cistern-redis-proxy.service"
-SOCKET = "/run/cistern-redis-proxy/stats"
-TIMEOUT_SECONDS = 3
-MAX_REPLY_BYTES = 1 << 22
+UNIT = haproxy.format_unit_name("redis")
+# The ACL user of the health checks.
+USER = "cistern-proxy"
+# A primary fails the proxy's check while the channel DRAIN_PREFIX + (Unix time // DRAIN_PERIOD_SECONDS) has a
+# subscriber. The signal ends with the subscriber's connection, or within two periods if its machine dies.
+DRAIN_PREFIX = "cistern:switchover:"
+DRAIN_PERIOD_SECONDS = 30
+# The time until every proxy has closed its connections: the check interval and the retries in haproxy.cfg.
+DRAIN_SECONDS = 0.7
 
 
 @dataclass(frozen=True)
@@ -24,50 +29,19 @@ class ProxiedDeployment:
     has_read_listener: bool = False
 
 
-@dataclass(frozen=True)
-class ProxySpec:
-    deployments: list[ProxiedDeployment]
+def list_drain_channels() -> list[str]:
+    """Return the channels to subscribe to. They allow the proxies' clocks to differ by one period."""
+    period = int(time.time()) // DRAIN_PERIOD_SECONDS
+    return [f"{DRAIN_PREFIX}{period + offset}" for offset in (-1, 0, 1)]
 
 
-@dataclass(frozen=True)
-class Server:
-    """A server in HAProxy's statistics. `backend` is DEPLOYMENT:primary:NAME, :votes:NAME or DEPLOYMENT:replicas."""
-
-    backend: str
-    name: str
-    is_up: bool
-    last_check: str = ""
-
-
-def query_servers() -> list[Server]:
-    """Raises OSError. The columns are those of "CSV format" in HAProxy's management guide."""
-    with socket.socket(socket.AF_UNIX) as connection:
-        connection.settimeout(TIMEOUT_SECONDS)
-        connection.connect(SOCKET)
-        connection.sendall(b"show stat -1 4 -1\n")
-        text = connection.makefile(encoding="utf-8", errors="replace").read(MAX_REPLY_BYTES)
-    return [
-        Server(row["# pxname"], row["svname"], _has_passed(row["status"], row["check_status"]), row["last_chk"] or "")
-        for row in csv.DictReader(text.splitlines(), restval="")
-    ]
-
-
-def _has_passed(status: str, check_status: str) -> bool:
-    """A server is UP before its first check. The prefix "* " marks a check in progress."""
-    return status.startswith("UP") and check_status.removeprefix("* ") not in ("INI", "")
-
-
-def check_proxy(spec: ProxySpec, seconds: float = 0) -> list[Finding]:
-    """Return the proxy's problems, after waiting up to `seconds` for them to clear."""
-
-    def find_problems() -> list[Finding]:
-        try:
-            servers = query_servers()
-        except (OSError, KeyError, csv.Error) as error:
-            return [Finding("REDIS_PROXY_DOWN", f"{UNIT} does not respond ({error})", f"See journalctl -u {UNIT}")]
-        return [finding for each in spec.deployments for finding in evaluate_deployment(each, servers)]
-
-    return wait.until_empty(find_problems, seconds, 0.3)
+def check_proxy(deployments: Sequence[ProxiedDeployment]) -> list[Finding]:
+    """Return the proxy's problems."""
+    try:
+        servers = haproxy.query_servers("redis")
+    except haproxy.ERRORS as error:
+        return [Finding("REDIS_PROXY_DOWN", f"{UNIT} does not respond ({error})", f"See journalctl -u {UNIT}")]
+    return [finding for each in deployments for finding in evaluate_deployment(each, servers)]
 
 
 def _has_majority(backend: str, servers: Sequence[Server]) -> bool:
@@ -76,22 +50,29 @@ def _has_majority(backend: str, servers: Sequence[Server]) -> bool:
 
 
 def evaluate_deployment(deployment: ProxiedDeployment, servers: Sequence[Server]) -> Iterator[Finding]:
+    """The backends are DEPLOYMENT:primary:NAME, :votes:NAME, :followed:NAME and DEPLOYMENT:replicas."""
     name = deployment.name
     instances = [each for each in servers if each.backend.startswith(f"{name}:primary:")]
     if {each.name for each in instances} != {*deployment.servers}:
         problem = f"the proxy's server list for {name} differs from the inventory, so it may not follow a failover"
         yield Finding("REDIS_PROXY_OUTDATED", problem, "Run cistern.core.redis_proxy").as_warning()
     elected = [each for each in instances if _has_majority(f"{name}:votes:{each.name}", servers)]
-    if [each.is_up for each in elected] != [True]:
-        checks = "; ".join(
-            f"{each.name}: {'primary' if each.is_up and each in elected else each.last_check}" for each in instances
-        )
+    followed = [each for each in instances if _has_majority(f"{name}:followed:{each.name}", servers)]
+    primaries = [each for each in instances if each.is_up and each in elected + followed]
+    if len(primaries) != 1:
+        checks = "; ".join(f"{each.name}: {'primary' if each in primaries else each.last_check}" for each in instances)
         yield Finding(
             "REDIS_PROXY_NO_PRIMARY",
             f"the proxy refuses connections to {name}, because it finds no single primary ({checks})",
             "If HAProxy's health check fails at `login`, run cistern.core.redis, which creates the "
             "proxy's user. Otherwise check the deployment and the network with cistern.core.doctor",
         )
-    elif deployment.has_read_listener and not any(each.is_up for each in servers if each.backend == f"{name}:replicas"):
+        return
+    if primaries[0] not in elected:
+        problem = (
+            f"no majority of the Sentinels of {name} names the primary to the proxy, so it cannot follow a failover"
+        )
+        yield Finding("REDIS_PROXY_NO_MAJORITY", problem, "Run cistern.core.redis").as_warning()
+    if deployment.has_read_listener and not any(each.is_up for each in servers if each.backend == f"{name}:replicas"):
         problem = f"the proxy refuses connections to the read port of {name}, because no replica is synchronized"
         yield Finding("REDIS_PROXY_NO_REPLICA", problem).as_warning()

@@ -2,20 +2,26 @@
 
 from __future__ import annotations
 
-from urllib.parse import quote
+from urllib.parse import quote, urlencode
 
 from ...module_utils.host.endpoint import Endpoint
 from ...module_utils.host.findings import Finding
+from ..citus import proxies
 from ..citus.result import CitusCheck
 from ..citus.spec import Member, read_node
+from ..common import external_certificates
 from ..common.hostvars import HostVariables
 from .spec import OPTIONS, InvalidVariables, Settings, locate, require_writable
 
-# libpq tries the members in order. The TCP settings close a connection to an unresponsive machine after about 5 s.
-FAILOVER_OPTIONS = (
-    "&target_session_attrs=read-write&connect_timeout=2"
-    "&keepalives_idle=2&keepalives_interval=1&keepalives_count=3&tcp_user_timeout=5000"
-)
+# libpq tries the members in order. The keepalives close a connection to a dead machine after 20 s. There is no
+# tcp_user_timeout, because it also closes a connection whose server waits for a lock and reads nothing.
+FAILOVER_OPTIONS = {
+    "target_session_attrs": "read-write",
+    "connect_timeout": "2",
+    "keepalives_idle": "10",
+    "keepalives_interval": "2",
+    "keepalives_count": "5",
+}
 
 
 def list_coordinators(cluster: CitusCheck) -> list[Member]:
@@ -57,11 +63,31 @@ def build_database_url(variables: HostVariables, settings: Settings, cluster: Ci
     label = f"{coordinator.declared.locate('citus_password')} of {coordinator.host}"
     credentials = ":".join(quote(text, safe="") for text in (role, require_writable(coordinator.password, label)))
     ca = get_ca_path(settings)
-    options = (
-        f"?sslmode={mode}" + (f"&sslrootcert={quote(ca)}" if ca else "") + (FAILOVER_OPTIONS if cluster.ha else "")
-    )
-    endpoints = ",".join(
-        str(Endpoint(node.address, cluster.pgbouncer_ports.get(node.host, node.port)))
-        for node in list_coordinators(cluster)
-    )
-    return f"postgresql://{credentials}@{endpoints}/{cluster.database}{options}"
+    options = {"sslmode": mode, **({"sslrootcert": ca} if ca else {})}
+    members = list_coordinators(cluster)
+    endpoints = [Endpoint(node.address, cluster.pgbouncer_ports.get(node.host, node.port)) for node in members]
+    if cluster.ha and (port := proxies.read_proxy(variables).port):
+        _require_loopback_certificates(coordinator.authority.dir, members, mode)
+        address = str(Endpoint(proxies.ADDRESS, port))
+    elif cluster.ha:
+        # General URL parsers, such as SQLAlchemy's and Django's, reject several hosts before the path.
+        address = ""
+        options["host"] = ",".join(each.address for each in endpoints)
+        options["port"] = ",".join(str(each.port) for each in endpoints)
+        options |= FAILOVER_OPTIONS
+    else:
+        address = str(endpoints[0])
+    return f"postgresql://{credentials}@{address}/{cluster.database}?{urlencode(options, safe='/,', quote_via=quote)}"
+
+
+def _require_loopback_certificates(directory: str, members: list[Member], mode: str) -> None:
+    """Raise InvalidVariables if clients of the proxy would reject the externally issued certificate of a member."""
+    for member in members if mode == "verify-full" else ():
+        text = external_certificates.read_certificate(directory, member.host)
+        if text and not external_certificates.is_valid_for(text, proxies.ADDRESS):
+            problem = f"clients of the proxy connect to {proxies.ADDRESS}, which the certificate of {member.host} lacks"
+            remedy = (
+                f"Reissue it with the names {' and '.join(proxies.CERTIFICATE_NAMES)}, or set "
+                "app_env_database_sslmode: verify-ca"
+            )
+            raise InvalidVariables(Finding("TLS_CERT_NAME_MISMATCH", problem, remedy, "citus_proxy_port"))

@@ -22,7 +22,19 @@ from ..common.results import Register
 from ..common.validation import merge_by_host, name_hosts
 from ..host import opt_in
 from ..host.claims import find_resource_problems
-from . import backup, claims, data_safety, etcd, groups, high_availability, inventory, observation, spec, targets
+from . import (
+    backup,
+    claims,
+    data_safety,
+    etcd,
+    groups,
+    high_availability,
+    inventory,
+    observation,
+    proxies,
+    spec,
+    targets,
+)
 from .observation import Observation
 from .result import CitusCheck, EtcdPlan
 from .spec import Cluster, Member, Node
@@ -60,6 +72,7 @@ def validate(variables: HostVariables, request: Request) -> tuple[list[Finding],
     if not cluster.nodes:
         return findings, None
     result = _describe_cluster(cluster, request)
+    result = dataclasses.replace(result, has_proxies=bool(proxies.list_proxy_hosts(variables.inventory)))
     observed: dict[str, Observation] = {}
     if request.observed:
         hosts = _Hosts(cluster, result, variables, request, request.observed)
@@ -81,6 +94,7 @@ def _validate_inventory(cluster: Cluster, variables: HostVariables, request: Req
     yield from targets.validate_target(cluster, request.operation, request.target, list_excluded_hosts(variables))
     if request.operation == "citus_remove" and cluster.nodes and request.target == cluster.database:
         yield from require_removal_confirmation(variables, cluster.database, "citus_remove_data")
+    yield from proxies.validate_proxies(variables.inventory, cluster)
     yield from etcd.validate_members(cluster.etcd_members, variables.inventory)
 
 

@@ -41,6 +41,8 @@ class CitusCheck:
     coordinator: Member
     # {host: port} for the nodes that run PgBouncer.
     pgbouncer_ports: dict[str, int] = field(default_factory=dict)
+    # Whether an application host polls Patroni on the coordinators.
+    has_proxies: bool = False
     # The common names of externally issued certificates, which every node must accept.
     names: list[str] = field(default_factory=list)
     etcd_members: list[EtcdMember] = field(default_factory=list)

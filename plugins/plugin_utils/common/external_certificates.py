@@ -36,6 +36,13 @@ def parse_common_name(text: str) -> str:
     return str(names[0].value) if names else ""
 
 
+def is_valid_for(text: str, address: str) -> bool:
+    """Whether a PEM certificate is valid for an IP address or host name."""
+    from cryptography import x509
+
+    return _is_certificate_valid_for_address(x509.load_pem_x509_certificate(text.encode()), address)
+
+
 def find_certificate_errors(
     ca: certificates.Authority, host: str, address: str, role: str, is_shown: bool = False
 ) -> Iterator[Finding]:

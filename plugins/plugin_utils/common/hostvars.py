@@ -34,7 +34,14 @@ GROUPS = (
     *("citus", "citus_coordinator", "citus_etcd", "app", "monitoring"),
 )
 # The group that a role manages. If the play has no member of it, the role manages the hosts of the play.
-ROLE_GROUPS = {"redis": "redis", "cache": "redis", "citus": "citus", "app_env": "app", "redis_proxy": "app"}
+ROLE_GROUPS = {
+    "redis": "redis",
+    "cache": "redis",
+    "citus": "citus",
+    "app_env": "app",
+    "redis_proxy": "app",
+    "citus_proxy": "app",
+}
 OPT_INS = ("cistern_firewall", "cistern_monitoring")
 # The variables that apply to all roles.
 SHARED_VARIABLES = (*OPT_INS, "cistern_confirm", "cistern_groups", "cistern_ignore_variables", "cistern_target")
@@ -60,7 +67,7 @@ DEFAULTS = {name: _mark_templates_as_trusted(value) for name, value in role_file
 def resolve_host_variables(templar: Templar, task_vars: Variables, role: str = "") -> HostVariables:
     """Return the current host's evaluated variables (HostVariables), for reading the configuration of `role`."""
     source = ansible_compat.TaskVariableSource(templar, task_vars)
-    if role == "firewall":
+    if role in ("firewall", "proxy"):
         role = _find_calling_role(task_vars) or role
     return Inventory(source, role)[task_vars["inventory_hostname"]]
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
+from ..citus import proxies
 from ..citus import spec as citus
 from ..common.hostvars import HostVariables, Inventory, Machine
 from ..common.validation import Declared
@@ -105,6 +106,7 @@ class _Services:
         self._claims = claims.list_claims(self._redis)
         # A node that is being removed keeps serving until it is drained.
         self._nodes = {node.host: node for node in cluster.nodes}
+        self._proxy_hosts = proxies.list_proxy_hosts(inventory) if cluster.has_ha else []
         self._etcd_members = {member.name: member for member in cluster.etcd_members}
         self._sentinel_peers: dict[str, list[str]] = {}
         for deployment in self._redis.deployments.values():
@@ -142,7 +144,8 @@ class _Services:
         if node := self._nodes.get(name):
             yield Port("citus_port", node.port, groups["citus"], node.admitted_networks)
             if node.patroni:
-                yield Port("citus_patroni_port", node.patroni.port, [*groups["citus"], *groups["monitoring"]])
+                readers = [*groups["monitoring"], *(self._proxy_hosts if node.is_coordinator else ())]
+                yield Port("citus_patroni_port", node.patroni.port, [*groups["citus"], *readers])
             if node.pgbouncer:
                 yield Port("citus_pgbouncer_port", node.pgbouncer.port, networks=node.client_networks)
 

@@ -189,7 +189,7 @@ class ServerModel(ClusterModel):
             "api_endpoint": str(Endpoint(node.address, patroni.port)),
             "listen": f"{','.join(node.bind)}:{node.port}",
             "restore_command": self.backup.restore_command,
-            "is_monitored": self.is_monitored,
+            "has_anonymous_clients": self.is_monitored or (self.check.has_proxies and node.is_coordinator),
             "node_addresses": list(dict.fromkeys(each.address for each in self.nodes)),
         }
         return [

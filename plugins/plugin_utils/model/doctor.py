@@ -9,6 +9,7 @@ from ansible.errors import AnsibleError
 from ...module_utils.citus.patroni.api import Api
 from ...module_utils.citus.spec import Node
 from ...module_utils.doctor.observe import ProbeResult
+from ...module_utils.doctor.proxies import ProxySpec
 from ...module_utils.doctor.spec import CitusServer, EnvFile, EtcdServer, Patroni, ProbeSpec, RedisServer, Server
 from ...module_utils.host.certificate import Certificate
 from ...module_utils.redis import tls
@@ -22,6 +23,7 @@ from ..redis import certificates, users
 from ..redis.spec import Instance, Sentinel
 from . import etcd
 from .app_env import Client
+from .citus_proxy import CitusProxy
 from .redis_proxy import RedisProxy
 
 SECRET_KEYS = ("PASSWORD", "DATABASE_URL")
@@ -40,7 +42,7 @@ class Doctor(Client):
             app=self._describe_env_file() if self.host in self.groups["app"] else None,
             citus=self._describe_citus_node(services.citus) if services.citus else None,
             etcd=self._describe_etcd_member(),
-            proxy=RedisProxy(self.variables).describe_health_check() if self.host in self.groups["app"] else None,
+            proxy=self._describe_proxies() if self.host in self.groups["app"] else None,
         )
 
     def build_diagnosis(self, inventory_options: str, limits: Limits) -> Diagnosis:
@@ -107,6 +109,11 @@ class Doctor(Client):
         deployment = self.deployments[self.redis_check.sentinels[sentinel.name].deployments[0]]
         addresses, port = list_connect_addresses(sentinel.bind), select_port(sentinel, deployment)
         return Server(sentinel.unit, sentinel.log_file, addresses, port, sentinel.conf_path, sentinel.password)
+
+    def _describe_proxies(self) -> ProxySpec | None:
+        deployments = RedisProxy(self.variables).describe_health_check().deployments
+        coordinators = CitusProxy(self.variables).describe_health_check().coordinators
+        return ProxySpec(deployments=deployments, coordinators=coordinators) if deployments or coordinators else None
 
     def _describe_env_file(self) -> EnvFile:
         """Return the connection settings of the .env file, or only its path if the host's variables are invalid."""

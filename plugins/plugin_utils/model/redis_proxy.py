@@ -1,37 +1,28 @@
-"""The desired state of the HAProxy on one application host."""
+"""The desired state of the Redis proxy on one application host."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
 
-from ansible.errors import AnsibleError
-
-from ...module_utils.host.claims.spec import Claims, PortClaim
+from ...module_utils.doctor.proxies import ProxySpec
 from ...module_utils.host.endpoint import Endpoint, is_host_name
-from ...module_utils.host.findings import Finding
-from ...module_utils.redis.proxy import SOCKET, UNIT, ProxiedDeployment, ProxySpec
+from ...module_utils.redis.proxy import DRAIN_PERIOD_SECONDS, DRAIN_PREFIX, ProxiedDeployment
+from ...module_utils.redis.proxy import USER as REDIS_USER
 from ...module_utils.redis.topology import Node
-from ...module_utils.units.spec import Check, Unit, UnitsSpec
 from ..common import external_certificates
-from ..common.certificates import read_signing_ca, read_trusted_cas
-from ..common.hostvars import HostVariables
-from ..common.rendering import FileTemplate
-from ..host.claims import claim_addresses
+from ..common.certificates import Authority, read_signing_ca
+from ..common.results import Register
 from ..redis import proxies
 from ..redis.deployments import Deployment, plan_removal
-from ..redis.proxies import USER, Listener
+from ..redis.proxies import Listener
+from ..redis.result import CheckResult
 from ..redis.spec import Host, Instance, Sentinel, Spec
-from .app_env import CERTIFICATE_DAYS, LONGEST_COMMON_NAME, Client, ClientCertificate
-from .base import build_file_spec
+from .app_env import CERTIFICATE_DAYS, LONGEST_COMMON_NAME, ClientCertificate
+from .haproxy import USER, Proxy, format_server_name
 from .signing import SigningRequest
-
-DIRECTORY = "/etc/cistern-redis-proxy"
-CONFIG = f"{DIRECTORY}/haproxy.cfg"
-UNIT_FILE = f"/etc/systemd/system/{UNIT}"
-SYSUSERS = "/etc/sysusers.d/cistern-proxy.conf"
 
 
 @dataclass(frozen=True)
@@ -41,8 +32,9 @@ class Server:
     name: str
     # Its address and TLS options.
     target: str
-    # Matches a Sentinel's reply that names this server.
-    reply_pattern: str
+    # Regular expressions for the address and the port under which Sentinels and the primary report this server.
+    address_pattern: str
+    port_pattern: str
 
 
 @dataclass(frozen=True)
@@ -59,26 +51,19 @@ class Route:
     sentinel_login: str = field(repr=False)
 
 
-def format_server_name(host: str) -> str:
-    """Replace the characters that HAProxy does not allow in names."""
-    return re.sub(r"[^\w.-]", "_", host, flags=re.ASCII)
-
-
 def _encode_login(password: str) -> str:
     data = password.encode()
     return (b"*2\r\n$4\r\nAUTH\r\n$%d\r\n%b\r\n" % (len(data), data)).hex() if data else ""
-
-
-def _get_client_certificate_path(deployment: Deployment) -> str:
-    """HAProxy finds the key by appending .key to this path."""
-    return f"{DIRECTORY}/{deployment.name}.crt"
 
 
 def _requires_client_certificate(deployment: Deployment) -> bool:
     return deployment.has_tls_between_servers and deployment.clients != "no"
 
 
-class RedisProxy(Client):
+class RedisProxy(Proxy):
+    SERVICE = "redis"
+    VARIABLE = "redis_proxy_listeners"
+
     @cached_property
     def proxy(self) -> proxies.Proxy:
         return proxies.read_proxy(self.variables)
@@ -86,73 +71,52 @@ class RedisProxy(Client):
     @cached_property
     def served(self) -> list[tuple[Listener, Deployment]]:
         """The listeners with their deployments, without the servers that this run has removed."""
+        if not self.proxy.listeners:
+            return []
         deployments = self.deployments
+        listeners = [each for each in self.proxy.listeners if each.deployment in deployments]
         if removed := self.variables.get("__redis_proxy_removed"):
             names = [name.strip() for name in str(removed).split(",")]
-            deployments = plan_removal(Spec.read(self.inventory), names).deployments
-        return [(each, deployments[each.deployment]) for each in self.proxy.listeners if each.deployment in deployments]
+            remaining = plan_removal(Spec.read(self.inventory), names).deployments
+            return [(each, remaining[each.deployment]) for each in listeners if each.deployment in remaining]
+        return [(each, self._apply_planned_tls_level(deployments[each.deployment])) for each in listeners]
+
+    def _apply_planned_tls_level(self, declared: Deployment) -> Deployment:
+        """Return the deployment as this run leaves it, if it is in the run. A change of redis_tls takes several."""
+        plans = (self.results.get(Register.REDIS_PLAN, CheckResult, host) for host in declared.instance_hosts)
+        return next((plan.deployments.get(declared.name, declared) for plan in plans if plan), declared)
 
     def _get_first_instance(self, deployment: Deployment) -> Instance:
         return Instance(self.inventory[deployment.nodes[0].host])
 
-    def describe_prerequisites(self) -> UnitsSpec:
-        """Return the systemd_units options that check the ports and packages, and then create the user."""
-        bind, locate = self.proxy.bind, self.inventory.read(self.host, "redis_proxy", ("redis_proxy_",)).locate
-        ports = [
-            PortClaim(locate("redis_proxy_listeners"), "redis_proxy_listeners", port, [bind])
-            for listener, _deployment in self.served
-            for port in listener.ports
-        ]
-        binds = [claim_addresses(locate("redis_proxy_bind"), "redis_proxy_bind", [bind], is_list=False)]
-        self._list_ca_files()  # Fail before any change if a CA is missing.
-        return UnitsSpec(
-            files=[build_file_spec(SYSUSERS, template=f"{SYSUSERS[1:]}.j2")],
-            users=[USER],
-            packages=["haproxy", *(["openssl", "python3-cryptography"] if self.list_mtls_deployments() else [])],
-            claims=Claims(self.host, managed_units=[UNIT], ports=ports, binds=binds),
-        )
+    def _get_client_certificate_path(self, deployment: Deployment) -> str:
+        """HAProxy finds the key by appending .key to this path."""
+        return f"{self.directory}/{deployment.name}.crt"
 
-    def describe_units(self) -> UnitsSpec:
-        """Return the systemd_units options that configure the proxy, or remove it if it has no listeners."""
-        if not self.served:
-            paths = [f"{DIRECTORY}/*", SYSUSERS, UNIT_FILE]
-            return UnitsSpec([], units=[Unit(UNIT, absent=True)], remove_unlisted=paths, only_if_exists=UNIT_FILE)
-        values = {"routes": [self._describe_route(*each) for each in self.served], "user": USER, "socket": SOCKET}
-        authorities = self._list_ca_files()
-        return UnitsSpec(
-            files=[
-                build_file_spec(DIRECTORY, "0755"),
-                *authorities,
-                build_file_spec(CONFIG, "0640", group=USER, template=f"{CONFIG[1:]}.j2", vars=values, secret=True),
-                build_file_spec(UNIT_FILE, template=f"{UNIT_FILE[1:]}.j2", vars={"config": CONFIG}),
-            ],
-            units=[
-                Unit(UNIT, [UNIT_FILE], reloads=[CONFIG, f"{DIRECTORY}/*.crt", *(each.path for each in authorities)])
-            ],
-            remove_unlisted=[f"{DIRECTORY}/*.ca.pem"],
-            # The check would fail without the client certificates, which check mode does not issue.
-            checks=[] if self["ansible_check_mode"] and self.list_mtls_deployments() else [self._describe_check()],
-        )
+    @property
+    def is_declared(self) -> bool:
+        return bool(self.proxy.listeners)
 
-    def _describe_check(self) -> Check:
-        """The CA files have relative paths, so that the check finds their new copies."""
-        return Check(["haproxy", "-c", "-C", "{root}" + DIRECTORY, "-f", "haproxy.cfg"], [f"{DIRECTORY}/"])
+    @property
+    def bind(self) -> str:
+        return self.proxy.bind
 
-    def _list_ca_files(self) -> list[FileTemplate]:
-        """Raises AnsibleError if the controller lacks a CA, except in check mode, which creates none."""
-        files = []
-        for deployment in (each for _listener, each in self.served if each.has_tls_between_servers):
-            authority = self._get_first_instance(deployment).authority
-            content = read_signing_ca(authority.dir, authority.certificate)
-            if not content and not self["ansible_check_mode"]:
-                problem = (
-                    f"The controller lacks {authority.dir}/ca.crt, so the proxy could not verify {deployment.name}"
-                )
-                remedy = "Restore the directory, or run cistern.core.redis first to create a new CA"
-                raise AnsibleError(str(Finding("APP_CA_MISSING", problem, remedy)))
-            path = f"{DIRECTORY}/{deployment.name}.ca.pem"
-            files.append(build_file_spec(path, content=content + read_trusted_cas(authority.dir)))
-        return files
+    def list_ports(self) -> list[int]:
+        return [port for listener, _deployment in self.served for port in listener.ports]
+
+    def list_server_hosts(self) -> list[str]:
+        return [node.host for _listener, each in self.served for node in (*each.nodes, *each.sentinels)]
+
+    def list_authorities(self) -> dict[str, Authority]:
+        encrypted = (each for _listener, each in self.served if each.has_tls_between_servers)
+        return {f"{each.name}.ca.pem": self._get_first_instance(each).authority for each in encrypted}
+
+    def describe_routes(self) -> Mapping[str, object]:
+        return {
+            "routes": [self._describe_route(*each) for each in self.served],
+            "user": REDIS_USER,
+            "drain": {"prefix": DRAIN_PREFIX, "period": DRAIN_PERIOD_SECONDS},
+        }
 
     def _describe_route(self, listener: Listener, deployment: Deployment) -> Route:
         bind, sentinels = self.proxy.bind, deployment.sentinels
@@ -173,11 +137,16 @@ class RedisProxy(Client):
             words += ["ssl verify required", f"ca-file {deployment.name}.ca.pem"]
             words += [f"verifyhost '{self._get_certificate_name(deployment, node)}'"]
         if _requires_client_certificate(deployment):
-            words += [f"crt {_get_client_certificate_path(deployment)}"]
+            words += [f"crt {self._get_client_certificate_path(deployment)}"]
         # While TLS is being enabled, a Sentinel may report either port.
         ports = "|".join(each.split()[1] for each in (node.endpoint, node.other) if each)
         addresses = "|".join(map(re.escape, dict.fromkeys([node.address, node.endpoint.split()[0]])))
-        return Server(format_server_name(node.host), " ".join(words), rf"\n({addresses})\r\n.*\n({ports})\r")
+        return Server(
+            name=format_server_name(node.host),
+            target=" ".join(words),
+            address_pattern=f"({addresses})",
+            port_pattern=f"({ports})",
+        )
 
     def _get_certificate_name(self, deployment: Deployment, node: Node) -> str:
         """HAProxy compares `verifyhost` with the DNS names and the common name, but not with IP addresses."""
@@ -189,10 +158,10 @@ class RedisProxy(Client):
     def list_mtls_deployments(self) -> list[str]:
         return [each.name for _listener, each in self.served if _requires_client_certificate(each)]
 
-    def describe_client_certificate(self) -> ClientCertificate:
-        """Return the certificate for the deployment in __redis_proxy_deployment."""
-        deployment = self.deployments[self["__redis_proxy_deployment"]]
-        authority, path = self._get_first_instance(deployment).authority, _get_client_certificate_path(deployment)
+    def describe_client_certificate(self, deployment_name: str) -> ClientCertificate:
+        deployment = self.deployments[deployment_name]
+        authority = self._get_first_instance(deployment).authority
+        path = self._get_client_certificate_path(deployment)
         name = f"proxy of {self.host}"[:LONGEST_COMMON_NAME]
         return ClientCertificate(
             server=SigningRequest(f"{path}.key", [], USER, name, CERTIFICATE_DAYS, path),
@@ -201,19 +170,9 @@ class RedisProxy(Client):
             rotate=Host(self.variables).rotate_certificates == deployment.name,
         )
 
-    def describe_health_check(self) -> ProxySpec | None:
+    def describe_health_check(self) -> ProxySpec:
         deployments = [
             ProxiedDeployment(each.name, [*map(format_server_name, each.instance_hosts)], bool(listener.read_port))
             for listener, each in self.served
         ]
-        return ProxySpec(deployments) if deployments else None
-
-
-SPECS: dict[str, Callable[[HostVariables], object]] = {
-    "is_enabled": lambda variables: bool(proxies.read_proxy(variables).listeners),
-    "prerequisites": lambda variables: RedisProxy(variables).describe_prerequisites(),
-    "units": lambda variables: RedisProxy(variables).describe_units(),
-    "certificates": lambda variables: RedisProxy(variables).list_mtls_deployments(),
-    "certificate": lambda variables: RedisProxy(variables).describe_client_certificate(),
-    "health": lambda variables: RedisProxy(variables).describe_health_check(),
-}
+        return ProxySpec(deployments=deployments)

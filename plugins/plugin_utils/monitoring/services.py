@@ -83,11 +83,14 @@ class PrometheusCheck(MonitoringCheck):
 def build_check(spec: Spec, playing: Collection[str]) -> PrometheusCheck:
     hosts = spec.hosts
     etcd = [ScrapeTarget([at], {"instance": name, "deployment": "citus"}) for name, at in spec.etcd.items()]
+    proxies = [ScrapeTarget([each.endpoint], {"instance": each.host, "service": each.service}) for each in spec.proxies]
     return PrometheusCheck(
         machines=assign_services_to_hosts(hosts, playing),
         claims=list_claims(hosts),
         prometheus_addresses=sorted({host.address for host in hosts if host.runs_prometheus}),
-        targets=build_scrape_targets(hosts) | ({"etcd": etcd} if etcd else {}),
+        targets=build_scrape_targets(hosts)
+        | ({"etcd": etcd} if etcd else {})
+        | ({"proxy": proxies} if proxies else {}),
         deployments=spec.deployments,
         instances=[host.instance for host in hosts if host.instance],
         families=spec.families,

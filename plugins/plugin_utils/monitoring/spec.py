@@ -3,19 +3,21 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
 from ...module_utils.host.endpoint import Endpoint, convert_to_connect_address, is_loopback
 from ...module_utils.redis.inspection.spec import RedisObservation
 from ..cache.spec import CacheSpec
+from ..citus import proxies as citus_proxies
 from ..citus.spec import Node, read_cluster
 from ..common import role_files
 from ..common.hostvars import HostVariables, Inventory, Machine
 from ..common.results import Register
 from ..common.validation import Declared, parse_integer_or_default
 from ..redis import certificates, directives, schema
+from ..redis import proxies as redis_proxies
 from ..redis.deployments import Deployment, build_deployments, list_sentinels
 from ..redis.spec import DeploymentSpec, Instance, Sentinel
 from ..redis.spec import Spec as RedisSpec
@@ -99,6 +101,15 @@ class PostgresqlTarget:
 
 
 @dataclass(frozen=True)
+class ProxyTarget:
+    host: str
+    # redis or citus
+    service: str
+    # The address:port of HAProxy's metrics.
+    endpoint: str
+
+
+@dataclass(frozen=True)
 class Host:
     name: str
     machine: Machine
@@ -149,6 +160,7 @@ class Spec:
     families: list[ExpectedFamily] = field(default_factory=list)
     # {etcd member: the address:port of its metrics}
     etcd: dict[str, str] = field(default_factory=dict)
+    proxies: list[ProxyTarget] = field(default_factory=list)
 
 
 def read_settings(variables: HostVariables) -> Settings:
@@ -171,7 +183,7 @@ def read_spec(inventory: Inventory) -> Spec:
         hosts[name] = Host(
             name=name,
             machine=inventory.get_ssh_address_and_port(name),
-            address=settings.address or _find_default_address(inventory[name]),
+            address=find_address(inventory[name]),
             settings=settings,
             declared=inventory.read(name, "monitoring", ("monitoring_",), LAYERS),
             runs_prometheus=name in prometheus_hosts,
@@ -193,10 +205,30 @@ def read_spec(inventory: Inventory) -> Spec:
             for family, each in policy.families.items()
         ],
         etcd={each.name: str(Endpoint(each.address, each.metrics_port)) for each in cluster.etcd_members},
+        proxies=list(_list_proxies(inventory)),
     )
 
 
-def _find_default_address(variables: HostVariables) -> str:
+def _list_proxies(inventory: Inventory) -> Iterator[ProxyTarget]:
+    """Yield each proxy once, although several application hosts may share a machine."""
+    seen = set()
+    for name in inventory.groups["app"]:
+        variables = inventory[name]
+        declared = {
+            "redis": redis_proxies.read_proxy(variables).listeners,
+            "citus": citus_proxies.read_proxy(variables).port,
+        }
+        for service in filter(declared.get, declared):
+            port = variables.get_valid(f"{service}_proxy_metrics_port", {"type": "int"})
+            if (endpoint := str(Endpoint(find_address(variables), port))) not in seen:
+                seen.add(endpoint)
+                yield ProxyTarget(host=name, service=service, endpoint=endpoint)
+
+
+def find_address(variables: HostVariables) -> str:
+    """Return the address at which Prometheus scrapes a host's machine, and from which it connects if it runs there."""
+    if address := read_settings(variables).address:
+        return address
     names = ("redis_address", "citus_address")
     defined = variables.select_user_defined_variables(names)
     addresses = [variables[name] for name in names if name in defined]

@@ -9,19 +9,15 @@ from ...module_utils.host.endpoint import is_loopback, normalize_ip
 from ...module_utils.host.findings import Finding
 from ...module_utils.host.formatting import format_spelling_hint
 from ...module_utils.redis import acl
+from ...module_utils.redis.proxy import USER
 from ..common import role_files
 from ..common.hostvars import HostVariables, Inventory, Machine
 from ..common.validation import parse_integer_or_default, validate_variables
+from ..host.proxies import PORTS, validate_ranges
 from . import claims, users
 from .spec import OFF, Instance, Spec
 
 OPTIONS = role_files.load_role_argument_spec("redis_proxy")
-# The ACL user of the health checks, and the system user of the service.
-USER = "cistern-proxy"
-# The service has no capabilities.
-PORTS = range(1024, 65536)
-# Each connection needs two of the 524288 file descriptors that systemd allows. HAProxy's timers end at 24 days.
-RANGES = {"redis_proxy_max_connections": range(1, 250_001), "redis_proxy_drain_seconds": range(2_000_001)}
 
 
 @dataclass(frozen=True)
@@ -72,7 +68,7 @@ def derive_password(instance: Instance) -> str:
 
 
 def describe_user(instance: Instance) -> acl.User:
-    return acl.User(USER, "+ping +info", digests=[acl.hash_password(derive_password(instance))])
+    return acl.User(USER, "+ping +info +pubsub|numsub", digests=[acl.hash_password(derive_password(instance))])
 
 
 def validate_proxies(inventory: Inventory, spec: Spec) -> Iterator[Finding]:
@@ -97,10 +93,7 @@ def validate_proxies(inventory: Inventory, spec: Spec) -> Iterator[Finding]:
         yield from (each.about(declared.locate("redis_proxy_listeners")) for each in errors)
         if not normalize_ip(proxy.bind):
             yield Finding("VAR_INVALID_FORMAT", "must be an IP address", subject=declared.locate("redis_proxy_bind"))
-        for name, allowed in RANGES.items():
-            if parse_integer_or_default(inventory[host].get_valid(name, OPTIONS[name]), 1) not in allowed:
-                problem = f"must be from {allowed[0]} to {allowed[-1]}"
-                yield Finding("VAR_OUT_OF_RANGE", problem, subject=declared.locate(name))
+        yield from validate_ranges(inventory[host], declared, "redis_proxy", {})
 
 
 def _validate_listeners(proxy: Proxy, spec: Spec) -> Iterator[Finding]:

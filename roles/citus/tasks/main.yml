@@ -15,6 +15,19 @@
       when: inventory_hostname in __citus_validated.without_patroni
       tags: [always]
 
+    - name: Check the proxies that --limit excludes
+      ansible.builtin.include_role:
+        name: proxy
+        tasks_from: guard
+        rolespec_validate: false
+        apply: {tags: [citus, citus_configure], any_errors_fatal: true}
+      vars:
+        __proxy_service: citus
+        __proxy_hosts: "{{ lookup('cistern.core.spec', 'proxy.excluded_hosts') }}"
+      when: __citus_cluster_needs_run and ansible_limit is defined and __proxy_hosts != []
+      run_once: true
+      tags: [citus, citus_configure]
+
     # The firewall must admit a new node before it connects to its peers.
     - name: Apply the firewall rules
       ansible.builtin.include_role: {name: firewall, rolespec_validate: false, apply: {tags: [citus]}}
@@ -41,6 +54,10 @@
           tags: [citus, citus_configure]
       when: __citus_validated.etcd.is_due
       tags: [citus, citus_configure]
+
+    - name: Update the proxies of a cluster that needs no changes
+      ansible.builtin.import_tasks: proxies.yml
+      when: not __citus_cluster_needs_run
 
     - name: Report the health of a cluster that needs no changes
       cistern.core.health:
@@ -130,6 +147,9 @@
           tags: [citus, citus_configure]
       when: __citus_changes.needs_pgbouncer
       tags: [citus, citus_configure]
+
+    - name: Update the proxies
+      ansible.builtin.import_tasks: proxies.yml
 
     - name: Check the health of the cluster
       ansible.builtin.import_tasks: health.yml

@@ -27,10 +27,36 @@
   ansible.builtin.meta: noop
   tags: [redis, redis_install, redis_configure, redis_sentinel, redis_backup]
 
+- name: Check the proxies that --limit excludes
+  ansible.builtin.include_role:
+    name: proxy
+    tasks_from: guard
+    rolespec_validate: false
+    apply: {tags: [redis, redis_configure], any_errors_fatal: true}
+  vars:
+    __proxy_service: redis
+    __proxy_hosts: "{{ lookup('cistern.core.spec', 'proxy.excluded_hosts') }}"
+  when: __redis_plan.selected.active != [] and ansible_limit is defined and __proxy_hosts != []
+  run_once: true
+  tags: [redis, redis_configure]
+
 - name: Install and configure Redis on hosts that need changes
   ansible.builtin.include_tasks: apply.yml
   when: inventory_hostname in __redis_plan.selected.active
   tags: [always]
+
+- name: Update the proxies of the application hosts
+  ansible.builtin.include_role:
+    name: proxy
+    tasks_from: follow
+    rolespec_validate: false
+    apply: {tags: [redis, redis_configure], any_errors_fatal: true}
+  vars:
+    __proxy_service: redis
+    __proxy_hosts: "{{ lookup('cistern.core.spec', 'proxy.included_hosts') }}"
+  when: not __cistern_updates_proxies | default(false) and __proxy_hosts != []
+  run_once: true
+  tags: [redis, redis_configure]
 
 - name: Report health problems and the run summary
   cistern.core.health:

@@ -21,12 +21,14 @@ argument_specs:
         type: str
         default: 127.0.0.1
       redis_proxy_max_connections:
-        description: Limit of client connections, for all listeners together.
+        description: Limit of client connections, for all listeners together. The proxy closes further ones.
         type: int
         default: 4096
       redis_proxy_drain_seconds:
-        description:
-          - How long the connections from before a reload stay open. The proxy cannot close them when the primary changes.
-          - V(0) keeps them open indefinitely.
+        description: How long the connections from before a reload stay open. During that time they do not follow a failover.
         type: int
-        default: 3600
+        default: 10
+      redis_proxy_metrics_port:
+        description: With C(cistern_monitoring), the port of HAProxy's metrics. Only the hosts of the group C(monitoring) may connect.
+        type: int
+        default: 8405

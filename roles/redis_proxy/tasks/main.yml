@@ -5,16 +5,6 @@
   run_once: true
   check_mode: false
 
-- name: Install HAProxy and the proxy's credentials
-  ansible.builtin.include_tasks: install.yml
-  when: __redis_proxy_health is not none
-
-- name: Configure the proxy, or remove it
-  cistern.core.systemd_units:
-    service: "{{ __redis_proxy_units }}"
-    fail_if_refused: true
-
-- name: Check that each listener reaches a primary
-  cistern.core.redis_proxy_health:
-    proxy: "{{ __redis_proxy_health }}"
-  when: __redis_proxy_health is not none and not ansible_check_mode
+- name: Install, configure or remove the Redis proxy
+  ansible.builtin.import_role: {name: proxy, tasks_from: apply, rolespec_validate: false}
+  vars: {__proxy_service: redis}

@@ -31,6 +31,15 @@ def test_doctor_finds_the_primary_among_the_hosts_of_a_database_url(servers):
     assert (result.endpoint, result.login) == (f"{primary.address} {primary.port}", "accepted")
 
 
+def test_doctor_finds_the_primary_among_the_hosts_in_the_parameters_of_a_database_url(servers):
+    primary, standby = servers
+    options = f"host=%3A%3A1,{standby.address},{primary.address}&port=1,{standby.port},{primary.port}"
+    result = application._probe_database(
+        f"postgresql://app:{PASSWORD}@/postgres?{options}&target_session_attrs=read-write"
+    )
+    assert (result.endpoint, result.login) == (f"{primary.address} {primary.port}", "accepted")
+
+
 def test_doctor_reports_a_wrong_database_password_even_if_another_coordinator_host_is_unreachable(servers):
     assert probe(UNREACHABLE, servers[0], password="wrong").login == "refused"
 

@@ -6,6 +6,7 @@ import os
 import shutil
 import subprocess
 import sys
+from urllib.parse import urlsplit
 
 import dotenv
 import local_role
@@ -20,6 +21,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.app_env.spec import S
 from ansible_collections.cistern.core.plugins.plugin_utils.citus.result import CitusCheck
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import Deployment
 from env_values import VALUES
+from issued_certificates import create_authority, issue_certificate
 from messages import Message, extract_codes, raises
 
 BASELINE = {"CACHE_ENABLED": True, "CACHE_DEFAULT_TTL": 3600}
@@ -486,7 +488,35 @@ def test_database_url_lists_the_coordinator_and_its_standbys_except_those_being_
     file = build(host, hostvars, deployments, baseline, {**CLUSTER, "ha": True, "nodes": nodes})
     options = psycopg.conninfo.conninfo_to_dict(file.values["DATABASE_URL"])
     assert (options["host"], options["port"]) == ("10.0.0.9,2001:db8::2", "5432,5433")
-    assert options["target_session_attrs"] == "read-write" and {"connect_timeout", "tcp_user_timeout"} <= {*options}
+    assert options["target_session_attrs"] == "read-write" and "tcp_user_timeout" not in options
+    # Frameworks use a general URL parser, which raises ValueError for a list of ports.
+    assert urlsplit(file.values["DATABASE_URL"]).port is None
+
+
+def build_proxied_database_url(certificate_names="", directory=None, **application):
+    """Return the DATABASE_URL of a host with a proxy. With `certificate_names`, the CA is external."""
+    host, hostvars, deployments, baseline = inventory()
+    hostvars[host] |= {"citus_proxy_port": "5433", **application}
+    hostvars["db1"] = {"citus_password": "sixteen letters.", "citus_ca_dir": str(directory or "/nonexistent")}
+    if certificate_names:
+        (directory / "issued").mkdir(exist_ok=True)
+        create_authority(directory, "ca")
+        issue_certificate(directory, "ca", certificate_names, "db1")
+    nodes = [{**COORDINATOR, "is_coordinator": True, "state": "present"}]
+    return build(host, hostvars, deployments, baseline, {**CLUSTER, "ha": True, "nodes": nodes}).values["DATABASE_URL"]
+
+
+def test_database_url_has_only_the_local_proxy_and_verifies_the_certificate():
+    options = psycopg.conninfo.conninfo_to_dict(build_proxied_database_url())
+    assert (options["host"], options["port"], options["sslmode"]) == ("127.0.0.1", "5433", "verify-full")
+    assert {*options} == {"user", "password", "host", "port", "dbname", "sslmode", "sslrootcert"}
+
+
+def test_rejects_an_external_certificate_that_clients_of_the_proxy_could_not_verify(tmp_path):
+    with raises(env_file.InvalidVariables, "TLS_CERT_NAME_MISMATCH", "db1"):
+        build_proxied_database_url("IP:10.0.0.9", tmp_path)
+    assert build_proxied_database_url("IP:10.0.0.9", tmp_path, app_env_database_sslmode="verify-ca")
+    assert build_proxied_database_url("IP:10.0.0.9,IP:127.0.0.1,DNS:localhost", tmp_path)
 
 
 def test_env_file_has_only_the_database_url_without_redis():

@@ -13,9 +13,9 @@ from ansible_collections.cistern.core.plugins.module_utils.doctor import machine
 from ansible_collections.cistern.core.plugins.module_utils.doctor import postgres as doctor_postgres
 from ansible_collections.cistern.core.plugins.module_utils.doctor import redis_queries
 from ansible_collections.cistern.core.plugins.module_utils.doctor.observe import observe_host
+from ansible_collections.cistern.core.plugins.module_utils.doctor.proxies import ProxySpec
 from ansible_collections.cistern.core.plugins.module_utils.doctor.spec import EnvFile, ProbeSpec
 from ansible_collections.cistern.core.plugins.module_utils.host import logs
-from ansible_collections.cistern.core.plugins.module_utils.redis.proxy import ProxySpec
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv as env
 from env_values import VALUES
 

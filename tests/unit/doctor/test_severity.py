@@ -51,6 +51,7 @@ RULES = (
     "redis/proxy.py",
     "redis/availability/health.py",
     "citus/health.py",
+    "citus/proxy.py",
     "citus/membership.py",
     "etcd/health.py",
 )

@@ -2,11 +2,8 @@
 
 import local_role
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.redis.proxy import (
-    ProxiedDeployment,
-    Server,
-    evaluate_deployment,
-)
+from ansible_collections.cistern.core.plugins.module_utils.host.haproxy import Server
+from ansible_collections.cistern.core.plugins.module_utils.redis.proxy import ProxiedDeployment, evaluate_deployment
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import proxies
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.spec import Spec
 
@@ -35,7 +32,7 @@ def validate(listeners, redis=None, **application):
         ([CACHE], {}, {"ansible_host": "192.0.2.1"}, ["REDIS_PROXY_PORT_DUPLICATE"]),
         ([{**CACHE, "port": 80}], {}, {}, ["VAR_OUT_OF_RANGE"]),
         ([{**CACHE, "prot": 6390}], {}, {}, ["VAR_UNKNOWN_KEY"]),
-        ([CACHE], {}, {"redis_proxy_max_connections": 0, "redis_proxy_drain_seconds": -1}, ["VAR_OUT_OF_RANGE"] * 2),
+        ([CACHE], {}, {"redis_proxy_max_connections": 0, "redis_proxy_drain_seconds": 0}, ["VAR_OUT_OF_RANGE"] * 2),
         ("cache", {}, {}, ["VAR_WRONG_TYPE"]),
         ([CACHE], {}, {"redis_proxy_bind": "localhost\n  evil"}, ["VAR_INVALID_FORMAT"]),
         ([CACHE], {"redis_tls": "required"}, {"redis_proxy_bind": "0.0.0.0"}, ["REDIS_PROXY_BIND_UNENCRYPTED"]),
@@ -62,3 +59,13 @@ def test_health(primaries, has_replica, codes):
     servers += [Server("cache:replicas", "b", has_replica), Server("cache2:primary:c", "c", True)]
     found = evaluate_deployment(ProxiedDeployment("cache", ["a", "b"], has_read_listener=True), servers)
     assert [each.code for each in found] == codes
+
+
+@pytest.mark.parametrize(
+    ("votes", "is_followed", "codes"),
+    [(2, False, []), (1, True, ["REDIS_PROXY_NO_MAJORITY"]), (1, False, ["REDIS_PROXY_NO_PRIMARY"])],
+)
+def test_health_under_sentinel(votes, is_followed, codes):
+    servers = [Server("cache:primary:a", "a", True), Server("cache:followed:a", "a", is_followed)]
+    servers += [Server("cache:votes:a", f"sentinel{number}", number < votes) for number in range(3)]
+    assert [each.code for each in evaluate_deployment(ProxiedDeployment("cache", ["a"]), servers)] == codes

@@ -98,8 +98,12 @@ __doctor_findings:
   CLIENTS_BLOCKED: {severity: note, topic: Slow, means: clients are waiting in blocking commands}
   ENV_CONNECT_SLOW: {severity: warning, topic: Slow, means: connecting to Redis from the application host is slow}
 
-  # The Redis proxy of an application host
+  # The proxies of an application host
+  CITUS_PROXY_DOWN: {severity: critical, topic: Connection refused, means: the Citus proxy is not running, fails_run: true}
+  CITUS_PROXY_NO_PRIMARY: {severity: critical, topic: Connection refused, means: the Citus proxy finds no single primary coordinator, fails_run: true}
+  CITUS_PROXY_OUTDATED: {severity: warning, topic: Connection refused, means: the proxy's coordinators differ from the inventory}
   REDIS_PROXY_DOWN: {severity: critical, topic: Connection refused, means: the Redis proxy is not running, fails_run: true}
+  REDIS_PROXY_NO_MAJORITY: {severity: warning, topic: Connection refused, means: the proxy reaches the primary but no majority of the Sentinels}
   REDIS_PROXY_NO_PRIMARY: {severity: critical, topic: Connection refused, means: the Redis proxy finds no single primary, fails_run: true}
   REDIS_PROXY_NO_REPLICA: {severity: warning, topic: Connection refused, means: the proxy's read port has no synchronized replica}
   REDIS_PROXY_OUTDATED: {severity: warning, topic: Connection refused, means: the proxy's servers differ from the inventory}

@@ -22,7 +22,8 @@ from .replication import find_primaries
 def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
     for host, evidence in case.evidence.items():
         for finding in evidence.proxy:
-            yield case.adopt_finding(finding, host, {}, case.format_playbook_command("redis_proxy", limit=host))
+            playbook = "citus_proxy" if finding.code.startswith("CITUS_") else "redis_proxy"
+            yield case.adopt_finding(finding, host, {}, case.format_playbook_command(playbook, limit=host))
     for host, state in case.iter_applications():
         yield from _check_env_file(case, host, state)
         if package := state.missing_package:

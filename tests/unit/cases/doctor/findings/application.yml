@@ -715,3 +715,36 @@ env-unreadable:
       watch1:
         app:
           invalid_lines: []
+
+citus-proxy-down:
+  fires:
+    have:
+      watch1: {proxy: [{code: CITUS_PROXY_DOWN, problem: the proxy has a problem, severity: critical}]}
+    findings: [watch1 CITUS_PROXY_DOWN]
+    finding:
+      fix: ansible-playbook -i inventories/staging cistern.core.citus_proxy --limit watch1
+  quiet:
+    have:
+      watch1: {proxy: []}
+
+citus-proxy-no-primary:
+  fires:
+    have:
+      watch1: {proxy: [{code: CITUS_PROXY_NO_PRIMARY, problem: the proxy has a problem, severity: critical}]}
+    findings: [watch1 CITUS_PROXY_NO_PRIMARY]
+    finding:
+      fix: ansible-playbook -i inventories/staging cistern.core.citus_proxy --limit watch1
+  quiet:
+    have:
+      watch1: {proxy: []}
+
+citus-proxy-outdated:
+  fires:
+    have:
+      watch1: {proxy: [{code: CITUS_PROXY_OUTDATED, problem: the proxy has a problem, severity: warning}]}
+    findings: [watch1 CITUS_PROXY_OUTDATED]
+    finding:
+      fix: ansible-playbook -i inventories/staging cistern.core.citus_proxy --limit watch1
+  quiet:
+    have:
+      watch1: {proxy: []}

@@ -147,6 +147,17 @@ redis-proxy-down:
     have:
       watch1: {proxy: []}
 
+redis-proxy-no-majority:
+  fires:
+    have:
+      watch1: {proxy: [{code: REDIS_PROXY_NO_MAJORITY, problem: the proxy has a problem, severity: warning}]}
+    findings: [watch1 REDIS_PROXY_NO_MAJORITY]
+    finding:
+      fix: ansible-playbook -i inventories/staging cistern.core.redis_proxy --limit watch1
+  quiet:
+    have:
+      watch1: {proxy: []}
+
 redis-proxy-no-primary:
   fires:
     have:

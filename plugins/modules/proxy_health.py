@@ -1,29 +1,33 @@
 #!/usr/bin/python
-"""Check that the Redis proxy on this host reaches a primary."""
+"""Check that a Redis or Citus proxy on this host reaches a primary."""
 
 from dataclasses import dataclass
 from typing import Annotated
 
+from ..module_utils.doctor.proxies import ProxySpec, check_proxies
+from ..module_utils.host import wait
 from ..module_utils.host.findings import format_all
 from ..module_utils.host.module import AnsibleModule, run_main
 from ..module_utils.host.records import OPAQUE
-from ..module_utils.redis.proxy import ProxySpec, check_proxy
 
 DOCUMENTATION = r"""
-module: redis_proxy_health
-short_description: Check that the Redis proxy on this host reaches a primary
+module: proxy_health
+short_description: Check that a Redis or Citus proxy on this host reaches a primary
 description:
   - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Reads HAProxy's health checks from its statistics socket, and fails unless each deployment has exactly one primary.
 author: Cistern (@cistern)
 version_added: 1.0.0
 options:
-  proxy: {description: "The C(deployments), each with its C(name) and C(servers).", type: dict, required: true}
+  proxy:
+    description: The Redis C(deployments), each with its C(name) and C(servers), or the Citus C(coordinators).
+    type: dict
+    required: true
   timeout: {description: Seconds to wait for problems to clear., type: int, default: 20}
 """
 EXAMPLES = r"""
 - name: Check the proxy
-  cistern.core.redis_proxy_health:
+  cistern.core.proxy_health:
     proxy: {deployments: [{name: cache, servers: [cache1, cache2, cache3]}]}
 """
 RETURN = r"""
@@ -42,7 +46,7 @@ OPTIONS = Options
 
 def main() -> None:
     module = AnsibleModule(OPTIONS, supports_check_mode=True)
-    problems = check_proxy(module.options.proxy, module.options.timeout)
+    problems = wait.until_empty(lambda: check_proxies(module.options.proxy), module.options.timeout, 0.3)
     if any(each.is_critical for each in problems):
         module.fail_json("\n".join(format_all(problems)))
     module.exit_json(changed=False, notes=format_all(problems))

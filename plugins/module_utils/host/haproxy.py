@@ -1,0 +1,54 @@
+"""Read the results of the health checks of Cistern's HAProxy services. Read-only."""
+
+from __future__ import annotations
+
+import csv
+import socket
+from dataclasses import dataclass
+
+TIMEOUT_SECONDS = 3
+MAX_REPLY_BYTES = 1 << 22
+# What query_servers() raises if the proxy does not respond with statistics.
+ERRORS = (OSError, KeyError, csv.Error)
+
+
+@dataclass(frozen=True)
+class Server:
+    """A server in HAProxy's statistics."""
+
+    backend: str
+    name: str
+    is_up: bool
+    last_check: str = ""
+
+
+def format_unit_name(service: str) -> str:
+    """`service` is redis or citus, here and below."""
+    return f"cistern-{service}-proxy.service"
+
+
+def format_socket_path(service: str) -> str:
+    return f"/run/cistern-{service}-proxy/stats"
+
+
+def query_servers(service: str) -> list[Server]:
+    """Raises ERRORS. The columns are those of "CSV format" in HAProxy's management guide."""
+    with socket.socket(socket.AF_UNIX) as connection:
+        connection.settimeout(TIMEOUT_SECONDS)
+        connection.connect(format_socket_path(service))
+        connection.sendall(b"show stat -1 4 -1\n")
+        text = connection.makefile(encoding="utf-8", errors="replace").read(MAX_REPLY_BYTES)
+    return [
+        Server(
+            backend=row["# pxname"],
+            name=row["svname"],
+            is_up=_has_passed(row["status"], row["check_status"]),
+            last_check=row["last_chk"] or row["check_desc"] or "",
+        )
+        for row in csv.DictReader(text.splitlines(), restval="")
+    ]
+
+
+def _has_passed(status: str, check_status: str) -> bool:
+    """A server is UP before its first check. The prefix "* " marks a check in progress."""
+    return status.startswith("UP") and check_status.removeprefix("* ") not in ("INI", "")

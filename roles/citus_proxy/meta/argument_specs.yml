@@ -1,0 +1,25 @@
+---
+# The reference for the role's variables. `make docs` generates docs/reference/citus-proxy.md from it.
+argument_specs:
+  main:
+    short_description: Provide one address that follows the primary Citus coordinator, with HAProxy
+    description:
+      - Runs HAProxy as C(cistern-citus-proxy.service) on hosts of the group C(app). Another HAProxy on the host is not affected.
+      - Set the variables in the inventory, because the Citus role opens Patroni's health endpoint to the hosts that have a proxy.
+    options:
+      citus_proxy_port:
+        description: Port on 127.0.0.1 that leads to the primary coordinator, usually V(5432). It requires C(citus_ha). V(0) removes the proxy.
+        type: int
+        default: 0
+      citus_proxy_max_connections:
+        description: Limit of client connections. The proxy closes further ones.
+        type: int
+        default: 4096
+      citus_proxy_drain_seconds:
+        description: How long the connections from before a reload stay open. During that time they do not follow a failover.
+        type: int
+        default: 30
+      citus_proxy_metrics_port:
+        description: With C(cistern_monitoring), the port of HAProxy's metrics. Only the hosts of the group C(monitoring) may connect.
+        type: int
+        default: 8406

@@ -1,0 +1,10 @@
+---
+- name: Validate the Citus and proxy variables
+  cistern.core.citus_check:
+  register: __citus_check
+  run_once: true
+  check_mode: false
+
+- name: Install, configure or remove the Citus proxy
+  ansible.builtin.import_role: {name: proxy, tasks_from: apply, rolespec_validate: false}
+  vars: {__proxy_service: citus}
