@@ -118,4 +118,6 @@ def apply_steps(
         )
         cause = Finding.from_error("SWITCHOVER_FAILED", error)
         raise Failed(Finding(cause.code, "; ".join(map(str, [cause.text, *rollback_errors, outcome])))) from error
+    finally:
+        run.end_drain()
     return run.new or run.old

@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import TypeVar
 
-from .. import connection, topology
+from .. import connection, proxy, topology
 from ..connection import Client, RedisError, Reply, parse_pairs
 from ..topology import Deployment, NodeState, View
 from .spec import LAG, PING, REPLICAS, KnownReplica, MonitorState, SwitchoverState
@@ -111,7 +111,10 @@ class Servers:
     def query_state_after_pending_failover(self, seconds: float = 30) -> SwitchoverState:
         """Return the state of all instances and Sentinels, after waiting up to `seconds` for any failover to finish."""
         seen, decision = topology.wait_for_primary(self.query_deployment_state, self.deployment, seconds)
-        found = SwitchoverState(dict(seen.nodes), dict(seen.sentinels), decision)
+        primary = decision.primary or ""
+        is_up = primary in seen.nodes and seen.nodes[primary].is_reachable
+        is_proxied = is_up and proxy.USER in self.command(primary, "ACL", "USERS")
+        found = SwitchoverState(dict(seen.nodes), dict(seen.sentinels), decision, is_proxied=is_proxied)
         for endpoint, state in seen.nodes.items():
             if state.is_reachable:
                 # INFO reports the priority only for replicas.

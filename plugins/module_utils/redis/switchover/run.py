@@ -11,7 +11,8 @@ from functools import partial
 from ...host import wait
 from ...host.errors import Failed
 from ...host.findings import Finding
-from ..connection import ERRORS
+from .. import proxy, topology
+from ..connection import ERRORS, Client
 from ..topology import Node
 from .observe import Servers
 from .spec import LAG, NO_MIN_REPLICAS_OFFSET, PING, REPLICAS, TEMPORARY_OFFSET, SwitchoverState
@@ -23,6 +24,7 @@ POLL_SECONDS = 0.02
 AGREEMENT_TIMEOUT_SECONDS = 10
 # Limits the wait for Sentinel, whose failover-timeout can be arbitrarily long.
 FAILOVER_TIMEOUT_SECONDS = 300
+DISCONNECT = [["CLIENT", "KILL", "TYPE", kind] for kind in ("normal", "pubsub")]
 FAILURES = (Failed, RuntimeError, *ERRORS)
 
 
@@ -55,6 +57,32 @@ class Run:
         # The original values of the changed settings and replica priorities.
         self.changed: dict[str, dict[str, int]] = {}
         self.priorities: dict[str, int] = {}
+        self._drain_signal: Client | None = None
+
+    # -- Clients
+
+    def drain_proxies(self) -> None:
+        """Make the proxies close their connections to the old primary, and hold new ones until there is a new primary.
+
+        Their clients would otherwise get error replies, such as READONLY, which end some job queue workers.
+        """
+        self._drain_signal = self.servers.connect(self.old, topology.TIMEOUT)
+        self._drain_signal.execute_command("SUBSCRIBE", *proxy.list_drain_channels())
+        # The proxies poll, and no server reports which of its clients are proxies.
+        time.sleep(proxy.DRAIN_SECONDS)
+
+    def end_drain(self) -> None:
+        if self._drain_signal:
+            self._drain_signal.close()
+
+    def demote(self, endpoint: str, primary: str, *more: Sequence[object]) -> None:
+        """Make an instance a replica, and run `more` commands in the same transaction.
+
+        Clients are disconnected first, because REPLICAOF answers blocked clients with an UNBLOCKED error
+        (disconnectAllBlockedClients in src/blocked.c), and clients reconnect only after a closed connection.
+        """
+        disconnect = DISCONNECT if endpoint == self.old else []
+        self.servers.execute_transaction(endpoint, *disconnect, ["REPLICAOF", *primary.rsplit(" ", 1)], *more)
 
     # -- Temporary settings
 
@@ -113,10 +141,9 @@ class Run:
             return False
 
     def attach_replica(self, endpoint: str, primary: str) -> None:
-        commands = [["REPLICAOF", *primary.rsplit(" ", 1)]]
         # Redis does not report a pause. Keep pings disabled until it ends, so that a later run can detect it.
         original = {name: value for name, value in self.changed.get(endpoint, {}).items() if name != PING}
-        self.servers.execute_transaction(endpoint, *commands, *build_config_commands(original), ["CONFIG", "REWRITE"])
+        self.demote(endpoint, primary, *build_config_commands(original), ["CONFIG", "REWRITE"])
         for name in original:
             del self.changed[endpoint][name]
         if self.began is None:
@@ -125,8 +152,7 @@ class Run:
 
     def disconnect_clients_and_resume_writes(self, endpoint: str) -> None:
         """Disconnect the clients, which discards their blocked writes, and then let the server accept writes again."""
-        commands = [["CLIENT", "KILL", "TYPE", kind] for kind in ("normal", "pubsub")]
-        self.servers.execute_transaction(endpoint, *commands, *self.build_unpause_commands(endpoint))
+        self.servers.execute_transaction(endpoint, *DISCONNECT, *self.build_unpause_commands(endpoint))
 
     # -- Sentinel's failover
 
@@ -189,7 +215,7 @@ class Run:
         if not self.paused and not self.early:
             self.early = next((node.endpoint for node in candidates if self.is_primary(node.endpoint)), None)
             if self.early:
-                self.servers.command(self.old, "REPLICAOF", *self.early.rsplit(" ", 1))
+                self.demote(self.old, self.early)
 
     # -- Rollback
 

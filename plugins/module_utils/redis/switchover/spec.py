@@ -60,6 +60,8 @@ class SwitchoverState(View):
     settings: dict[str, dict[str, int]] = field(default_factory=dict)
     # The Sentinels that monitor the deployment, by endpoint.
     monitors: dict[str, MonitorState] = field(default_factory=dict)
+    # Whether the primary has the login of the proxies.
+    is_proxied: bool = False
 
     @property
     def primary(self) -> str:

@@ -11,7 +11,7 @@ from ...host.errors import Failed
 from ...host.findings import Finding
 from ...host.interruption import require_active_run
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
-from .. import data_sets, topology
+from .. import data_sets, proxy, topology
 from ..topology import Deployment, Node, NodeState
 from .run import LONG_PAUSE, POLL_SECONDS, SHORT_PAUSE, Failover, Run, build_config_commands
 from .spec import REPLICAS, TEMPORARY_OFFSET, SwitchoverState
@@ -116,23 +116,26 @@ class StopWrites(SwitchoverStep):
     candidate: Node | None = None
 
     def prepare(self, run: Run) -> None:
-        self._wait_for_sentinel_poll(run)
+        drain_seconds = proxy.DRAIN_SECONDS if run.state.is_proxied else 0
+        self._wait_for_sentinel_poll(run, max(0, 600 - round(drain_seconds * 1000)))
         require_active_run()
+        if drain_seconds:
+            run.drain_proxies()
         run.disable_replication_pings(self.node.endpoint)
         run.began = time.monotonic()
 
-    def _wait_for_sentinel_poll(self, run: Run) -> None:
+    def _wait_for_sentinel_poll(self, run: Run, age: int) -> None:
         """Delay the failover until shortly before Sentinel's next INFO poll, to keep the write pause short.
 
         Writes stay paused until Sentinel sees the promotion in an INFO reply. Sentinel polls once per second, and the
         promotion takes 0.2 s. A failover that starts 0.6 to 0.7 s after one poll is therefore complete just before the
-        next.
+        next. This returns `age` milliseconds after a poll.
         """
         if not self.coordinator or not self.candidate:
             return
         for _elapsed in wait.poll(REFRESH_TIMEOUT_SECONDS, POLL_SECONDS):
             replica = run.servers.list_known_replicas(self.coordinator.endpoint).get(self.candidate.endpoint)
-            if not replica or 600 <= replica.age <= 680:
+            if not replica or age <= replica.age <= age + 80:
                 return
 
 
