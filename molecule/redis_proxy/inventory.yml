@@ -19,7 +19,13 @@ all:
             cache2: {ansible_host: 10.213.46.12}
             cache3: {ansible_host: 10.213.46.13}
         queue:
-          vars: {redis_deployment: queue, redis_mode: replication, redis_instance: queue, redis_port: 6390}
+          vars:
+            redis_deployment: queue
+            redis_mode: replication
+            redis_instance: queue
+            redis_port: 6390
+            redis_tls: "{{ queue_tls | default('off') }}"
+            redis_tls_clients: "{{ 'mtls' if queue_tls is defined else 'password' }}"
           hosts:
             queue1: {ansible_host: 10.213.46.11}
             queue2: {ansible_host: 10.213.46.12}

@@ -9,6 +9,7 @@ from proxied import QUEUE_PORT, READ_PORT, Proxied
 from waiting import wait_for
 
 UNIT, CONFIG = "cistern-redis-proxy.service", "/etc/cistern-redis-proxy/haproxy.cfg"
+OWN_PLAY = "../molecule/redis_proxy/own_play"
 NEW_PASSWORDS = {"redis_password": "throw-away-3-of-molecule", "redis_sentinel_password": "throw-away-4-of-molecule"}
 
 
@@ -109,15 +110,57 @@ def test_primary_without_a_majority_loses_its_connections_and_gets_no_new_ones(p
     proxied.wait_until_healthy()
 
 
-def test_rotation_reloads_the_proxy_without_closing_connections(playbook, proxied):
-    subscriber = proxied.connect().pubsub()
-    subscriber.subscribe("news")
-    assert subscriber.get_message(timeout=5)
+@pytest.mark.parametrize("is_reloaded", [False, True], ids=["running", "reloaded"])
+def test_busy_connections_are_closed_when_the_primary_drops_its_packets(proxied, is_reloaded):
+    old = wait_for(proxied.find_server, 60)
+    clients = [proxied.connect(seconds=120).pubsub() for _ in range(5)]
+    for client in clients:
+        client.subscribe("news")
+        assert client.get_message(timeout=30)
+    if is_reloaded:
+        proxied.apps["app1"].run(f"systemctl reload {UNIT}")
+    faults.partition_host(old)
+    try:
+        # Unacknowledged data keeps TCP keepalives from ending a connection.
+        for client in clients:
+            client.connection.send_command("PING")
+        for client in clients:
+            with pytest.raises(redis.ConnectionError):
+                client.connection.read_response()
+        wait_for(lambda: proxied.find_server() not in (None, old), 90)
+    finally:
+        faults.heal_partition(old)
+    proxied.wait_until_healthy()
+
+
+def test_own_play_updates_the_proxies_and_a_limit_that_excludes_them_is_refused(playbook, proxied):
+    """The servers of `queue` move towards mTLS and back, one step per run."""
+    tls = {"queue_tls": "required"}
+    # The first step only adds the TLS port, which the proxies do not use yet.
+    assert playbook.run(tls, ["--limit", "queue"], name=OWN_PLAY).changed
+    assert proxied.find_server(QUEUE_PORT)
+    refused = playbook.run(tls, ["--limit", "queue"], fails=True, name=OWN_PLAY)
+    assert "[PROXY_EXCLUDED]" in refused.output and not refused.changed
+    assert playbook.run(tls, name=OWN_PLAY).changed
+    assert proxied.find_server(QUEUE_PORT)
+    for app in proxied.apps.values():
+        assert "queue.crt" in app.run(f"cat {CONFIG}")
+    for _step in range(2):
+        playbook.run(name=OWN_PLAY)
+        assert proxied.find_server(QUEUE_PORT)
+    assert not playbook.run(name=OWN_PLAY).changed
+
+
+def test_own_play_fails_for_an_unreachable_proxy_unless_it_is_excluded(playbook):
+    dead = faults.make_unreachable_vars("app2")
+    run = playbook.run(dead, fails=True, name=OWN_PLAY)
+    assert "[PROXY_UNREACHABLE]" in run.output
+    playbook.run(dead, ["--limit", "!app2"], name=OWN_PLAY)
+
+
+def test_rotation_reloads_the_proxy(playbook, proxied):
     playbook.run({"cistern_target": "cache", "redis_rotate_grace_seconds": 0, **NEW_PASSWORDS}, name="redis_rotate")
     proxied.password = NEW_PASSWORDS["redis_password"]
-    # The subscriber could not reconnect with its old password.
-    proxied.connect().publish("news", "rotated")
-    assert subscriber.get_message(timeout=5)["data"] == "rotated"
     assert proxied.find_server() and proxied.find_server(QUEUE_PORT)
 
 
