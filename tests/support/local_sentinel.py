@@ -71,7 +71,7 @@ class SentinelDeployment(Deployment):
             "deployment": records.dump(self.describe().for_module()),
             "to": target.name if target else "",
             "password": self.instances[0].password,
-            "sentinel_passwords": self.sentinels[0].passwords,
+            "sentinel_passwords": self.sentinels[0].passwords if self.sentinels else [],
         }
 
     def switch_over(self, target=None, check=False):
