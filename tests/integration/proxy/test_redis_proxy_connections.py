@@ -76,7 +76,7 @@ def test_connections_opened_across_a_crash_are_answered_or_closed(cache):
         for number in range(100):
             probes.append(pool.submit(probe))
             if number == 10:
-                old.service.kill()
+                old.service.process.kill()
             time.sleep(0.05)
         assert {each.result() for each in probes} == {True, False}
     wait_for(lambda: cache.find_server() not in (None, old), 60)
