@@ -30,6 +30,10 @@ all:
             queue1: {ansible_host: 10.213.46.11}
             queue2: {ansible_host: 10.213.46.12}
             queue3: {ansible_host: 10.213.46.13}
+    # One test sets cistern_monitoring.
+    monitoring:
+      hosts:
+        app1:
     app:
       vars:
         app_env_deployment: cache

@@ -118,6 +118,14 @@ def list_expected_targets(machines, server):
     return targets
 
 
+def list_proxy_targets(inventory):
+    """Return the set of (job, instance) for the application hosts that have a proxy."""
+    hosts = read_host_vars(inventory, "app", "redis_proxy", ("redis_proxy_", "citus_proxy_"))
+    return {
+        ("proxy", name) for name, own in hosts.items() if own["redis_proxy_listeners"] or own.get("citus_proxy_port")
+    }
+
+
 def _get_redis_mode(machine, name):
     return machine.hosts[name].get("redis_mode", "standalone")
 

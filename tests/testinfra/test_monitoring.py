@@ -77,14 +77,15 @@ def test_monitoring_units_have_low_systemd_exposure_scores(machine):
         assert float(summary.split("level for ")[1].split(":")[1].split()[0]) < 4, f"{unit}: {summary}"
 
 
-def test_all_expected_prometheus_targets_are_up(prometheus_host, machines):
+def test_all_expected_prometheus_targets_are_up(prometheus_host, machines, pytestconfig):
     deadline = time.monotonic() + 60
     while True:
         targets = prometheus_host.targets()
         if set(targets.values()) == {"up"} or time.monotonic() > deadline:
             break
         time.sleep(1)
-    assert set(targets) == monitoring.list_expected_targets(machines, prometheus_host)
+    proxies = monitoring.list_proxy_targets(pytestconfig.getoption("ansible_inventory"))
+    assert set(targets) == monitoring.list_expected_targets(machines, prometheus_host) | proxies
     assert {target: health for target, health in targets.items() if health != "up"} == {}
 
 

@@ -34,6 +34,7 @@ OPTIONAL_COMPONENTS = {
         r"citus_ha_|citus_group!=|patroni@|\b(patroni|etcd)_|job=~?.(patroni|etcd)",
         'up{job="postgresql", citus_group!=""}',
     ),
+    "proxy": (r'job="proxy"', 'up{job="proxy"}'),
     "Sentinel": (r"sentinel", 'up{job="sentinel"}'),
     "Redis Cluster": (r"redis_(cluster|nodes|slots|shard)_|redis_nodes", "cistern:redis_nodes"),
     "replica": (r"slave|master_link_up|redis_lag|good_replicas", "cistern:redis_replicas > 0"),

@@ -1,10 +1,12 @@
 """The Redis proxy, as clients without Sentinel support use it. The tests run in order."""
 
 import contextlib
+import json
 
 import faults
 import pytest
 import redis
+from monitoring import FETCH
 from proxied import QUEUE_PORT, READ_PORT, Proxied
 from waiting import wait_for
 
@@ -156,6 +158,32 @@ def test_own_play_fails_for_an_unreachable_proxy_unless_it_is_excluded(playbook)
     run = playbook.run(dead, fails=True, name=OWN_PLAY)
     assert "[PROXY_UNREACHABLE]" in run.output
     playbook.run(dead, ["--limit", "!app2"], name=OWN_PLAY)
+
+
+def test_prometheus_alerts_on_a_stopped_proxy_and_on_one_without_a_primary(playbook, proxied):
+    playbook.run({"cistern_monitoring": True, "monitoring_scrape_interval": "5s"}, name="site")
+    prometheus, other = proxied.apps["app1"], proxied.apps["app2"]
+
+    def fetch(host, url):
+        return host.host.run("python3 -c %s %s", FETCH, url)
+
+    def list_alerts():
+        found = json.loads(fetch(prometheus, "http://127.0.0.1:9090/api/v1/alerts").stdout)["data"]["alerts"]
+        labels = [each["labels"] for each in found if each["labels"]["alertname"].startswith("Proxy")]
+        return {(each["alertname"], each["instance"], each.get("deployment")) for each in labels}
+
+    assert fetch(prometheus, f"http://{other.address}:8405/metrics").succeeded
+    assert fetch(other, f"http://{prometheus.address}:8405/metrics").failed
+    other.run(f"systemctl stop {UNIT}")
+    prometheus.run("nft add table inet test; nft 'add chain inet test out { type filter hook output priority 0; }'")
+    prometheus.run(f"nft add rule inet test out oif != lo tcp dport {QUEUE_PORT} drop")
+    try:
+        wait_for(lambda: list_alerts() == {("ProxyDown", "app2", None), ("ProxyNoPrimary", "app1", "queue")}, 120)
+    finally:
+        prometheus.run("nft delete table inet test")
+        other.run(f"systemctl start {UNIT}")
+    wait_for(lambda: not list_alerts(), 120)
+    playbook.run({"cistern_target": "all", "cistern_monitoring": True}, name="monitoring_remove")
 
 
 def test_rotation_reloads_the_proxy(playbook, proxied):
