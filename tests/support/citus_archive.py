@@ -47,7 +47,8 @@ def _build_stand_in(host, target, directory):
 def fetch_packages(host):
     """Return {version: path} of the releases available for a host's distribution, oldest first."""
     distribution, suite = host.run(". /etc/os-release; echo $ID $VERSION_CODENAME").split()
-    target = citus_packages.Target(distribution, suite, citus_packages.HOST_POSTGRESQL)
+    postgresql = citus_packages.POSTGRESQL_BY_SUITE.get(suite, citus_packages.HOST_POSTGRESQL)
+    target = citus_packages.Target(distribution, suite, postgresql)
     return citus_packages.fetch_releases(citus_packages.get_source(), target, functools.partial(_build_stand_in, host))
 
 

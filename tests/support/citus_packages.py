@@ -33,6 +33,8 @@ VENDOR = "https://repos.citusdata.com/community"
 CONNECT_TIMEOUT = 15
 CONNECT_ATTEMPTS = 2
 HOST_POSTGRESQL = "15"
+# The releases whose hosts use their own PostgreSQL version instead.
+POSTGRESQL_BY_SUITE = {"trixie": "17"}
 
 
 class SourceError(Exception):

@@ -38,6 +38,8 @@ RESTRICTIONS = (
     "RestrictSUIDSGID=true",
     "SystemCallArchitectures=native",
     "SystemCallFilter=@system-service",
+    # If capset is allowed, systemd 257 keeps CAP_SYS_ADMIN to load the filter, which fails in a container without it.
+    "SystemCallFilter=~capset",
     # The default, SIGSYS, would make the postmaster end all sessions.
     "SystemCallErrorNumber=EPERM",
 )
