@@ -74,6 +74,7 @@ nav:
           - citus/workers.md
           - citus/upgrade.md
           - citus/users.md
+          - citus/load-dump.md
           - citus/rotate.md
           - citus/pgbouncer.md
           - citus/etcd.md
