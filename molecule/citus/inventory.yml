@@ -21,6 +21,7 @@ all:
           - {name: importer, password: throw-away-importer-password, access: read_write}
           # The controller is outside this user's network.
           - {name: auditor, password: throw-away-auditor-password, networks: [10.213.7.10/32]}
+        citus_locale: en_US.UTF-8
         citus_extensions:
           - name: pg_trgm
         # The tables of inventories/lab/chat.sql. Few shards keep the tests fast, because shards move one at a time.

@@ -43,7 +43,10 @@ node:
   returned: when requested
 cluster: {description: "C(differs), C(notes), C(health), C(refused).", type: dict, returned: when requested}
 tables: {description: "C(differs), C(notes).", type: dict, returned: when requested}
-catalog: {description: "C(differs), C(notes), C(changes), C(errors).", type: dict, returned: when requested}
+catalog:
+  description: C(differs), C(notes), C(changes), C(errors), C(libraries).
+  type: dict
+  returned: when requested
 etcd: {description: "C(differs), C(health), C(has_data), C(members).", type: dict, returned: when requested}
 citus_health: {description: C(health)., type: dict, returned: when requested}
 notes: {description: Differences that Cistern reports but does not change., type: list, returned: success}

@@ -28,7 +28,8 @@ options:
     choices: [observe, fetch, close, replace, verify, finish]
     required: true
   node:
-    description: The node's C(version), C(cluster), C(data_dir), C(port), C(database) and application C(roles).
+    description: The node's C(version), C(cluster), C(data_dir), C(port), C(database), application C(roles) and
+      C(locale).
     type: dict
     required: true
   password: {description: The application password to set before admitting clients., type: str, default: ''}

@@ -47,7 +47,14 @@ options:
         certificate. It is renewed C(days_left) days before expiry, or immediately if C(rotate) is true.
     type: dict
     required: true
-  database: {description: The application database's C(name) and C(roles)., type: dict, required: true}
+  database: {description: "The application database's C(name), C(roles) and C(locale).", type: dict, required: true}
+  packages:
+    description:
+      - The APT packages with the extensions and the locale. While one is missing, the inspection accepts a missing
+        library or locale. The module does not install them.
+    type: list
+    elements: str
+    default: []
   repository_dir: {description: The directory of a C(posix) backup repository., type: str, default: ''}
   archive_command: {description: PostgreSQL's C(archive_command). Empty disables archiving., type: str, default: ''}
   password: {description: Password of the application's role., type: str, required: true}

@@ -16,6 +16,7 @@ from ..host.findings import Finding, Severity
 from ..host.records import Secret
 from . import client
 from .scram import password_matches_scram_hash
+from .server.settings import list_preloaded_libraries
 from .spec import Connection, Presence
 
 ACCESS_ROLES = {"read_only": "cistern-read-only", "read_write": "cistern-read-write"}
@@ -49,6 +50,18 @@ FROM targets JOIN wanted w USING (kind)
 WHERE NOT privileges <@ ARRAY(
     SELECT privilege_type FROM aclexplode(acl) a WHERE a.grantee = to_regrole(quote_ident(w.grantee)))
 """
+# {extension: a query for the statements that are still needed before the role `owner` can use it}
+MISSING_EXTENSION_GRANTS = {
+    "pg_cron": """
+SELECT 'GRANT USAGE ON SCHEMA cron TO "{owner}"' FROM pg_extension
+WHERE extname = 'pg_cron' AND NOT has_schema_privilege('{owner}', to_regnamespace('cron'), 'USAGE')
+""",
+    "pg_partman": """
+SELECT 'GRANT SELECT, INSERT, UPDATE, DELETE ON ' || config::regclass::text || ' TO "{owner}"'
+FROM pg_extension, unnest(extconfig) config
+WHERE extname = 'pg_partman' AND NOT has_table_privilege('{owner}', config, 'INSERT')
+""",
+}
 ROLES = """
 SELECT rolname AS name, rolpassword AS hash,
     rolcanlogin AND rolinherit AND NOT (rolsuper OR rolcreatedb OR rolcreaterole OR rolreplication OR rolbypassrls)
@@ -101,6 +114,8 @@ class CatalogState:
     # {available extension: whether it is installed}
     extensions: dict[str, bool]
     lacks_grants: bool
+    # shared_preload_libraries of the running server.
+    libraries: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True)
@@ -116,13 +131,17 @@ class CatalogChanges:
     grants: bool = False
 
 
-def build_grant_statements(owner: str) -> list[str]:
-    """Return the SQL statements that grant all missing privileges.
+def build_grant_statements(spec: CatalogSpec) -> list[str]:
+    """Return the SQL statements that grant all missing privileges, or [] if no user or extension needs any.
 
-    The second-to-last statement only counts the missing privileges, in the column `missing`. `owner` is citus_user,
-    which validation restricts to letters, digits and underscores.
+    The second-to-last statement only counts the missing privileges, in the column `missing`. `spec.owner` is
+    citus_user, which validation restricts to letters, digits and underscores.
     """
-    query = MISSING_GRANTS.format(owner=owner, **ACCESS_ROLES)
+    queries = [MISSING_GRANTS] if any(user.state == "present" for user in spec.users) else []
+    queries += filter(None, (MISSING_EXTENSION_GRANTS.get(each.name) for each in spec.extensions))
+    if not queries:
+        return []
+    query = " UNION ALL ".join(f"({each})" for each in queries).format(owner=spec.owner, **ACCESS_ROLES)
     return [
         *GRANT_SESSION,
         f"SELECT count(*) AS missing FROM ({query}) grants",
@@ -130,16 +149,17 @@ def build_grant_statements(owner: str) -> list[str]:
     ]
 
 
-def read_catalog(session: client.Session, owner: str) -> CatalogState:
+def read_catalog(session: client.Session, spec: CatalogSpec) -> CatalogState:
     """Read the database's roles and extensions, and whether any privileges still have to be granted."""
-    *settings, count, _grant = build_grant_statements(owner)
-    for statement in settings:
+    grants = build_grant_statements(spec)
+    for statement in GRANT_SESSION:
         session.execute(statement)
     extensions = "SELECT name, installed_version IS NOT NULL FROM pg_available_extensions"
     return CatalogState(
         roles={role.name: role for role in session.fetch_rows(Role, ROLES)},
         extensions=session.fetch_mapping(bool, extensions),
-        lacks_grants=session.fetch_value(int, count) > 0,
+        lacks_grants=bool(grants) and session.fetch_value(int, grants[-2]) > 0,
+        libraries=list_preloaded_libraries(session.fetch_value(str, "SHOW shared_preload_libraries")),
     )
 
 
@@ -147,14 +167,16 @@ def plan_catalog_changes(spec: CatalogSpec, state: CatalogState | None) -> Catal
     """Compare users and extensions with the inventory. If `state` is unknown, everything differs. Does no I/O."""
     found = state or CatalogState({}, {}, lacks_grants=True)
     present = [user for user in spec.users if user.state == "present"]
+    extensions = [each.name for each in spec.extensions if not found.extensions.get(each.name)]
     return CatalogChanges(
         access_roles=[name for name in ACCESS_ROLES.values() if present and name not in found.roles],
         users=[user.name for user in present if not _is_user_in_sync(user, found.roles.get(user.name))],
         dropped=[
             user.name for user in spec.users if user.state == "absent" and (not state or user.name in state.roles)
         ],
-        extensions=[each.name for each in spec.extensions if not found.extensions.get(each.name)],
-        grants=bool(present) and found.lacks_grants,
+        extensions=extensions,
+        grants=(bool(build_grant_statements(spec)) and found.lacks_grants)
+        or any(name in MISSING_EXTENSION_GRANTS for name in extensions),
     )
 
 
@@ -174,7 +196,7 @@ def describe_changes(changes: CatalogChanges) -> list[str]:
         *(f"create or update user {name}" for name in changes.users),
         *(f"drop user {name} if it exists" for name in changes.dropped),
         *(f"create extension {name}" for name in changes.extensions),
-        *(["grant access to the application's tables"] if changes.grants else []),
+        *(["grant access to the application's tables and extensions"] if changes.grants else []),
     ]
 
 

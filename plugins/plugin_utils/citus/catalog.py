@@ -8,7 +8,6 @@ from collections.abc import Iterator
 from ...module_utils.host.findings import Finding
 from ..ansible_compat import Variables
 from ..common.validation import Declared, validate_password, validate_value
-from .settings import list_preloaded_libraries
 from .spec import OPTIONS, Node
 from .variables import NAME, RESERVED_USERS, validate_network
 
@@ -63,7 +62,7 @@ def _validate_extension(extension: Variables, node: Node) -> Iterator[Finding]:
     if "package" in extension and not re.fullmatch(PACKAGE, extension["package"]):
         problem = "must be one package name, such as postgresql-{postgresql}-hll"
         yield Finding("VAR_INVALID_FORMAT", problem, subject="package")
-    libraries = list_preloaded_libraries(node.settings.get("shared_preload_libraries", "citus"))
+    libraries = node.preloaded_libraries
     if name in PRELOADED and name not in libraries:
         yield Finding(
             "CITUS_EXTENSION_NOT_PRELOADED",

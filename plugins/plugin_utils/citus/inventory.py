@@ -23,6 +23,7 @@ SHARED = (
     "postgresql_version",
     "citus_version",
     "citus_database",
+    "citus_locale",
     "citus_user",
     "citus_password",
     "citus_users",

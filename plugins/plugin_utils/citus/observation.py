@@ -131,10 +131,10 @@ def _has_node_drift(node: NodeDrift, facts: Facts, required: Requirements) -> bo
 
 
 def has_database_drift(database: DatabaseState, owner: str, observers: Iterable[str]) -> bool:
-    """Whether the database, its owner, its extension or a monitoring role needs to be created or changed."""
+    """Whether the database, its owner, its settings, its extension or a monitoring role needs a change."""
     has_role = bool(database.role and database.role.is_converged)
     is_configured = database.exists and database.owner == owner and has_role and database.has_citus
-    return not is_configured or any(name not in database.observers for name in observers)
+    return not is_configured or database.shares_search_path or any(name not in database.observers for name in observers)
 
 
 def has_unit_installed(facts: Facts, unit: str) -> bool:

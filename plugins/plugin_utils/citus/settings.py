@@ -8,6 +8,7 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 
+from ...module_utils.citus.server.settings import list_preloaded_libraries
 from ...module_utils.host import records, versions
 from ...module_utils.host.findings import Finding
 from ...module_utils.host.formatting import format_spelling_hint, is_misspelling
@@ -63,11 +64,6 @@ def validate_settings(node: Node) -> Iterator[Finding]:
             )
             if problem:
                 yield problem.about(node.declared.locate((layer, key), f"{key} in {layer}"))
-
-
-def list_preloaded_libraries(value: object) -> list[str]:
-    """Return the names in a value of shared_preload_libraries."""
-    return [str(part).strip() for part in (value if isinstance(value, list) else str(value).split(","))]
 
 
 def _validate_name(key: object, node: Node) -> Finding | None:

@@ -16,6 +16,7 @@ from ...module_utils.citus import spec as module_spec
 from ...module_utils.citus.password.spec import derive_role_names
 from ...module_utils.citus.patroni import spec as patroni_spec
 from ...module_utils.citus.server import spec as server_spec
+from ...module_utils.citus.server.settings import list_preloaded_libraries
 from ...module_utils.citus.spec import Presence
 from ...module_utils.etcd.spec import Peer
 from ...module_utils.host import records
@@ -171,6 +172,7 @@ class Node(Member):
     data_dir: str
     writable_paths: list[str]
     database: str
+    locale: str
     user: str
     password: str = field(repr=False)
     client_networks: list[str]
@@ -209,6 +211,10 @@ class Node(Member):
         return {name: value for layer in self.layers for name, value in layer.items()}
 
     @property
+    def preloaded_libraries(self) -> list[str]:
+        return list_preloaded_libraries(self.settings.get("shared_preload_libraries", "citus"))
+
+    @property
     def roles(self) -> list[str]:
         """The application's two login roles, which alternate in password rotations."""
         return derive_role_names(self.user)
@@ -232,6 +238,15 @@ class Node(Member):
     def server_packages(self) -> list[str]:
         """The PostgreSQL package and the Citus package. citus_package_hold applies to these."""
         return [f"postgresql-{self.postgresql_version}", self.package]
+
+    @property
+    def database_packages(self) -> list[str]:
+        """The packages with the extensions and the locale.
+
+        A running server finds the locales of locales-all, but not those that locale-gen adds to the locale archive.
+        """
+        locales = [] if self.locale == server_spec.BASE_LOCALE else ["locales-all"]
+        return sorted({*locales, *(each.package for each in self.extensions if each.package)})
 
     @property
     def citus_package_prefix(self) -> str:
@@ -379,6 +394,7 @@ def read_node(variables: HostVariables) -> Node:
         data_dir=get("citus_data_dir"),
         writable_paths=get("citus_writable_paths"),
         database=get("citus_database"),
+        locale=get("citus_locale"),
         user=get("citus_user"),
         password=get("citus_password"),
         client_networks=networks,

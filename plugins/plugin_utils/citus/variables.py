@@ -18,6 +18,7 @@ PATTERNS = (
     ("citus_version", r"\d+\.\d+(\.\d+)?", 'a version such as "13.2" or "13.2.1", in quotes'),
     ("citus_cluster", r"[a-z0-9][a-z0-9_]*", "lowercase letters, digits and underscores"),
     ("citus_database", NAME, "lowercase letters, digits and underscores"),
+    ("citus_locale", r"(C|[a-z]{2,3}_[A-Z]{2})\.UTF-8(@[a-z]+)?", "a UTF-8 locale such as en_US.UTF-8"),
     ("citus_user", NAME, "lowercase letters, digits and underscores"),
     ("citus_patroni_scope", r"[A-Za-z0-9_-]+", "letters, digits, hyphens and underscores"),
     ("citus_address", r"[A-Za-z0-9._:-]+", "an address or a host name"),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ...module_utils.citus import catalog
 from ...module_utils.citus.catalog import CatalogChanges, CatalogSpec
@@ -43,13 +43,19 @@ def plan_changes(model: ClusterModel) -> CatalogTasks:
     is_writable = model.is_present and model.is_primary
     report = model.results.get(Register.CITUS_OBSERVED, CatalogDrift, part="catalog") if is_writable else None
     changes = report.changes if report else CatalogChanges()
+    if report and report.libraries is not None and not model.node.may_restart:
+        # An extension cannot be created until the postponed restart has loaded its library.
+        unloaded = {*model.node.preloaded_libraries} - {*report.libraries}
+        changes = replace(changes, extensions=[name for name in changes.extensions if name not in unloaded])
+    spec = build_catalog_spec(model)
+    grant_statements = catalog.build_grant_statements(spec) if spec else []
     return CatalogTasks(
         changes=changes,
         steps=catalog.describe_changes(changes),
         groups={user.name: catalog.ACCESS_ROLES[user.access] for user in model.node.users},
         # Regardless of the inspection, because a run can create tables and views on a worker.
-        needs_grants=is_writable and bool(model.node.present_users),
-        grant_statements=catalog.build_grant_statements(model.node.user),
+        needs_grants=is_writable and bool(grant_statements),
+        grant_statements=grant_statements,
     )
 
 

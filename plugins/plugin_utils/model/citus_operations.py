@@ -158,7 +158,7 @@ class RestoreModel(ServerModel):
         return RestoreSpec(
             phase="observe",
             node=RestoreNode(
-                node.postgresql_version, node.cluster, node.data_dir, node.port, node.database, node.roles
+                node.postgresql_version, node.cluster, node.data_dir, node.port, node.database, node.roles, node.locale
             ),
             password=node.password,
             unit=node.backup_unit,

@@ -71,7 +71,7 @@ def list_packages(model: ClusterModel) -> Packages:
         names += ["patroni", "python3-etcd"]
     if model.is_backed_up:
         names += ["pgbackrest", "acl", "python3-prometheus-client"] if model.is_monitored else ["pgbackrest"]
-    names += sorted({extension.package for extension in node.extensions} - {"", *names})
+    names += [name for name in node.database_packages if name not in names]
     return Packages(names, node.server_packages, node.package_hold)
 
 

@@ -33,6 +33,7 @@ class Provisioning:
     needs_patroni: bool
     may_have_new_primaries: bool
     needs_database: bool
+    needs_search_path: bool
     needs_backup_units: bool
     needs_pgbouncer: bool
     needs_stop: bool
@@ -221,7 +222,8 @@ class ServerModel(ClusterModel):
             repository_dir=self.backup.repository_dir,
             writable_paths=self.writable_paths,
             tls=self.tls,
-            database=Database(node.database, node.roles),
+            database=Database(node.database, node.roles, node.locale),
+            packages=node.database_packages,
             password=node.password,
             patroni=self._describe_patroni(node.patroni) if node.patroni else None,
         )
@@ -237,6 +239,7 @@ class ServerModel(ClusterModel):
             needs_patroni=is_present and report.member is not None and not report.member.is_managed,
             may_have_new_primaries=any(result.changed for result in self.configured.values()) or bool(pending),
             needs_database=is_present and self.is_primary and has_database_drift,
+            needs_search_path=not report.database.exists or report.database.shares_search_path,
             needs_backup_units=self.is_backed_up
             or observation.has_backup_services_installed(facts, self.node.backup_unit),
             needs_pgbouncer=citus_pgbouncer.needs_tasks(self),

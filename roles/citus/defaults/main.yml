@@ -30,6 +30,7 @@ citus_patroni_config: {}
 
 # Database and client access
 citus_database: chat
+citus_locale: C.UTF-8
 citus_user: chat_app
 citus_client_networks: []
 citus_max_client_connections: 100

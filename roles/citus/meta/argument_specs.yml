@@ -160,6 +160,14 @@ argument_specs:
         description: Name of the application's database.
         type: str
         default: chat
+      citus_locale:
+        description:
+          - Locale of O(citus_database), which determines how text is sorted and classified (C(LC_COLLATE) and C(LC_CTYPE)). It cannot be changed
+            once the database exists.
+          - The default sorts by code point, so C(Zoe) comes before C(adam). Any other value, such as V(en_US.UTF-8), installs the package
+            C(locales-all) on all nodes.
+        type: str
+        default: C.UTF-8
       citus_user:
         description: The application's database user (PostgreSQL login role). It owns the database.
         type: str

@@ -22,9 +22,22 @@
     name: "{{ citus_database }}"
     owner: "{{ citus_user }}"
     encoding: UTF8
+    lc_collate: "{{ citus_locale }}"
+    lc_ctype: "{{ citus_locale }}"
     template: template0
     login_unix_socket: "{{ __citus_node.socket_dir }}"
     login_port: "{{ citus_port }}"
+
+# Background workers such as pg_cron's run as the superuser. The database's owner could otherwise put its own schema before
+# pg_catalog, and replace the operators in their queries.
+- name: Keep the default search_path for the superuser
+  community.postgresql.postgresql_query:
+    query: ALTER ROLE postgres IN DATABASE "{{ citus_database }}" SET search_path = "$user", public
+    login_db: postgres
+    login_unix_socket: "{{ __citus_node.socket_dir }}"
+    login_port: "{{ citus_port }}"
+  changed_when: true
+  when: __citus_changes.needs_search_path
 
 - name: Create the Citus extension
   community.postgresql.postgresql_ext:

@@ -89,7 +89,7 @@
       tags: [citus, citus_tables]
 
     # After the topology and the tables, because Citus does not copy the privileges of all objects to a worker.
-    - name: Grant the users access to the application's tables
+    - name: Grant access to the application's tables and extensions
       community.postgresql.postgresql_query:
         query: "{{ __citus_catalog.grant_statements }}"
         login_db: "{{ citus_database }}"

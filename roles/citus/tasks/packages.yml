@@ -28,8 +28,14 @@
     # unattended-upgrades can hold the lock for several minutes.
     lock_timeout: 600
     install_recommends: false
-  # In check mode, APT does not have the repositories yet, and apt_candidates has already reported the change.
+  # In check mode, APT may not have the repositories or their package lists yet.
   when: __citus_packages.missing != [] and not ansible_check_mode
+
+- name: Report the missing packages in check mode
+  ansible.builtin.debug:
+    msg: "install {{ __citus_packages.missing | join(', ') }}"
+  changed_when: true
+  when: __citus_packages.missing != [] and ansible_check_mode
 
 - name: Inspect the node after installing the packages
   ansible.builtin.import_tasks: machine.yml

@@ -15,9 +15,13 @@ WRITER = {**READER, "name": "writer", "access": "read_write"}
 LOCAL = {"options": "-c citus.enable_ddl_propagation=off"}
 
 
-def inspect(node, users=(READER, WRITER), extension="pg_trgm"):
+def build_spec(node, users=(READER, WRITER), extension="pg_trgm"):
     declared = {"owner": APPLICATION, "users": list(users), "extensions": [{"name": extension, "package": ""}]}
-    return detect_catalog_drift(records.load(catalog.CatalogSpec, {**node.module_params(DATABASE), **declared}))
+    return records.load(catalog.CatalogSpec, {**node.module_params(DATABASE), **declared})
+
+
+def inspect(node, users=(READER, WRITER), extension="pg_trgm"):
+    return detect_catalog_drift(build_spec(node, users, extension))
 
 
 def create_users(node):
@@ -32,7 +36,7 @@ def create_users(node):
 
 def grant(cluster):
     for node in cluster.nodes:
-        node.sql(";".join(catalog.build_grant_statements(APPLICATION)), **LOCAL)
+        node.sql(";".join(catalog.build_grant_statements(build_spec(node))), **LOCAL)
         assert not inspect(node).differs, node.name
 
 

@@ -33,11 +33,11 @@ def node(server, monkeypatch):
     monkeypatch.setattr(spec, "CONFIG_ROOT", str(etc))
     monkeypatch.setattr(validate, "SUPERUSER", server.user)
 
-    def check(settings):
+    def check(settings, **options):
         file = {"path": f"{conf}/conf.d/50-cistern.conf", "content": render_settings(settings)}
         want = {"version": server.major, "cluster": "citus", "data_dir": str(server.data_dir)}
         return validate.validate_settings(
-            replace(build_server({**want, "conf": file})[0], settings=settings), ["max_connections"]
+            replace(build_server({**want, "conf": file})[0], settings=settings), ["max_connections"], **options
         )
 
     yield SimpleNamespace(check=check, conf=conf, auto=auto, marker=marker, library=server.directory / "planted.so")
@@ -50,6 +50,13 @@ def test_returns_the_new_values_and_rejects_invalid_ones(node):
     assert node.check({"max_connections": 77}) == {"max_connections": "77"}
     with raises(ConfigRejected, "CITUS_CONFIG_REJECTED", "max_connections"):
         node.check({"max_connections": "many"})
+
+
+def test_settings_can_be_validated_before_a_library_is_installed(node):
+    settings = {"shared_preload_libraries": "not_installed", "max_connections": 77}
+    assert node.check(settings, load_libraries=False) == {"max_connections": "77"}
+    with raises(ConfigRejected, "CITUS_CONFIG_REJECTED", "not_installed"):
+        node.check(settings)
 
 
 def test_loads_a_library_from_the_inventory(node):

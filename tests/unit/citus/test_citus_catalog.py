@@ -107,3 +107,29 @@ def test_installs_the_package_of_an_extension_without_upgrading_the_server():
     extensions = [{"name": "hll", "package": "postgresql-{postgresql}-hll"}]
     plan = citus_specs.derive("packages", resolve(report, citus_extensions=extensions))
     assert plan["install"] == ["postgresql-17-hll"] and not plan["is_server_missing"]
+
+
+@pytest.mark.parametrize(("locale", "packages"), [("C.UTF-8", []), ("en_US.UTF-8", ["locales-all"])])
+def test_installs_locales_only_if_the_database_needs_them(locale, packages):
+    request = citus_specs.derive("observation", resolve(citus_locale=locale))
+    assert request["node"]["packages"] == packages
+    assert [name for name in request["citus_facts"]["packages"] if "locale" in name] == packages
+
+
+@pytest.mark.parametrize(
+    ("policy", "loaded", "created"),
+    [
+        ("rolling", ["citus"], ["pg_cron", "pg_trgm"]),
+        ("report", ["citus"], ["pg_trgm"]),
+        ("report", ["citus", "pg_cron"], ["pg_cron", "pg_trgm"]),
+        ("report", None, ["pg_cron", "pg_trgm"]),
+    ],
+)
+def test_extension_is_not_created_before_a_postponed_restart_loads_its_library(policy, loaded, created):
+    report = {"differs": True, "changes": {"extensions": ["pg_cron", "pg_trgm"]}, "libraries": loaded}
+    declared = {
+        "citus_extensions": [{"name": "pg_cron"}, {"name": "pg_trgm"}],
+        "citus_config": {"shared_preload_libraries": ["citus", "pg_cron"]},
+        "citus_restart_policy": policy,
+    }
+    assert citus_specs.derive("catalog", resolve({"catalog": report}, **declared))["changes"]["extensions"] == created

@@ -22,6 +22,7 @@ NODE = {
     "port": 5432,
     "database": "chat",
     "roles": ["a", "b"],
+    "locale": "en_US.UTF-8",
 }
 PLAN = {"point": "noon", "label": "20261128-110000F"}
 UNIT = "cistern-citus-backup-citus"

@@ -84,3 +84,13 @@ def test_postgresql_settings_depend_on_hardware_and_installed_version(version, h
 )
 def test_postgresql_is_restarted_only_when_the_module_is_called_with_phase_restart(phase, step):
     assert plan_server_changes(*build_server({**phase, "force": True})) == [step("15/citus", ["requested"])]
+
+
+def test_preloaded_background_workers_use_the_application_database_unless_the_inventory_overrides_it():
+    def compute(**layer):
+        return add_settings(build_spec(layers=[layer]), 1024, 2, None).settings
+
+    assert not [name for name in compute() if name.startswith(("cron.", "pg_partman"))]
+    found = compute(shared_preload_libraries="citus, pg_cron,pg_partman_bgw", **{"pg_partman_bgw.role": "other"})
+    assert (found["cron.database_name"], found["cron.use_background_workers"]) == ("chat", True)
+    assert (found["pg_partman_bgw.dbname"], found["pg_partman_bgw.role"]) == ("chat", "other")

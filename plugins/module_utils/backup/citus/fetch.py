@@ -47,6 +47,8 @@ def restore_and_verify(job: Job, pgbackrest: PgBackRest, request: FetchRequest) 
     reserved = _reserve_archived_timelines(job, request) if joins_group else contextlib.nullcontext()
     try:
         with reserved, TemporaryServer(directory, config.binaries, job.path("trial"), config.deployment) as trial:
+            if request.locale:
+                _check_locale(trial.read_locale(), request.locale)
             restored = trial.inspect_data()
             _check_restored_node(restored, request.group)
             if request.addresses:
@@ -82,6 +84,17 @@ def _reserve_archived_timelines(job: Job, request: FetchRequest) -> Iterator[Non
     finally:
         for path in paths:
             fs.unlink(path)
+
+
+def _check_locale(restored: str | None, wanted: str) -> None:
+    if restored and restored != wanted:
+        raise BackupFailed(
+            Finding(
+                "RESTORE_LOCALE_MISMATCH",
+                f"the database in the backup has the locale {restored!r}, but citus_locale is {wanted}",
+                f"Restore it to a cluster that was created with citus_locale: {restored!r}",
+            )
+        )
 
 
 def _check_restored_node(restored: RestoredData, group: int | None) -> None:

@@ -173,6 +173,12 @@ class TemporaryServer:
                     [address, port, int(group)],
                 )
 
+    def read_locale(self) -> str | None:
+        """Return LC_COLLATE of the application's database, also if this host lacks it, or None without the database."""
+        with self.database("postgres") as session:
+            query = "SELECT datcollate FROM pg_catalog.pg_database WHERE datname = %s"
+            return session.fetch_optional(str, query, [self._database])
+
     def inspect_data(self) -> RestoredData:
         """Count the rows of each restored table, and list the shards that are missing from this node."""
         with self.database() as session:

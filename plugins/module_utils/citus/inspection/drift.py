@@ -135,7 +135,7 @@ def detect_catalog_drift(spec: catalog.CatalogSpec) -> CatalogDrift:
     """
     try:
         with client.connect(spec, client.OBSERVE_TIMEOUT) as session:
-            state = catalog.read_catalog(session, spec.owner)
+            state = catalog.read_catalog(session, spec)
     except (client.Absent, client.Error):
         return CatalogDrift(differs=True, changes=catalog.plan_catalog_changes(spec, None))
     changes = catalog.plan_catalog_changes(spec, state)
@@ -144,6 +144,7 @@ def detect_catalog_drift(spec: catalog.CatalogSpec) -> CatalogDrift:
         notes=format_all(catalog.find_undeclared_users(spec, state)),
         changes=changes,
         errors=catalog.find_unavailable_extensions(spec, state),
+        libraries=state.libraries,
     )
 
 

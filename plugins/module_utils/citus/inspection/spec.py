@@ -81,6 +81,8 @@ class ClusterDrift(Drift):
 class CatalogDrift(Drift):
     changes: CatalogChanges = field(default_factory=CatalogChanges)
     errors: list[Finding] = field(default_factory=list)
+    # The libraries that the running server has preloaded. None if the database cannot be read.
+    libraries: list[str] | None = None
 
 
 @dataclass(frozen=True)

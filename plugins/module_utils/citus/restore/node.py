@@ -78,6 +78,7 @@ class Restore:
             stanza=plan.stanza,
             group=plan.group,
             addresses=plan.addresses,
+            locale=self.spec.node.locale,
             source=self.spec.source,
         )
         for path in (request.directory, request.tablespaces):

@@ -86,6 +86,8 @@ class FetchRequest:
     # The expected node group, and {group: (address, port)} of all nodes. A test restore has neither.
     group: int | None = None
     addresses: dict[str, tuple[str, int]] = field(default_factory=dict)
+    # The locale that the restored database must have. "" accepts any.
+    locale: str = ""
     source: dict[str, str] = field(default_factory=dict, repr=False)
 
 

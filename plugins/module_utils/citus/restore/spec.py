@@ -24,6 +24,8 @@ class RestoreNode:
     database: str
     # The application's login roles.
     roles: list[str]
+    # The locale that the restored database must have. "" accepts any.
+    locale: str = ""
 
 
 @dataclass(frozen=True)

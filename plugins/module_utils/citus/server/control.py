@@ -19,7 +19,7 @@ from ..spec import SUPERUSER
 from .observe import Server, read_load_time
 from .patroni import Patroni
 from .rollback import restore_previous_settings
-from .spec import ServerSpec
+from .spec import BASE_LOCALE, ServerSpec
 from .state import ServerState
 
 READY_SECONDS, CREATE_SECONDS = 60, 600
@@ -83,7 +83,7 @@ def _run_pg_createcluster(spec: ServerSpec, data_dir: str) -> None:
             fs.rename(f"{path}/postgresql.conf", f"{path}/postgresql.conf.replaced")
         fs.rename(path, f"{path}.before-cistern-{int(time.time())}")
     command = ["pg_createcluster", spec.version, spec.cluster, "--datadir", data_dir]
-    command += ["--port", str(spec.port), "--locale", "C.UTF-8", "--encoding", "UTF8", "--start-conf", "auto"]
+    command += ["--port", str(spec.port), "--locale", BASE_LOCALE, "--encoding", "UTF8", "--start-conf", "auto"]
     command += ["--", "--data-checksums", "--auth-local=peer", "--auth-host=scram-sha-256"]
     _hand_over_directory(data_dir, 0o700)
     _hand_over_directory(os.path.dirname(path), 0o755)

@@ -21,7 +21,7 @@ from ..password.plan import determine_rotation
 from ..patroni.spec import format_unit_name
 from ..spec import SUPERUSER, Connection
 from . import settings, validate
-from .spec import DesiredServer, ServerRequest, ServerSpec
+from .spec import BASE_LOCALE, DesiredServer, ServerRequest, ServerSpec
 from .state import (
     STANDBY_LIMITS,
     ControlData,
@@ -41,6 +41,9 @@ PATRONI_SETTINGS_FILE = "patroni.dynamic.json"
 _SHARD_MOVE_QUERY = """SELECT
     EXISTS (SELECT FROM pg_catalog.pg_replication_slots WHERE active AND slot_name LIKE 'citus_shard_%')
     OR EXISTS (SELECT FROM pg_catalog.pg_subscription WHERE subenabled AND subname LIKE 'citus_shard_%')"""
+_OWN_SEARCH_PATH_QUERY = """SELECT EXISTS (
+    SELECT FROM pg_db_role_setting s JOIN pg_database d ON d.oid = s.setdatabase, unnest(s.setconfig) setting
+    WHERE d.datname = %s AND pg_get_userbyid(s.setrole) = session_user AND starts_with(setting, 'search_path='))"""
 
 
 @dataclass(frozen=True)
@@ -71,7 +74,9 @@ def inspect_server(request: ServerSpec, may_rotate: bool) -> Server:
     on_disk = state.files[spec.conf.path]
     if state.running and state.data.is_initialized and on_disk and on_disk.text != spec.conf.text:
         names = _find_settings_needing_restart(spec, state.running, on_disk.text or "")
-        state = replace(state, new_values=validate.validate_settings(spec, names))
+        # A missing package may provide a library. WriteSettings always loads the libraries.
+        new_values = validate.validate_settings(spec, names, load_libraries=not state.missing_packages)
+        state = replace(state, new_values=new_values)
     return Server(spec, state)
 
 
@@ -123,6 +128,8 @@ def _observe_server(spec: DesiredServer, version: tuple[int, int] | None) -> Ser
         version=version,
         patroni=_observe_patroni(spec, patroni_unit),
         free_bytes=fs.read_free_bytes(spec.data_dir),
+        missing_packages=packages.find_missing_packages(spec.packages),
+        has_locale=is_locale_installed(spec.database.locale),
     )
     if writable := spec.writable_paths:
         directories = [file.path for file in spec.files if file.text is None]
@@ -154,7 +161,10 @@ def _add_running_server(spec: DesiredServer, state: ServerState) -> ServerState:
     server = Server(spec, state)
     with server.connect() as session:
         running, database = _inspect_running_server(session), _inspect_database(session, spec)
-    if database.exists:
+    if database.locale and not is_locale_installed(database.locale):
+        # PostgreSQL rejects connections to this database until the role has installed the locale.
+        state = replace(state, metadata=None)
+    elif database.exists:
         with server.connect(spec.database.name) as session:
             database = _add_extensions(session, database)
             is_moving = bool(spec.patroni and database.library and not running.is_standby and is_moving_shards(session))
@@ -189,6 +199,14 @@ def is_on_network_file_system(path: str) -> bool:
     command = ["findmnt", "--noheadings", "--output", "FSTYPE", "--target", existing]
     types = subprocess.run(command, capture_output=True, text=True, check=False).stdout.split()
     return any(each.startswith(NETWORK_FILE_SYSTEMS) for each in types)
+
+
+def is_locale_installed(name: str) -> bool:
+    """Whether the C library has a UTF-8 locale of this name. Without it, `locale` reports the charmap of C."""
+    if name == BASE_LOCALE:
+        return True
+    done = subprocess.run(["/usr/bin/locale", "charmap"], capture_output=True, env={"LC_ALL": name}, check=False)
+    return done.stdout.strip() == b"UTF-8"
 
 
 def read_superuser_uid() -> int | None:
@@ -231,13 +249,21 @@ def read_load_time(session: client.Session) -> float:
 def _inspect_database(session: client.Session, spec: ServerSpec) -> DatabaseState:
     roles, query = spec.database.roles, "SELECT pg_get_userbyid(datdba) FROM pg_database WHERE datname = %s"
     owner = session.fetch_optional(str, query, [spec.database.name])
+    locale = session.fetch_optional(str, "SELECT datcollate FROM pg_database WHERE datname = %s", [spec.database.name])
     observers = session.fetch_column(
         str,
         "SELECT rolname FROM pg_roles WHERE rolcanlogin AND rolname LIKE 'cistern-%' "
         "AND pg_has_role(oid, 'pg_monitor', 'MEMBER')",
     )
     rotation = determine_rotation(roles, read_roles(session, roles, spec.password))
-    return DatabaseState(exists=owner is not None, owner=owner, role=rotation, observers=observers)
+    return DatabaseState(
+        exists=owner is not None,
+        owner=owner,
+        locale=locale,
+        shares_search_path=not session.fetch_value(bool, _OWN_SEARCH_PATH_QUERY, [spec.database.name]),
+        role=rotation,
+        observers=observers,
+    )
 
 
 def _add_extensions(session: client.Session, database: DatabaseState) -> DatabaseState:

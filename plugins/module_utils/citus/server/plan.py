@@ -109,6 +109,7 @@ def _find_unsupported_changes(spec: ServerSpec, state: ServerState) -> Iterator[
             "systemd sandbox",
             "If you put them there, add these paths to citus_writable_paths",
         )
+    yield from _find_locale_problems(spec, state)
     configured = state.configured_data
     if state.exists and configured and configured.path != state.data.path:
         yield Finding(
@@ -117,6 +118,24 @@ def _find_unsupported_changes(spec: ServerSpec, state: ServerState) -> Iterator[
             "move data",
             "Set citus_data_dir back to the previous value, or stop the server, move the directory and run: "
             f"pg_conftool {spec.version} {spec.cluster} set data_directory {spec.data_dir}",
+        )
+
+
+def _find_locale_problems(spec: ServerSpec, state: ServerState) -> Iterator[Finding]:
+    wanted, current = spec.database.locale, state.database.locale
+    if current and current != wanted:
+        yield Finding(
+            "CITUS_LOCALE_CHANGED",
+            f"citus_locale is {wanted}, but the database {spec.database.name} on {spec.host} has the locale "
+            f"{current!r}, and PostgreSQL cannot change the locale of a database",
+            f"Set citus_locale: {current!r}. To use another locale, load a dump into a new cluster; see "
+            "docs/citus/load-dump.md",
+        )
+    elif not state.has_locale and not state.missing_packages:
+        yield Finding(
+            "CITUS_LOCALE_UNKNOWN",
+            f"citus_locale is {wanted}, but {spec.host} has no such locale",
+            "Correct the name. `locale -a` lists the locales, with .utf8 in place of .UTF-8",
         )
 
 

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
 
-from .spec import ServerSpec
+from .spec import Database, ServerSpec
 
 # From these minor versions, Citus's output plugin for non-blocking splits must be listed in output_plugin_libraries
 # (CVE-2026-6471, August 2026). Older servers do not start with that setting.
@@ -108,6 +108,18 @@ def compute_default_settings(
     }
 
 
+def compute_extension_settings(libraries: Collection[str], database: Database) -> dict[str, object]:
+    """Return the defaults without which the background workers of the preloaded `libraries` would do nothing."""
+    found: dict[str, object] = {}
+    if "pg_cron" in libraries:
+        # By default, a job connects to localhost without a password or a certificate, which pg_hba.conf rejects.
+        found.update({"cron.database_name": database.name, "cron.use_background_workers": True})
+    if "pg_partman_bgw" in libraries:
+        # The default role is the superuser in pg_partman 4, which would run the application's triggers.
+        found.update({"pg_partman_bgw.dbname": database.name, "pg_partman_bgw.role": database.roles[0]})
+    return found
+
+
 def compute_patroni_parameters(nodes: int, clients: int, layers: Iterable[Mapping[str, object]]) -> dict[str, str]:
     """Return the PostgreSQL settings that Patroni stores in etcd for all members, as {name: string}.
 
@@ -200,8 +212,15 @@ def compute_settings(spec: ServerSpec, machine: Machine) -> dict[str, object]:
         found["archive_timeout"] = "1min"
     for layer in spec.layers:
         found.update(layer)
+    libraries = list_preloaded_libraries(found["shared_preload_libraries"])
+    found = {**compute_extension_settings(libraries, spec.database), **found}
     found.update(compute_mandatory_settings(spec, machine))
     return {name: value for name, value in found.items() if value is not None}
+
+
+def list_preloaded_libraries(value: object) -> list[str]:
+    """Return the names in a value of shared_preload_libraries."""
+    return [str(part).strip() for part in (value if isinstance(value, list) else str(value).split(","))]
 
 
 def render_settings(values: Mapping[str, object]) -> str:

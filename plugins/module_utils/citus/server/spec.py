@@ -12,6 +12,8 @@ from ...host.records import OPAQUE, FilePath, Secret
 from ..patroni.spec import PatroniSpec
 
 CONFIG_ROOT = "/etc/postgresql"
+# The locale of the database cluster, and by default of the application's database. It is part of the C library.
+BASE_LOCALE = "C.UTF-8"
 
 
 @dataclass(frozen=True)
@@ -20,6 +22,7 @@ class Database:
 
     name: str
     roles: list[str]
+    locale: str = BASE_LOCALE
 
 
 @dataclass(frozen=True)
@@ -44,6 +47,8 @@ class ServerSpec:
     files: Sequence[File] = field(default_factory=list)
     archive_command: str = ""
     repository_dir: str = ""
+    # The APT packages with the extensions and the locale. The role installs them after the first inspection.
+    packages: list[str] = field(default_factory=list)
     # None without high availability.
     patroni: Annotated[PatroniSpec, OPAQUE] | None = None
     # The paths that the sandbox lets the server write. None if the sandbox is not managed.

@@ -68,6 +68,10 @@ class DatabaseState:
     extensions: dict[str, ExtensionState] = field(default_factory=dict)
     # The result of citus_version(), or "" without the extension.
     library: str = ""
+    # LC_COLLATE, or None without the database.
+    locale: str | None = None
+    # Whether the owner's ALTER DATABASE ... SET search_path would also apply to the superuser.
+    shares_search_path: bool = False
 
     @property
     def has_citus(self) -> bool:
@@ -127,6 +131,10 @@ class ServerState:
     data_outside: list[str] = field(default_factory=list)
     # The writable_paths that are read-only for the running service.
     blocked_paths: list[str] = field(default_factory=list)
+    # Those of the Spec's `packages` that are not installed yet.
+    missing_packages: list[str] = field(default_factory=list)
+    # Whether the C library has the Spec's locale.
+    has_locale: bool = True
 
 
 def is_cloned_by_patroni(spec: ServerSpec, state: ServerState) -> bool:

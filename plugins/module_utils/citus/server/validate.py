@@ -22,17 +22,18 @@ CODE_SETTINGS = {"shared_preload_libraries": "", "dynamic_library_path": "$libdi
 MAX_DEPTH = 4
 
 
-def validate_settings(spec: DesiredServer, names: Iterable[str] = ()) -> dict[str, str]:
+def validate_settings(spec: DesiredServer, names: Iterable[str] = (), load_libraries: bool = True) -> dict[str, str]:
     """Test the new settings with `postgres -C`, and raise ConfigRejected if PostgreSQL rejects them.
 
     Return {name: new value in pg_settings format} for `names`.
-    This also loads the preloaded libraries, which detects an incompatible library before a restart.
+    `load_libraries` also loads the preloaded libraries, which detects a missing or incompatible one before a restart.
     """
     with sandbox.create_scratch_directory() as work:
         command = _stage_new_config(spec, work)
         found = {name: _query_setting(command, work, name) for name in names}
-        # This value is computed at run time, so querying it runs most of the server's startup.
-        _query_setting(command, work, "shared_memory_size")
+        if load_libraries:
+            # This value is computed at run time, so querying it runs most of the server's startup.
+            _query_setting(command, work, "shared_memory_size")
         return found
 
 

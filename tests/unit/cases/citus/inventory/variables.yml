@@ -191,3 +191,14 @@ reports_template_error_in_variable:
     w:
   errors:
     - [VAR_TEMPLATE_ERROR, citus_password, '''vault_citus_password'' is undefined', '[c]']
+
+rejects_locale_that_differs_between_nodes:
+  common: {citus_locale: en_US.UTF-8}
+  hosts: {c: null, w1: null, w2: {says: {citus_locale: de_DE.UTF-8}}}
+  errors:
+    - [VAR_DIFFERS_BETWEEN_HOSTS, citus_locale, '[w2]']
+
+rejects_locale_without_utf8:
+  hosts: {c: {says: {citus_locale: en_US}}}
+  errors:
+    - [VAR_INVALID_FORMAT, citus_locale, en_US.UTF-8, '[c]']

@@ -228,3 +228,20 @@ writes_files_before_starting_failed_server:
   steps:
     - [FILE_WRITE, /etc/postgresql/15/citus/conf.d/50-cistern.conf]
     - [UNIT_START, 15/citus]
+
+refuses_another_locale_for_an_existing_database:
+  want: {database: {locale: en_US.UTF-8}}
+  have: {database: {exists: true, locale: C.UTF-8}, has_locale: false, missing_packages: [locales-all]}
+  refused:
+    - [CITUS_LOCALE_CHANGED, en_US.UTF-8, C.UTF-8, db1]
+
+refuses_locale_that_no_package_provides:
+  want: {database: {locale: en_UX.UTF-8}}
+  have: {has_locale: false}
+  refused:
+    - [CITUS_LOCALE_UNKNOWN, en_UX.UTF-8, db1]
+
+accepts_locale_whose_package_is_still_missing:
+  want: {database: {locale: en_US.UTF-8}}
+  have: {database: {exists: true, locale: en_US.UTF-8}, has_locale: false, missing_packages: [locales-all]}
+  steps: []
