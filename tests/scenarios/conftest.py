@@ -25,6 +25,7 @@ DEFAULT_PLAYBOOKS = {
     "cache": "site",
     "citus": "citus",
     "citus_backup": "citus",
+    "citus_debian13": "citus",
     "citus_ha": "site",
     "monitoring": "site",
 }

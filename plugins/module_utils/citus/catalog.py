@@ -16,8 +16,7 @@ from ..host.findings import Finding, Severity
 from ..host.records import Secret
 from . import client
 from .scram import password_matches_scram_hash
-from .server.settings import list_preloaded_libraries
-from .spec import Connection, Presence
+from .spec import Connection, Presence, list_preloaded_libraries
 
 ACCESS_ROLES = {"read_only": "cistern-read-only", "read_write": "cistern-read-write"}
 # Citus hides shards in pg_class by default.

@@ -68,3 +68,8 @@ def map_endpoints_to_hosts(nodes: Iterable[Node]) -> dict[str, str]:
 def strip_public_schema(name: str) -> str:
     """Return a table name without the `public` schema."""
     return name.removeprefix("public.")
+
+
+def list_preloaded_libraries(value: object) -> list[str]:
+    """Return the names in a value of shared_preload_libraries."""
+    return [str(part).strip() for part in (value if isinstance(value, list) else str(value).split(","))]

@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from ...module_utils.citus.server.settings import list_preloaded_libraries
+from ...module_utils.citus.spec import list_preloaded_libraries
 from ...module_utils.host import records, versions
 from ...module_utils.host.findings import Finding
 from ...module_utils.host.formatting import format_spelling_hint, is_misspelling

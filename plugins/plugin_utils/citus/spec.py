@@ -16,8 +16,7 @@ from ...module_utils.citus import spec as module_spec
 from ...module_utils.citus.password.spec import derive_role_names
 from ...module_utils.citus.patroni import spec as patroni_spec
 from ...module_utils.citus.server import spec as server_spec
-from ...module_utils.citus.server.settings import list_preloaded_libraries
-from ...module_utils.citus.spec import Presence
+from ...module_utils.citus.spec import Presence, list_preloaded_libraries
 from ...module_utils.etcd.spec import Peer
 from ...module_utils.host import records
 from ...module_utils.host.endpoint import Endpoint

@@ -33,11 +33,11 @@ def node(server, monkeypatch):
     monkeypatch.setattr(spec, "CONFIG_ROOT", str(etc))
     monkeypatch.setattr(validate, "SUPERUSER", server.user)
 
-    def check(settings, **options):
+    def check(settings, names=("max_connections",), **options):
         file = {"path": f"{conf}/conf.d/50-cistern.conf", "content": render_settings(settings)}
         want = {"version": server.major, "cluster": "citus", "data_dir": str(server.data_dir)}
         return validate.validate_settings(
-            replace(build_server({**want, "conf": file})[0], settings=settings), ["max_connections"], **options
+            replace(build_server({**want, "conf": file})[0], settings=settings), names, **options
         )
 
     yield SimpleNamespace(check=check, conf=conf, auto=auto, marker=marker, library=server.directory / "planted.so")
@@ -57,6 +57,11 @@ def test_settings_can_be_validated_before_a_library_is_installed(node):
     assert node.check(settings, load_libraries=False) == {"max_connections": "77"}
     with raises(ConfigRejected, "CITUS_CONFIG_REJECTED", "not_installed"):
         node.check(settings)
+
+
+def test_accepts_the_removal_of_a_setting_that_belongs_to_a_library(node):
+    names = ["cron.database_name", "cron.max_running_jobs"]
+    assert node.check({"cron.max_running_jobs": 3}, names) == {"cron.database_name": "", "cron.max_running_jobs": "3"}
 
 
 def test_loads_a_library_from_the_inventory(node):

@@ -34,3 +34,19 @@ def test_locale_pgbouncer_and_cron_jobs_work_on_the_promoted_standby(playbook, c
     with primary.connect(port=primary.vars["citus_pgbouncer_port"]) as connection:
         assert connection.execute("TABLE first_name").fetchall() == [("adam",)]
         connection.execute("DROP TABLE first_name")
+
+
+def test_one_run_adds_an_extension_that_patroni_must_preload(playbook, cluster):
+    declared = nodes.get_coordinator(cluster).vars
+    pgaudit = {"name": "pgaudit", "package": "postgresql-{postgresql}-pgaudit"}
+    libraries = [*declared["citus_config"]["shared_preload_libraries"], "pgaudit"]
+    playbook.run(
+        {
+            "citus_extensions": [*declared["citus_extensions"], pgaudit],
+            "citus_config": {**declared["citus_config"], "shared_preload_libraries": libraries},
+        }
+    )
+    for node in cluster.values():
+        assert node.rows("SELECT name FROM pg_settings WHERE name = 'pgaudit.log'")
+    nodes.get_coordinator(cluster).execute("DROP EXTENSION pgaudit")
+    playbook.run()

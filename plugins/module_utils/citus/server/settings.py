@@ -6,6 +6,7 @@ import re
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
 
+from ..spec import list_preloaded_libraries
 from .spec import Database, ServerSpec
 
 # From these minor versions, Citus's output plugin for non-blocking splits must be listed in output_plugin_libraries
@@ -216,11 +217,6 @@ def compute_settings(spec: ServerSpec, machine: Machine) -> dict[str, object]:
     found = {**compute_extension_settings(libraries, spec.database), **found}
     found.update(compute_mandatory_settings(spec, machine))
     return {name: value for name, value in found.items() if value is not None}
-
-
-def list_preloaded_libraries(value: object) -> list[str]:
-    """Return the names in a value of shared_preload_libraries."""
-    return [str(part).strip() for part in (value if isinstance(value, list) else str(value).split(","))]
 
 
 def render_settings(values: Mapping[str, object]) -> str:

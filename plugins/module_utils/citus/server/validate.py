@@ -25,12 +25,16 @@ MAX_DEPTH = 4
 def validate_settings(spec: DesiredServer, names: Iterable[str] = (), load_libraries: bool = True) -> dict[str, str]:
     """Test the new settings with `postgres -C`, and raise ConfigRejected if PostgreSQL rejects them.
 
-    Return {name: new value in pg_settings format} for `names`.
+    Return {name: new value in pg_settings format} for `names`. The value is "" for a library's setting that is removed.
     `load_libraries` also loads the preloaded libraries, which detects a missing or incompatible one before a restart.
     """
     with sandbox.create_scratch_directory() as work:
         command = _stage_new_config(spec, work)
-        found = {name: _query_setting(command, work, name) for name in names}
+        # `postgres -C` knows a library's setting only if a file sets it.
+        found = {
+            name: _query_setting(command, work, name) if "." not in name or name in spec.settings else ""
+            for name in names
+        }
         if load_libraries:
             # This value is computed at run time, so querying it runs most of the server's startup.
             _query_setting(command, work, "shared_memory_size")
