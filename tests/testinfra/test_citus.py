@@ -59,7 +59,8 @@ def test_postgresql_settings_match_the_inventory(node):
         wanted.update({name: value for name, value in node.vars[layer].items() if value is not None})
     found = read_settings(node, *wanted, "shared_preload_libraries", "citus.local_hostname", "citus.node_conninfo")
     for name, value in wanted.items():
-        assert found[name] == format_setting(value), name
+        # Patroni removes the spaces from shared_preload_libraries.
+        assert found[name].replace(", ", ",") == format_setting(value).replace(", ", ","), name
     assert found["shared_preload_libraries"].split(",")[0].strip() == "citus"
     assert found["citus.local_hostname"] == node.vars["citus_address"]
     assert "sslmode=verify-full" in found["citus.node_conninfo"]

@@ -233,5 +233,5 @@ def test_application_cannot_run_privileged_statements(node, ddl_propagation):
 def test_rejected_logins_are_logged(node):
     """This test depends on the rejected attempts of the previous tests."""
     log, reasons = node.read_log(2000), [NO_ENTRY, "password authentication failed", "certificate verify failed"]
-    for reason in [*reasons, "must be .*superuser"] if node.is_primary() else reasons:
+    for reason in [*reasons, "[Mm]ust be .*superuser"] if node.is_primary() else reasons:
         assert re.search(reason, log), reason
