@@ -85,6 +85,11 @@ PLANS = {
     "member without data is never initialized": ({}, NO_DATA, []),
     "stopped member": ({}, {"running": None, "patroni": {"is_running": False}}, [StartPatroni]),
     "conversion leaves the restart to Patroni": ({}, {**UNMANAGED, "new_values": {"max_connections": "200"}}, []),
+    "conversion loads a new library first": (
+        {},
+        {**UNMANAGED, "running": {"settings": {"shared_preload_libraries": {"setting": "", "pending_restart": True}}}},
+        [Restart],
+    ),
     "requested restart": ({"force": True}, {}, [Restart]),
     "higher limit on a primary": (set_max_connections(200), {}, [StorePatroniSettings, Restart]),
     "higher limit on a standby": (set_max_connections(200), STANDBY, [StorePatroniSettings, Restart]),

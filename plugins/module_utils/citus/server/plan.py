@@ -65,12 +65,14 @@ def plan_server_changes(spec: DesiredServer, state: ServerState) -> list[ServerS
         return [*steps, Start(spec.name)]
     if state.running and (steps or state.needs_reload):
         steps.append(Reload(spec.name))
-    if spec.patroni:
-        if not state.patroni.is_managed:
-            # The citus_patroni module starts a new standby, and restarts a primary when it hands it over to Patroni.
-            return steps
+    reasons = find_restart_reasons(spec, state)
+    if spec.patroni and state.patroni.is_managed:
         steps += _plan_patroni_steps(spec.name, spec.patroni, state.patroni)
-    if reasons := find_restart_reasons(spec, state):
+    elif spec.patroni and not any(reason.startswith("shared_preload_libraries") for reason in reasons):
+        # The citus_patroni module starts a new standby, and restarts a primary when it hands it over to Patroni.
+        # That is too late for a new library, because the role creates the extensions first.
+        return steps
+    if reasons:
         steps.append((Restart if spec.phase == "restart" else PendingRestart)(spec.name, reasons))
     return steps
 
