@@ -14,7 +14,6 @@ PAGE = citus_packages.ROOT / "docs/citus/load-dump.md"
 CUSTOM, PLAIN, _PLAYBOOK, ANALYZE, VERIFY = re.findall(r"```sh\n(.*?)```", PAGE.read_text(encoding="utf-8"), re.DOTALL)
 CONTENT = """
 CREATE TYPE mood AS ENUM ('calm', 'busy');
-ALTER TABLE users ADD mood mood DEFAULT 'calm';
 CREATE INDEX ON messages USING gin (body gin_trgm_ops);
 CREATE FUNCTION shout(text) RETURNS text IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN upper($1); END';
 CREATE VIEW long_messages AS SELECT * FROM messages WHERE length(body) > 10;
@@ -31,7 +30,7 @@ INSERT INTO messages (conversation_id, sender_id, body)
 """
 QUERIES = (
     "SELECT * FROM long_messages WHERE shout(body) <> body AND similarity(body, body) > 0 ORDER BY message_id",
-    "SELECT username, mood, name FROM users JOIN countries ON code = country",
+    "SELECT users.*, name FROM users JOIN countries ON code = country",
     "SELECT * FROM audit.statements",
     "INSERT INTO conversations DEFAULT VALUES RETURNING conversation_id > 20",
 )
@@ -46,6 +45,9 @@ def source(tmp_path_factory):
         server.sql("ALTER DATABASE postgres OWNER TO former_owner")
         for statements in (chat_tables.SCHEMA.read_text(encoding="utf-8"), CONTENT):
             server.sql(statements, user="former_owner")
+        # The stand-in does not create types on the workers.
+        if citus_packages.get_source().is_real:
+            server.sql("ALTER TABLE users ADD mood mood DEFAULT 'calm'")
         place = f"host={server.socket_dir} port={server.port} user={server.user} dbname=postgres"
         for form, name in (("custom", "app.dump"), ("plain", "app.sql")):
             subprocess.run([server.bin_dir / "pg_dump", "-F", form, "-f", directory / name, place], check=True)
