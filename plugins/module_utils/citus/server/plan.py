@@ -65,12 +65,14 @@ def plan_server_changes(spec: DesiredServer, state: ServerState) -> list[ServerS
         return [*steps, Start(spec.name)]
     if state.running and (steps or state.needs_reload):
         steps.append(Reload(spec.name))
-    if spec.patroni:
-        if not state.patroni.is_managed:
-            # The citus_patroni module starts a new standby, and restarts a primary when it hands it over to Patroni.
-            return steps
+    reasons = find_restart_reasons(spec, state)
+    if spec.patroni and state.patroni.is_managed:
         steps += _plan_patroni_steps(spec.name, spec.patroni, state.patroni)
-    if reasons := find_restart_reasons(spec, state):
+    elif spec.patroni and not any(reason.startswith("shared_preload_libraries") for reason in reasons):
+        # The citus_patroni module starts a new standby, and restarts a primary when it hands it over to Patroni.
+        # That is too late for a new library, because the role creates the extensions first.
+        return steps
+    if reasons:
         steps.append((Restart if spec.phase == "restart" else PendingRestart)(spec.name, reasons))
     return steps
 
@@ -109,6 +111,7 @@ def _find_unsupported_changes(spec: ServerSpec, state: ServerState) -> Iterator[
             "systemd sandbox",
             "If you put them there, add these paths to citus_writable_paths",
         )
+    yield from _find_locale_problems(spec, state)
     configured = state.configured_data
     if state.exists and configured and configured.path != state.data.path:
         yield Finding(
@@ -117,6 +120,24 @@ def _find_unsupported_changes(spec: ServerSpec, state: ServerState) -> Iterator[
             "move data",
             "Set citus_data_dir back to the previous value, or stop the server, move the directory and run: "
             f"pg_conftool {spec.version} {spec.cluster} set data_directory {spec.data_dir}",
+        )
+
+
+def _find_locale_problems(spec: ServerSpec, state: ServerState) -> Iterator[Finding]:
+    wanted, current = spec.database.locale, state.database.locale
+    if current and current != wanted:
+        yield Finding(
+            "CITUS_LOCALE_CHANGED",
+            f"citus_locale is {wanted}, but the database {spec.database.name} on {spec.host} has the locale "
+            f"{current!r}, and PostgreSQL cannot change the locale of a database",
+            f"Set citus_locale: {current!r}. To use another locale, load a dump into a new cluster; see "
+            "docs/citus/load-dump.md",
+        )
+    elif not state.has_locale and not state.missing_packages:
+        yield Finding(
+            "CITUS_LOCALE_UNKNOWN",
+            f"citus_locale is {wanted}, but {spec.host} has no such locale",
+            "Correct the name. `locale -a` lists the locales, with .utf8 in place of .UTF-8",
         )
 
 
