@@ -230,7 +230,7 @@ def _read_users(client: Connection) -> dict[str, AclUser]:
     for entry in client.call_or_none("ACL", "LIST") or []:
         _keyword, name, *words = entry.split()
         rules = [word for word in words if word[:1] != "#" and word not in ("on", "off", "nopass", "sanitize-payload")]
-        users[name] = AclUser("on" in words, "nopass" in words, sorted(rules))
+        users[name] = AclUser("on" in words, "nopass" in words, acl.sort_rules(rules))
     return users
 
 

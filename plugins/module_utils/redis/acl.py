@@ -63,6 +63,8 @@ class User:
     path: FilePath = ""
     # For other users, only the SHA-256 hashes of the passwords are known.
     digests: list[Secret] = field(default_factory=list)
+    # {series, such as "6.0": the rules that replace `rules` on that series}
+    rules_by_series: dict[str, str] = field(default_factory=dict)
 
 
 def read_password(path: str) -> str:
@@ -115,12 +117,13 @@ def is_rule_supported(rule: str, version: str | None) -> bool:
 
 def remove_unsupported_acl_rules(users: Iterable[User], version: str | None) -> list[User]:
     """Return the ACL users without the rules that this Redis version lacks."""
-    return [
-        dataclasses.replace(
-            user, rules=" ".join(word for word in user.rules.split() if is_rule_supported(word, version))
-        )
-        for user in users
-    ]
+    series = versions.to_text(versions.parse_series(version)) if version else ""
+
+    def select_rules(user: User) -> str:
+        words = user.rules_by_series.get(series, user.rules).split()
+        return " ".join(word for word in words if is_rule_supported(word, version))
+
+    return [dataclasses.replace(user, rules=select_rules(user)) for user in users]
 
 
 def format_acl_user_line(user: User) -> str:
@@ -179,7 +182,16 @@ def _normalize_rules(words: Iterable[str]) -> str:
     The rules are sorted, because servers list them in different orders. The default flag sanitize-payload is removed,
     because servers do not always list it.
     """
-    return " ".join(sorted(word for word in words if word != "sanitize-payload"))
+    return " ".join(sort_rules(word for word in words if word != "sanitize-payload"))
+
+
+def sort_rules(words: Iterable[str]) -> list[str]:
+    """Sort the rules of a line of ACL LIST for comparison. Each selector becomes one element, sorted internally.
+
+    The order of the commands differs between processes of Redis 7.0, also within a selector.
+    """
+    own, *selectors = " ".join(words).split(" (")
+    return sorted([*own.split(), *(f"({' '.join(sorted(each.removesuffix(')').split()))})" for each in selectors)])
 
 
 class UserTarget(Protocol):

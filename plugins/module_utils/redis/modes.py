@@ -57,7 +57,7 @@ CLUSTER_COMMANDS = (*REPLICATION_LINK_COMMANDS, "asking", "cluster", "migrate", 
 SENTINEL_COMMANDS = ("exec", "hello", "multi", "publish", "script", "slaveof", "subscribe")
 
 # ACL rules for the commands that cluster clients need to discover the slot map.
-CLUSTER_CLIENT_RULES = "+readonly +asking +command +cluster|slots +cluster|shards +cluster|nodes"
+CLUSTER_CLIENT_RULES = "+readonly +asking +command +cluster|slots +cluster|shards +cluster|nodes +cluster|info"
 
 
 def list_required_commands(mode: str) -> dict[str, str]:

@@ -21,10 +21,10 @@ TYPES = {
     "stream": "@stream",
 }
 # Commands for keys of any type. HEALTH then removes dangerous commands such as SORT and RESTORE, and restores INFO for
-# health checks.
+# health checks and ROLE, with which Sentinel clients verify the primary.
 KEYS = "+del +unlink +exists +touch +type +ttl +pttl +expire +expireat +pexpire +pexpireat +persist"
 CONNECTION = "+@connection +@transaction"
-HEALTH = "-@dangerous +info"
+HEALTH = "-@dangerous +info +role"
 WARMING = "+ping +info +role +exists +del +set +hset +rpush +sadd +zadd +pexpire +evalsha +script|load"
 
 

@@ -549,7 +549,7 @@ def _describe_users(given: Mapping[str, Variables], instances: Instances, notes:
     for name in sorted({name for each in instances.values() for name in each.users} - {acl.DEFAULT}):
         first, *others = (each.users[name].rules if name in each.users else [] for each in instances.values())
         known = [by_hash.get(word, "") for word in first if word[0] == "#"]
-        is_shared = all(sorted(other) == sorted(first) for other in others)
+        is_shared = all(acl.sort_rules(other) == acl.sort_rules(first) for other in others)
         if is_shared and "on" in first and len(known) == 1 and len(known[0]) >= MIN_PASSWORD_LENGTH:
             rules = [word for word in first if word[0] != "#" and word not in ("on", "alldbs", "sanitize-payload")]
             declared.append({"name": name, "rules": " ".join(rules), "password": known[0]})

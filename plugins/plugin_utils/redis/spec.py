@@ -48,9 +48,15 @@ class User:
     rules: str
     # Whether the user has access to the cache keys.
     cache: bool
+    # Pub/Sub channel patterns.
+    channels: list[str]
     password: str = field(repr=False)
     previous_password: str = field(repr=False)
     state: str
+
+    @property
+    def has_default_rules(self) -> bool:
+        return not (self.rules or self.cache)
 
     @property
     def is_present(self) -> bool:

@@ -17,7 +17,7 @@ from . import acl
 from .reporting import affect, merge_hosts
 from .spec import DeploymentSpec, Instance, Spec, User, parse_user
 from .tls import Observed
-from .users import list_users_to_remove
+from .users import CURRENT_SERIES, build_rules, list_users_to_remove
 
 VARIABLE = "redis_users"
 # ub-common-name of RFC 5280.
@@ -85,8 +85,13 @@ def _validate_login_and_access(instance: Instance, user: User, entry: Variables)
         return None
     if error := _validate_password(instance, user):
         return error
-    if not user.cache and entry.get("rules", "") == "":
-        return Finding("ACL_RULES_MISSING", "has no permissions", "Set `rules`, or set `cache: true`")
+    # An empty result of a template must not grant the default rules, or all channels.
+    empty = [key for key in ("rules", "channels") if key in entry and entry[key] in (None, "", [])]
+    if empty and user.has_default_rules:
+        return Finding("ACL_RULES_MISSING", f"has empty `{empty[0]}`", "Set a value, or remove the key for the default")
+    if invalid := [pattern for pattern in user.channels if not re.fullmatch(r"[^\s\0\"']+", pattern)]:
+        problem = f"has the channel pattern {invalid[0]!r}"
+        return Finding("ACL_CHANNEL_INVALID", problem, "Use ? in place of each space or quote")
     if user.cache and not instance.has_cache_families:
         problem = "has `cache: true`, but the deployment has `cache_families: null`"
         return Finding("ACL_CACHE_DISABLED", problem, "Set `rules` instead")
@@ -131,7 +136,7 @@ def _validate_acl_rules(user: User, version: str | None) -> Finding | None:
             "has a quote in its rules. The server would save it unescaped and could not read its configuration again",
             "Remove the quote",
         )
-    for rule in user.rules.split():
+    for rule in (*user.rules.split(), *(f"&{pattern}" for pattern in user.channels)):
         if _MALFORMED_KEY_RULE.match(rule):
             problem = f"has the malformed key rule {rule!r}"
             return Finding("ACL_KEY_RULE_MALFORMED", problem, "Start the rule with %R~, %W~ or %RW~")
@@ -180,23 +185,34 @@ def _find_removed_server_users(instance: Instance) -> Iterator[Finding]:
 def find_users_that_can_redirect_sentinels(instance: Instance, version: str | None) -> Iterator[Finding]:
     """Yield a warning for each user that can obtain the Sentinels' password for Redis by announcing a false primary.
 
-    Users with administrative commands are omitted, because they gain nothing.
+    Users with administrative commands are omitted, because they gain nothing. Also warn about the users whose default
+    rules deny PUBLISH for this reason.
     """
     if not instance.mode.has_sentinels:
         return
-    series = versions.parse_series(version) if version else (7, 0)
+    series = versions.parse_series(version) if version else CURRENT_SERIES
     default = instance.directives.get("acl-pubsub-default") or ("allchannels" if series < (7, 0) else "")
     for user in instance.present_users:
+        rules = build_rules(user, instance.mode, series)
+        if user.has_default_rules and series < (6, 2):
+            yield Finding(
+                "ACL_PUBLISH_DENIED",
+                f"{user.name!r} may not run PUBLISH, which Celery and Pub/Sub need, because Redis {version} cannot "
+                "protect the Sentinels' channel",
+                "Upgrade to Redis 7.0 or later, or set the user's `rules`",
+                instance.locate(VARIABLE),
+                Severity.WARNING,
+            )
         # Redis 6.0 has no channel rules.
-        effective = f"{user.rules} allchannels" if series < (6, 2) else user.rules
+        effective = f"{rules} allchannels" if series < (6, 2) else rules
         is_open = acl.can_announce_primary(effective, str(default).lower() == "allchannels")
         if is_open and not acl.list_admin_commands(user.rules):
             yield Finding(
                 "ACL_USER_CAN_REDIRECT_SENTINELS",
                 f"{user.name!r} may publish to {acl.HELLO_CHANNEL}, so it can redirect all clients and obtain the "
                 "Sentinels' password for Redis",
-                "End its rules with `-publish` or, from Redis 6.2, with `resetchannels` and its own channels, such "
-                "as `&chat:*`",
+                "Allow only its own channels, in `channels` or with rules such as `resetchannels &chat:*`. On Redis "
+                "6.0, end its rules with `-publish`",
                 instance.locate(VARIABLE),
                 Severity.WARNING,
             )

@@ -5,10 +5,10 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Iterable
 
-from ...module_utils.redis import acl
+from ...module_utils.redis import acl, modes
 from ..common.hostvars import Inventory
 from .deployments import Deployment, select_sharing_sentinels
-from .spec import Instance, Sentinel
+from .spec import Instance, Sentinel, User
 
 # The users that replace `default` for replicas, cluster nodes and Sentinels, with the minimal permissions that work on
 # every version (src/replication.c, src/sentinel.c).
@@ -20,6 +20,23 @@ INTERNAL_USER_RULES = {
         "+client|kill +script|kill"
     ),
 }
+
+# The default rules of an application's user. The exceptions to -@dangerous read no secret and change no setting:
+# BullMQ and Sidekiq send INFO, redis-rb ROLE, RQ CLIENT LIST, and Django's cache.clear() FLUSHDB. Before Redis 7.0, all
+# of CLIENT is dangerous. SCRIPT is restricted because SCRIPT DEBUG forks or blocks the server.
+APPLICATION_RULES = (
+    "~* +@read +@write +@keyspace +@connection +@transaction +@scripting +time -@dangerous +info +role +keys +sort "
+    "+flushdb +client|list +client|id +client|getname +client|setname -script +script|load +script|exists"
+)
+# A user that can replace a function gains the permissions of the next caller.
+APPLICATION_RULES_FROM_7 = "+sort_ro -function"
+# Rules cannot exclude a channel. These patterns match the names that do not start with __, as acl.HELLO_CHANNEL does.
+ORDINARY_CHANNELS = ("[^_]*", "_[^_]*")
+# PSUBSCRIBE needs &* or a rule that equals its pattern (ACLCheckChannelAgainstList in src/acl.c).
+SUBSCRIBE_TO_ALL = "(&* +subscribe +psubscribe)"
+# Redis 6.2 has no selectors, and 6.0 no channel rules either.
+OLD_SERIES = {"6.0": (6, 0), "6.2": (6, 2)}
+CURRENT_SERIES = (7, 0)
 
 
 def _hash(text: str) -> str:
@@ -73,16 +90,44 @@ def list_users_to_remove(instance: Instance) -> list[str]:
     return [acl.ALL] if instance.users_policy == "exact" else gone
 
 
-def build_declared_users(instance: Instance, cache_rules: str = "") -> list[acl.User]:
-    """Return the present entries of redis_users, with the hashes of their passwords.
+def build_rules(user: User, mode: modes.Mode, series: tuple[int, ...], cache_rules: str = "") -> str:
+    """Return the ACL rules of an entry of redis_users for a Redis series, such as (7, 0).
 
     `cache_rules` grant access to the cache keys. A user with `cache: true` gets these rules first, and then its own.
     """
-    return [
-        acl.User(
-            user.name,
-            " ".join(filter(None, [cache_rules if user.cache else "", user.rules])),
-            digests=[_hash(password) for password in (user.password, user.previous_password) if password],
+    parts = [cache_rules if user.cache else ""]
+    if user.has_default_rules:
+        parts += [APPLICATION_RULES, APPLICATION_RULES_FROM_7 if series >= (7, 0) else ""]
+        parts += [modes.CLUSTER_CLIENT_RULES if mode.has_slots else ""]
+    if user.has_default_rules or user.channels:
+        parts.append(_build_pubsub_rules(user.channels, mode, series))
+    return " ".join(filter(None, [*parts, user.rules]))
+
+
+def _build_pubsub_rules(channels: list[str], mode: modes.Mode, series: tuple[int, ...]) -> str:
+    """Return rules for Pub/Sub on `channels`, or else on every channel that cannot redirect the Sentinels."""
+    if series < (6, 2):
+        return "+@pubsub -publish" if mode.has_sentinels else "+@pubsub"
+    patterns = channels or (ORDINARY_CHANNELS if mode.has_sentinels else ["*"])
+    selectors = [SUBSCRIBE_TO_ALL] if mode.has_sentinels and not channels and series >= (7, 0) else []
+    return " ".join(["+@pubsub", "resetchannels", *(f"&{pattern}" for pattern in patterns), *selectors])
+
+
+def build_declared_users(instance: Instance, cache_rules: str = "") -> list[acl.User]:
+    """Return the present entries of redis_users, with the hashes of their passwords.
+
+    The host chooses among the rules for each series, because the version is unknown until the package is installed.
+    """
+    declared = []
+    for user in instance.present_users:
+        rules = build_rules(user, instance.mode, CURRENT_SERIES, cache_rules)
+        older = {name: build_rules(user, instance.mode, series, cache_rules) for name, series in OLD_SERIES.items()}
+        declared.append(
+            acl.User(
+                user.name,
+                rules,
+                digests=[_hash(password) for password in (user.password, user.previous_password) if password],
+                rules_by_series={name: text for name, text in older.items() if text != rules},
+            )
         )
-        for user in instance.present_users
-    ]
+    return declared

@@ -175,9 +175,18 @@ argument_specs:
             type: str
             required: true
           rules:
-            description: Permissions in ACL syntax, such as C(~cart:* +@read +@write -@dangerous).
+            description: >-
+              Permissions in ACL syntax, such as C(~cart:* +@read +@write -@dangerous). A user without C(rules) and C(cache) can
+              use all keys for caches, locks, Pub/Sub and job queues, but cannot administer the server.
             type: str
             default: ''
+          channels:
+            description: >-
+              Allows Pub/Sub on only these channel patterns, such as C(chat:*). C(PSUBSCRIBE) needs its exact pattern in the
+              list. Requires Redis 6.2.
+            type: list
+            elements: str
+            default: []
           cache:
             description: Whether to also grant the commands that a cache client needs, restricted to the cache key families.
             type: bool

@@ -1,6 +1,7 @@
 """No login of an application or a local service leads to an administrator's."""
 
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.redis import acl as server_acl
 from ansible_collections.cistern.core.plugins.module_utils.redis.topology import Node
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import acl_rules
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import acl, deployments, user_checks, users
@@ -60,3 +61,27 @@ def test_deployments_that_share_sentinels_indirectly_have_one_sentinel_administr
     assert ["".join(sorted(each.name for each in group)) for group in groups] == ["abc", "abc", "abc", "d"]
     passwords = [users.derive_sentinel_admin_password(each) for each in ("xy", "yxx", "x", "y")]
     assert passwords[0] == passwords[1] and len({*passwords}) == 3
+
+
+@pytest.mark.parametrize(
+    ("access", "version", "expected"),
+    [
+        ({}, None, []),
+        ({}, "6.2.14", []),
+        ({}, "6.0.16", [Message("ACL_PUBLISH_DENIED", "app")]),
+        ({"channels": ["chat:*"]}, "7.0.15", []),
+        ({"channels": ["*"]}, "7.0.15", [Message("ACL_USER_CAN_REDIRECT_SENTINELS", "app")]),
+        ({"cache": True, "channels": ["__*"]}, "7.0.15", [Message("ACL_USER_CAN_REDIRECT_SENTINELS", "app")]),
+    ],
+)
+def test_warns_about_publishing_under_sentinel(access, version, expected):
+    instance = build_instance(redis_mode="sentinel", redis_users=[{"name": "app", **access}])
+    assert list(user_checks.find_users_that_can_redirect_sentinels(instance, version)) == expected
+
+
+def test_compares_the_rules_of_a_selector_in_any_order_but_apart_from_the_other_rules():
+    first, reordered, moved = (
+        server_acl.sort_rules(text.split())
+        for text in ("on +a (&* -@all +b +c)", "on +a (&* -@all +c +b)", "on +b (&* -@all +a +c)")
+    )
+    assert first == reordered != moved

@@ -5,9 +5,7 @@ redis_password: development-password-only
 redis_config:
   maxmemory: 64mb
   loglevel: verbose
-# The application's login. It can use the cache keys, and cannot administer Redis.
+# The application's login. It can run caches, locks and job queues, and cannot administer Redis.
 redis_users:
   - name: chat
-    cache: true
-    rules: +eval +scan
     password: development-password-only-of-the-application

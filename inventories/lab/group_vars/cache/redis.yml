@@ -6,9 +6,7 @@ redis_mode: sentinel
 redis_password: 'lab-only#1\für$dich{}'
 # Clients use this password to discover the primary.
 redis_sentinel_password: 'lab-only#6\für$die{Sentinels}'
-# The application's login. It can use the cache keys, and cannot administer Redis.
+# The application's login. It can run caches, locks and job queues, and cannot administer Redis.
 redis_users:
   - name: chat
-    cache: true
-    rules: +eval +scan
     password: 'lab "only" #7 \ it''s für den Chat'

@@ -4,9 +4,7 @@ redis_deployment: cache
 redis_mode: sentinel
 redis_group_config:
   maxmemory: 4gb
-# The application's login. It can use the cache keys, and cannot administer Redis.
+# The application's login. It can run caches, locks and job queues, and cannot administer Redis.
 redis_users:
   - name: chat
-    cache: true
-    rules: +eval +scan
     password: "{{ vault_redis_chat_password }}"

@@ -132,7 +132,10 @@ reports_all_user_errors_together:
           - {name: open, rules: +get nopass, password: sixteen-letters-7}
           - {name: hashed, rules: '+get #0123', password: sixteen-letters-8}
           - {name: same, rules: +get, password: long enough for all}
-          - {name: idle, password: sixteen-letters-9}
+          - {name: idle, rules: '', password: sixteen-letters-9}
+          - {name: deaf, channels: [], password: sixteen-letters-9}
+          - {name: spaced, channels: [news nopass], password: sixteen-letters-9}
+          - {name: plain, password: sixteen-letters-9}
   errors:
     - [ACL_USER_NAME_RESERVED, redis_users, default, redis_password, '[a]']
     - [ACL_USER_PREFIX_RESERVED, redis_users, cistern-mine, cistern-, '[a]']
@@ -145,6 +148,8 @@ reports_all_user_errors_together:
     - [ACL_RULE_SETS_PASSWORD, redis_users, hashed, '#...', '[a]']
     - [ACL_ADMIN_PASSWORD_REUSED, redis_users, same, redis_password, '[a]']
     - [ACL_RULES_MISSING, redis_users, idle, '[a]']
+    - [ACL_RULES_MISSING, redis_users, deaf, channels, '[a]']
+    - [ACL_CHANNEL_INVALID, redis_users, spaced, '[a]']
 
 requires_password:
   hosts: {a: {says: {redis_password: absent}}}
