@@ -22,5 +22,5 @@ options:
       rules: {description: "Permissions, in C(ACL SETUSER) syntax.", type: str, required: true}
       path: {description: Password file of a local service. The module generates it., type: path, default: ''}
       digests: {description: SHA-256 password hashes of a user without C(path)., type: list, elements: str, default: []}
-      rules_by_series: {description: "Rules that replace C(rules) on a Redis series, such as C(6.0).", type: dict, default: {}}
+      rules_by_series: {description: Rules for older Redis series such as C(6.0)., type: dict, default: {}}
 """

@@ -1,6 +1,7 @@
 """Search a machine for leaked secrets."""
 
 import base64
+from urllib.parse import quote
 
 # Commands that print the places where a secret could leak.
 LEAK_SOURCES = {
@@ -12,12 +13,13 @@ LEAK_SOURCES = {
 
 
 def count_occurrences(machine, secret, command):
-    """Return the number of lines in a command's output that contain the secret, verbatim or escaped by Python.
+    """Return the number of lines in a command's output that contain the secret, verbatim, escaped or URL-encoded.
 
     The secret is sent in base64, so that the search itself does not leak it.
     """
     quoted = repr(secret)[1:-1]
-    pattern = base64.b64encode("\n".join({secret, quoted, repr(quoted)[1:-1]}).encode()).decode()
+    forms = {secret, quoted, repr(quoted)[1:-1], quote(secret, safe="")}
+    pattern = base64.b64encode("\n".join(forms).encode()).decode()
     result = machine.host.run(
         f"pattern=$(mktemp) && echo {pattern} | base64 -d > $pattern"
         f" && ({command}) 2> /dev/null | grep --text --count --fixed-strings --file $pattern; rm $pattern"

@@ -4,7 +4,8 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import acl
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import acl, users
+from redis_specs import build_instance
 
 ROOT = Path(__file__).resolve().parents[2]
 ENVIRONMENTS = sorted(path.name for path in ROOT.glob("inventories/*") if path.is_dir())
@@ -31,5 +32,6 @@ def test_application_has_its_own_user_without_administrative_commands(environmen
     for path in ROOT.glob(f"inventories/{environment}/group_vars/*/*.yml"):
         variables |= yaml.safe_load(path.read_text(encoding="utf-8")) if path.name != "vault.yml" else {}
     [user] = [each for each in variables["redis_users"] if each["name"] == variables["app_env_redis_user"]]
-    assert not acl.list_admin_commands(user["rules"])
-    assert not acl.can_announce_primary(user["rules"], True)
+    [declared] = users.build_declared_users(build_instance(redis_mode="sentinel", redis_users=[user]))
+    assert not acl.list_admin_commands(declared.rules)
+    assert not acl.can_announce_primary(declared.rules, True)

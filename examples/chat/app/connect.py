@@ -34,7 +34,7 @@ def create_redis_client(settings, on_connect=None):
         shared["password"] = settings.redis_sentinel_password.get_secret_value() or None
         sentinels = Sentinel(parse_endpoints(settings.redis_sentinels), sentinel_kwargs=shared)
         return sentinels.master_for(settings.redis_sentinel_master, **options)
-    url = urlsplit(settings.redis_url)
+    url = urlsplit(settings.redis_url.get_secret_value())
     return Redis(host=url.hostname, port=url.port or 6379, db=int(url.path.strip("/") or 0), **options)
 
 

@@ -14,7 +14,7 @@ class Settings(BaseSettings):
     session_key: SecretStr = Field(min_length=16)
     cache_enabled: bool = True
     cache_policy: Path | None = None
-    redis_url: str = ""
+    redis_url: SecretStr = SecretStr("")
     redis_username: str | None = None
     redis_password: SecretStr = SecretStr("")
     redis_sentinels: str = ""

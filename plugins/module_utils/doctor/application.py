@@ -186,9 +186,15 @@ def _probe_redis(state: AppState, values: Mapping[str, str]) -> AppState:
         return dataclasses.replace(state, kind="nodes", redis=found)
     if not parts.hostname:
         return dataclasses.replace(state, kind="none")
+    separate = (user, password)
     if parts.password:
         user, password = unquote(parts.username or ""), unquote(parts.password)
-    found = _probe_all([f"{parts.hostname} {parts.port or 6379}"], probe_instance)
+    endpoint = f"{parts.hostname} {parts.port or 6379}"
+    attempt = probe_instance(endpoint)
+    # The application may read either the URL or REDIS_PASSWORD.
+    if attempt.login in redis_queries.LOGGED_IN and separate[1] not in ("", password):
+        attempt = _probe_server(endpoint, *separate, certificate, _add_role)
+    found = {endpoint: attempt}
     return dataclasses.replace(state, kind="server", redis=found, replicas=_probe_all(replicas, probe_instance))
 
 

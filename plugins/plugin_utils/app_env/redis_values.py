@@ -5,12 +5,12 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Iterable
 from dataclasses import dataclass, field
-from urllib.parse import quote
+from urllib.parse import quote, urlencode
 
 from ...module_utils.host.endpoint import Endpoint, convert_to_connect_address, is_loopback
 from ...module_utils.host.findings import Finding
 from ...module_utils.host.formatting import format_spelling_hint
-from ...module_utils.redis import modes
+from ...module_utils.redis import acl, modes
 from ...module_utils.redis.topology import Node
 from ..common.hostvars import HostVariables, Inventory
 from ..redis import certificates, proxies
@@ -23,6 +23,9 @@ from .spec import InvalidVariables, Settings, locate, require_writable
 DIRECT_CLIENTS = (modes.SERVER, modes.PRIMARY)
 # The name of the application's client certificate.
 APPLICATION = "application"
+# The TLS parameters of redis-py's URLs. Celery refuses a rediss:// URL without ssl_cert_reqs.
+URL_TLS_VERIFICATION = {"ssl_cert_reqs": "required"}
+URL_TLS_FILES = {"REDIS_TLS_CA": "ssl_ca_certs", "REDIS_TLS_CERT": "ssl_certfile", "REDIS_TLS_KEY": "ssl_keyfile"}
 
 
 @dataclass(frozen=True)
@@ -61,7 +64,21 @@ def build_redis_values(variables: HostVariables, settings: Settings, deployments
         _reject_admin_passwords(settings.redis_user, values, inventory, deployments)
     if "REDIS_PASSWORD" not in values:
         notes = [*notes, f"REDIS_TLS_CERT authenticates the application as the Redis user {settings.redis_user}."]
+    if "REDIS_URL" in values:
+        values["REDIS_URL"] = _complete_url(values)
     return RedisValues(values, notes, deployment if uses_tls else None)
+
+
+def _complete_url(values: dict[str, str]) -> str:
+    """Return REDIS_URL with the login and the TLS files of the other .env values, for software that reads only it."""
+    scheme, _separator, location = values["REDIS_URL"].partition("://")
+    login = query = ""
+    if "REDIS_PASSWORD" in values:
+        user = values.get("REDIS_USERNAME", acl.DEFAULT)
+        login = f"{quote(user, safe='')}:{quote(values['REDIS_PASSWORD'], safe='')}@"
+    if files := {parameter: values[key] for key, parameter in URL_TLS_FILES.items() if key in values}:
+        query = "?" + urlencode({**URL_TLS_VERIFICATION, **files}, safe="/", quote_via=quote)
+    return f"{scheme}://{login}{location}{query}"
 
 
 def _select_deployment(name: str, deployments: Deployments) -> str:

@@ -24,7 +24,7 @@ from . import etcd
 from .app_env import Client
 from .redis_proxy import RedisProxy
 
-SECRET_KEYS = ("PASSWORD", "DATABASE_URL")
+SECRET_KEYS = ("PASSWORD", "_URL")
 
 
 class Doctor(Client):

@@ -1,5 +1,7 @@
 """Doctor findings for faults in a real Sentinel deployment. Each test undoes its fault."""
 
+from urllib.parse import quote
+
 import pytest
 import redis
 from local_deployment import Deployment
@@ -147,3 +149,15 @@ def test_doctor_finds_the_role_of_a_server_for_a_restricted_user_without_causing
     finally:
         replica.call("ACL", "DELUSER", "app")
     assert denied == [] and ("ENV_NOT_PRIMARY", "cache1") in found.critical, found.output
+
+
+@pytest.mark.parametrize("stale", ["REDIS_URL", "REDIS_PASSWORD"])
+def test_doctor_tests_both_copies_of_the_password_and_prints_neither(deployment, tmp_path, stale):
+    primary, path = deployment.instances[0], tmp_path / ".env"
+    in_url, separate = (WRONG_PASSWORD if key == stale else primary.password for key in ("REDIS_URL", "REDIS_PASSWORD"))
+    url = f"redis://default:{quote(in_url, safe='')}@{primary.address}:{primary.port}/0"
+    path.write_text(f"REDIS_URL={url}\nREDIS_PASSWORD='{separate}'\n")
+    path.chmod(0o600)
+    found = diagnose_deployment(deployment, {"path": str(path), "values": {}, "secrets": {}})
+    assert ("ENV_PASSWORD_REFUSED", "cache1") in found.critical, found.output
+    assert quote(in_url, safe="") not in found.output and separate not in found.output

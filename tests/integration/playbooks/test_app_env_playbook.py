@@ -13,6 +13,7 @@ import yaml
 from messages import Message, extract_codes, extract_messages
 
 ROOT = Path(__file__).resolve().parents[3]
+URL = "redis://default:it%27s%20a%20%24ecret%20%7B%7B@10.0.0.1:6379/0"
 
 
 def play(directory, groups, *options, name="app_env"):
@@ -56,7 +57,7 @@ def test_app_env_playbook_is_idempotent_and_prints_no_secrets(tmp_path):
     assert json.loads(policy.read_text(encoding="utf-8"))["families"]["message"]["ttl"] == 300
     found = dotenv.dotenv_values(path)
     assert found["REDIS_PASSWORD"] == "it's a $ecret {{" and found["TOKEN"] == "to ken"
-    assert found["REDIS_URL"] == "redis://10.0.0.1:6379/0" and found["CACHE_DEFAULT_TTL"] == "3600"
+    assert found["REDIS_URL"] == URL and found["CACHE_DEFAULT_TTL"] == "3600"
     code, output = play(tmp_path, wanted, "--diff")
     assert code == 0 and "changed=0" in output, output
 
@@ -102,4 +103,4 @@ def test_app_env_role_uses_play_variables_and_needs_no_app_group(tmp_path):
     code, output = play(tmp_path, inventory, name=tmp_path / "own")
     assert code == 0, output
     found = dotenv.dotenv_values(tmp_path / "srv/.env")
-    assert (found["FROM_PLAY"], found["REDIS_URL"]) == ("app1", "redis://10.0.0.1:6379/0")
+    assert (found["FROM_PLAY"], found["REDIS_URL"]) == ("app1", URL)

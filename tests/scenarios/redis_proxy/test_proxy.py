@@ -55,7 +55,7 @@ def test_port_in_use_is_refused_and_another_haproxy_is_left_alone(playbook, prox
 def test_server_with_another_name_is_rejected_and_the_doctor_reports_it(playbook, proxied):
     playbook.run(name="app_env")
     app = proxied.apps["app1"]
-    assert "REDIS_URL=redis://127.0.0.1:6379/0" in app.run("cat /srv/app/.env")
+    app.run("grep -x 'REDIS_URL=redis://.*:.*@127.0.0.1:6379/0' /srv/app/.env")
     app.run(f"cp -a {CONFIG} /root/saved; sed -i s/verifyhost\\ .cache./verifyhost\\ \\'other/ {CONFIG}")
     app.run(f"systemctl reload {UNIT}")
     wait_for(lambda: proxied.find_server() is None, 30)

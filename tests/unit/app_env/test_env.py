@@ -11,6 +11,7 @@ import dotenv
 import local_role
 import psycopg
 import pytest
+import redis
 from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Family, Policy, Warming
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.findings import format_all
@@ -22,6 +23,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments imp
 from env_values import VALUES
 from messages import Message, extract_codes, raises
 
+LOGIN = "default:it%27s%20sixteen%20letters@"
 BASELINE = {"CACHE_ENABLED": True, "CACHE_DEFAULT_TTL": 3600}
 
 # Quoting
@@ -196,7 +198,7 @@ def collect_errors(arguments):
 
 def test_standalone_redis_url_points_to_the_server():
     file = build(*inventory())
-    url, password = "redis://10.0.0.1:6379/0", "it's sixteen letters"
+    url, password = f"redis://{LOGIN}10.0.0.1:6379/0", "it's sixteen letters"
     assert file.values == {"REDIS_URL": url, "REDIS_PASSWORD": password, **BASELINE}
     assert (file.settings.path, file.settings.owner, file.settings.group) == ("/srv/app/.env", "root", "root")
     assert (file.notes, file.ca, file.policy, file.tls_deployment) == ([], "", None, None)
@@ -205,7 +207,7 @@ def test_standalone_redis_url_points_to_the_server():
 @pytest.mark.parametrize("primary, url, replicas", [(None, "2", "13"), ("redis3", "3", "12")])
 def test_env_file_lists_primary_and_replicas_in_replication_mode(primary, url, replicas):
     file = build(*inventory("replication", app_env_primary=primary))
-    assert file.values["REDIS_URL"] == f"redis://10.0.0.{url}:6379/0"
+    assert file.values["REDIS_URL"] == f"redis://{LOGIN}10.0.0.{url}:6379/0"
     assert file.values["REDIS_REPLICAS"] == ",".join(f"10.0.0.{number}:6379" for number in replicas)
     assert "app_env_primary" in " ".join(file.notes)
 
@@ -214,7 +216,7 @@ def test_env_file_lists_all_sentinels_in_sentinel_mode():
     arguments = inventory("sentinel")
     ends = "10.0.0.1:26379,10.0.0.2:26379,10.0.0.3:26379"
     assert values(*arguments) == {
-        "REDIS_URL": f"redis+sentinel://{ends}/cache/0",
+        "REDIS_URL": f"redis+sentinel://{LOGIN}{ends}/cache/0",
         "REDIS_PASSWORD": "it's sixteen letters",
         "REDIS_SENTINELS": ends,
         "REDIS_SENTINEL_MASTER": "cache",
@@ -282,7 +284,20 @@ def test_env_file_contains_the_credentials_of_the_application_acl_user():
     first["redis_sentinel_password"] = "of the Sentinels"
     found = values(*arguments)
     assert (found["REDIS_USERNAME"], found["REDIS_PASSWORD"]) == ("cart", "of the cart")
-    assert first["redis_password"] not in found.values()
+    assert found["REDIS_URL"].startswith("redis+sentinel://cart:of%20the%20cart@")
+    assert "sixteen" not in str(found)
+
+
+@pytest.mark.parametrize("password", ["p@ss/w:rd #%41?&+ü", "'\"\\${HOME}`[]"])
+def test_redis_py_needs_only_the_url(password):
+    arguments = inventory(app_env_redis_user="a:b@c")
+    arguments[1]["redis1"]["redis_users"] = [{"name": "a:b@c", "password": password}]
+    arguments[2]["cache"].update(name="cache", tls="linked", clients="yes")
+    found = values(*arguments)
+    connection = redis.ConnectionPool.from_url(found["REDIS_URL"]).make_connection()
+    assert (connection.host, connection.username, connection.password) == ("10.0.0.1", "a:b@c", password)
+    files = [found[f"REDIS_TLS_{name}"] for name in ("CA", "CERT", "KEY")]
+    assert [connection.ca_certs, connection.certfile, connection.keyfile] == files
 
 
 def test_env_file_has_no_password_for_a_certificate_authenticated_user():
@@ -293,7 +308,7 @@ def test_env_file_has_no_password_for_a_certificate_authenticated_user():
     deployments["cache"].update(name="cache", tls="linked", clients="yes")
     file = build(*arguments)
     # With a user name, the client would send AUTH with an empty password.
-    assert not {"REDIS_USERNAME", "REDIS_PASSWORD"} & {*file.values}
+    assert not {"REDIS_USERNAME", "REDIS_PASSWORD"} & {*file.values} and "@" not in file.values["REDIS_URL"]
     assert file.values["REDIS_TLS_CERT"].endswith("/application.crt")
     assert "REDIS_TLS_CERT" in file.notes[-1] and "cart" in file.notes[-1]
 
@@ -304,7 +319,7 @@ def test_env_file_puts_ipv6_addresses_in_brackets():
     assert values(*arguments)["REDIS_SENTINELS"].startswith("[2001:db8::1]:26379,")
     arguments = inventory()
     arguments[2]["cache"]["nodes"][0]["address"] = "2001:db8::1"
-    assert values(*arguments)["REDIS_URL"] == "redis://[2001:db8::1]:6379/0"
+    assert values(*arguments)["REDIS_URL"] == f"redis://{LOGIN}[2001:db8::1]:6379/0"
 
 
 @pytest.mark.parametrize("bind", [None, ["127.0.0.1"], ["-::1", "localhost"]])
@@ -314,7 +329,7 @@ def test_redis_bound_to_loopback_is_accepted_only_for_an_app_on_the_same_machine
     [error] = collect_errors(arguments)
     assert error == Message("APP_REDIS_LOOPBACK_ONLY", "redis_bind", ["redis1", "app1", "10.0.0.1"])
     arguments[1]["app1"]["ansible_host"] = "10.0.0.1"
-    assert values(*arguments)["REDIS_URL"] in ("redis://127.0.0.1:6379/0", "redis://[::1]:6379/0")
+    assert values(*arguments)["REDIS_URL"] in (f"redis://{LOGIN}127.0.0.1:6379/0", f"redis://{LOGIN}[::1]:6379/0")
 
 
 def test_inventory_can_override_add_and_remove_env_file_entries():
@@ -394,7 +409,7 @@ def test_app_must_name_its_redis_server_if_there_are_several_standalone_servers(
     [error] = collect_errors(arguments)
     assert error == Message("VAR_MISSING", "app_env_primary", "redis1, redis2, redis3")
     arguments[1]["app1"]["app_env_primary"] = "redis3"
-    assert values(*arguments)["REDIS_URL"] == "redis://10.0.0.3:6379/0"
+    assert values(*arguments)["REDIS_URL"] == f"redis://{LOGIN}10.0.0.3:6379/0"
 
 
 def test_rejects_the_app_env_primary_variable_if_the_deployment_uses_sentinel():

@@ -84,7 +84,7 @@ def test_doctor_checks_only_the_connection_settings_in_the_application_env_file(
     found = build_model(want, "watch1").describe_probe().app
     assert found.path == "/srv/app/.env" and "LOG_LEVEL" not in found.values
     assert found.values["REDIS_SENTINEL_MASTER"] == "cache"
-    assert set(found.secrets) == {"REDIS_PASSWORD", "REDIS_SENTINEL_PASSWORD", "DATABASE_URL"}
+    assert set(found.secrets) == {"REDIS_URL", "REDIS_PASSWORD", "REDIS_SENTINEL_PASSWORD", "DATABASE_URL"}
 
 
 @pytest.mark.parametrize(("host_vars", "path"), [({}, "/srv/app/.env"), ({"app_env_path": "/opt/.env"}, "/opt/.env")])

@@ -189,7 +189,7 @@ __doctor_findings:
   ENV_NO_SERVER: {severity: critical, topic: Application, means: REDIS_URL has no host name}
   ENV_REDIS_UNREACHABLE: {severity: critical, topic: Application, means: the application host cannot reach Redis}
   ENV_REDIS_PROTECTED: {severity: critical, topic: Application, means: Redis is in protected mode}
-  ENV_PASSWORD_REFUSED: {severity: critical, topic: Application, means: Redis rejects REDIS_PASSWORD}
+  ENV_PASSWORD_REFUSED: {severity: critical, topic: Application, means: Redis rejects the password in REDIS_URL or REDIS_PASSWORD}
   ENV_NOT_PRIMARY: {severity: critical, topic: Application, means: the .env file directs writes to a replica}
   ENV_REPLICA_UNREACHABLE: {severity: warning, topic: Application, means: the application host cannot reach a replica}
   ENV_NO_SENTINEL: {severity: critical, topic: Application, means: the application host cannot reach any Sentinel}

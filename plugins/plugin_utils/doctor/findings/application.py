@@ -118,7 +118,7 @@ def _check_redis_connections(case: Diagnosis, host: str, state: AppState) -> Ite
                 yield case.make_finding(code, host, text, evidence, format_port_test_command(endpoint))
     for endpoint, each in state.redis.items():
         if each.connects and each.login == "refused":
-            text = f"Redis at {endpoint} rejects the REDIS_PASSWORD in the .env file."
+            text = f"Redis at {endpoint} rejects the password in REDIS_URL or REDIS_PASSWORD."
             yield case.make_finding("ENV_PASSWORD_REFUSED", host, text, {"reply": each.reply}, fix)
         elif each.connects and each.login == "protected":
             text = f"Redis at {endpoint} is in protected mode and rejects the application."
