@@ -307,6 +307,7 @@ def _validate_instance(instance: Instance, observed: RedisObservation | None) ->
         *instance_checks.validate_variables(instance),
         *instance_checks.validate_directives(instance, observed),
         *instance_checks.validate_data_and_log_paths(instance),
+        *instance_checks.validate_directive_paths(instance),
         *backup.validate_backup(instance),
         *(observed.backup_probe if observed else ()),
         *user_checks.validate_users(instance, version),

@@ -12,7 +12,7 @@ from ...module_utils.host.findings import Finding
 from ...module_utils.redis import flavors, modes
 from ...module_utils.redis.inspection.spec import RedisObservation
 from ..common import repositories, validation
-from ..common.paths import HIDDEN_DIRECTORIES, is_system_directory, normalize_path
+from ..common.paths import HIDDEN_DIRECTORIES, is_system_directory, is_within_directory, normalize_path
 from ..common.validation import Declared, Unverified, parse_integer_or_default
 from . import conf_syntax, directives, schema
 from .spec import OFF, OPTIONS, VERSION_PATTERN, Host, Instance
@@ -201,3 +201,37 @@ def validate_data_and_log_paths(instance: Instance) -> Iterator[Finding]:
                     "Use another directory, such as /srv/redis",
                     where,
                 )
+
+
+def validate_directive_paths(instance: Instance) -> Iterator[Finding]:
+    """Yield an error for each path in redis_config that the unit's sandbox hides, or in which no socket can be made."""
+    known = schema.load_directives()
+    for name, value in instance.directives.items():
+        if name not in known or known[name].type not in ("path", "module") or name in ("dir", "logfile"):
+            continue
+        for path in value if isinstance(value, list) else [value]:
+            if isinstance(path, str) and path.startswith("/"):
+                validate = _validate_socket_path if name == "unixsocket" else _validate_input_path
+                if error := validate(instance, normalize_path(path)):
+                    yield error.about(instance.locate(name))
+
+
+def _validate_input_path(instance: Instance, path: str) -> Finding | None:
+    if hidden := next((each for each in HIDDEN_DIRECTORIES if is_within_directory(path, each)), ""):
+        problem = f"the systemd unit hides {hidden} from the server"
+        return Finding("REDIS_PATH_OUTSIDE_SANDBOX", problem, f"Move the file to /etc/{instance.flavor.name}")
+    return None
+
+
+def _validate_socket_path(instance: Instance, path: str) -> Finding | None:
+    """The unit has a private /tmp. At each start, systemd creates its runtime directory without subdirectories."""
+    runtime = f"/run/{instance.flavor.format_instance_name(instance.instance_name)}"
+    if posixpath.dirname(path) in (runtime, f"/var{runtime}"):
+        return None
+    if is_within_directory(path, normalize_path(instance.data_dir)):
+        return None
+    return Finding(
+        "REDIS_PATH_OUTSIDE_SANDBOX",
+        f"the systemd unit does not let the server share a socket in {posixpath.dirname(path)} with its clients",
+        f"Use {runtime}/{posixpath.basename(path)}",
+    )

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import itertools
 import posixpath
-import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
@@ -201,11 +200,4 @@ def _check_valkey_host(host: Host, observed: RedisObservation | None) -> Iterato
             f"the APT sources of this {release} host have no Valkey",
             "Use Debian 13, enable backports, or set redis_package_source: repository",
             where,
-        )
-    if isinstance(host, Instance) and re.match(r"(/var)?/run/redis\b", str(host.directives.get("unixsocket"))):
-        yield Finding(
-            "REDIS_PATH_OUTSIDE_SANDBOX",
-            "Valkey has no access to the runtime directory of Redis",
-            "Replace /run/redis with /run/valkey for this host",
-            host.locate("unixsocket"),
         )

@@ -155,7 +155,8 @@ def test_failed_sentinel_restart_prevents_restarts_of_the_other_sentinels(playbo
 def test_every_instance_can_still_start_after_a_failed_rolling_restart(playbook, cache):
     pids = read_pids(cache)
     try:
-        run = playbook.run(override_cache_config({"unixsocket": "/nonexistent/redis.sock"}), fails=True, name="redis")
+        unstartable = {"unixsocket": "/var/lib/redis/nonexistent/redis.sock"}
+        run = playbook.run(override_cache_config(unstartable), fails=True, name="redis")
         assert "REDIS_CONFIG_ROLLED_BACK" in extract_codes(run.output) and "Unix socket" in run.output, run.output
         waiting = [instance for name, instance in cache.items() if instance.pid() == pids[name]]
         assert len(waiting) == 2

@@ -74,12 +74,36 @@ rejects_path_outside_sandbox_and_relative_log_file:
     - [REDIS_PATH_OUTSIDE_SANDBOX, redis_data_dir, /home, /srv/redis, '[a]']
     - [VAR_PATH_NOT_ABSOLUTE, redis_log_file, log, '[a]']
 
+rejects_files_that_the_sandbox_hides:
+  hosts:
+    a: {says: {redis_config: {aclfile: /home/ops/users.acl}}}
+    b: {says: {redis_config: {include: [/etc/redis/a.conf, /var/tmp/b.conf]}}}
+  errors:
+    - [REDIS_PATH_OUTSIDE_SANDBOX, aclfile, /home, '[a]']
+    - [REDIS_PATH_OUTSIDE_SANDBOX, include, /var/tmp, '[b]']
+
+rejects_unix_socket_that_clients_cannot_reach:
+  hosts:
+    a: {says: {redis_config: {unixsocket: /tmp/a.sock}}}
+    b: {says: {redis_config: {unixsocket: /run/redis/../b.sock}}}
+    c: {says: {redis_config: {unixsocket: /run/redis/php/c.sock}}}
+    d: {says: {redis_instance: two, redis_config: {unixsocket: /run/redis/d.sock}}}
+    e: {says: {redis_config: {unixsocket: /var/run/redis/e.sock}}}
+    f: {says: {redis_instance: two, redis_config: {unixsocket: /run/redis-two/f.sock}}}
+    g: {says: {redis_config: {unixsocket: /var/lib/redis/g.sock}}}
+  errors:
+    - [REDIS_PATH_OUTSIDE_SANDBOX, unixsocket, /tmp, /run/redis/a.sock, '[a]']
+    - [REDIS_PATH_OUTSIDE_SANDBOX, unixsocket, /run/redis/b.sock, '[b]']
+    - [REDIS_PATH_OUTSIDE_SANDBOX, unixsocket, /run/redis/c.sock, '[c]']
+    - [REDIS_PATH_OUTSIDE_SANDBOX, unixsocket, /run/redis-two/d.sock, '[d]']
+
 rejects_unix_socket_shared_by_two_instances:
   common: {redis_config: {unixsocket: /run/redis/redis.sock}}
   hosts:
     a: {machine: m}
     b: {machine: m, says: {redis_instance: b, redis_port: 6380}}
   errors:
+    - [REDIS_PATH_OUTSIDE_SANDBOX, unixsocket, /run/redis-b/redis.sock, '[b]']
     - [REDIS_PATH_DUPLICATE, unixsocket, redis_config, [/run/redis/redis.sock, a, m]]
 
 reports_every_path_shared_by_two_instances:
@@ -88,6 +112,7 @@ reports_every_path_shared_by_two_instances:
     a: {machine: m}
     b: {machine: m, says: {redis_instance: b, redis_port: 6380, redis_log_file: /var/log/redis/redis-server.log}}
   errors:
+    - [REDIS_PATH_OUTSIDE_SANDBOX, unixsocket, '[b]']
     - [REDIS_PATH_DUPLICATE, redis_log_file, [/var/log/redis/redis-server.log, a, m]]
     - [REDIS_PATH_DUPLICATE, unixsocket, redis_config, [/run/redis/redis.sock, a, m]]
     - [REDIS_PATH_DUPLICATE, aclfile, redis_config, [/etc/redis/users.acl, a, m]]
