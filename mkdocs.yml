@@ -90,6 +90,7 @@ nav:
           - applications/cache.md
           - applications/cache-warm.md
           - applications/cache-report.md
+          - applications/recipes.md
           - applications/example.md
       - Infrastructure:
           - infrastructure/monitoring.md

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from . import files, fs, kernel, memory, packages
 from .claims.observe import Usage, observe_usage
 from .claims.spec import Claims
+from .dependents import Dependent, list_dependents
 from .files import Fingerprint
 from .packages import Package
 
@@ -42,6 +43,7 @@ class Facts:
     files: dict[str, Fingerprint] = field(default_factory=dict)
     # The existing paths that match PROGRAMS.
     programs: list[str] = field(default_factory=list)
+    dependents: list[Dependent] = field(default_factory=list)
     # The version that apt would install for the first missing package.
     offered: str = ""
     # The reason why check mode cannot determine the versions of missing packages, or "".
@@ -69,6 +71,7 @@ def gather_host_facts(names: Sequence[str], paths: Iterable[str], claims: Claims
             path: files.compute_fingerprint(found) for path, found in files.read_file_states(paths).items() if found
         },
         programs=[path for pattern in PROGRAMS for path in fs.glob(pattern)],
+        dependents=list_dependents(),
         offered=offered,
         versions_unknown_reason=reason,
         usage=observe_usage(claims) if claims else None,

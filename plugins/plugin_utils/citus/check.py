@@ -20,7 +20,7 @@ from ..common.check import find_hosts_that_skipped_role, list_excluded_hosts, re
 from ..common.hostvars import HostVariables
 from ..common.results import Register
 from ..common.validation import merge_by_host, name_hosts
-from ..host import opt_in
+from ..host import dependents, opt_in
 from ..host.claims import find_resource_problems
 from . import backup, claims, data_safety, etcd, groups, high_availability, inventory, observation, spec, targets
 from .observation import Observation
@@ -189,6 +189,7 @@ class _Hosts:
             *self._find_resource_problems(self.result.claims),
             *self._find_node_errors(),
             *self._report_backup_probes(),
+            *(self._find_broken_exporters() if self.request.operation in ("", "citus_restart") else ()),
             *opt_in.find_services_installed_without_opt_in(
                 self.variables.inventory, self.variables["ansible_play_hosts_all"], [self.register]
             ),
@@ -291,6 +292,14 @@ class _Hosts:
                     f"Finish the restore: cistern.core.citus_restore -e cistern_target={self.cluster.database} "
                     "-e citus_restore_to=latest",
                 )
+
+    def _find_broken_exporters(self) -> Iterator[Finding]:
+        for host, observed in self.observed.items():
+            machines = [node.machine for node in self.cluster.nodes if node.host == host]
+            ports = [node.port for node in self.cluster.nodes if node.machine in machines]
+            used = [each for each in observed.node_facts.dependents if each.product == "postgresql"]
+            broken = [each for each in used if ports and each.port not in ports]
+            yield from (name_hosts(error, [host]) for error in dependents.refuse_disconnection(broken, self.variables))
 
     def _report_backup_probes(self) -> list[Finding]:
         """Return the problems of changed backup settings. A switchover does not install them, and may be urgent."""

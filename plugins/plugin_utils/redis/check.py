@@ -23,6 +23,7 @@ from . import (
     claims,
     cluster_checks,
     clusters,
+    dependents,
     deployment_checks,
     deployments,
     host_selection,
@@ -163,6 +164,8 @@ class Check:
             yield from tls.describe_unfinished_migration(self.spec.deployments[name], each.tls, each.clients, observed)
         yield from tls_checks.check_ca_change_includes_all_hosts(self.deployments, observed, request.excluded)
         yield from tls_checks.check_controller_has_cas(self.spec, self.deployments, self._latest)
+        if request.operation in ("", "redis_restart", "redis_upgrade"):
+            yield from dependents.find_broken_dependents(self.spec, self.deployments, observed, self._play)
         if request.operation == "redis_rotate":
             yield from user_checks.find_unchecked_rules(observed)
         restarted = request.target if request.operation == "redis_restart" else ""
