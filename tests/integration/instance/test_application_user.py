@@ -75,7 +75,7 @@ def test_default_rules_cannot_redirect_the_sentinels(network):
     deployment, server = start(network, 3, redis_mode="sentinel")
     assert_runs_applications_only(server)
     series, client = read_series(server), server.client(**LOGIN)
-    [name] = deployment.sentinels[0].client().sentinel_masters()
+    sentinel, name = deployment.sentinels[0], deployment.name
     forged = f"127.0.0.1,1,{'a' * 40},1000,{name},127.0.0.1,2,1000"
     attempts = [("PUBLISH", HELLO, forged), ("EVAL", PUBLISH, 0, HELLO, forged)]
     if series >= (7, 0):
@@ -91,7 +91,8 @@ def test_default_rules_cannot_redirect_the_sentinels(network):
             client.execute_command(*words)
 
     def read_primary_port():
-        return deployment.sentinels[0].client().sentinel_master(name)["port"]
+        with sentinel.client(username=None, password=sentinel.passwords[1]) as discovery:
+            return discovery.sentinel_master(name)["port"]
 
     assert read_primary_port() == server.port
     # The same message from an administrator does redirect them.
