@@ -69,7 +69,8 @@ def test_full_queue_rejects_jobs_and_keeps_them_across_a_crash(server, apply):
 def test_php_uses_the_socket_after_a_restart_and_a_reboot_and_cannot_read_the_files(server, apply, all_instances):
     def run_php(password=PASSWORD):
         php = f"echo {shlex.quote(PHP)} | REDIS_PASSWORD={password} runuser -u www-data -- php"
-        return server.host.run("sh -c %s", php).stdout
+        # PHP exits with 255 after an exception, which looks like a failure of SSH.
+        return server.host.run("sh -c %s", f"{php} || echo failed").stdout
 
     pid = server.pid()
     refusal = apply(SOCKET.replace("/run/redis/", "/tmp/"), fails=True)
@@ -78,7 +79,7 @@ def test_php_uses_the_socket_after_a_restart_and_a_reboot_and_cannot_read_the_fi
 
     apply(SOCKET)
     server.run("apt-get update && apt-get install --yes --no-install-recommends php-cli php-redis")
-    assert run_php() == "hello" and run_php("wrong") != "hello"
+    assert run_php() == "hello" and "failed" in run_php("wrong")
     for path in (server.conf, server.vars["redis_data_dir"]):
         assert server.host.run(f"runuser -u www-data -- test -e {path} -a -r {path}").failed
     server.run(f"systemctl restart {server.unit}")
