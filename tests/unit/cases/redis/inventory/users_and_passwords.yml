@@ -15,6 +15,7 @@ accepts_multiline_acl_rules_but_not_lists_or_quotes:
   errors:
     - [VAR_WRONG_TYPE, redis_users, rules, '[a]']
     - [ACL_RULE_HAS_QUOTE, redis_users, odd, '[a]']
+    - [ACL_RULES_MISSING, redis_users, none, '[a]']
     - [VAR_LINE_BREAK, redis_users, broken, '[a]']
 
 accepts_valid_users:
