@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Measure lost commits and write outages of Citus with high availability, on the hosts of molecule/citus_ha.
 
-Clients make transfers between two worker groups during each event. A run of all events updates docs/citus/ha.md.
+Clients make transfers between two worker groups during each event. A run of all events updates docs/citus/ha.md,
+without the conversion if the hosts were already converted.
 Exits with status 1 if an event misses a limit.
 """
 
@@ -23,16 +24,19 @@ import chat_tables  # noqa: E402
 import citus_groups  # noqa: E402
 import citus_transfers  # noqa: E402
 import faults  # noqa: E402
-from citus_groups import COORDINATORS, ETCD_UNIT, INVENTORY, WORKERS  # noqa: E402
+from citus_groups import COORDINATORS, ETCD_UNIT, INVENTORY, SPARE_WORKERS, WORKERS  # noqa: E402
 from conftest import Playbook  # noqa: E402
 
 PAGE = ROOT / "docs/citus/ha.md"
 BEGIN, END = "<!-- written by tests/drill/citus_ha.py -->\n", "<!-- end of what tests/drill/citus_ha.py writes -->"
-TTL_SECONDS = 30  # the default in citus_patroni_config
-FAILOVER_SECONDS = TTL_SECONDS + 10
+TTL_SECONDS = 20  # the default in citus_patroni_config
+FAILOVER_SECONDS, CRASH_LOOP_SECONDS = 25, 60
+# A new etcd leader restarts all leases, and adds its election timeout.
+FAILOVER_WITH_ELECTION_SECONDS = 30
 ETCD_HOSTS = ("coord1", "coord2", "worker1a")  # the group citus_etcd
 # (inject, undo)
 KILL, PARTITION = (faults.power_off, faults.power_on), (faults.partition_host, faults.heal_partition)
+CRASH_LOOP = (citus_groups.start_crash_loop, citus_groups.end_crash_loop)
 
 
 def run_playbook(cluster, name, target=None):
@@ -61,14 +65,23 @@ def restart_all(cluster):
     return load
 
 
-def fail_over(group, fault, cluster):
-    """The fault lasts until the clients have recovered, so they cannot depend on the former primary."""
+def fail_over(group, fault, cluster, is_etcd_leader=False):
+    """The fault lasts until the clients have recovered, so they cannot depend on the former primary.
+
+    No other group may fail over. `is_etcd_leader` is whether the primary's machine also has etcd's leader.
+    """
     (inject, undo), (primary, standby) = fault, cluster.find_roles(group)
+    members = [cluster.nodes[name] for name in ETCD_HOSTS]
+    if is_etcd_leader and primary not in members:
+        citus_groups.run_patronictl(primary, f"switchover --group {group} --candidate {standby.name} --force")
+        primary, standby = standby, primary
+    before = cluster.wait_until_redundant()
+    citus_groups.move_etcd_leader(next(each for each in members if (each is primary) == is_etcd_leader), members)
     with cluster.create_load() as load:
         inject(primary)
         citus_groups.wait_until_promoted(standby)
     undo(primary)
-    assert cluster.wait_until_redundant()[group] is standby
+    assert cluster.wait_until_redundant() == {**before, group: standby}
     return load
 
 
@@ -123,8 +136,8 @@ class Event:
         return ", ".join(limits)
 
 
-def create_failover_event(title, group, fault):
-    return Event(title, functools.partial(fail_over, group, fault), FAILOVER_SECONDS)
+def create_failover_event(title, group, fault, seconds=FAILOVER_SECONDS, **options):
+    return Event(title, functools.partial(fail_over, group, fault, **options), seconds)
 
 
 EVENTS = {
@@ -136,6 +149,10 @@ EVENTS = {
     "coordinator-killed": create_failover_event("Coordinator machine killed", COORDINATORS, KILL),
     "worker-partitioned": create_failover_event("Worker machine partitioned", WORKERS, PARTITION),
     "coordinator-partitioned": create_failover_event("Coordinator machine partitioned", COORDINATORS, PARTITION),
+    "etcd-leader-killed": create_failover_event(
+        "Worker machine killed, with etcd's leader", WORKERS, KILL, FAILOVER_WITH_ELECTION_SECONDS, is_etcd_leader=True
+    ),
+    "crash-loop": create_failover_event("Worker primary in a crash loop", WORKERS, CRASH_LOOP, CRASH_LOOP_SECONDS),
     "etcd-member-down": Event("One etcd member down", functools.partial(stop_etcd, 1), 1),
     "etcd-down": Event("All of etcd down", functools.partial(stop_etcd, len(ETCD_HOSTS)), 1),
     "primary-returns": Event("Former primary returns as a standby", restart_former_primary),
@@ -201,7 +218,7 @@ def run_events(names):
     else:
         Playbook(INVENTORY).run()
     others = [event for name, event in EVENTS.items() if name in names and name != "conversion"]
-    if others:
+    if others and not node.value(f"SELECT count(*) AS n FROM pg_dist_placement WHERE groupid = {SPARE_WORKERS}"):
         print("Adding the second worker group ...", flush=True)
         run_playbook(cluster, "site")
     for event in others:
@@ -211,7 +228,7 @@ def run_events(names):
     print(f"\n{table}")
     if chat_tables.is_stand_in(node):
         print("The Citus stand-in keeps all rows on the coordinator, so these results are not written to the page.")
-    elif len(results) == len(EVENTS):
+    elif len(others) == len(EVENTS) - 1:
         write_page(table)
     return [row[0] for row, has_passed in results if not has_passed]
 

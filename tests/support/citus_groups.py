@@ -18,6 +18,19 @@ COORDINATORS, WORKERS, SPARE_WORKERS = 0, 1, 2
 ETCD_UNIT = "cistern-etcd.service"
 STORE_CERTIFICATE = "/etc/ssl/store.crt"
 TIMEOUT_SECONDS = 180
+# Moves etcd's leadership to a member. Arguments: the address of that member, and those of all members.
+MOVE_LEADER_SCRIPT = """
+import json, ssl, sys, urllib.request
+context = ssl.create_default_context(cafile="/etc/ssl/cistern-citus/ca.crt")
+context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+context.load_cert_chain("/etc/ssl/cistern-citus/node.crt", "/etc/ssl/cistern-citus/node.key")
+def post(address, path, **body):
+    url = f"https://{address}:2379/v3/maintenance/{path}"
+    return json.load(urllib.request.urlopen(url, json.dumps(body).encode(), 10, context=context))
+headers = {address: post(address, "status") for address in sys.argv[2:]}
+[leader] = [address for address, each in headers.items() if each["leader"] == each["header"]["member_id"]]
+post(leader, "transfer-leadership", targetID=headers[sys.argv[1]]["header"]["member_id"])
+"""
 
 
 def retry(check):
@@ -48,6 +61,22 @@ def wait_until_promoted(node):
         assert not is_standby(node), f"{node} is still a standby"
 
     retry(check)
+
+
+def move_etcd_leader(node, members):
+    """Make the etcd member on this node the leader of `members`, which are Nodes too."""
+    arguments = [MOVE_LEADER_SCRIPT, node.address, *(each.address for each in members)]
+    retry(lambda: node.run(f"python3 -c {shlex.join(arguments)}"))
+
+
+def start_crash_loop(node):
+    """Crash PostgreSQL, and make its WAL files read-only, so that it crashes again at the end of each recovery."""
+    directory = node.vars["citus_data_dir"]
+    node.run(f"cd {directory}; chmod a-w pg_wal/0*; kill -QUIT $(head -n 1 postmaster.pid)")
+
+
+def end_crash_loop(node):
+    node.run(f"chmod u+w {node.vars['citus_data_dir']}/pg_wal/0*")
 
 
 def reinstall_machine(node, peer, inventory=INVENTORY):

@@ -91,7 +91,7 @@ def _validate_member(node: Node, patroni: Patroni) -> Iterator[Finding]:
         if not re.fullmatch(r"([A-Za-z0-9._-]+|\[[0-9A-Fa-f:]+\]):\d{1,5}", endpoint):
             problem = f"{endpoint} must have the form host:port"
             yield Finding("VAR_INVALID_FORMAT", problem, subject=locate("citus_etcd_endpoints"))
-    ttl, loop_wait, retry = patroni.failover.ttl, patroni.failover.loop_wait, patroni.failover.retry_timeout
+    ttl, loop_wait, retry = patroni.settings.ttl, patroni.settings.loop_wait, patroni.settings.retry_timeout
     # Patroni would replace values outside these limits (Config._validate_and_adjust_timeouts).
     if ttl < 20 or loop_wait < 1 or retry < 3 or loop_wait + 2 * retry > ttl:
         problem = "needs ttl >= 20, loop_wait >= 1, retry_timeout >= 3 and loop_wait + 2 * retry_timeout <= ttl"

@@ -15,7 +15,7 @@ from ...module_utils.host.findings import Finding
 from ..common import certificates, external_certificates, validation
 from ..common.hostvars import DEFAULTS
 from ..common.paths import normalize_path
-from . import backup, catalog, high_availability, settings, variables
+from . import backup, catalog, high_availability, patroni_config, pgbouncer_config, settings, variables
 from .spec import OPTIONS, Cluster, Node
 
 # Variables that must have the same value on all nodes.
@@ -65,6 +65,8 @@ def _validate_node(node: Node) -> Iterator[Finding]:
     yield from validation.validate_password(declared, "citus_password")
     yield from variables.validate_variables(node)
     yield from settings.validate_settings(node)
+    yield from patroni_config.validate_config(declared)
+    yield from pgbouncer_config.validate_config(declared)
     yield from backup.validate_backup(node)
     yield from catalog.validate_users_and_extensions(node)
     for error in validate_tables(declared.values.get("citus_tables") or {}):

@@ -25,6 +25,7 @@ from ..common import role_files
 from ..common.certificates import Authority
 from ..common.hostvars import DEFAULTS, HostVariables, Inventory, Machine
 from ..common.validation import Declared, convert_value, validate_value
+from . import patroni_config, pgbouncer_config
 
 # Loaded on import, before Ansible forks its workers.
 OPTIONS = role_files.load_role_argument_spec("citus")
@@ -98,23 +99,12 @@ class Extension:
 
 
 @dataclass(frozen=True)
-class Failover:
-    """citus_patroni_config. Times are in seconds."""
-
-    ttl: int
-    loop_wait: int
-    retry_timeout: int
-    synchronous_mode: bool
-    synchronous_mode_strict: bool
-    failsafe_mode: bool
-
-
-@dataclass(frozen=True)
 class Patroni:
     scope: str
     # The port of the REST API.
     port: int
-    failover: Failover
+    # citus_patroni_config with the defaults. Its PostgreSQL parameters are empty.
+    settings: patroni_spec.PatroniSettings
     # An existing etcd cluster, as host:port. If empty, the group citus_etcd is used.
     etcd_endpoints: list[str]
 
@@ -124,6 +114,8 @@ class PgBouncer:
     port: int
     pool_mode: str
     pool_size: int
+    # citus_pgbouncer_config with the defaults, in PgBouncer's syntax.
+    settings: dict[str, str]
 
 
 @dataclass(frozen=True)
@@ -357,9 +349,14 @@ def read_node(variables: HostVariables) -> Node:
     is_coordinator, has_ha = host in inventory.groups["citus_coordinator"], get("citus_ha")
     postgresql, citus, networks = get("postgresql_version"), get("citus_version"), get("citus_client_networks")
     machine = inventory.get_ssh_address_and_port(host)
-    failover = records.load(Failover, get("citus_patroni_config"))
-    patroni = Patroni(get("citus_patroni_scope"), get("citus_patroni_port"), failover, get("citus_etcd_endpoints"))
-    pgbouncer = PgBouncer(*(get(f"citus_pgbouncer_{name}") for name in ("port", "pool_mode", "pool_size")))
+    settings = patroni_config.resolve_settings(get("citus_patroni_config"))
+    patroni = Patroni(get("citus_patroni_scope"), get("citus_patroni_port"), settings, get("citus_etcd_endpoints"))
+    pgbouncer = PgBouncer(
+        port=get("citus_pgbouncer_port"),
+        pool_mode=get("citus_pgbouncer_pool_mode"),
+        pool_size=get("citus_pgbouncer_pool_size"),
+        settings=pgbouncer_config.resolve_settings(get("citus_pgbouncer_config")),
+    )
     return Node(
         host=host,
         address=get("citus_address") or machine[0],

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from ...module_utils.host.certificate import Pair
-from ...module_utils.units.spec import Unit, UnitsSpec
-from ..citus import observation, spec
+from ...module_utils.units.spec import Check, Unit, UnitsSpec
+from ...module_utils.units.validate import ROOT
+from ..citus import observation, pgbouncer_config, spec
 from .base import build_file_spec
 from .citus_cluster import ClusterModel
 
@@ -24,6 +25,7 @@ def build_units_spec(model: ClusterModel) -> UnitsSpec:
     prefix, service = f"/etc/pgbouncer/cistern-{node.cluster}", node.pgbouncer_unit
     unit, script = f"/etc/systemd/system/{service}", f"{prefix}.sh"
     config, hba = f"{prefix}.ini", f"{prefix}-hba.conf"
+    checker, settings = f"{prefix}-check.sh", node.pgbouncer.settings if node.pgbouncer else {}
     values = {
         "config_path": config,
         "hba_path": hba,
@@ -34,15 +36,19 @@ def build_units_spec(model: ClusterModel) -> UnitsSpec:
         "addresses": ",".join(node.bind),
         "application_roles": node.roles,
         "tls": Pair(spec.CERTIFICATE_FILE, spec.KEY_FILE),
+        "settings": settings,
+        "startup_settings": {name: settings[name] for name in pgbouncer_config.NEED_RESTART if name in settings},
     }
     templates = {
         config: "etc/pgbouncer/cistern.ini.j2",
         hba: "etc/pgbouncer/cistern-hba.conf.j2",
         script: "etc/pgbouncer/cistern.sh.j2",
         unit: "etc/systemd/system/cistern-pgbouncer.service.j2",
+        checker: "etc/pgbouncer/cistern-check.sh.j2",
     }
     files = [build_file_spec(path, template=name, vars=values, absent=is_absent) for path, name in templates.items()]
     if is_absent:
         return UnitsSpec(files, units=[Unit(service, absent=True)])
     own = Unit(service, files=[unit, script], reloads=[config, hba, spec.CERTIFICATE_FILE])
-    return UnitsSpec(files, units=[Unit("pgbouncer.service", absent=True), own], packages=["pgbouncer"])
+    check = Check(["sh", ROOT + checker, ROOT + config], files=[config, checker])
+    return UnitsSpec(files, units=[Unit("pgbouncer.service", absent=True), own], checks=[check], packages=["pgbouncer"])

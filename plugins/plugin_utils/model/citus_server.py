@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
-from ...module_utils.citus.patroni.spec import PatroniSettings, PatroniSpec, PostgresqlSettings, SlotFilter
+from ...module_utils.citus.patroni.spec import PatroniSettings, PatroniSpec
 from ...module_utils.citus.server.settings import compute_patroni_parameters
 from ...module_utils.citus.server.spec import Database, ServerSpec
 from ...module_utils.host.certificate import Certificate
@@ -155,12 +155,8 @@ class ServerModel(ClusterModel):
 
     def _build_patroni_settings(self, patroni: Patroni) -> PatroniSettings:
         parameters = compute_patroni_parameters(self.group_count, self.node.max_client_connections, self.node.layers)
-        return PatroniSettings(
-            **dataclasses.asdict(patroni.failover),
-            # Patroni would drop replication slots that it did not create, such as those for change data capture.
-            ignore_slots=[SlotFilter("logical")],
-            postgresql=PostgresqlSettings(use_pg_rewind=True, parameters=parameters),
-        )
+        postgresql = dataclasses.replace(patroni.settings.postgresql, parameters=parameters)
+        return dataclasses.replace(patroni.settings, postgresql=postgresql)
 
     def _describe_patroni(self, patroni: Patroni) -> PatroniSpec:
         observed = (self.reports[host].member for host in self.play_hosts if host in self.reports)
@@ -179,10 +175,14 @@ class ServerModel(ClusterModel):
 
     def _list_patroni_files(self, patroni: Patroni) -> list[FileTemplate]:
         node = self.node
+        script = node.patroni_config_file.removesuffix(".yml") + "-promoted.sh"
         values = {
             "scope": patroni.scope,
             "group": node.group,
-            "settings": self._build_patroni_settings(patroni),
+            "settings": self._build_patroni_settings(patroni).build_document(),
+            "promotion_script": script,
+            "bin_dir": node.bin_dir,
+            "socket_dir": spec.SOCKET_DIR,
             "tls": Certificate(self.tls.certificate, self.tls.key, self.tls.ca),
             "etcd_endpoints": patroni.etcd_endpoints or [member.client_endpoint for member in self.check.etcd_members],
             "endpoint": str(Endpoint(node.address, node.port)),
@@ -193,6 +193,7 @@ class ServerModel(ClusterModel):
             "node_addresses": list(dict.fromkeys(each.address for each in self.nodes)),
         }
         return [
+            build_file_spec(script, template="etc/patroni/cluster-promoted.sh.j2", vars=values),
             build_file_spec(node.patroni_config_file, template="etc/patroni/cluster.yml.j2", vars=values),
             build_file_spec(
                 f"/etc/systemd/system/{node.patroni_unit}.d/cistern.conf",

@@ -122,7 +122,7 @@ class Doctor(Client):
         patroni = None
         if node.patroni:
             api = Api(node.address, node.patroni.port, spec.CA_FILE, spec.CERTIFICATE_FILE, spec.KEY_FILE)
-            patroni = Patroni(api, node.patroni.failover.synchronous_mode)
+            patroni = Patroni(api, node.patroni.settings.synchronous_mode)
         return CitusServer(
             unit=node.unit,
             log=node.log_file,

@@ -227,7 +227,7 @@ def _describe_instance(instance: Instance, deployment: Deployment) -> RedisTarge
 
 
 def _describe_node(node: Node) -> PostgresqlTarget:
-    is_synchronous = bool(node.patroni and node.patroni.failover.synchronous_mode)
+    is_synchronous = bool(node.patroni and node.patroni.settings.synchronous_mode)
     patroni = str(Endpoint(node.address, node.patroni.port)) if node.patroni else ""
     return PostgresqlTarget(node.port, node.database, bool(node.backup), node.group, is_synchronous, patroni)
 

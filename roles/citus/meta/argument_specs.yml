@@ -134,28 +134,14 @@ argument_specs:
         type: int
         default: 8008
       citus_patroni_config:
-        description: Patroni's failover settings, for all groups. PostgreSQL settings belong in O(citus_config).
+        description:
+          - Patroni's L(dynamic configuration,https://patroni.readthedocs.io/en/latest/dynamic_configuration.html), for all groups.
+            PostgreSQL settings belong in O(citus_config).
+          - "Cistern's defaults are C(ttl: 20), C(loop_wait: 1), C(retry_timeout: 5), C(primary_start_timeout: 30), C(synchronous_mode: true),
+            C(failsafe_mode: true), C(ignore_slots: [{type: logical}]) and C(postgresql: {use_pg_rewind: true})."
+          - Without C(synchronous_mode), a failover can lose commits and leave distributed transactions partly committed.
         type: dict
         default: {}
-        options:
-          ttl: {description: Seconds after which an unresponsive primary is replaced., type: int, default: 30}
-          loop_wait: {description: Seconds between Patroni's checks., type: int, default: 5}
-          retry_timeout:
-            description: Timeout in seconds for requests to etcd, and for queries that delay the failover of a worker.
-            type: int
-            default: 5
-          synchronous_mode:
-            description: Whether commits wait for a standby. Without it, a failover can lose commits and leave distributed transactions partly committed.
-            type: bool
-            default: true
-          synchronous_mode_strict:
-            description: Whether commits block while a group has no standby. By default, the primary continues alone.
-            type: bool
-            default: false
-          failsafe_mode:
-            description: Whether a primary keeps accepting writes while etcd is down, as long as it reaches all of its standbys.
-            type: bool
-            default: true
       citus_database:
         description: Name of the application's database.
         type: str
@@ -191,6 +177,13 @@ argument_specs:
       citus_pgbouncer_pool_size:
         description: Maximum number of connections from PgBouncer to PostgreSQL for each role. Defaults to O(citus_max_client_connections).
         type: int
+      citus_pgbouncer_config:
+        description:
+          - Further L(settings,https://www.pgbouncer.org/config.html) for the section C([pgbouncer]). V(null) selects PgBouncer's own default.
+          - "Cistern's defaults are C(max_client_conn: 10000), C(server_idle_timeout: 30), C(ignore_startup_parameters: extra_float_digits), and
+            no logging of connections and statistics."
+        type: dict
+        default: {}
       citus_max_client_connections:
         description: Maximum number of application connections per node.
         type: int

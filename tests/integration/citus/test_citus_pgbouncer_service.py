@@ -11,6 +11,7 @@ import time
 import local_role
 import psycopg2
 import pytest
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import pgbouncer_config
 from certificates import Authority
 from local_postgres import AS_OS_USER, OS_USER
 from local_standby import restart_as_standby, run_primary_and_standby
@@ -36,7 +37,7 @@ class Pooler:
             self.port = probe.getsockname()[1]
         self.write_files()
 
-    def write_files(self, networks=("192.0.2.0/24", "2001:db8::/32", "127.0.0.0/8")):
+    def write_files(self, networks=("192.0.2.0/24", "2001:db8::/32", "127.0.0.0/8"), config=None):
         directory = self.server.directory
         shutil.rmtree(directory / "tls", ignore_errors=True)
         tls = self.authority.certificate_for(directory / "tls", address=self.server.address)
@@ -51,6 +52,7 @@ class Pooler:
             "citus_pgbouncer_pool_size": 1,
             "config_path": str(directory / "cistern.ini"),
             "hba_path": str(directory / "cistern-hba.conf"),
+            "settings": pgbouncer_config.resolve_settings(config or {}),
             "bin_dir": str(self.server.bin_dir),
             "socket_dir": str(directory),
             "auth_user": self.server.user,
@@ -58,7 +60,7 @@ class Pooler:
             "application_roles": ["app", "app_b"],
             "tls": {"certificate": tls["sslcert"], "key": tls["sslkey"]},
         }
-        for name in ("cistern.ini", "cistern-hba.conf", "cistern.sh"):
+        for name in ("cistern.ini", "cistern-hba.conf", "cistern.sh", "cistern-check.sh"):
             file = {"path": name, "template": f"etc/pgbouncer/{name}.j2", "vars": values}
             (directory / name).write_text(local_role.render_file("citus", {}, file)["content"])
 
@@ -70,6 +72,10 @@ class Pooler:
         with contextlib.suppress(ProcessLookupError):
             os.killpg(self.process.pid, signal.SIGKILL)
         self.process.wait()
+
+    def check_files(self):
+        command = ["sh", *(self.server.directory / name for name in ("cistern-check.sh", "cistern.ini"))]
+        return subprocess.run(command, capture_output=True, text=True, timeout=120, check=False)
 
     def is_listening(self):
         with socket.socket() as probe:
@@ -178,3 +184,18 @@ def test_pgbouncer_admits_only_the_application_and_applies_changes_without_a_res
     pooler.process.send_signal(signal.SIGHUP)
     wait_until(lambda: not is_accepted(pooler, password="three"))
     assert pooler.is_listening()
+
+
+@pytest.mark.parametrize("poolers", ["session"], indirect=True)
+def test_pgbouncer_settings_are_checked_applied_and_reverted(poolers):
+    pooler, options = poolers[0], "-c geqo=off"
+    for config in ({"no_such_setting": 1}, {"max_client_conn": "many"}, {"client_tls_protocols": "none"}):
+        pooler.write_files(config=config)
+        checked = pooler.check_files()
+        assert checked.returncode and next(iter(config)) in checked.stderr, checked.stderr
+    for config in ({"ignore_startup_parameters": "options"}, {}):
+        pooler.write_files(config=config)
+        assert pooler.check_files().returncode == 0
+        pooler.process.send_signal(signal.SIGHUP)
+        wait_until(lambda config=config: is_accepted(pooler, options=options) == bool(config))
+        assert is_accepted(pooler)

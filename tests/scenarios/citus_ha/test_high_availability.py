@@ -1,5 +1,7 @@
 """Conversion, refusals, failover and maintenance of a Citus cluster under Patroni, while clients make transfers."""
 
+import contextlib
+
 import citus_groups
 import citus_transfers
 import faults
@@ -9,6 +11,7 @@ import yaml
 from citus_groups import COORDINATORS, JOINED, SPARE_WORKERS, WORKERS
 from inventory import connect_over_ssh, read_host_vars
 from messages import Message
+from waiting import wait_for
 
 NEW_PASSWORD = r"another\one#of$the%database's{}ä|=!"
 EXPECTED_TOTALS = (citus_transfers.ACCOUNTS, citus_transfers.TOTAL)
@@ -137,6 +140,60 @@ def test_writes_resume_while_the_former_worker_primary_is_still_partitioned(clus
     faults.heal_partition(primary)
     assert cluster.wait_until_redundant() == {**primaries, WORKERS: standby}
     load.assert_nothing_lost()
+
+
+def test_promoted_coordinator_releases_the_locks_of_the_former_primary_on_the_workers(cluster, primaries):
+    """The worker replies after the partition. TCP sends no keepalives while that reply is unacknowledged."""
+    primary, standby = cluster.find_roles(COORDINATORS)
+    worker, update = primaries[WORKERS], "UPDATE accounts SET balance = balance + %s WHERE account_id = 0"
+    sleeping = "SELECT count(*) AS n FROM pg_stat_activity WHERE wait_event = 'PgSleep'"
+    with contextlib.closing(primary.connect(autocommit=False)) as lost, worker.connect() as bystander:
+        lost.execute(update, [1])
+        lost.pgconn.send_query(b"SELECT pg_sleep(8) FROM accounts WHERE account_id = 0")
+        wait_for(lambda: worker.value(sleeping), 60)
+        faults.partition_host(primary)
+        citus_groups.wait_until_promoted(standby)
+        with standby.connect(options="-c statement_timeout=60s") as connection:
+            connection.execute(update, [0])
+        bystander.execute("SELECT 1")
+    faults.heal_partition(primary)
+    assert cluster.wait_until_redundant() == {**primaries, COORDINATORS: standby}
+    assert citus_transfers.read_totals(cluster.connection_options) == EXPECTED_TOTALS
+
+
+def test_primary_in_a_crash_loop_is_replaced(cluster, primaries):
+    primary, standby = cluster.find_roles(WORKERS)
+    with cluster.create_load() as load:
+        citus_groups.start_crash_loop(primary)
+        try:
+            citus_groups.wait_until_promoted(standby)
+        finally:
+            citus_groups.end_crash_loop(primary)
+    assert cluster.wait_until_redundant() == {**primaries, WORKERS: standby}
+    load.assert_nothing_lost()
+
+
+def test_patroni_and_pgbouncer_settings_are_applied_and_reverted(playbook, cluster, primaries):
+    coordinator = primaries[COORDINATORS]
+    pooled = {"port": coordinator.vars["citus_pgbouncer_port"], "options": "-c search_path=public"}
+
+    def read_stored_settings():
+        return yaml.safe_load(citus_groups.run_patronictl(coordinator, f"show-config --group {WORKERS}"))
+
+    before = read_stored_settings()
+    patroni = {"primary_start_timeout": 45, "primary_stop_timeout": 90}
+    variables = {"citus_patroni_config": patroni, "citus_pgbouncer_config": {"ignore_startup_parameters": ["options"]}}
+    playbook.run(variables)
+    assert read_stored_settings() == before | patroni
+    with coordinator.connect(**pooled) as connection:
+        run = playbook.run({**variables, "citus_pgbouncer_config": {"max_client_conn": "many"}}, fails=True)
+        assert Message("FILE_VALIDATION_FAILED", "max_client_conn") in run.messages, run.output
+        assert run.changed == 0
+        playbook.run()
+        connection.execute("SELECT 1")
+    assert read_stored_settings() == before
+    with pytest.raises(psycopg.OperationalError, match="unsupported startup parameter"):
+        coordinator.connect(**pooled)
 
 
 def test_rebuild_replaces_the_data_of_a_standby(playbook, cluster, primaries):

@@ -5,7 +5,7 @@ import local_role
 import yaml
 from ansible_collections.cistern.core.plugins.module_utils.citus.inspection.spec import GroupMember
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.state import STANDBY_LIMITS
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import spec
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import patroni_config, spec
 
 GROUPS = {"c1": 0, "c2": 0, "w1": 1, "w2": 1}
 ETCD = {"e1": {}, "e2": {"ansible_host": "2001:db8::2"}, "e3": {"etcd_client_port": 3379}}
@@ -51,6 +51,22 @@ def test_patroni_configuration_uses_mtls_and_synchronous_replication():
     parameters = settings["postgresql"]["parameters"]
     assert parameters["max_connections"] == "500" and "work_mem" not in parameters
     assert {*STANDBY_LIMITS} <= {*parameters}
+
+
+def test_patroni_settings_are_passed_on_over_the_defaults():
+    given = {"ttl": "40", "later": "a\nname: {b}", "postgresql": {"use_slots": False}}
+    config = yaml.safe_load(render("w1", ".yml", citus_patroni_config=given))
+    settings = config["bootstrap"]["dcs"]
+    assert (config["name"], settings["ttl"], settings["later"]) == ("w1", 40, given["later"])
+    assert settings["postgresql"]["use_pg_rewind"] and settings["postgresql"]["use_slots"] is False
+    assert settings["primary_start_timeout"] < 60 and settings["postgresql"]["parameters"]
+
+
+def test_unknown_patroni_setting_is_a_warning():
+    node = citus_specs.build_node("db1", citus_patroni_config={"synchronous_mode_strikt": True, "check_timeline": True})
+    [finding] = patroni_config.validate_config(node.declared)
+    assert (finding.code, finding) == ("CITUS_SETTING_UNKNOWN", finding.as_warning())
+    assert "synchronous_mode_strict" in finding.text
 
 
 def test_patroni_connects_to_the_etcd_group_or_to_the_given_endpoints():

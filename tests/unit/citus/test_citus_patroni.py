@@ -46,11 +46,9 @@ def make_state(want=None, have=None):
         "ttl": 30,
         "loop_wait": 5,
         "retry_timeout": 5,
-        "ignore_slots": [],
         "synchronous_mode": True,
         "synchronous_mode_strict": False,
-        "failsafe_mode": True,
-        "postgresql": {"use_pg_rewind": True, "parameters": limits},
+        "postgresql": {"parameters": limits},
     }
     service = {"unit": "patroni@17-citus.service", "config": CONFIG, "scope": "chat", "group": 1, "port": 8008}
     members = {"hosts": ["a", "b"], "members": ["a", "b"], "is_primary": True, "is_moving_shards": False}
@@ -80,6 +78,13 @@ PLANS = {
     "converged": ({}, {}, []),
     "former primary after a failover": ({}, STANDBY, []),
     "paused by the operator": ({}, {"patroni": {"settings": {"pause": True}}}, []),
+    "added Patroni setting": ({"patroni": {"settings": {"others": {"a": 1}}}}, {}, [StorePatroniSettings]),
+    "stored Patroni setting": (
+        {"patroni": {"settings": {"others": {"a": 1}}}},
+        {"patroni": {"settings": {"a": 1}}},
+        [],
+    ),
+    "removed Patroni setting": ({}, {"patroni": {"settings": {"a": 1}}}, [StorePatroniSettings]),
     "new primary": ({}, NEW_HOST, [CreateCluster, Start]),
     "new standby": ({"patroni": {"is_primary": False}}, NEW_HOST, [CreateStandby]),
     "member without data is never initialized": ({}, NO_DATA, []),

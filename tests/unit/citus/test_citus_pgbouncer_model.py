@@ -3,7 +3,7 @@
 import citus_specs
 import local_role
 import pytest
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import claims
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import claims, pgbouncer_config
 from ansible_collections.cistern.core.plugins.plugin_utils.citus.variables import validate_variables
 from messages import extract_error_code
 
@@ -39,8 +39,39 @@ def test_pgbouncer_unit_replaces_the_packaged_unit_and_reloads_when_the_certific
     default, own = args["units"]
     assert (default["name"], default["absent"]) == ("pgbouncer.service", True)
     assert "/etc/ssl/cistern-citus/node.crt" in own["reloads"]
-    config, _hba, _script, unit = (citus_specs.render(variables, [file]) for file in args["files"])
+    config, _hba, _script, unit, _checker = (citus_specs.render(variables, [file]) for file in args["files"])
     assert "default_pool_size = 100\n" in config and "\nUser=postgres\n" in unit
+
+
+def render_files(config):
+    variables = resolve("db1", **ENABLED, citus_pgbouncer_config=config)
+    return [citus_specs.render(variables, [file]) for file in citus_specs.derive("pgbouncer", variables)["files"]]
+
+
+def test_pgbouncer_settings_are_passed_on_and_change_the_unit_only_if_a_reload_ignores_them():
+    given = {"ignore_startup_parameters": ["options", "geqo"], "log_stats": True, "max_client_conn": None}
+    config, _hba, _script, unit, _checker = render_files(given)
+    assert "\nignore_startup_parameters = options,geqo\n" in config and "\nlog_stats = 1\n" in config
+    assert "max_client_conn" not in config
+    assert unit in render_files({}) and unit not in render_files({"track_extra_parameters": "search_path"})
+
+
+@pytest.mark.parametrize(
+    ("config", "code"),
+    [
+        ({"listen_port": 1}, "CITUS_SETTING_MANAGED"),
+        ({"auth_type": "trust"}, "CITUS_SETTING_MANAGED"),
+        ({"client_tls_sslmode": None}, "CITUS_SETTING_MANAGED"),
+        ({"%include /etc/passwd": ""}, "CITUS_SETTING_NAME_INVALID"),
+        ({"verbose": "0\nauth_type = trust"}, "CITUS_SETTING_VALUE_INVALID"),
+        ({"verbose": ["0\rauth_type = trust"]}, "CITUS_SETTING_VALUE_INVALID"),
+        ({"users": {"app": "pool_mode=statement"}}, "CITUS_SETTING_VALUE_INVALID"),
+    ],
+)
+def test_rejects_managed_and_malformed_pgbouncer_settings(config, code):
+    node = make_node(citus_pgbouncer_config=config)
+    assert [error.code for error in pgbouncer_config.validate_config(node.declared)] == [code]
+    assert node.pgbouncer.settings == make_node().pgbouncer.settings
 
 
 def test_pgbouncer_port_is_included_in_the_port_conflict_check():

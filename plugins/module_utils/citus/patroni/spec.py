@@ -2,19 +2,17 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+
+from ...host import records
 
 
 @dataclass(frozen=True)
 class PostgresqlSettings:
-    use_pg_rewind: bool
     # The PostgreSQL settings that apply to a primary and its standbys.
     parameters: dict[str, str]
-
-
-@dataclass(frozen=True)
-class SlotFilter:
-    type: str
+    # The other keys of the section, such as use_pg_rewind.
+    others: dict[str, object] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -26,9 +24,16 @@ class PatroniSettings:
     retry_timeout: int
     synchronous_mode: bool
     synchronous_mode_strict: bool
-    failsafe_mode: bool
-    ignore_slots: list[SlotFilter]
     postgresql: PostgresqlSettings
+    # The keys that Cistern only passes on.
+    others: dict[str, object] = field(default_factory=dict)
+
+    def build_document(self) -> dict[str, object]:
+        """Return the configuration as Patroni stores it."""
+        found = records.dump(self)
+        for section in (found, found["postgresql"]):
+            section.update(section.pop("others"))
+        return found
 
 
 @dataclass(frozen=True)

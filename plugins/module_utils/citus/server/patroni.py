@@ -9,7 +9,7 @@ import contextlib
 import dataclasses
 from collections.abc import Callable
 
-from ...host import fs, progress, records, sandbox, systemd, wait
+from ...host import fs, progress, sandbox, systemd, wait
 from ...host.errors import Refused
 from ...host.findings import Finding
 from ...host.interruption import require_active_run
@@ -193,7 +193,7 @@ class Patroni:
 
     def store_settings(self, settings: PatroniSettings) -> None:
         """Replace the group's dynamic configuration in etcd, and wait until this node has applied it."""
-        expected = records.dump(settings) | ({"pause": True} if self._is_paused() else {})
+        expected = settings.build_document() | ({"pause": True} if self._is_paused() else {})
         self.api.send_request("PUT", "/config", expected, STATE_SECONDS)
         # Unlike PUT, PATCH makes Patroni read the configuration immediately.
         with contextlib.suppress(api.ApiError):
@@ -285,7 +285,8 @@ class Patroni:
                 self.switch_over()
                 return
         require_active_run()
-        self.api.send_request("POST", "/restart", {}, RESTART_SECONDS)
+        # The default timeout is primary_start_timeout, after which Patroni would report a failure and fail over.
+        self.api.send_request("POST", "/restart", {"timeout": RESTART_SECONDS}, RESTART_SECONDS)
         self.wait_until_ready()
         if group.streaming:
             if is_leader:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
-from ...host import files, records
+from ...host import files
 from ...host.errors import Refused
 from ...host.findings import Finding, Severity
 from ..patroni.spec import PatroniSpec
@@ -141,7 +141,7 @@ def _plan_patroni_steps(cluster: str, spec: PatroniSpec, state: PatroniState) ->
         return [StartPatroni(cluster)]
     # An operator may pause Patroni.
     applied = {name: value for name, value in state.settings.items() if name != "pause"}
-    return [StorePatroniSettings()] if state.settings and applied != records.dump(spec.settings) else []
+    return [StorePatroniSettings()] if state.settings and applied != spec.settings.build_document() else []
 
 
 def find_restart_reasons(spec: DesiredServer, state: ServerState) -> list[str]:

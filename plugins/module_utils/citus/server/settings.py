@@ -30,16 +30,18 @@ PATRONI_PARAMETERS = (
 PATRONI_CORES = 32
 # A backend that waits for a partitioned primary cannot be terminated, and blocks citus_update_node() after the
 # failover. These libpq options close its connection after 20 s, which is the lowest ttl that Patroni allows.
+# Linux also applies tcp_user_timeout to a live peer that reads nothing, so it must not be set on the server's side.
 FAILOVER_CONNECTION_OPTIONS = "keepalives_idle=10 keepalives_interval=2 keepalives_count=5 tcp_user_timeout=20000"
 FAILOVER_SETTINGS = {
     # A failover leaves prepared transactions, which keep their row locks until Citus completes them (default: 60 s).
     "citus.recover_2pc_interval": "2s",
-    # The process that completes them also connects to the failed primary (default: 30 s).
-    "citus.node_connection_timeout": "5s",
-    # A worker keeps the row locks of a lost coordinator until it closes that connection (default: after two hours).
+    # The process that completes them also connects to the failed primary (default: 30 s). So do queries, and
+    # citus_update_node() waits for them.
+    "citus.node_connection_timeout": "2s",
+    # A session keeps the locks of a lost client until it closes that connection (default: after two hours).
     "tcp_keepalives_idle": "10",
     "tcp_keepalives_interval": "5",
-    "tcp_user_timeout": "30s",
+    "tcp_keepalives_count": "4",
     # The replication slot of a standby that has stopped replaying must not fill the primary's disk.
     "max_slot_wal_keep_size": "10GB",
 }
