@@ -68,8 +68,8 @@ class ProxiedDeployment(SentinelDeployment):
         first = self.instances[0]
         return first.client(host=self.app.address, port=port, socket_timeout=60, single_connection_client=True)
 
-    def open_socket(self):
-        return socket.create_connection((self.app.address, PORT), timeout=60)
+    def open_socket(self, port=PORT):
+        return socket.create_connection((self.app.address, port), timeout=40)
 
     def find_server(self, port=PORT):
         """Return the instance that a new connection reaches, or None if the proxy closes it."""

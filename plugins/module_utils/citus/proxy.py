@@ -17,7 +17,7 @@ def check_proxy(coordinators: Sequence[str]) -> list[Finding]:
         servers = haproxy.query_servers("citus")
     except haproxy.ERRORS as error:
         return [Finding("CITUS_PROXY_DOWN", f"{UNIT} does not respond ({error})", f"See journalctl -u {UNIT}")]
-    return list(evaluate_servers(coordinators, servers))
+    return list(evaluate_servers(coordinators, [each for each in servers if each.backend == "citus:primary"]))
 
 
 def evaluate_servers(coordinators: Sequence[str], servers: Sequence[Server]) -> Iterator[Finding]:

@@ -18,7 +18,7 @@ USER = "cistern-proxy"
 DRAIN_PREFIX = "cistern:switchover:"
 DRAIN_PERIOD_SECONDS = 30
 # The time until every proxy has closed its connections: the check interval and the retries in haproxy.cfg.
-DRAIN_SECONDS = 0.7
+DRAIN_SECONDS = 0.8
 
 
 @dataclass(frozen=True)

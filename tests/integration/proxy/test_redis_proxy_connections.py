@@ -1,19 +1,22 @@
 """The Redis proxy answers or closes every connection, and passes on no error that a switchover causes."""
 
 import contextlib
+import socket
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 import redis
-from local_proxy import READ_PORT, ProxiedDeployment
+from local_proxy import PORT, READ_PORT, ProxiedDeployment
 from waiting import wait_for
+
+BACKLOG = 32
 
 
 @pytest.fixture(scope="module")
 def deployment(module_network):
-    return ProxiedDeployment(module_network, redis_default_user=False).converge()
+    return ProxiedDeployment(module_network, redis_default_user=False, redis_config={"tcp-backlog": BACKLOG}).converge()
 
 
 @pytest.fixture
@@ -64,22 +67,43 @@ def run_workers(cache):
             worker.result()
 
 
-def test_connections_opened_across_a_crash_are_answered_or_closed(cache):
-    old = cache.primary
+def probe_across(cache, fault, port=PORT):
+    """Open a connection every 50 ms for 6 s, with `fault()` after the tenth. Return the set of is_answered() results."""
 
     def probe():
-        with cache.open_socket() as connection:
+        with cache.open_socket(port) as connection:
             return is_answered(connection)
 
-    with ThreadPoolExecutor(max_workers=100) as pool:
+    with ThreadPoolExecutor(max_workers=120) as pool:
         probes = []
-        for number in range(100):
+        for number in range(120):
             probes.append(pool.submit(probe))
             if number == 10:
-                old.service.process.kill()
+                fault()
             time.sleep(0.05)
-        assert {each.result() for each in probes} == {True, False}
+        return {each.result() for each in probes}
+
+
+def test_connections_opened_across_a_crash_are_answered_or_closed(cache):
+    old = cache.primary
+    assert probe_across(cache, old.service.process.kill) == {True, False}
     wait_for(lambda: cache.find_server() not in (None, old), 60)
+
+
+@pytest.mark.parametrize("port", [PORT, READ_PORT], ids=["primary", "replica"])
+def test_connections_opened_while_a_server_goes_silent_are_answered_or_closed(cache, port):
+    server = cache.primary if port == PORT else cache.replicas[0]
+    with contextlib.ExitStack() as stack:
+
+        def drop_packets():
+            """The kernel ignores connection requests while the backlog of a stopped process is full."""
+            stack.enter_context(server.service.frozen())
+            for _ in range(BACKLOG + 2):
+                filler = stack.enter_context(socket.socket())
+                filler.setblocking(False)
+                filler.connect_ex((server.address, server.port))
+
+        assert probe_across(cache, drop_packets, port) == {True, False}
 
 
 def test_read_port_serves_until_the_failover(cache):
