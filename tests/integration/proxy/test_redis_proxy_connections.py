@@ -68,7 +68,7 @@ def run_workers(cache):
 
 
 def probe_across(cache, fault, port=PORT):
-    """Open a connection every 50 ms for 6 s, with `fault()` after the tenth. Return the set of is_answered() results."""
+    """Open a connection every 50 ms for 6 s, with `fault()` after the tenth. Return the set of answers."""
 
     def probe():
         with cache.open_socket(port) as connection:
