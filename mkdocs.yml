@@ -87,6 +87,7 @@ nav:
           - recovery/disaster-recovery.md
       - Applications:
           - applications/app-env.md
+          - applications/compatibility.md
           - applications/cache.md
           - applications/cache-warm.md
           - applications/cache-report.md

@@ -371,6 +371,7 @@ def test_molecule_scenario_has_configuration_and_inventory(path):
 def test_molecule_scenarios_use_distinct_networks():
     inventories = [load(path / "inventory.yml") for path in SCENARIOS if path.name != "default"]
     inventories += map(load, ROOT.glob("inventories/lab*/hosts.yml"))
+    inventories.append(load(ROOT / "tests/clients/inventory.yml"))
     for name in ("lab_network", "lab_subnet"):
         values = [inventory["all"]["vars"][name] for inventory in inventories]
         assert len(set(values)) == len(values)

@@ -1,0 +1,66 @@
+"""DATABASE_URL without the proxy, and slow clients through the proxy."""
+
+import shlex
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+from client_events import TIMEOUT_SECONDS
+from client_programs import build_command
+from waiting import wait_for
+
+# Each transfer has 30 MB, which is more than the socket buffers between the client and the server hold.
+ROWS, ROW = 30_000, "x" * 1000
+# Longer than every timeout that detects a dead peer.
+PAUSE_SECONDS = 45
+
+
+def test_drivers_based_on_libpq_accept_the_multi_host_url(lab):
+    accepted = {name for name, is_accepted in lab.try_multi_host_url().items() if is_accepted}
+    assert accepted == {"django", "sqlalchemy", "pg-dump"}
+
+
+def run_script(host, script):
+    return host.run(shlex.join(build_command(shlex.join(["bash", "-o", "pipefail", "-c", script]))))
+
+
+def dump_with_paused_reader(host):
+    """Return the number of dumped rows. The reader starts when the table `resumed` has a row."""
+    wait = """until psql "$DATABASE_URL" -XAtc 'TABLE resumed' < /dev/null | grep -q 1; do sleep 3; done"""
+    return int(run_script(host, f'pg_dump --table dumped "$DATABASE_URL" | {{ {wait}; grep -c {ROW}; }}'))
+
+
+def copy_rows(host):
+    """Copy rows whose keys start with the host's name, and return psql's output."""
+    return run_script(
+        host, f"""seq -f '{host.name}-%.0f,{ROW}' {ROWS} | psql "$DATABASE_URL" -Xc 'COPY copied FROM STDIN CSV'"""
+    )
+
+
+def test_paused_dump_and_copy_that_waits_for_a_lock_are_not_disconnected(lab):
+    lab.stop_clients()
+    primary = lab.restore_health()
+    with ThreadPoolExecutor() as pool, primary.connect() as connection, primary.connect() as blocker:
+        connection.execute("DROP TABLE IF EXISTS dumped, copied, resumed")
+        connection.execute("CREATE TABLE resumed (flag int); CREATE TABLE copied (key text PRIMARY KEY, body text)")
+        connection.execute(f"CREATE TABLE dumped AS SELECT '{ROW}' AS body FROM generate_series(1, {ROWS})")
+
+        def list_waits():
+            query = "SELECT wait_event FROM pg_stat_activity WHERE query LIKE 'COPY %' AND state = 'active'"
+            return sorted(event or "" for (event,) in connection.execute(query))
+
+        # A table lock would stop COPY before the client sends data. An uncommitted duplicate stops it in mid-stream.
+        with blocker.transaction(force_rollback=True):
+            for host in lab.hosts:
+                blocker.execute("INSERT INTO copied VALUES (%s)", [f"{host.name}-1"])
+            dumps = [pool.submit(dump_with_paused_reader, host) for host in lab.hosts]
+            copies = [pool.submit(copy_rows, host) for host in lab.hosts]
+            blocked = ["ClientWrite", "ClientWrite", "transactionid", "transactionid"]
+            try:
+                wait_for(lambda: list_waits() == blocked, TIMEOUT_SECONDS)
+                time.sleep(PAUSE_SECONDS)
+                waits = list_waits()
+            finally:
+                connection.execute("INSERT INTO resumed VALUES (1)")
+        assert [each.result() for each in dumps] == [ROWS, ROWS]
+        assert [each.result() for each in copies] == [f"COPY {ROWS}"] * 2
+        assert waits == blocked
