@@ -26,7 +26,7 @@ from .app_env import Client
 from .citus_proxy import CitusProxy
 from .redis_proxy import RedisProxy
 
-SECRET_KEYS = ("PASSWORD", "DATABASE_URL")
+SECRET_KEYS = ("PASSWORD", "_URL")
 
 
 class Doctor(Client):

@@ -23,6 +23,7 @@ from . import (
     claims,
     cluster_checks,
     clusters,
+    dependents,
     deployment_checks,
     deployments,
     host_selection,
@@ -163,6 +164,8 @@ class Check:
             yield from tls.describe_unfinished_migration(self.spec.deployments[name], each.tls, each.clients, observed)
         yield from tls_checks.check_ca_change_includes_all_hosts(self.deployments, observed, request.excluded)
         yield from tls_checks.check_controller_has_cas(self.spec, self.deployments, self._latest)
+        if request.operation in ("", "redis_restart", "redis_upgrade"):
+            yield from dependents.find_broken_dependents(self.spec, self.deployments, observed, self._play)
         if request.operation == "redis_rotate":
             yield from user_checks.find_unchecked_rules(observed)
         restarted = request.target if request.operation == "redis_restart" else ""
@@ -307,6 +310,7 @@ def _validate_instance(instance: Instance, observed: RedisObservation | None) ->
         *instance_checks.validate_variables(instance),
         *instance_checks.validate_directives(instance, observed),
         *instance_checks.validate_data_and_log_paths(instance),
+        *instance_checks.validate_directive_paths(instance),
         *backup.validate_backup(instance),
         *(observed.backup_probe if observed else ()),
         *user_checks.validate_users(instance, version),
