@@ -159,7 +159,7 @@ class Lab:
         # The first host in the URL is a standby, which the clients must skip.
         if self.restore_health().name == "node1":
             run_playbook("citus_switchover", "-e", "cistern_target=node1")
-        variables = {"citus_proxy_port": None, "app_env_path": env_file}
+        variables = {"citus_proxy_port": 0, "app_env_path": env_file}
         run_playbook("app_env", "--limit", host.name, "-e", json.dumps(variables))
         began = time.time()
         host.start(clients, env_file)
@@ -258,12 +258,20 @@ def kill_machine(_lab: Lab, primary: nodes.Node, _standby: nodes.Node) -> None:
     faults.power_off(primary)
 
 
+def _reload_proxies(host: ApplicationHost) -> None:
+    """Return when both proxies have a new process. The clients' connections stay with the previous ones."""
+
+    def list_processes() -> set[str]:
+        return set(host.run("pgrep --exact haproxy").split())
+
+    previous = list_processes()
+    host.run("systemctl reload cistern-redis-proxy cistern-citus-proxy")
+    wait_for(lambda: len(list_processes() - previous) >= 2)
+
+
 def reload_and_partition(lab: Lab, primary: nodes.Node, _standby: nodes.Node) -> None:
-    for host in lab.hosts:
-        host.run("systemctl reload cistern-redis-proxy cistern-citus-proxy")
-    for host in lab.hosts:
-        # The clients' connections now belong to the previous processes.
-        wait_for(lambda host=host: int(host.run("pgrep --count --exact haproxy")) >= 6)
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(_reload_proxies, lab.hosts))
     faults.partition_host(primary)
 
 
