@@ -194,6 +194,7 @@ class Lab:
         )
         outcomes = self.wait_for_clients(promoted_at, began)
         for outcome in outcomes:
+            print(f"  {outcome.client.name} on {outcome.host}: {outcome.problem or f'{outcome.seconds:.1f} s'}")
             if outcome.problem:
                 outcome.host.stop([outcome.client])
         # The return of the former primary must not stop a client either.
