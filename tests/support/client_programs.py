@@ -20,6 +20,8 @@ ENV_FILE = "/srv/app/.env"
 # Contains one progress file per client; see tests/clients/programs/progress.py.
 PROGRESS = "/run/clients"
 REDIS, CITUS = "Redis", "Citus"
+# In a container, systemd can miss the exit of a unit's last child process, and then waits for the timeout.
+STOP_AT_ONCE = ("--property=KillSignal=KILL", "--property=TimeoutStopSec=2")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -149,7 +151,7 @@ class ApplicationHost:
                 options = [f"--unit=client-{client.name}.{number}.service", "--collect", "--uid=ops", *variables]
                 # systemd would expand a single $.
                 words = build_command(command.replace("$", "$$"), env_file)
-                script.append(shlex.join(["systemd-run", "--property=KillSignal=KILL", *options, *words]))
+                script.append(shlex.join(["systemd-run", *STOP_AT_ONCE, *options, *words]))
         self.run("\n".join(script))
 
     def stop(self, clients: list[Client]) -> None:
