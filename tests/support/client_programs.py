@@ -141,7 +141,7 @@ class ApplicationHost:
         return versions
 
     def start(self, clients: list[Client], env_file: str = ENV_FILE) -> None:
-        """Start these clients anew, with empty progress files."""
+        """Start these clients again, with empty progress files."""
         self.stop(clients)
         script = ["set -e", f"install -d -o ops {PROGRESS}"]
         for client in clients:
