@@ -22,8 +22,9 @@ from client_programs import CITUS, CLIENTS, PROGRESS, REDIS, ApplicationHost, Cl
 from waiting import wait_for
 
 INVENTORY = str(client_programs.SOURCE / "inventory.yml")
-# Far above the drill's limits, and below the 15 minutes after which Linux gives up on a silent peer.
 TIMEOUT_SECONDS = 150
+# Above the drill's limits, but too short for psycopg's default connect timeout of 130 s to hide a hung connection.
+RECOVERY_SECONDS = 90
 
 
 def run_script(path: str, *arguments: str) -> None:
@@ -140,11 +141,13 @@ class Lab:
         outcomes = self.wait_for_clients(dict.fromkeys((REDIS, CITUS), began), began)
         assert not (problems := [each.describe_problem() for each in outcomes if each.problem]), "\n\n".join(problems)
 
-    def wait_for_clients(self, since: dict[str, float], log_since: float, clients=CLIENTS) -> list[Outcome]:
+    def wait_for_clients(
+        self, since: dict[str, float], log_since: float, seconds: int = TIMEOUT_SECONDS
+    ) -> list[Outcome]:
         """Wait until each client has exited, or has completed a request that began after `since[its server]`."""
-        deadline = time.monotonic() + TIMEOUT_SECONDS
+        deadline = time.monotonic() + seconds
         while True:
-            outcomes = [each for host in self.hosts for each in _read_outcomes(host, clients, since)]
+            outcomes = [each for host in self.hosts for each in _read_outcomes(host, since)]
             if time.monotonic() > deadline or all(each.problem != "hangs" for each in outcomes):
                 return [
                     dataclasses.replace(each, log=each.host.read_log(each.client, log_since)) if each.problem else each
@@ -192,7 +195,7 @@ class Lab:
             f"{event.title}:",
             ", ".join(f"{name} promoted after {at - began:.1f} s" for name, at in promoted_at.items()),
         )
-        outcomes = self.wait_for_clients(promoted_at, began)
+        outcomes = self.wait_for_clients(promoted_at, began, RECOVERY_SECONDS)
         for outcome in outcomes:
             print(f"  {outcome.client.name} on {outcome.host}: {outcome.problem or f'{outcome.seconds:.1f} s'}")
             if outcome.problem:
@@ -230,10 +233,10 @@ def _wait_for_citus_promotion(standby: nodes.Node) -> float:
     return time.time()
 
 
-def _read_outcomes(host: ApplicationHost, clients: list[Client], since: dict[str, float]) -> list[Outcome]:
+def _read_outcomes(host: ApplicationHost, since: dict[str, float]) -> list[Outcome]:
     progress, pids = host.read_progress(), host.read_pids()
     outcomes = []
-    for client in clients:
+    for client in CLIENTS:
         start = since[client.server]
         ends = [ended for began, ended in progress[client.name] if began > start]
         if len(pids[client.name]) < len(client.commands):
