@@ -12,14 +12,19 @@ releases:
           with Redis modules and several instances per machine.
         - Live Redis configuration changes, rolling restarts, planned switchover,
           upgrades, online resharding and removal.
-        - A proxy on each application host, which provides one Redis address that
-          follows the primary.
+        - Proxies on each application host, which provide one address that follows
+          the Redis primary and one that follows the primary Citus coordinator.
+        - Tested compatibility with common job queues, frameworks and drivers. A Redis
+          user with only a name and a password can run caches, locks, Pub/Sub and
+          job queues.
         - Adoption of existing Redis servers and Sentinels, and migration from Redis
           7.2 or earlier to Valkey.
         - Citus clusters with workers, distributed tables, users and extensions from
-          the inventory, and with PgBouncer, shard rebalancing and upgrades.
+          the inventory, and with a choice of locale, PgBouncer, shard rebalancing
+          and upgrades.
         - Citus high availability with Patroni and etcd, including synchronous standbys,
-          automatic failover and planned switchover.
+          automatic failover and planned switchover. Patroni's and PgBouncer's settings
+          are passed through.
         - Backup and restore with restic for Redis and pgBackRest for Citus, verified
           by scheduled test restores.
         - Replacement of a dead Redis or Citus machine.
