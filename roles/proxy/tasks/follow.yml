@@ -9,7 +9,7 @@
     file: apply.yml
     apply:
       delegate_to: "{{ __proxy_host }}"
-  loop: "{{ __proxy_compared.results | select('changed') | map(attribute='__proxy_host') }}"
+  loop: "{{ __proxy_compared.results | reject('unreachable') | selectattr('differs') | map(attribute='__proxy_host') }}"
   loop_control:
     loop_var: __proxy_host
 

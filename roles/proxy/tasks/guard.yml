@@ -12,4 +12,4 @@
       Rerun with --limit {{ ([ansible_limit] + __proxy_outdated) | join(',') | quote }}, or without --limit.
     quiet: true
   vars:
-    __proxy_outdated: "{{ __proxy_compared.results | select('changed') | map(attribute='__proxy_host') }}"
+    __proxy_outdated: "{{ __proxy_compared.results | reject('unreachable') | selectattr('differs') | map(attribute='__proxy_host') }}"

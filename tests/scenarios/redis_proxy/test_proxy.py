@@ -153,11 +153,13 @@ def test_own_play_updates_the_proxies_and_a_limit_that_excludes_them_is_refused(
     assert not playbook.run(name=OWN_PLAY).changed
 
 
-def test_own_play_fails_for_an_unreachable_proxy_unless_it_is_excluded(playbook):
-    dead = faults.make_unreachable_vars("app2")
-    run = playbook.run(dead, fails=True, name=OWN_PLAY)
-    assert "[PROXY_UNREACHABLE]" in run.output
-    playbook.run(dead, ["--limit", "!app2"], name=OWN_PLAY)
+def test_own_play_fails_for_a_dead_proxy_host_unless_it_is_excluded(playbook, proxied):
+    faults.power_off(proxied.apps["app2"])
+    try:
+        assert "[PROXY_UNREACHABLE]" in playbook.run(fails=True, name=OWN_PLAY).output
+        assert playbook.run({"redis_config": {"hz": 11}}, ["--limit", "!app2"], name=OWN_PLAY).changed
+    finally:
+        faults.power_on(proxied.apps["app2"])
 
 
 def test_prometheus_alerts_on_a_stopped_proxy_and_on_one_without_a_primary(playbook, proxied):
