@@ -1,6 +1,7 @@
 """The Redis proxy answers or closes every connection, and passes on no error that a switchover causes."""
 
 import contextlib
+import http.client
 import socket
 import threading
 import time
@@ -171,3 +172,22 @@ def test_switchover_closes_the_connection_of_a_blocked_direct_client(cache):
         wait_for(lambda: primary.call("INFO", "clients")["blocked_clients"])
         cache.switch_over()
         assert isinstance(blocked.exception(), redis.ConnectionError)
+
+
+def test_only_prometheus_gets_the_metrics_that_the_alert_uses(network):
+    cache = ProxiedDeployment(network, redis_mode="replication").converge()
+    prometheus, other, _third = cache.instances
+    with socket.create_server(("", 0)) as unused:
+        port = cache.proxy_variables["redis_proxy_metrics_port"] = unused.getsockname()[1]
+    cache.variables |= {"cistern_monitoring": True, "groups": {"app": ["app1"], "monitoring": [prometheus.name]}}
+    cache.start_proxy()
+
+    def scrape(source):
+        connection = http.client.HTTPConnection(cache.app.address, port, 30, (source.address, 0))
+        with contextlib.closing(connection):
+            connection.request("GET", "/metrics?scope=backend")
+            return connection.getresponse().read().decode()
+
+    assert f'haproxy_backend_active_servers{{proxy="cache:primary:{cache.primary.name}"}} 1' in scrape(prometheus)
+    with pytest.raises(ConnectionError):
+        scrape(other)
