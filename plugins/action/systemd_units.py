@@ -17,6 +17,6 @@ class ActionModule(ReportingAction):
         fails = args.pop("fail_if_refused", False)
         compares = args.pop("compare_only", False)
         result = super().execute({**args, "files": render_file_templates(self, task_vars, args["files"])}, task_vars)
-        if compares and not result.get("failed"):
-            return {"changed": False, "differs": result["changed"]}
+        if compares:
+            return {**result, "differs": True} if result.get("failed") else {"differs": result["changed"]}
         return {"failed": True, "msg": "\n".join(result["refused"])} if fails and result.get("refused") else result

@@ -12,3 +12,5 @@
   register: __proxy_compared
   check_mode: true
   ignore_unreachable: true
+  # Without this, an unreachable host would end the play. A host whose comparison fails counts as different.
+  ignore_errors: true
