@@ -1,9 +1,11 @@
-"""DATABASE_URL without the proxy, and slow clients through the proxy."""
+"""DATABASE_URL without the proxy, slow clients through the proxy, and its access to Patroni."""
 
 import shlex
 import time
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
+from citus_groups import COORDINATORS
 from client_events import TIMEOUT_SECONDS
 from client_programs import build_command
 from waiting import wait_for
@@ -64,3 +66,18 @@ def test_paused_dump_and_copy_that_waits_for_a_lock_are_not_disconnected(lab):
         assert [each.result() for each in dumps] == [ROWS, ROWS]
         assert [each.result() for each in copies] == [f"COPY {ROWS}"] * 2
         assert waits == blocked
+
+
+@pytest.mark.parametrize("path", ["mpp", "citus", "switchover", "restart", "reload", "failsafe"])
+def test_application_host_can_read_the_health_of_patroni_but_change_nothing(lab, path):
+    script = (
+        "import http.client, ssl, sys; c = http.client.HTTPSConnection(sys.argv[1], 8008, "
+        "context=ssl._create_unverified_context()); c.request(*sys.argv[2:]); print(c.getresponse().status)"
+    )
+    primary, _standby = lab.cluster.find_roles(COORDINATORS)
+
+    def request(*words):
+        return lab.hosts[0].run(shlex.join(["python3", "-c", script, primary.address, *words]))
+
+    assert request("GET", "/primary") == "200"
+    assert request("POST", f"/{path}", '{"type": "none", "group": 99}') == "403"

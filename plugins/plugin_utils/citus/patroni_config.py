@@ -100,6 +100,8 @@ def _find_error(key: str, value: object) -> Finding | None:
     if not _is_json({key: value}):
         problem = "must contain only strings, numbers, booleans, lists and mappings with string keys"
         return Finding("CITUS_SETTING_VALUE_INVALID", problem, "Quote the value, or remove an empty one")
+    if KNOWN.get(key) == "int" and key != "maximum_lag_on_syncnode" and str(value).startswith("-"):
+        return Finding("VAR_OUT_OF_RANGE", "must not be negative")
     if key == "ignore_slots" and isinstance(value, list) and not all(isinstance(each, dict) for each in value):
         return Finding("VAR_WRONG_TYPE", "must be a list of mappings")
     for name, remedy in MANAGED_IN_POSTGRESQL.items() if key == "postgresql" else ():

@@ -177,6 +177,9 @@ class ServerModel(ClusterModel):
     def _list_patroni_files(self, patroni: Patroni) -> list[FileTemplate]:
         node = self.node
         script = node.patroni_config_file.removesuffix(".yml") + "-promoted.sh"
+        # The launcher's file name becomes the name of the process.
+        programs = node.patroni_config_file.removesuffix(".yml") + ".bin"
+        launcher = f"{programs}/patroni"
         values = {
             "scope": patroni.scope,
             "group": node.group,
@@ -195,10 +198,13 @@ class ServerModel(ClusterModel):
         }
         return [
             build_file_spec(script, template="etc/patroni/cluster-promoted.sh.j2", vars=values),
+            build_file_spec(programs, "0755"),
+            build_file_spec(launcher, "0755", template="etc/patroni/cluster-start.py.j2"),
             build_file_spec(node.patroni_config_file, template="etc/patroni/cluster.yml.j2", vars=values),
             build_file_spec(
                 f"/etc/systemd/system/{node.patroni_unit}.d/cistern.conf",
                 template="etc/systemd/system/patroni@.service.d/cistern.conf.j2",
+                vars={"launcher": launcher},
             ),
         ]
 

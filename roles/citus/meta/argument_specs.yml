@@ -130,7 +130,7 @@ argument_specs:
         type: str
         default: citus_database
       citus_patroni_port:
-        description: TCP port of Patroni's REST API, which requires a client certificate.
+        description: TCP port of Patroni's REST API, which requires a client certificate. With monitoring or the proxy, only changes require one.
         type: int
         default: 8008
       citus_patroni_config:
