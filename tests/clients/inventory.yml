@@ -12,7 +12,7 @@ all:
         redis_mode: sentinel
         redis_password: throw-away-1-of-the-clients
         redis_sentinel_password: throw-away-2-of-the-clients
-        redis_config: {maxmemory: 64mb, maxmemory-policy: noeviction, appendonly: true}
+        redis_group_config: {maxmemory: 64mb, maxmemory-policy: noeviction, appendonly: true}
         redis_users:
           - {name: app, password: 'throw-away#3\of$the:clients@/?%41+&{für}'}
       hosts:
