@@ -1,7 +1,7 @@
 # An operator's own play, which has no application host.
 - name: Provision the queue servers
-  # A regular expression, because the linter's inventory lacks this group.
-  hosts: ~^queue$
+  # The linter's inventory has the group `cache`, but not `queue`.
+  hosts: redis:!cache
   become: true
   gather_facts: false
   roles:
