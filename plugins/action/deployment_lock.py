@@ -34,9 +34,19 @@ SKIPPED = {"changed": False, "skipped": True}
 
 
 class ActionModule(Action):
+    # A loop continues after a failed item, but a run that has lost one lease must not take the next from the winner.
+    # Each task has its own worker process, which runs all items.
+    _has_failed_item = False
+
     def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
-        if self._task.check_mode:
+        if self._task.check_mode or ActionModule._has_failed_item:
             return {**SKIPPED}
+        ActionModule._has_failed_item = True  # also if this item raises an exception
+        result = self._take_lease(args, task_vars)
+        ActionModule._has_failed_item = bool(result.get("failed"))
+        return result
+
+    def _take_lease(self, args: TaskData, task_vars: Variables) -> TaskData:
         self._vars, self._name = task_vars, args["name"]
         self._holder = locking.build_lock_holder_record(os.getppid(), " ".join(context.CLIARGS.get("args", ())))
         host = self._task.delegate_to or task_vars["inventory_hostname"]

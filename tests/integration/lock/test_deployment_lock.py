@@ -1,12 +1,15 @@
 """The deployment lock in real Ansible runs. Each member is a local directory, and h0 is unreachable."""
 
 import json
+import os
 import socket
 
 import faults
 import plays
 import pytest
 import yaml
+from ansible_collections.cistern.core.plugins.module_utils.host import lock as leases
+from ansible_collections.cistern.core.plugins.plugin_utils.common import locking
 from instances import ROOT
 from messages import Message, extract_messages
 from waiting import wait_for
@@ -61,3 +64,10 @@ def test_lock_of_a_killed_run_does_not_block_the_next_run(start, tmp_path):
     (tmp_path / "finish").touch()
     output = start("--limit", "h1").communicate(120)[0]
     assert "ok=2" in output and extract_messages(output) == [], output
+
+
+def test_refused_run_takes_no_further_lease(start, tmp_path):
+    leases.acquire_lease(f"{tmp_path}/h1/redis-cache", locking.build_lock_holder_record(os.getpid(), "other.yml"), 600)
+    output = start("--limit", "h1").communicate(120)[0]
+    assert Message("LOCK_HELD", "other.yml") in extract_messages(output)
+    assert not (tmp_path / "h2").exists()
