@@ -18,7 +18,7 @@ from pathlib import Path
 from unittest import mock
 
 import local_role
-from ansible_collections.cistern.core.plugins.module_utils.backup.__main__ import OPERATIONS
+from ansible_collections.cistern.core.plugins.module_utils.backup.main import OPERATIONS
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_backup import Backup
@@ -33,7 +33,7 @@ import json, os, pkgutil
 for name, value in json.loads(os.environ["OVERRIDES"]).items():
     module, attribute = name.rsplit(".", 1)
     setattr(pkgutil.resolve_name("{PLUGINS}.module_utils." + module), attribute, value)
-pkgutil.resolve_name("{PLUGINS}.module_utils.backup.__main__:main")()
+pkgutil.resolve_name("{PLUGINS}.module_utils.backup.main:main")()
 """
 
 

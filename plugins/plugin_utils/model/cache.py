@@ -305,7 +305,7 @@ class Services(Cache):
 
 
 def list_program_files() -> list[FileTemplate]:
-    return build_python_package_file_specs(PROGRAM_DIRECTORY, "cache", "__main__.py")
+    return build_python_package_file_specs(PROGRAM_DIRECTORY, "cache", "main.py")
 
 
 def _describe_job_config_file(path: str, template: str, mode: str, job: Job | MetricsJob | None) -> FileTemplate:

@@ -10,8 +10,8 @@ from pathlib import Path
 
 import fake_module
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.backup import __main__ as program
 from ansible_collections.cistern.core.plugins.module_utils.backup import job as jobs
+from ansible_collections.cistern.core.plugins.module_utils.backup import main as program
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed, NotReachable
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis.job import WORK_DIRS, Job, Run, State
 from ansible_collections.cistern.core.plugins.module_utils.host import records
@@ -36,9 +36,9 @@ def test_backup_job_files_can_be_imported_without_database_drivers(tmp_path):
         shutil.copy(file.source, file.path)
     loaded = (
         "import importlib, sys; sys.modules.update(redis=None, psycopg2=None, prometheus_client=None); "
-        "from cistern.backup import __main__; "
+        "from cistern.backup import main; "
         "[print(importlib.import_module(f'cistern.backup.{server}.{name}').main.__name__)"
-        " for server, operations in __main__.OPERATIONS.items() for name in operations.values()]"
+        " for server, operations in main.OPERATIONS.items() for name in operations.values()]"
     )
     found = subprocess.run([sys.executable, "-c", loaded], cwd=tmp_path, capture_output=True, text=True, check=False)
     assert found.stdout.split() == ["main"] * sum(map(len, program.OPERATIONS.values())), found.stderr
@@ -46,8 +46,8 @@ def test_backup_job_files_can_be_imported_without_database_drivers(tmp_path):
 
 @pytest.mark.parametrize("words", [[], ["redis"], ["redis", "destroy"], ["citus", "take"], ["take"]])
 def test_unknown_backup_operation_prints_usage(monkeypatch, words):
-    monkeypatch.setattr(sys, "argv", ["cistern.backup", *words])
-    with pytest.raises(SystemExit, match=r"cistern.backup redis init\|take\|.* citus stanza\|full"):
+    monkeypatch.setattr(sys, "argv", ["cistern.backup.main", *words])
+    with pytest.raises(SystemExit, match=r"cistern.backup.main redis init\|take\|.* citus stanza\|full"):
         program.main()
 
 

@@ -452,11 +452,11 @@ def test_scan_falls_back_to_plain_commands_if_scripts_are_denied(error):
 
 def test_cache_jobs_can_be_imported_without_redis_py(tmp_path):
     """Use only the files that are installed on a host."""
-    for file in build_python_package_file_specs(str(tmp_path / "cistern"), "cache", "__main__.py"):
+    for file in build_python_package_file_specs(str(tmp_path / "cistern"), "cache", "main.py"):
         Path(file.path).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(file.source, file.path)
     loaded = (
-        "import sys; sys.modules['redis'] = None; from cistern.cache import __main__; "
+        "import sys; sys.modules['redis'] = None; from cistern.cache import main; "
         "from cistern.redis import connection; "
         "print(connection.redis or connection.LIBRARY_MISSING)"
     )

@@ -1,4 +1,4 @@
-"""Entry point of the backup services: `python3 -m cistern.backup SERVER OPERATION`."""
+"""Entry point of the backup services: `python3 -m cistern.backup.main SERVER OPERATION`."""
 
 import importlib
 import sys
@@ -34,7 +34,7 @@ def main() -> None:
     server, operation = [*sys.argv[1:3], "", ""][:2]
     if operation not in OPERATIONS.get(server, {}):
         known = " or ".join(f"{server} {'|'.join(operations)}" for server, operations in OPERATIONS.items())
-        sys.exit(f"usage: python3 -m cistern.backup {known}")
+        sys.exit(f"usage: python3 -m cistern.backup.main {known}")
     package = f"{__package__}.{server}"
     from .job import run_operation_and_write_result
 

@@ -1,4 +1,4 @@
-"""Entry point of the cache services that systemd runs: `python3 -m cistern.cache OPERATION ...`."""
+"""Entry point of the cache services that systemd runs: `python3 -m cistern.cache.main OPERATION ...`."""
 
 import sys
 
@@ -15,7 +15,7 @@ def main() -> None:
     elif operation == "warm-watch":
         program.warm_cache_after_restart_or_failover()
     else:
-        sys.exit("usage: python3 -m cistern.cache warm|warm-watch|metrics ...")
+        sys.exit("usage: python3 -m cistern.cache.main warm|warm-watch|metrics ...")
 
 
 if __name__ == "__main__":
