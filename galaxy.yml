@@ -9,8 +9,8 @@ description: Provision and operate Redis (standalone, replication, Sentinel, Clu
 license_file: LICENSE
 tags: [redis, sentinel, postgresql, citus, cache, monitoring]
 dependencies:
-  community.crypto: '>=3.0.0'
-  community.postgresql: '>=4.0.0'
+  community.crypto: '>=2.17.1'
+  community.postgresql: '>=3.3.0'
 repository: https://github.com/cistern/core
 # Files that only a development checkout needs: tests, the lab, inventories and tools.
 build_ignore:

@@ -1,3 +1,3 @@
 ---
 # The oldest ansible-core version that is tested.
-requires_ansible: '>=2.19.0'
+requires_ansible: '>=2.16.0'

@@ -1,8 +1,8 @@
 """Ansible's default output, with each host's steps below its status line."""
 
-from ansible.executor.task_result import CallbackTaskResult
 from ansible.plugins.callback.default import CallbackModule as Default
 
+from ..plugin_utils.ansible_compat import unpack_callback_result
 from ..plugin_utils.common.action import format_task_result_lines
 
 DOCUMENTATION = r"""
@@ -24,14 +24,14 @@ class CallbackModule(Default):
     CALLBACK_TYPE = "stdout"
     CALLBACK_NAME = "cistern.core.steps"
 
-    def v2_runner_on_ok(self, result: CallbackTaskResult) -> None:
+    def v2_runner_on_ok(self, result: object) -> None:
         super().v2_runner_on_ok(result)
         self._display_reported_changes(result)
 
-    def v2_runner_item_on_ok(self, result: CallbackTaskResult) -> None:
+    def v2_runner_item_on_ok(self, result: object) -> None:
         super().v2_runner_item_on_ok(result)
         self._display_reported_changes(result)
 
-    def _display_reported_changes(self, result: CallbackTaskResult) -> None:
-        for line in format_task_result_lines(result.host.get_name(), result.result):
+    def _display_reported_changes(self, result: object) -> None:
+        for line in format_task_result_lines(*unpack_callback_result(result)):
             self._display.display(line)

@@ -1,36 +1,45 @@
-"""Every use of Ansible's internals in the collection. Review this file for each new ansible-core release."""
+"""Every use of Ansible's internals, and every difference between its versions. Review this file for each release.
+
+ansible-core 2.19 introduced data tagging: only strings that are tagged as trusted are templates, and templates keep
+their types. Earlier versions evaluate every string that is not marked unsafe, and most string operations in Python drop
+that mark. They mark the results of actions and lookups themselves; other text needs mark_as_literal().
+
+Unsupported versions must be able to import this file, so that require_supported_ansible() reports the only error.
+"""
 
 from __future__ import annotations
 
 import functools
 import os
+import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from typing import Any
+from typing import Any, NamedTuple, TypeVar
 
+import jinja2
 from ansible import constants, release
-from ansible.errors import AnsibleError
+from ansible import template as templating
+from ansible.errors import AnsibleError, AnsibleOptionsError, AnsibleUndefinedVariable
+from ansible.parsing import vault
 from ansible.parsing.dataloader import DataLoader
-from ansible.parsing.vault import VaultLib
 from ansible.plugins.action import ActionBase
+from ansible.plugins.loader import filter_loader, test_loader
+from ansible.template import Templar
+from ansible.vars.plugins import get_vars_from_inventory_sources, get_vars_from_path
 
-MINIMUM_VERSION = (2, 19)
+VERSION = tuple(int(part) for part in release.__version__.split(".")[:2])
+HAS_DATA_TAGGING = VERSION >= (2, 19)
 
-if tuple(int(part) for part in release.__version__.split(".")[:2]) < MINIMUM_VERSION:
-    raise AnsibleError(
-        f"[ANSIBLE_VERSION_UNSUPPORTED] cistern.core requires ansible-core {'.'.join(map(str, MINIMUM_VERSION))} or "
-        f"later, and this is {release.__version__}. Upgrade with: pip install --upgrade ansible-core"
-    )
-
-from ansible._internal._task import TaskContext  # noqa: E402 - missing in unsupported versions
-from ansible._internal._templating._engine import TemplateMode  # noqa: E402 - see above
-from ansible.parsing.vault import VaultSecretsContext  # noqa: E402 - see above
-from ansible.plugins.loader import filter_loader, test_loader  # noqa: E402 - see above
-from ansible.template import Templar, trust_as_template  # noqa: E402 - see above
-from ansible.vars.plugins import get_vars_from_inventory_sources, get_vars_from_path  # noqa: E402 - see above
+if HAS_DATA_TAGGING:
+    from ansible._internal._task import TaskContext
+    from ansible._internal._templating._engine import TemplateMode
+else:
+    from ansible.executor.process import worker
+    from ansible.parsing.yaml.objects import AnsibleVaultEncryptedUnicode
+    from ansible.utils.unsafe_proxy import AnsibleUnsafe, wrap_var
 
 try:
     from ansible._internal._datatag._tags import Origin
-except ImportError:  # Messages then lack file names and line numbers.
+except ImportError:
     Origin = None
 
 # Ansible's untyped data: a task's variables and arguments, and the result that an action returns.
@@ -38,15 +47,91 @@ Variables = Mapping[str, Any]
 TaskData = dict[str, Any]
 # One variable before its type has been checked.
 Unchecked = Any
+T = TypeVar("T")
 
-__all__ = [
-    "TaskVariableSource",
-    "format_source_location",
-    "get_source_position",
-    "get_vault",
-    "preload_jinja_plugins",
-    "trust_as_template",
-]
+_TEMPLATE_FILE_OPTIONS = {"escape_backslashes": False, "overrides": {"trim_blocks": True, "newline_sequence": "\n"}}
+_UNDEFINED_REASON = re.compile(r"'\w+' is undefined|'?[\w.]+ object'? has no (?:attribute '[^']*'|element \d+)")
+
+
+def require_supported_ansible() -> None:
+    """Raise AnsibleOptionsError, which Ansible does not reword in a lookup, if the roles cannot run safely."""
+    if VERSION < (2, 16):
+        raise AnsibleOptionsError(
+            f"[ANSIBLE_VERSION_UNSUPPORTED] cistern.core requires ansible-core 2.16 or later, and this is "
+            f"{release.__version__}. Install a newer one with: sudo apt install python3-venv && "
+            "python3 -m venv ~/ansible && . ~/ansible/bin/activate && pip install --upgrade ansible"
+        )
+    if not HAS_DATA_TAGGING and constants.DEFAULT_ALLOW_UNSAFE_LOOKUPS:
+        raise AnsibleOptionsError(
+            f"[ANSIBLE_SETTING_UNSAFE] With allow_unsafe_lookups, ansible-core {release.__version__} could evaluate "
+            "text from the servers as a template. Remove that setting from ansible.cfg"
+        )
+
+
+def trust_as_template(text: str) -> str:
+    """Return text of the collection or the operator in the form that Ansible evaluates."""
+    return templating.trust_as_template(text) if HAS_DATA_TAGGING else text
+
+
+def is_trusted_as_template(value: object) -> bool:
+    """Whether `value` is a string whose Jinja expressions Ansible would evaluate."""
+    if HAS_DATA_TAGGING:
+        return templating.is_trusted_as_template(value)
+    return isinstance(value, str) and not isinstance(value, AnsibleUnsafe)
+
+
+def mark_as_literal(data: T) -> T:
+    """Return plain data that Python code has built, in a form whose strings Ansible does not evaluate."""
+    return data if HAS_DATA_TAGGING else wrap_var(data)
+
+
+def is_converted_by_templates(value: object) -> bool:
+    """Whether `value` is a string, such as "[1,2]", that "{{ value }}" would turn into another type."""
+    if HAS_DATA_TAGGING or not isinstance(value, str):
+        return False
+    is_native = constants.DEFAULT_JINJA2_NATIVE
+    environment = templating.AnsibleNativeEnvironment if is_native else templating.AnsibleEnvironment
+    try:
+        return not isinstance(environment.concat([str.__str__(value)]), str)
+    except TypeError:  # "{{1}}" is a set of sets.
+        return True
+
+
+def read_text_file(loader: DataLoader, path: str) -> str:
+    """Return the content of a file on the controller, without vault encryption."""
+    if HAS_DATA_TAGGING:
+        return loader.get_text_file_contents(path)
+    return loader._get_file_contents(path)[0].decode("utf-8", "surrogateescape")
+
+
+def create_template_renderer(templar: Templar, search_path: list[str]) -> Callable[[str, Variables], str]:
+    """Return a function that renders (the text of a template file, variables) as the template module does."""
+    if HAS_DATA_TAGGING:
+        own = templar.copy_with_new_env(searchpath=search_path)
+        options = _TEMPLATE_FILE_OPTIONS
+    else:
+        own = _create_untagged_templar(templar, templating.AnsibleEnvironment, searchpath=search_path)
+        options = {**_TEMPLATE_FILE_OPTIONS, "convert_data": False}
+
+    def render(text: str, variables: Variables) -> str:
+        own.available_variables = variables
+        return mark_as_literal(own.template(trust_as_template(text), **options))
+
+    return render
+
+
+def look_up_template(templar: Templar, name: str, search_path: list[str], literals: Variables) -> str:
+    """Return the result of the `template` lookup, with `literals` added to the variables. Raises AnsibleError."""
+    own = mark_as_literal({"ansible_search_path": search_path, "__name": name, "__vars": literals})
+    variables = {**templar.available_variables, **own}
+    options = "" if HAS_DATA_TAGGING else ", convert_data=false"
+    text = f"{{{{ lookup('ansible.builtin.template', __name, template_vars=__vars{options}) }}}}"
+    return str(_create_evaluators(templar).create(variables)(trust_as_template(text)) or "")
+
+
+def unpack_callback_result(result: Any) -> tuple[str, Variables]:
+    """Return the host's name and the task's result from the argument of a callback."""
+    return (result.host.get_name(), result.result) if HAS_DATA_TAGGING else (result._host.get_name(), result._result)
 
 
 def preload_jinja_plugins() -> None:
@@ -55,22 +140,36 @@ def preload_jinja_plugins() -> None:
     test_loader.get("match")
 
 
-def get_vault(loader: DataLoader) -> VaultLib:
+def get_vault(loader: DataLoader) -> vault.VaultLib:
     """Return the VaultLib of a DataLoader. Its `secrets` are the run's Vault passwords, and the first one encrypts."""
     return loader._vault
 
 
 def decrypt_vault(data: bytes) -> bytes | None:
     """Return the plain content of a vault-encrypted file, or None if the run has no password for it."""
-    context = VaultSecretsContext.current(optional=True)
     try:
-        return VaultLib(context.secrets).decrypt(data) if context else None
+        if not HAS_DATA_TAGGING:
+            return get_vault(worker.current_worker._loader).decrypt(data) if worker.current_worker else None
+        context = vault.VaultSecretsContext.current(optional=True)
+        return vault.VaultLib(context.secrets).decrypt(data) if context else None
     except AnsibleError:
         return None
 
 
+class _UntaggedOrigin(NamedTuple):
+    path: str
+    line_num: int
+    col_num: int
+
+
 def _get_origin(value: object) -> Any:
-    """Return a value's origin tag, or None if it has none or if this release of Ansible stores origins differently."""
+    """Return a value's origin, or None if it has none or if this release of Ansible stores origins differently.
+
+    Without data tagging, only the strings, lists and dictionaries of YAML files have an origin.
+    """
+    if not HAS_DATA_TAGGING:
+        path, line, column = getattr(value, "ansible_pos", ("", 0, 0))
+        return _UntaggedOrigin(path=path, line_num=line, col_num=column) if os.path.isabs(path or "") else None
     try:
         tag = Origin.get_tag(value)
         return tag if all(hasattr(tag, name) for name in ("path", "line_num", "col_num", "description")) else None
@@ -115,6 +214,14 @@ def forget_remote_temporary_directory(action: ActionBase) -> None:
     action._connection._shell.tmpdir = None
 
 
+def _get_running_task() -> Any:
+    """Return the task of this worker process, or None in Ansible's main process."""
+    if not HAS_DATA_TAGGING:
+        return worker.current_worker._task if worker.current_worker else None
+    context = TaskContext.current(optional=True)
+    return context.task if context else None
+
+
 class TaskVariableSource:
     """Unevaluated variables of any host, as the running task would receive them on that host.
 
@@ -123,11 +230,11 @@ class TaskVariableSource:
     """
 
     def __init__(self, templar: Templar, task_vars: Variables) -> None:
-        self.current, self._templar = task_vars, templar
-        self._compiled: dict[tuple[object, ...], object] = {}
+        require_supported_ansible()
+        self.current = task_vars
+        self._evaluators = _create_evaluators(templar)
         self._manager = task_vars["hostvars"]._variable_manager
-        context = TaskContext.current(optional=True)
-        self._task = context.task if context else None
+        self._task = _get_running_task()
         self._play = self._task.get_play() if self._task else None
 
     @property
@@ -187,12 +294,27 @@ class TaskVariableSource:
     def read_file(self, path: str) -> str:
         """Read a file on the controller as the `file` lookup does, including vault decryption. Raises AnsibleError."""
         variables = {"path": path, "ansible_search_path": self.current.get("ansible_search_path", [])}
-        return self.create_template_evaluator(variables)(
+        return self.create_template_evaluator(mark_as_literal(variables))(
             trust_as_template("{{ lookup('ansible.builtin.file', path) }}")
         )
 
     def create_template_evaluator(self, variables: Variables) -> Callable[[object], Any]:
         """Return a function that evaluates the templates in a value and decrypts vault strings."""
+        return self._evaluators.create(variables)
+
+
+def _create_evaluators(templar: Templar) -> _TaggedEvaluators | _UntaggedEvaluators:
+    return _TaggedEvaluators(templar) if HAS_DATA_TAGGING else _UntaggedEvaluators(templar)
+
+
+class _TaggedEvaluators:
+    """Evaluates the variables of several hosts, from ansible-core 2.19."""
+
+    def __init__(self, templar: Templar) -> None:
+        self._templar = templar
+        self._compiled: dict[tuple[object, ...], object] = {}
+
+    def create(self, variables: Variables) -> Callable[[object], Any]:
         engine = self._templar.copy_with_new_env(available_variables=variables)._engine
         if hasattr(engine, "_compile_template"):
             engine._compile_template = functools.partial(self._compile_once, engine._compile_template)
@@ -205,3 +327,71 @@ class TaskVariableSource:
         if key not in self._compiled:
             self._compiled[key] = compile_template(template, options)
         return self._compiled[key]
+
+
+class _UntaggedEvaluators:
+    """Evaluates the variables of several hosts before ansible-core 2.19, with the types that later versions return."""
+
+    def __init__(self, templar: Templar) -> None:
+        class Environment(templating.AnsibleEnvironment):
+            concat = staticmethod(_join_template_output)
+            from_string = functools.cache(templating.AnsibleEnvironment.from_string)
+
+        # Jinja converts constant expressions to text, unless `finalize` needs the context.
+        finalize = jinja2.pass_context(lambda _context, value: _finalize(value))
+        self._templar = _create_untagged_templar(templar, Environment, finalize=finalize)
+
+    def create(self, variables: Variables) -> Callable[[object], Any]:
+        return functools.partial(self._evaluate, variables)
+
+    def _evaluate(self, variables: Variables, value: object) -> Any:
+        self._templar.available_variables = variables
+        try:
+            return _decrypt_strings(self._templar.template(value, fail_on_undefined=True))
+        except Exception as error:  # noqa: BLE001 - these versions pass on whatever an expression raises
+            reason = _describe_root_cause(error)
+        raise AnsibleError(reason)
+
+
+def _create_untagged_templar(templar: Templar, environment: type, **options: object) -> Templar:
+    """Return a new Templar. A copy would share the original's search path, and run lookups with its variables."""
+    own = Templar(loader=templar._loader)
+    options = {"finalize": templating._ansible_finalize, **options}
+    own.environment = own.copy_with_new_env(environment_class=environment, **options).environment
+    own.jinja2_native = False
+    return own
+
+
+class _Null(str):
+    """An expression that evaluated to None, which is empty within text."""
+
+
+def _finalize(value: object) -> object:
+    return _Null() if value is None else templating._ansible_finalize(value)
+
+
+def _join_template_output(output: Iterable[object]) -> object:
+    """Keep the type of a single expression. Ansible would convert 1 to "1", and the string "[1]" to a list."""
+    parts = list(output)
+    if len(parts) != 1:
+        return templating.AnsibleEnvironment.concat(parts)
+    return None if isinstance(parts[0], _Null) else _decrypt_strings(parts[0])
+
+
+def _decrypt_strings(value: Any) -> Any:
+    if isinstance(value, AnsibleVaultEncryptedUnicode):
+        return wrap_var(value.data)
+    if isinstance(value, dict):
+        return {key: _decrypt_strings(each) for key, each in value.items()}
+    return [_decrypt_strings(each) for each in value] if isinstance(value, (list, tuple)) else value
+
+
+def _describe_root_cause(error: BaseException) -> str:
+    """Return why a template failed. Ansible's message also quotes each variable involved, with any secrets in it."""
+    while error.__context__ and isinstance(error, AnsibleError):
+        error = error.__context__
+    if isinstance(error, jinja2.TemplateSyntaxError):
+        return f"Syntax error in template: {error.message}"
+    if isinstance(error, (jinja2.UndefinedError, AnsibleUndefinedVariable)):
+        return ["a variable is undefined", *_UNDEFINED_REASON.findall(str(error))][-1]
+    return str(error) or type(error).__name__

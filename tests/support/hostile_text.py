@@ -3,7 +3,8 @@
 import re
 
 from ansible.parsing.dataloader import DataLoader
-from ansible.template import Templar, trust_as_template
+from ansible.template import Templar
+from any_ansible import trust_as_template
 from hypothesis import strategies as st
 
 MARKER = "zqzq"

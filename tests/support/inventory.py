@@ -13,9 +13,10 @@ from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import FileVaultSecret
 from ansible.plugins.loader import init_plugin_loader
-from ansible.template import Templar, trust_as_template
+from ansible.template import Templar
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
+from any_ansible import trust_as_template
 
 ROOT = Path(__file__).resolve().parents[2]
 # Each host has one shared SSH connection per session. Control socket paths must be short.

@@ -18,8 +18,8 @@ from pathlib import Path
 from unittest import mock
 
 from ansible.module_utils.basic import AnsibleModule
-from ansible.module_utils.testing import patch_module_args
 from ansible_collections.cistern.core.plugins.module_utils.host.files import File
+from any_ansible import patch_module_args
 from local_services import ServiceManager, find_program
 
 PLUGINS = "ansible_collections.cistern.core.plugins"

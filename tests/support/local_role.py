@@ -13,7 +13,7 @@ from ansible.errors import AnsibleError
 from ansible.plugins.filter import core as core_filters
 from ansible.plugins.filter import mathstuff
 from ansible.plugins.test import core as core_tests
-from ansible.template import is_trusted_as_template
+from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import is_trusted_as_template
 from ansible_collections.cistern.core.plugins.plugin_utils.common import hostvars, role_files
 from local_host import PLUGINS
 

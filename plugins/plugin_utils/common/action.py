@@ -18,7 +18,7 @@ from ansible.plugins.action import ActionBase
 from ...module_utils.host import fs
 from ...module_utils.host.findings import strip_code
 from ...module_utils.host.quoting import escape_unprintable
-from ..ansible_compat import TaskData, Unchecked, Variables
+from ..ansible_compat import TaskData, Unchecked, Variables, require_supported_ansible
 from .results import list_reported_notes
 
 PROGRESS_INTERVAL_SECONDS = 20
@@ -65,6 +65,7 @@ class Action(ActionBase):
     """
 
     def run(self, tmp: None = None, task_vars: Unchecked = None) -> TaskData:
+        require_supported_ansible()
         # This worker is a fork of Ansible's main process. Each full garbage collection would copy the inherited heap.
         gc.freeze()
         super().run(tmp, task_vars)

@@ -147,12 +147,11 @@ def _check_certificate(
                 f"Move it to {key_path.name}",
             )
         )
-    if leaf.not_valid_before_utc > datetime.datetime.now(datetime.timezone.utc):
-        yield Finding(
-            "TLS_CERT_NOT_YET_VALID", f"is not valid before {leaf.not_valid_before_utc:%Y-%m-%d}", "Use a valid one"
-        )
-    if leaf.not_valid_after_utc < datetime.datetime.now(datetime.timezone.utc):
-        yield Finding("TLS_CERT_EXPIRED", f"expired on {leaf.not_valid_after_utc:%Y-%m-%d}", "Renew it")
+    start, end = _get_validity(leaf)
+    if start > datetime.datetime.now(datetime.timezone.utc):
+        yield Finding("TLS_CERT_NOT_YET_VALID", f"is not valid before {start:%Y-%m-%d}", "Use a valid one")
+    if end < datetime.datetime.now(datetime.timezone.utc):
+        yield Finding("TLS_CERT_EXPIRED", f"expired on {end:%Y-%m-%d}", "Renew it")
     if not _is_trusted_chain([leaf, *intermediates], trusted):
         yield (
             Finding(
@@ -185,6 +184,14 @@ def _check_certificate(
                 "Reissue it with the extended key usage clientAuth as well",
             )
         )
+
+
+def _get_validity(certificate: x509.Certificate) -> tuple[datetime.datetime, datetime.datetime]:
+    if hasattr(certificate, "not_valid_before_utc"):
+        return certificate.not_valid_before_utc, certificate.not_valid_after_utc
+    # Ubuntu 24.04 has cryptography 41, which returns UTC without a time zone.
+    utc = datetime.timezone.utc
+    return certificate.not_valid_before.replace(tzinfo=utc), certificate.not_valid_after.replace(tzinfo=utc)
 
 
 def _is_trusted_chain(chain: list[x509.Certificate], trusted: list[x509.Certificate]) -> bool:

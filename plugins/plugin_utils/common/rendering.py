@@ -2,19 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+import functools
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 
 from ansible.plugins.action import ActionBase
-from ansible.template import Templar
 
 from ...module_utils.host.files import File
-from ..ansible_compat import TaskData, Variables, trust_as_template
+from ..ansible_compat import TaskData, Variables, create_template_renderer, mark_as_literal, read_text_file
 from .hostvars import DEFAULTS
 from .role_files import ROLES
 
 SHARED = ROLES.parent / "templates"
-OVERRIDES = {"trim_blocks": True, "newline_sequence": "\n"}
 
 
 @dataclass(frozen=True)
@@ -34,16 +33,15 @@ def render_file_templates(
     action: ActionBase, task_vars: Variables, files: Iterable[Variables], role: str | None = None
 ) -> list[TaskData]:
     """Convert the FileTemplates in a task's arguments into Files. `role` defaults to the task's role."""
-    templars: dict[str, Templar] = {}
+
+    @functools.cache  # a new environment has to look up every filter again
+    def create_renderer(directory: str) -> Callable[[str, Variables], str]:
+        return create_template_renderer(action._templar, [directory, str(SHARED)])
 
     def render_template(path: str, own: Variables) -> str:
         source = _find_role_file(action, "templates", path, role)
-        directory = source.removesuffix(path)
-        if directory not in templars:  # a new environment has to look up every filter again
-            templars[directory] = action._templar.copy_with_new_env(searchpath=[directory, str(SHARED)])
-        templars[directory].available_variables = {**DEFAULTS, **task_vars, **own}
-        text = trust_as_template(action._loader.get_text_file_contents(source))
-        return templars[directory].template(text, escape_backslashes=False, overrides=OVERRIDES)
+        render = create_renderer(source.removesuffix(path))
+        return render(read_text_file(action._loader, source), {**DEFAULTS, **task_vars, **mark_as_literal(own)})
 
     results = [dict(file) for file in files]
     for file in results:
@@ -53,7 +51,7 @@ def render_file_templates(
         elif template:
             file["content"] = render_template(template, own)
         elif source:
-            file["content"] = action._loader.get_text_file_contents(_find_role_file(action, "files", source, role))
+            file["content"] = read_text_file(action._loader, _find_role_file(action, "files", source, role))
         if file.pop("secret", False) and file.get("content") is not None:
             file["secret_content"] = file.pop("content")
     return results

@@ -16,7 +16,7 @@ from ...module_utils.redis.adoption.state import HostInspection, InspectedInstan
 from ...module_utils.redis.cluster.placement import compute_primary_count
 from ...module_utils.redis.sentinel import conf
 from ...module_utils.redis.topology import normalize_endpoint
-from ..ansible_compat import TaskData, TaskVariableSource, Variables
+from ..ansible_compat import TaskData, TaskVariableSource, Variables, mark_as_literal
 from ..common.hostvars import GROUPS, HostVariables, Inventory
 from ..common.validation import MIN_PASSWORD_LENGTH
 from . import check, conf_syntax, schema
@@ -73,7 +73,8 @@ class _AdoptedInventory(Inventory):
         self._adopted = adopted
 
     def __getitem__(self, name: str) -> HostVariables:
-        return HostVariables(self, name, {**self._adopted.hosts[name], "inventory_hostname": name, "playbook_dir": "/"})
+        values = mark_as_literal(self._adopted.hosts[name])  # The servers' clients can choose these.
+        return HostVariables(self, name, {**values, "inventory_hostname": name, "playbook_dir": "/"})
 
     @cached_property
     def groups(self) -> dict[str, list[str]]:

@@ -13,13 +13,12 @@ from collections.abc import Callable, Collection, Iterable, Mapping
 import yaml
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
-from ansible.template import is_trusted_as_template
 
 from ...module_utils.host import secrets
 from ...module_utils.host.errors import Refused
 from ...module_utils.host.findings import Finding
 from ...module_utils.host.quoting import escape_unprintable, has_template_marker
-from ..ansible_compat import TaskData, Unchecked, Variables, trust_as_template
+from ..ansible_compat import TaskData, Unchecked, Variables, is_trusted_as_template, trust_as_template
 from .adoption import Adopted
 
 HOSTS_FILE, VAULT_FILE = "hosts.yml", "group_vars/all/vault.yml"

@@ -11,7 +11,7 @@ from ansible.plugins.action import ActionBase
 from ...module_utils.host import secrets
 from ...module_utils.host.findings import Finding
 from ...module_utils.redis import configuration, data_files
-from ..ansible_compat import Variables, trust_as_template
+from ..ansible_compat import Variables, look_up_template
 from ..common.role_files import ROLES
 from . import directives, schema, tls
 from .conf_syntax import Directives
@@ -51,10 +51,7 @@ def render_template(action: ActionBase, name: str, template_vars: Variables) -> 
     role = ROLES / "redis"
     paths = [path for path in action._task.get_search_path() if not Path(path).resolve().is_relative_to(role)]
     search_path = [*paths, action._loader.get_basedir(), str(role)]
-    own = {"ansible_search_path": search_path, "__name": name, "__vars": template_vars}
-    templar = action._templar.copy_with_new_env(available_variables={**action._templar.available_variables, **own})
-    expression = trust_as_template("lookup('ansible.builtin.template', __name, template_vars=__vars)")
-    return str(templar.evaluate_expression(expression) or "")
+    return look_up_template(action._templar, name, search_path, template_vars)
 
 
 def find_rendered_conf_errors(text: str, settings: Directives, baseline: Collection[str]) -> list[Finding]:

@@ -4,7 +4,7 @@ galaxy_info:
   author: Cistern
   description: One node of a Citus cluster on an Ubuntu or Debian host
   license: Apache-2.0
-  min_ansible_version: '2.19'
+  min_ansible_version: '2.16'
   platforms:
     - {name: Ubuntu, versions: [jammy, noble]}
     - {name: Debian, versions: [bullseye, bookworm, trixie]}

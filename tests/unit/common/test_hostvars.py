@@ -5,7 +5,8 @@ from dataclasses import dataclass
 import pytest
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
-from ansible.template import Templar, trust_as_template
+from ansible.template import Templar
+from any_ansible import trust_as_template
 from local_role import resolve_host_variables
 from messages import Message
 

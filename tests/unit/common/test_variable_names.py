@@ -1,9 +1,9 @@
 """Variables of other roles are ignored, and likely mistakes are rejected."""
 
 import pytest
-from ansible.template import trust_as_template
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files, validation, variable_names
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives, schema
+from any_ansible import trust_as_template
 from local_role import resolve_host_variables
 from messages import Message
 

@@ -15,11 +15,11 @@ from urllib.parse import quote, quote_plus
 import pytest
 import yaml
 from ansible.module_utils import basic
-from ansible.module_utils.testing import patch_module_args
 from ansible_collections.cistern.core.plugins.module_utils.host import module as base
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import conf_syntax
+from any_ansible import patch_module_args
 from messages import Message
 
 PLUGINS = Path(__file__).parents[3] / "plugins"
