@@ -198,7 +198,7 @@ def _has_literal_text(text: str) -> bool:
 def find_public_codes() -> dict[str, list[Text]]:
     """Return the messages of each error, warning and health finding, sorted by code."""
     pairs = [pair for path in sorted(ROOT.glob("plugins/**/*.py")) for pair in _read_python(path.read_text("utf-8"))]
-    for path in sorted([*ROOT.glob("roles/*/tasks/*.yml"), *ROOT.glob("playbooks/*.yml")]):
+    for path in sorted([*ROOT.glob("roles/*/tasks/**/*.yml"), *ROOT.glob("playbooks/*.yml")]):
         pairs += _read_tasks(yaml.safe_load(path.read_text("utf-8")))
     for path in sorted(ROOT.glob("roles/*/files/**/*.py")):
         pairs += _read_script(path.read_text("utf-8"))

@@ -2,16 +2,26 @@
 
 from __future__ import annotations
 
+from ..module_utils.host import records
 from ..module_utils.host.findings import Finding
+from ..plugin_utils.ansible_compat import TaskData, Variables
+from ..plugin_utils.common import hostvars
 from ..plugin_utils.common.check import InventoryCheck
 from ..plugin_utils.firewall import port_rules, spec
-from ..plugin_utils.model import firewall  # noqa: F401 - compiled before forking
+from ..plugin_utils.model import firewall
 
 
 class ActionModule(InventoryCheck):
     """Validates the firewall variables and returns the ports to protect on each machine, regardless of --limit."""
 
     ROLE = "firewall"
+
+    def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
+        if args.get("optional"):
+            variables = hostvars.resolve_host_variables(self._templar, task_vars, self.ROLE)
+            if "__cistern_in_site" in variables or not firewall.is_firewall_variable_set(variables):
+                return {"changed": False, **records.dump(spec.FirewallCheck(machines={}))}
+        return super().execute(args, task_vars)
 
     def validate(self) -> list[Finding]:
         self._hosts = spec.read_hosts(self.inventory)

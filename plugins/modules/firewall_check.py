@@ -10,7 +10,11 @@ description:
   - Covers all Redis, Sentinel, Citus and application hosts, regardless of C(--limit).
 author: Cistern (@cistern)
 version_added: 1.0.0
-options: {}
+options:
+  optional:
+    description: Return no machines if no server sets C(cistern_firewall), and within C(cistern.core.site).
+    type: bool
+    default: false
 """
 EXAMPLES = r"""
 - name: Validate the firewall variables

@@ -154,7 +154,7 @@ class BackupJobs:
     def restore(self, backup="latest", check=False, listings=None, **request):
         """Run the redis_restore module. `request` contains role variables such as redis_restore_families."""
         variables = self.instance.role_variables(**request, redis_restore_to=backup)
-        [task] = role_files.read_role_file("redis", "tasks/restore_module.yml")
+        [task] = role_files.read_role_file("redis", "tasks/operations/restore_module.yml")
         private = {
             "__redis_restore": records.dump(Backup(variables).build_restore_task_options()),
             "__redis_restore_listings": listings,

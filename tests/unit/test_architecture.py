@@ -183,7 +183,7 @@ def test_data_is_not_typed_by_assertion():
 
 def test_only_results_names_registers():
     tasks = "".join(
-        path.read_text("utf-8") for path in [*ROOT.glob("roles/*/tasks/*.yml"), *ROOT.glob("playbooks/*.yml")]
+        path.read_text("utf-8") for path in [*ROOT.glob("roles/*/tasks/**/*.yml"), *ROOT.glob("playbooks/*.yml")]
     )
     registers = "|".join(set(re.findall(r"register: (\w+)", tasks)))
     # hostvars.py rejects facts whose names start with __observed.

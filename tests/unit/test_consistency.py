@@ -131,7 +131,7 @@ def test_every_role_has_a_variable_reference_page(role):
 TYPES = {name: option["type"] for options in OPTIONS.values() for name, option in options.items()}
 READERS = [
     path
-    for pattern in ("roles/*/tasks/*.yml", "roles/*/vars/**/*.yml", "roles/*/templates/**/*.j2", "playbooks/*.yml")
+    for pattern in ("roles/*/tasks/**/*.yml", "roles/*/vars/**/*.yml", "roles/*/templates/**/*.j2", "playbooks/*.yml")
     for path in sorted(ROOT.glob(pattern))
 ]
 # A number that is only printed may be a string. One that is compared or computed with must be cast.
@@ -177,7 +177,7 @@ def role_of(template):
 @pytest.mark.parametrize("path", TEMPLATES, ids=relative_path)
 def test_every_template_is_used(path):
     role = role_of(path)
-    sources = [*role.glob("tasks/*.yml"), *ROOT.glob(f"plugins/plugin_utils/model/{role.name}*.py")]
+    sources = [*role.glob("tasks/**/*.yml"), *ROOT.glob(f"plugins/plugin_utils/model/{role.name}*.py")]
     # The models compose the directories, and sometimes the extension, so only the file name is searched for.
     name = re.compile(rf"""["/ ]({re.escape(path.stem)}(\.j2)?|{re.escape(Path(path.stem).stem)}(?="))["\n]""")
     assert any(name.search(source.read_text(encoding="utf-8")) for source in sources)
@@ -308,7 +308,7 @@ def find_mappings(data):
 
 def test_tasks_that_become_an_unprivileged_user_enable_pipelining():
     """With the default ansible.cfg, they would fail on a host without the acl package."""
-    tasks = [each for path in ROOT.glob("roles/*/tasks/*.yml") for each in find_mappings(load(path))]
+    tasks = [each for path in ROOT.glob("roles/*/tasks/**/*.yml") for each in find_mappings(load(path))]
     unprivileged = [task for task in tasks if "become_user" in task]
     assert unprivileged and all(task.get("vars", {}).get("ansible_pipelining") for task in unprivileged)
 
@@ -331,7 +331,7 @@ def tags_below(data, directory):
             elif kind in ("import_tasks", "include_tasks"):
                 name = given if isinstance(given, str) else given["file"]
                 # Files included by a variable name only repeat the observation and have no tags.
-                yield from [] if "{{" in name else tags_below(load(directory / name), directory)
+                yield from [] if "{{" in name else tags_below(load(directory / name), (directory / name).parent)
             elif kind == "import_playbook":
                 yield from tags_below(load(directory / given), directory)
 

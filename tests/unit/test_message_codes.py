@@ -44,7 +44,7 @@ def failure_messages(tasks):
 
 
 def test_hard_coded_failure_messages_in_tasks_have_error_codes():
-    paths = [*ROOT.glob("roles/*/tasks/*.yml"), *ROOT.glob("playbooks/*.yml")]
+    paths = [*ROOT.glob("roles/*/tasks/**/*.yml"), *ROOT.glob("playbooks/*.yml")]
     messages = [text for path in paths for text in failure_messages(yaml.safe_load(path.read_text(encoding="utf-8")))]
     assert messages
     assert [text for text in messages if not CODE.search(text) and not text.startswith("{{")] == []

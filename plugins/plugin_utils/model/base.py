@@ -28,7 +28,8 @@ class Model:
     """
 
     def __init__(self, variables: HostVariables) -> None:
-        self.variables, self.host = variables, variables.name
+        self.variables = variables
+        self.host = variables.name
         self.inventory = variables.inventory
         self.results = self.inventory.results
 
@@ -67,8 +68,19 @@ def build_file_spec(
 ) -> FileTemplate:
     """Describe a file, or a directory if it has no template, source or content. The group defaults to the owner."""
     return FileTemplate(
-        *(path, owner, group or owner, mode, content, None, absent, needs_restart, needs_daemon_reload),
-        *(unless_container, template, vars or {}, source, secret),
+        path=path,
+        owner=owner,
+        group=group or owner,
+        mode=mode,
+        content=content,
+        absent=absent,
+        needs_restart=needs_restart,
+        needs_daemon_reload=needs_daemon_reload,
+        unless_container=unless_container,
+        template=template,
+        vars=vars or {},
+        source=source,
+        secret=secret,
     )
 
 

@@ -115,7 +115,7 @@ def _build_host_inspection_options(variables: HostVariables) -> dict[str, object
     return {}
 
 
-def _is_firewall_variable_set(variables: HostVariables) -> bool:
+def is_firewall_variable_set(variables: HostVariables) -> bool:
     """Whether any server sets cistern_firewall, to true or false.
 
     Call it with run_once, because it may evaluate the variables of all servers.
@@ -126,7 +126,7 @@ def _is_firewall_variable_set(variables: HostVariables) -> bool:
 
 
 SPECS: dict[str, Callable[[HostVariables], object]] = {
-    "is_enabled": _is_firewall_variable_set,
+    "is_enabled": is_firewall_variable_set,
     "state": lambda variables: Firewall(variables).compute_task_conditions(),
     "refusal": lambda variables: Firewall(variables).find_missing_opt_in_error(),
     "election": lambda variables: Firewall(variables).elect_host_to_apply_rules(),

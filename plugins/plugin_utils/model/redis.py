@@ -22,15 +22,25 @@ from ..common.results import Register
 from ..redis import spec, upgrade
 from . import firewall
 from .redis_backup import Backup
-from .redis_instance import RedisHost, RedisInstance
+from .redis_instance import Outcome, RedisHost, RedisInstance
 from .redis_sentinel import Sentinel
 
 M = TypeVar("M", bound=RedisHost)
 
 
 @dataclass(frozen=True)
+class Preparation:
+    """The conditions of tasks/prepare.yml on one host."""
+
+    is_needed: bool
+    applies_firewall: bool
+    # Whether the host installs its packages before these tasks, because none of them must precede the installation.
+    installs_before: bool = False
+
+
+@dataclass(frozen=True)
 class Reach:
-    """The hosts that tasks/reach.yml contacts, and the reason why the operation cannot continue, or ""."""
+    """The hosts that operations/reach.yml contacts, and the reason why the operation cannot continue, or ""."""
 
     hosts: list[str]
     error: str
@@ -71,7 +81,7 @@ class SentinelRemoval:
 
 @dataclass(frozen=True)
 class RemovalTasks:
-    """The options and conditions of tasks/remove.yml on one host. A component is None unless the host loses it."""
+    """The options and conditions of operations/remove.yml on one host. A component is None unless the host loses it."""
 
     changes_cluster: bool
     verifies: bool
@@ -190,15 +200,35 @@ def _refuse_unreachable(hosts: list[str], reason: str) -> Finding:
     )
 
 
-def needs_preparation(variables: HostVariables) -> bool:
-    """Whether any task of tasks/prepare.yml may apply to this host."""
+def plan_preparation(variables: HostVariables) -> Preparation:
     instance = RedisInstance(variables)
-    return (
-        bool(instance.plan.upgrades)
+    checks_proxies = bool(variables.get("ansible_limit") and instance.check.proxied)
+    applies_firewall = any(instance.observed.needs_changes.get(part) for part in ("firewall", "firewall_left"))
+    if instance.host not in instance.selected.instances:
+        return Preparation(is_needed=checks_proxies or applies_firewall, applies_firewall=applies_firewall)
+    apt = instance.plan_instance_packages()
+    precedes_installation = (
+        checks_proxies or applies_firewall or bool(instance.plan.upgrades) or (apt.is_needed and apt.changes_repository)
+    )
+    follows_installation = (
+        (apt.is_needed and apt.needs_more_tasks)
         or instance.host in instance.selected.moved_primaries.values()
-        or instance.plan_instance_packages().is_needed
         or instance.plan_instance_certificates().is_needed
     )
+    return Preparation(
+        is_needed=precedes_installation or follows_installation,
+        applies_firewall=applies_firewall,
+        installs_before=apt.is_needed and not precedes_installation,
+    )
+
+
+def needs_verification(variables: HostVariables) -> bool:
+    """Whether any task of tasks/verify.yml may apply to this host. redis_config checks a standalone instance itself."""
+    host = RedisHost(variables)
+    if host.check.proxied and not variables.get("__cistern_updates_proxies") and host.host in host.selected.reached:
+        return True
+    configured = host.results.get(Register.REDIS_CONFIGURED, Outcome) or Outcome()
+    return host.host in host.selected.active and (bool(host.plan.upgrades) or not configured.available)
 
 
 def describe_switchover(variables: HostVariables) -> Switchover:
@@ -325,7 +355,8 @@ SPECS: dict[str, Callable[[HostVariables], object]] = {
     "locks": list_required_deployment_locks,
     "server": _bind(RedisInstance, RedisInstance.build_connection_args),
     "instance": _bind(RedisInstance, RedisInstance.describe_desired_instance_state),
-    "needs_preparation": needs_preparation,
+    "preparation": plan_preparation,
+    "needs_verification": needs_verification,
     "packages": _bind(RedisInstance, RedisInstance.plan_instance_packages),
     "certificates": _bind(RedisInstance, RedisInstance.plan_instance_certificates),
     "rollout": _bind(RedisInstance, RedisInstance.plan_reconfiguration_and_restart),

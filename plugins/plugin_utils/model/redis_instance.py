@@ -57,7 +57,7 @@ class CertificateTasks:
 
 @dataclass(frozen=True)
 class PackageTasks:
-    """The input of tasks/packages*.yml."""
+    """The input of tasks/install.yml, repository.yml and packages_after.yml."""
 
     missing: list[str]
     wrongly_held: list[str]
@@ -71,11 +71,12 @@ class PackageTasks:
     files: list[FileTemplate]
     # A regular expression that matches a file of APT sources that lists the repository, or "".
     source_pattern: str
-    # The task file to include.
-    tasks: str
+    # Whether the repository, its key or the version pin differs.
+    changes_repository: bool
     disables_default_instance: bool
     needs_more_tasks: bool
     is_needed: bool = False
+    is_for_sentinel: bool = False
 
 
 @dataclass(frozen=True)
@@ -96,7 +97,7 @@ class Server:
 
 @dataclass(frozen=True)
 class Rollout:
-    """The conditions of tasks/converge.yml and tasks/settle.yml."""
+    """The conditions of tasks/configure.yml and tasks/replication.yml."""
 
     configures: bool
     settles: bool
@@ -128,6 +129,7 @@ class Outcome:
     phases: list[str] = field(default_factory=list)
     start_failed: bool = False
     awaits_replicas: bool = False
+    available: bool = False
 
 
 class RedisHost(Model):
@@ -201,7 +203,7 @@ class RedisHost(Model):
         return [name for name in self["ansible_play_hosts_all"] if name not in others and not self.is_unreachable(name)]
 
     def is_unreachable(self, host: str) -> bool:
-        """Whether an operation continues without this host, because tasks/reach.yml could not connect to it."""
+        """Whether an operation continues without this host, because operations/reach.yml could not connect to it."""
         return host not in self._playing and self.results.is_unreachable(Register.REDIS_REACHED, host)
 
     @cached_property
@@ -354,7 +356,9 @@ class RedisHost(Model):
         return packages.PackageRequirements(names, self.spec.version, self.spec.package_hold)
 
     def plan_package_installation(self, names: list[str], observed: RedisObservation) -> PackageTasks:
-        facts, server, source = observed.facts, self.flavor.server, self.describe_source(observed.facts.release)
+        facts = observed.facts
+        server = self.flavor.server
+        source = self.describe_source(facts.release)
         missing = packages.list_packages_to_install(names, facts.packages, self.spec.version)
         wrongly_held = packages.find_apt_hold_mismatches(facts.packages, self.spec.package_hold)
         is_pinned = self.spec.version != "" or self.spec.package_hold
@@ -368,7 +372,7 @@ class RedisHost(Model):
             source=source,
             files=self.apt_files,
             source_pattern=_build_source_pattern(source) if source else "",
-            tasks="packages_source.yml" if observed.differing_files else "packages.yml",
+            changes_repository=bool(observed.differing_files),
             disables_default_instance=server in missing and server not in facts.packages and not self.machine.unnamed,
             needs_more_tasks=bool(self["ansible_check_mode"] or is_pinned or wrongly_held or not self.machine.unnamed),
         )

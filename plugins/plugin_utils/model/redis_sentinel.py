@@ -160,7 +160,9 @@ class Sentinel(RedisHost):
 
     def plan_sentinel_packages(self) -> PackageTasks:
         tasks = self.plan_package_installation(self.package_names, self.latest)
-        installed, server = self.latest.facts.packages.get(self.flavor.sentinel), self.flavor.server
+        tasks = dataclasses.replace(tasks, is_for_sentinel=True)
+        installed = self.latest.facts.packages.get(self.flavor.sentinel)
+        server = self.flavor.server
         if not installed or self.spec.version:
             return tasks
         # The newest server package would upgrade the Sentinel, because both require redis-tools of their version.

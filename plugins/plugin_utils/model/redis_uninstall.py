@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from ...module_utils.redis import tls
 from ...module_utils.units.spec import UnitsSpec
 from ..common.results import Register
+from ..firewall.spec import FirewallCheck
 from ..redis import settings, spec
 from . import cache, monitoring
 from .base import build_file_spec
@@ -33,7 +34,7 @@ class Component:
 
 @dataclass(frozen=True)
 class UninstallTasks:
-    """The options and conditions of tasks/uninstall.yml on one host."""
+    """The options and conditions of operations/uninstall.yml on one host."""
 
     is_needed: bool
     # The hosts of the removed deployments that could not be contacted.
@@ -59,12 +60,12 @@ class Uninstall(RedisHost):
         if is_reachable and members[:1] == [self.host]:
             components += self._list_unused_exporters()
             components.append(Component("certificates and shared files", self._describe_file_removal(members)))
-        firewall = self.results.get_status(Register.FIREWALL_CHECK)
+        firewall = self.results.get(Register.FIREWALL_CHECK, FirewallCheck)
         return UninstallTasks(
             is_needed=not self.failed_hosts and (bool(members) or self.host in self.groups["monitoring"]),
             unreachable=unreachable,
             components=components,
-            updates_firewall=is_reachable and bool(firewall and firewall.succeeded and members),
+            updates_firewall=is_reachable and bool(firewall and firewall.machines and members),
             updates_monitoring=is_reachable and self.is_monitored,
         )
 

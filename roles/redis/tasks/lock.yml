@@ -9,8 +9,6 @@
   loop_control:
     loop_var: __redis_lock
     label: "{{ __redis_lock.name }}"
-    break_when: __redis_locked is failed
-  register: __redis_locked
   delegate_to: "{{ __redis_lock.host }}"
   run_once: true
   tags: [always]

@@ -1,5 +1,5 @@
 ---
-# Provisions a Redis instance with its Sentinel, backups and firewall rules, then checks the deployment's health.
+# The inspection selects the hosts that each later task applies to. ../vars/main/specs.yml describes the __redis_* variables.
 
 # This comes first because its action loads the role's Python code before Ansible forks the workers of later tasks.
 - name: Validate the variables
@@ -7,56 +7,60 @@
   tags: [always]
 
 - name: Validate the firewall variables
-  ansible.builtin.include_role: {name: firewall, tasks_from: validate, rolespec_validate: false, apply: {tags: [always]}}
-  when: not __cistern_in_site | default(false) and lookup('cistern.core.spec', 'firewall.is_enabled')
+  cistern.core.firewall_check:
+    optional: true
+  register: __firewall_check  # noqa: var-naming[no-role-prefix] - shared with the firewall role
   run_once: true
+  check_mode: false
   tags: [always]
 
 - name: Inspect the hosts and compare them with the variables
-  ansible.builtin.import_tasks: compare.yml
+  ansible.builtin.import_tasks: inspect.yml
   tags: [always]
 
-# A skipped task costs a process per host, and a meta task costs none. One host stays to report the result.
-- name: Skip hosts that need no changes
-  ansible.builtin.meta: end_role
-  when: inventory_hostname not in __redis_plan.selected.active + __redis_plan.selected.reached[-1:]
+- name: Prevent concurrent Cistern runs
+  ansible.builtin.import_tasks: lock.yml
+
+# If a backup or a new repository must come first, prepare.yml includes install.yml instead.
+- name: Install Redis
+  ansible.builtin.include_tasks: {file: install.yml, apply: {tags: [redis, redis_install]}}
+  vars: {__redis_apt: "{{ __redis_packages }}"}
+  when:
+    - inventory_hostname in __redis_plan.selected.instances
+    - __redis_preparation.installs_before
+  tags: [redis, redis_install]
+
+- name: Prepare the firewall, package versions and certificates
+  ansible.builtin.include_tasks: prepare.yml
+  when:
+    - inventory_hostname in __redis_plan.selected.active
+    - __redis_preparation.is_needed
   tags: [always]
 
-# --list-tags does not read included files. On the include itself, --skip-tags with one of these would skip everything.
-- name: Expose the tags of dynamically included tasks to --list-tags
-  ansible.builtin.meta: noop
-  tags: [redis, redis_install, redis_configure, redis_sentinel, redis_backup]
-
-- name: Check the proxies that --limit excludes
-  ansible.builtin.include_role:
-    name: proxy
-    tasks_from: guard
-    rolespec_validate: false
-    apply: {tags: [redis, redis_configure], any_errors_fatal: true}
-  vars:
-    __proxy_service: redis
-    __proxy_hosts: "{{ lookup('cistern.core.spec', 'proxy.excluded_hosts') }}"
-  when: __redis_plan.selected.active != [] and ansible_limit is defined and __proxy_hosts != []
-  run_once: true
+- name: Configure Redis
+  ansible.builtin.import_tasks: configure.yml
   tags: [redis, redis_configure]
 
-- name: Install and configure Redis on hosts that need changes
-  ansible.builtin.include_tasks: apply.yml
-  when: inventory_hostname in __redis_plan.selected.active
+- name: Set up replication and Sentinel, and restart if necessary
+  ansible.builtin.include_tasks: high_availability.yml
+  when:
+    - inventory_hostname in __redis_plan.selected.hosts
+    - inventory_hostname in __redis_plan.selected.sentinels or lookup('cistern.core.spec', 'redis.rollout').settles
   tags: [always]
 
-- name: Update the proxies of the application hosts
-  ansible.builtin.include_role:
-    name: proxy
-    tasks_from: follow
-    rolespec_validate: false
-    apply: {tags: [redis, redis_configure], any_errors_fatal: true}
-  vars:
-    __proxy_service: redis
-    __proxy_hosts: "{{ lookup('cistern.core.spec', 'proxy.included_hosts') }}"
-  when: not __cistern_updates_proxies | default(false) and __proxy_hosts != []
-  run_once: true
-  tags: [redis, redis_configure]
+- name: Configure the backups
+  ansible.builtin.include_tasks: {file: backup_jobs.yml, apply: {tags: [redis, redis_backup]}}
+  when:
+    - inventory_hostname in __redis_plan.selected.active and inventory_hostname in __redis_check.instances
+    - __redis_backup.is_needed
+  tags: [redis, redis_backup]
+
+- name: Verify the deployment and its proxies
+  ansible.builtin.include_tasks: verify.yml
+  when:
+    - inventory_hostname in __redis_plan.selected.active or __redis_check.proxied != []
+    - lookup('cistern.core.spec', 'redis.needs_verification')
+  tags: [always]
 
 - name: Report health problems and the run summary
   cistern.core.health:
@@ -65,3 +69,8 @@
   run_once: true
   check_mode: false
   tags: [always, health]
+
+# --list-tags does not read included files. On the include itself, --skip-tags redis_sentinel would also skip the restarts.
+- name: List the tag of the Sentinel tasks
+  ansible.builtin.meta: noop
+  tags: [redis_sentinel]

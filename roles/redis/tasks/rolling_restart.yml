@@ -1,25 +1,4 @@
 ---
-# The entry point of cistern.core.redis_restart: restarts every instance of the deployment in cistern_target.
-
-- name: Validate the variables and inspect the hosts
-  ansible.builtin.import_tasks: observe.yml
-  vars:
-    __cistern_operation: redis_restart
-  tags: [always]
-
-- name: Prevent concurrent Cistern runs
-  ansible.builtin.import_tasks: lock.yml
-  vars:
-    __redis_lock_targets: ["{{ cistern_target }}"]
-
-- name: Restart the instances of the deployment
-  ansible.builtin.import_tasks: restart.yml
-  vars:
-    __redis_forces_restart: true
-  tags: [redis, redis_restart]
-
-- name: Check the health of the deployment
-  ansible.builtin.import_tasks: health.yml
-  vars:
-    __redis_verifies: >-
-      {{ redis_deployment == cistern_target }}
+# An entry point. On ansible-core 2.16, tasks_from cannot name a file in a subdirectory.
+- name: Restart the deployment
+  ansible.builtin.import_tasks: operations/rolling_restart.yml

@@ -8,8 +8,8 @@
 
 # A machine with instances usually has the packages already.
 - name: Install the Sentinel packages
-  ansible.builtin.include_tasks: {file: "{{ __redis_sentinel_packages.tasks }}", apply: {tags: [redis, redis_install, redis_sentinel]}}
-  vars: {__redis_apt: "{{ __redis_sentinel_packages }}", __redis_inspection: sentinel_machine.yml}
+  ansible.builtin.include_tasks: {file: sentinel_install.yml, apply: {tags: [redis, redis_install, redis_sentinel]}}
+  vars: {__redis_apt: "{{ __redis_sentinel_packages }}"}
   when: __redis_sentinel_packages.missing != []
   tags: [redis, redis_install, redis_sentinel]
 

@@ -7,7 +7,7 @@
   vars: {__redis_tls: "{{ __redis_sentinel_certificates }}"}
   when: __redis_sentinel_certificates.is_needed
 
-- name: Configure Sentinel
+- name: Render sentinel.conf.j2 and apply it to the Sentinel
   cistern.core.redis_sentinel:
     phase: change
     sentinel: "{{ __redis_sentinel }}"

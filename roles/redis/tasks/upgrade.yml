@@ -1,8 +1,4 @@
 ---
-# The entry point of cistern.core.redis_upgrade. For this operation, redis_check selects only the hosts of the deployment in
-# cistern_target, and of the deployments that share their packages.
-
-- name: Provision the deployment with the new version
-  ansible.builtin.import_tasks: main.yml
-  vars:
-    __cistern_operation: redis_upgrade
+# An entry point. On ansible-core 2.16, tasks_from cannot name a file in a subdirectory.
+- name: Upgrade the deployment
+  ansible.builtin.import_tasks: operations/upgrade.yml

@@ -1,17 +1,27 @@
 ---
-# An operation selects the hosts in __redis_verifies. Otherwise redis_check has selected them.
-# An operation that may change nothing also sets __redis_has_changes.
+- name: Check the health of the deployment
+  ansible.builtin.import_tasks: availability.yml
+  # redis_config has already checked a standalone instance.
+  when: not __redis_configured.available | default(false)
 
-- name: Check that the deployment is available
-  cistern.core.redis_health:
-    host: "{{ inventory_hostname }}"
-    addresses: "{{ redis_bind }}"
-    port: "{{ __redis_server.port }}"
-    password: "{{ redis_password }}"
-    sentinel_passwords: "{{ __redis_server.sentinel_passwords }}"
-    deployment: "{{ __redis_server.deployment }}"
-    timeout: "{{ __redis_plan.selected.verify[inventory_hostname] | default(omit) }}"
-    wait_for_replicas: "{{ __redis_has_changes | default(__redis_verifies is defined or inventory_hostname in __redis_plan.selected.hosts) }}"
-  register: __redis_verified
-  when: (__redis_verifies and not ansible_check_mode) if __redis_verifies is defined else inventory_hostname in __redis_plan.selected.verify
-  tags: [always, health]
+- name: Report a failed upgrade
+  ansible.builtin.include_tasks: {file: operations/upgrade_failed.yml, apply: {tags: [always]}}
+  when:
+    - inventory_hostname in __redis_plan.selected.active and __redis_plan.upgrades != {}
+    - lookup('cistern.core.spec', 'redis.upgrade_failed')
+  tags: [always]
+
+- name: Update the proxies of the application hosts
+  ansible.builtin.include_role:
+    name: proxy
+    tasks_from: follow
+    rolespec_validate: false
+    apply: {tags: [redis, redis_configure], any_errors_fatal: true}
+  vars:
+    __proxy_service: redis
+    __proxy_hosts: "{{ lookup('cistern.core.spec', 'proxy.included_hosts') }}"
+  when:
+    - not __cistern_updates_proxies | default(false)
+    - __proxy_hosts != []
+  run_once: true
+  tags: [redis, redis_configure]

@@ -6,6 +6,7 @@ import plays
 import pytest
 import yaml
 from hostile_text import assert_printable
+from instances import ROOT
 from messages import Message, extract_messages
 
 VARIABLES = {"ansible_connection": "local", "ansible_become": False, "redis_password": "long-enough-for-the-check"}
@@ -51,9 +52,10 @@ def test_restore_contacts_only_members_and_deletes_only_its_own_directory(run, t
     (tmp_path / "marker").mkdir()
     restore = dict.fromkeys(("deployment", "unit", "state", "source", "modules", "sentinel_passwords"), "")
     restore |= {"include_patterns": [], "exclude_patterns": []}
-    role = {"name": "cistern.core.redis", "tasks_from": "restore_transfer"}
+    transfer = str(ROOT / "roles/redis/tasks/operations/restore_transfer.yml")
     variables = {"__redis_restore": restore, "__redis_backup": restore, "__redis_restore_listings": {"cache1": []}}
-    tasks = [{"include_role": role, "vars": variables}]
+    variables["redis_deployment"] = "cache"
+    tasks = [{"include_tasks": transfer, "vars": variables}]
     facts = {"__redis_transfer_local": {"path": f"{tmp_path}/marker"}}
 
     # The export fails, because the result lacks the backup's ID.

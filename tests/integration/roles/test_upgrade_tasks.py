@@ -43,7 +43,7 @@ def run_tasks(directory, tasks):
         "hosts": "redis",
         "gather_facts": False,
         "vars": {"__cistern_operation": "redis_upgrade", "cistern_target": "cache"},
-        "tasks": [validate, {"set_fact": {"__redis_observed": OBSERVED}}, load_task("compare", -1), *tasks],
+        "tasks": [validate, {"set_fact": {"__redis_observed": OBSERVED}}, load_task("inspect", -1), *tasks],
     }
     (directory / "hosts.json").write_text(json.dumps({"redis": {"hosts": HOSTS, "vars": VARIABLES}}))
     (directory / "play.yml").write_text(yaml.dump([play]))
@@ -51,8 +51,8 @@ def run_tasks(directory, tasks):
 
 
 def test_upgrade_selects_and_backs_up_only_its_target(tmp_path):
-    backup = load_task("prepare", 0)
-    backup["ansible.builtin.include_tasks"]["file"] = f"{ROOT}/roles/redis/tasks/backup_now.yml"
+    backup = load_task("prepare", -1)["block"][0]
+    backup["ansible.builtin.include_tasks"]["file"] = f"{ROOT}/roles/redis/tasks/operations/backup_now.yml"
     show = {"debug": {"msg": "active={{ __redis_plan.selected.active | join(',') }};"}}
     output = run_tasks(tmp_path, [backup, show])
     assert "active=cache1,cache2;" in output and "failed=1" not in output, output
@@ -62,7 +62,7 @@ def test_upgrade_selects_and_backs_up_only_its_target(tmp_path):
 
 
 def test_remaining_host_reports_the_state_of_a_failed_upgrade(tmp_path):
-    report = {"block": [load_task("upgrade_failed", -1)], "when": load_task("apply", -1)["when"]}
+    report = {"block": [load_task("operations/upgrade_failed", -1)], "when": load_task("verify", 1)["when"]}
     output = run_tasks(tmp_path, [report, {"fail": {}, "when": "inventory_hostname == 'cache1'"}, report])
     reports = [each for each in extract_messages(output) if each == Message("REDIS_UPGRADE_INCOMPLETE")]
     assert reports == [Message("REDIS_UPGRADE_INCOMPLETE", ["cache1", "cache2", "7.0.15"])], output

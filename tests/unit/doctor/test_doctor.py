@@ -97,7 +97,7 @@ def test_suggested_playbooks_tags_and_variables_exist():
     known = {
         name for role in ("redis", "citus", "app_env", "firewall") for name in role_files.load_role_argument_spec(role)
     }
-    tasks = "".join(path.read_text(encoding="utf-8") for path in ROOT.glob("roles/*/tasks/*.yml"))
+    tasks = "".join(path.read_text(encoding="utf-8") for path in ROOT.glob("roles/*/tasks/**/*.yml"))
     commands = "\n".join(each.remedy for case_name in CASES.names for each in evaluate_case(case_name, "fires")[0])
     assert all((ROOT / f"playbooks/{name}.yml").exists() for name in re.findall(r"cistern\.core\.(\w+)", commands))
     assert all(re.search(rf"tags:.*\b{tag}\b", tasks) for tag in re.findall(r"--tags (\w+)", commands))

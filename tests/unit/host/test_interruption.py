@@ -19,5 +19,5 @@ def test_run_has_ended_when_the_output_has_no_reader(monkeypatch, open_channel):
 
 
 def test_no_task_installs_a_policy_rc_d():
-    tasks = list(Path(__file__).parents[3].glob("roles/*/tasks/*.yml"))
+    tasks = list(Path(__file__).parents[3].glob("roles/*/tasks/**/*.yml"))
     assert tasks and not [path for path in tasks if "policy_rc_d" in path.read_text(encoding="utf-8")]

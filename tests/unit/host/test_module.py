@@ -159,7 +159,7 @@ def test_modules_of_other_collections_get_secrets_only_in_top_level_no_log_optio
     uses_secret = re.compile(r"{{[^}]*(password|passphrase|_key\b|secret)").search
     on_controller = re.compile(r"ansible\.builtin\.(assert|fail|include_|import_)").match
     found = set()
-    for path in [*PLUGINS.parent.glob("roles/*/tasks/*.yml"), *PLUGINS.parent.glob("playbooks/**/*.yml")]:
+    for path in [*PLUGINS.parent.glob("roles/*/tasks/**/*.yml"), *PLUGINS.parent.glob("playbooks/**/*.yml")]:
         for task in walk(yaml.load(path.read_text(encoding="utf-8"), yaml.CSafeLoader)):
             assert not uses_secret(str(task.get("environment"))) and "async" not in task, path
             for name, options in task.items():

@@ -1,8 +1,8 @@
 ---
-# The last tasks of the role and of each operation.
+# The last tasks of each operation.
 
 - name: Check the health of the deployment
-  ansible.builtin.import_tasks: verify.yml
+  ansible.builtin.import_tasks: ../availability.yml
 
 - name: Report health problems and the run summary
   cistern.core.health:

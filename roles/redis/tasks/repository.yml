@@ -1,5 +1,5 @@
 ---
-# Replaces packages.yml if the repository, its key or the version pin differs.
+# Precedes install.yml if the repository, its key or the version pin differs.
 
 # APT stops working if a repository is listed with two different keys.
 - name: Search for other APT sources of the repository
@@ -32,6 +32,3 @@
 - name: Configure the repository, its key and the version pin
   cistern.core.managed_files:
     files: "{{ (__redis_signature.key_files if __redis_apt.source is not none and __redis_apt.source.key_url else []) + __redis_apt.files }}"
-
-- name: Install the packages
-  ansible.builtin.import_tasks: packages.yml

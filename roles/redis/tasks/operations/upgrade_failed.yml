@@ -2,7 +2,7 @@
 # Runs on the remaining hosts of a deployment after one of its hosts has failed during an upgrade.
 
 - name: Read the running version
-  ansible.builtin.import_tasks: machine.yml
+  ansible.builtin.import_tasks: ../machine.yml
 
 - name: Report the state of the upgrade and how to roll it back
   ansible.builtin.debug:

@@ -1,5 +1,6 @@
 ---
-# Installs the packages described by __redis_apt. After an upgrade, a rolling restart starts the new version.
+# Installs the packages in __redis_apt.missing: on a new host, redis-server, redis-tools and python3-redis.
+# One instance does so for its machine. After an upgrade, a rolling restart starts the new version.
 
 # The packaged configuration has no password, so a unit is enabled only after it has been configured. A package applies
 # presets only at its first installation, which leaves existing servers alone.
@@ -37,7 +38,3 @@
     state: absent
   changed_when: false
   when: __redis_apt.missing != [] and not ansible_check_mode
-
-- name: Check and hold the installed packages
-  ansible.builtin.include_tasks: {file: packages_after.yml, apply: {tags: [redis, redis_install]}}
-  when: __redis_apt.needs_more_tasks

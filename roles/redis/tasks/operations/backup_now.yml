@@ -2,7 +2,7 @@
 # Backs up the deployment __redis_backup_target now. Each instance runs the job, and only the elected one copies its data.
 
 - name: Prevent concurrent Cistern runs
-  ansible.builtin.import_tasks: lock.yml
+  ansible.builtin.import_tasks: ../lock.yml
   vars:
     __redis_lock_targets: ["{{ __redis_backup_target }}"]
 

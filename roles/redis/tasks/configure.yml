@@ -1,0 +1,13 @@
+---
+# Renders ../templates/etc/redis/redis.conf.j2, or redis_conf_template, and the systemd drop-ins; ../README.md lists all files.
+# Unlike `template` with a handler, the module applies settings with CONFIG SET and rolls back a configuration that fails.
+# It starts a stopped server. A running server that needs a restart gets it in restart.yml.
+
+- name: Render redis.conf.j2 and apply it to the server
+  cistern.core.redis_config:
+    phase: change
+    instance: "{{ __redis_instance }}"
+  register: __redis_configured
+  when:
+    - inventory_hostname in __redis_plan.selected.instances
+    - __redis_rollout.configures

@@ -1,0 +1,17 @@
+---
+- name: Check that the pinned version is installed
+  ansible.builtin.assert:
+    that: __redis_apt.missing == []
+    fail_msg: >-
+      [APT_VERSION_UNAVAILABLE] redis_version is {{ redis_version }}, and no repository of {{ inventory_hostname }} offers it (installed:
+      {{ __redis_apt.installed_version }}). Choose a version that the repository has.
+    quiet: true
+  when: __redis_apt.is_pinned and not ansible_check_mode
+
+- name: Set or remove the apt hold on the packages
+  ansible.builtin.dpkg_selections:
+    name: "{{ __redis_package }}"
+    selection: "{{ 'hold' if redis_package_hold | bool else 'install' }}"
+  loop: "{{ __redis_apt.wrongly_held }}"
+  loop_control:
+    loop_var: __redis_package

@@ -1,0 +1,34 @@
+---
+# The tasks of cistern.core.redis_failover. One host performs the switchover. An invalid request fails before any change.
+
+- name: Validate the variables
+  ansible.builtin.import_tasks: ../validate.yml
+  vars: {__cistern_operation: redis_failover}
+
+- name: Skip unreachable hosts
+  ansible.builtin.import_tasks: reach.yml
+
+- name: Prevent concurrent Cistern runs
+  ansible.builtin.import_tasks: ../lock.yml
+  vars:
+    __redis_lock_targets: ["{{ cistern_target | default('') }}"]
+
+- name: Switch over to a replica
+  cistern.core.redis_failover:
+    deployments: "{{ __redis_check.deployments }}"
+    deployment: "{{ cistern_target | default('') }}"
+    to: "{{ redis_failover_to | default('') }}"
+    confirm: "{{ cistern_confirm | default([]) }}"
+    password: "{{ __redis_switchover.password }}"
+    sentinel_passwords: "{{ __redis_switchover.sentinel_passwords }}"
+  register: __redis_switched
+  run_once: true
+  delegate_to: "{{ __redis_switchover.host }}"
+
+- name: Check the health of the deployment
+  ansible.builtin.import_tasks: health.yml
+  vars:
+    __redis_has_changes: "{{ __redis_switched is changed }}"
+    __redis_verifies: >-
+      {{ inventory_hostname in __redis_check.instances and redis_deployment == cistern_target
+         and (inventory_hostname == redis_failover_to if redis_failover_to | default('') else __redis_server.is_leader) }}
