@@ -8,10 +8,12 @@ from ..plugin_utils.citus.progress import CitusProgressAction
 class ActionModule(CitusProgressAction):
     """Renders a Citus node's configuration files and runs the citus_server module.
 
-    The module's options that describe the node are nested in the dictionary `node`.
+    The module's options that describe the node are nested in the dictionary `node`. The optional `templates` is
+    {file in the configuration directory: template}.
     """
 
     def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
-        args.update(module_args.build_citus_server_args(self, task_vars, args.pop("node")))
+        node = module_args.select_templates(args.pop("node"), args.pop("templates", {}))
+        args.update(module_args.build_citus_server_args(self, task_vars, node))
         self._data_dir = args["data_dir"]
         return self._execute_module(module_args=args, task_vars=task_vars)

@@ -20,14 +20,16 @@
   loop_control:
     loop_var: __app_env_coordinator
     label: "{{ __app_env_coordinator.host }}"
-    break_when: ["__app_env_login.is_primary | default(false)"]
   run_once: true
   # The file is written even while the database is down.
   failed_when: false
   ignore_unreachable: true
   # Without this, any_errors_fatal would stop the run.
   ignore_errors: true
-  when: __app_env_services.citus
+  when:
+    - __app_env_services.citus
+    # Within the loop, the register holds the result of the previous coordinator.
+    - not __app_env_login.is_primary | default(false)
 
 - name: Read the database role from the existing .env file if PostgreSQL did not respond
   ansible.builtin.command:

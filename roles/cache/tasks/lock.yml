@@ -8,7 +8,6 @@
   loop_control:
     loop_var: __cache_lock
     label: "{{ __cache_lock.name }}"
-    break_when: __cache_locked is failed
   register: __cache_locked
   delegate_to: "{{ __cache_lock.host }}"
   run_once: true

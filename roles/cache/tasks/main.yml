@@ -6,44 +6,16 @@
 - name: Install the cache services
   tags: [cache, cache_install]
   block:
-    # Unlike a skipped task, a meta task starts no worker process.
-    - name: Skip hosts without a cache policy
-      ansible.builtin.meta: end_role
-      when: not lookup('cistern.core.spec', 'cache.is_needed')
-
     - name: Install the cache warming and metrics jobs
       cistern.core.systemd_units:
         service: "{{ lookup('cistern.core.spec', 'cache.units') }}"
         requires_packages: true
         fail_if_refused: true
       register: __cache_installed
+      when: lookup('cistern.core.spec', 'cache.is_needed')
 
-    - name: Skip hosts that need no packages or data files
-      ansible.builtin.meta: end_role
-      when: __cache_installed.missing == [] and __cache_data_files.files == {}
-
-    - name: Install the Python libraries
-      ansible.builtin.apt:
-        name: "{{ __cache_installed.missing }}"
-        state: present
-        install_recommends: false
-        update_cache: true
-        # Package lists up to an hour old are sufficient if they contain the packages.
-        cache_valid_time: "{{ 3600 if __cache_installed.versions_unknown_reason == '' else 0 }}"
-        lock_timeout: 600
-      when: __cache_installed.missing != [] and (not ansible_check_mode or __cache_installed.versions_unknown_reason == '')
-
-    - name: Warn that package versions are unknown in check mode
-      ansible.builtin.debug:
-        msg: "[APT_VERSIONS_UNKNOWN] {{ inventory_hostname }}:
-          the versions of {{ __cache_installed.missing | join(', ') }} are not known yet: {{ __cache_installed.versions_unknown_reason }}"
-      when: ansible_check_mode and __cache_installed.versions_unknown_reason != ''
-
-    - name: Install the cache warming and metrics jobs after their Python libraries
-      cistern.core.systemd_units:
-        service: "{{ lookup('cistern.core.spec', 'cache.units') }}"
-      when: __cache_installed.missing != []
-
-    - name: Copy the data files for cache warming
-      ansible.builtin.include_tasks: data_files.yml
-      when: __cache_data_files.files != {}
+    - name: Install the missing packages and the data files
+      ansible.builtin.include_tasks: install.yml
+      when:
+        - __cache_installed is not skipped
+        - __cache_installed.missing != [] or __cache_data_files.files != {}

@@ -1,4 +1,7 @@
 ---
+- name: Issue the node certificates
+  ansible.builtin.import_tasks: certificates.yml
+
 - name: Apply the configuration without a restart
   block:
     # citus_server inspects the node again after its changes, and fails if any drift remains.
@@ -6,6 +9,12 @@
       cistern.core.citus_server:
         phase: change
         node: "{{ __citus_server }}"
+        # {file in /etc/postgresql/<version>/<cluster>: template}. README.md lists the node's other files.
+        templates:
+          conf.d/50-cistern.conf: etc/postgresql/cluster/conf.d/50-cistern.conf.j2
+          pg_hba.conf: etc/postgresql/cluster/pg_hba.conf.j2
+          pg_ident.conf: etc/postgresql/cluster/pg_ident.conf.j2
+          start.conf: etc/postgresql/cluster/start.conf.j2
       register: __citus_configured
       when: __citus_changes.needs_configuration
   # With any_errors_fatal, the other nodes run only this section after a failure.
@@ -29,7 +38,7 @@
 
 - name: Find the current primaries again
   ansible.builtin.include_tasks:
-    file: machine.yml
+    file: inspect_node.yml
     apply:
       tags: [citus, citus_configure]
   when: __citus_check.ha and __citus_changes.may_have_new_primaries

@@ -8,7 +8,6 @@
   loop_control:
     loop_var: __citus_lock
     label: "{{ __citus_lock.name }}"
-    break_when: __citus_locked is failed
   register: __citus_locked
   delegate_to: "{{ __citus_lock.host }}"
   run_once: true

@@ -10,4 +10,4 @@
   when: __citus_changes.needs_patroni and not __citus_node.is_primary
 
 - name: Inspect the node under Patroni
-  ansible.builtin.import_tasks: machine.yml
+  ansible.builtin.import_tasks: inspect_node.yml

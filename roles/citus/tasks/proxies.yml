@@ -8,6 +8,8 @@
   vars:
     __proxy_service: citus
     __proxy_hosts: "{{ lookup('cistern.core.spec', 'proxy.included_hosts') }}"
-  when: not __cistern_updates_proxies | default(false) and __proxy_hosts != []
+  when:
+    - not __cistern_updates_proxies | default(false)
+    - __proxy_hosts != []
   run_once: true
   tags: [citus, citus_configure]

@@ -1,21 +1,5 @@
 ---
-# Entry point of cistern.core.citus_rebuild.
+# An entry point for tasks_from, which cannot name a subdirectory in ansible-core 2.16.
 
 - name: Rebuild a standby
-  any_errors_fatal: true
-  block:
-    - name: Validate the inventory and inspect the nodes
-      ansible.builtin.import_tasks: observe.yml
-      vars: {__cistern_operation: citus_rebuild}
-      tags: [always]
-
-    - name: Prevent concurrent Cistern runs
-      ansible.builtin.import_tasks: lock.yml
-
-    - name: Replace the standby's data with a copy of the primary's
-      cistern.core.citus_patroni: {operation: rebuild, node: "{{ __citus_server }}"}
-      when: inventory_hostname == cistern_target
-      tags: [citus, citus_rebuild]
-
-    - name: Check the health of the cluster
-      ansible.builtin.import_tasks: recheck.yml
+  ansible.builtin.import_tasks: operations/rebuild.yml

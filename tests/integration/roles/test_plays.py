@@ -104,5 +104,7 @@ def test_config_rollback_task_still_runs_on_a_citus_node_after_another_node_fail
         "needs_revert": "{{ inventory_hostname == 'h2' }}",
     }
     configure = {"any_errors_fatal": True, "block": [{"import_tasks": f"{ROOT}/roles/citus/tasks/configure.yml"}]}
-    output = run({"vars": {"__citus_changes": changes}, "tasks": [configure]}, fails=True)
+    certificates = dict.fromkeys(["needs_authority", "needs_trust", "needs_issued_key", "needs_signature"], False)
+    variables = {"__citus_changes": changes, "__citus_certificates": certificates}
+    output = run({"vars": variables, "tasks": [configure]}, fails=True)
     assert re.findall(r"^(h\d) .* failed=1", output, re.MULTILINE) == ["h1", "h2"]

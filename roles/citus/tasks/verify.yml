@@ -1,5 +1,5 @@
 ---
-# The last tasks of the role and of each operation. An operation selects the host in __citus_verifies.
+# The last tasks of the role and of each operation. The caller selects the host in __citus_verifies.
 
 - name: Check that all nodes serve their shards
   cistern.core.citus_health:
@@ -7,7 +7,7 @@
     port: "{{ citus_port }}"
     nodes: "{{ __citus_node.endpoints }}"
   register: __citus_verified
-  when: (__citus_verifies and not ansible_check_mode) if __citus_verifies is defined else inventory_hostname == __citus_verifier
+  when: __citus_verifies
   tags: [always, health]
 
 - name: Report the health of the cluster

@@ -33,7 +33,7 @@
     # A skipped import would overwrite the other nodes' observations.
     - name: Inspect the node after the upgrade
       ansible.builtin.include_tasks:
-        file: machine.yml
+        file: ../inspect_node.yml
         apply:
           tags: [citus, citus_upgrade]
 

@@ -38,7 +38,7 @@
   when: __citus_packages.missing != [] and ansible_check_mode
 
 - name: Inspect the node after installing the packages
-  ansible.builtin.import_tasks: machine.yml
+  ansible.builtin.import_tasks: inspect_node.yml
 
 - name: Set or remove the apt hold on the packages
   ansible.builtin.dpkg_selections:

@@ -1,0 +1,13 @@
+---
+- name: Install the backup services and timers
+  cistern.core.systemd_units:
+    service: "{{ __citus_backup_units }}"
+  when: __citus_changes.needs_backup_units
+  tags: [citus, citus_backup]
+
+# Shard moves write much WAL, which a new worker can archive only after its backup services have started.
+- name: Rebalance the shards after the standbys have started
+  cistern.core.citus_node:
+    cluster: "{{ lookup('cistern.core.spec', 'citus.final_topology') }}"
+  when: __citus_check.ha and citus_auto_rebalance | bool and not ansible_check_mode and __citus_node.is_coordinator and __citus_node.is_present
+  tags: [citus, citus_topology]

@@ -1,0 +1,117 @@
+---
+# The nodes pass through each phase together, and serve clients until all of them have fetched the restore point.
+# With citus_ha, one member of each group is restored as an ordinary server, without Patroni.
+
+- name: Prevent concurrent Cistern runs
+  ansible.builtin.import_tasks: ../lock.yml
+
+- name: Find the primaries
+  ansible.builtin.include_tasks:
+    file: ../inspect_node.yml
+    apply:
+      tags: [citus, citus_restore]
+  when: __citus_check.ha
+  tags: [citus, citus_restore]
+
+- name: Validate the restore plan
+  ansible.builtin.assert:
+    that: __citus_restore_status.errors == []
+    fail_msg: "{{ __citus_restore_status.errors | join('\n') }}\nNothing was changed."
+    quiet: true
+  run_once: true
+  tags: [citus, citus_restore]
+
+- name: Query which PostgreSQL role the application logs in as, unless PostgreSQL is down
+  cistern.core.citus_password:
+    phase: observe
+    database: postgres
+    port: "{{ citus_port }}"
+    roles: "{{ __citus_check.roles }}"
+    password: "{{ citus_password }}"
+  register: __citus_role_before
+  when: __citus_restore_status.has_previous_data
+  # The server may be down, which is a common reason for a restore.
+  failed_when: false
+  tags: [citus, citus_restore]
+
+- name: Restore the backup into a staging directory and verify it
+  cistern.core.citus_restore: {phase: fetch, restore: "{{ __citus_restore }}"}
+  register: __citus_restore_fetched
+  when: __citus_restore_status.is_target
+  tags: [citus, citus_restore]
+
+- name: Check for a failover during the fetch
+  ansible.builtin.include_tasks:
+    file: ../inspect_node.yml
+    apply:
+      tags: [citus, citus_restore]
+  when: __citus_check.ha
+  tags: [citus, citus_restore]
+
+# The standbys stop first, so that none of them is promoted.
+- name: Stop Patroni on the standbys
+  cistern.core.citus_patroni: {operation: stop, node: "{{ __citus_server }}"}
+  when: __citus_check.ha and not __citus_restore_status.is_target and __citus_restore_status.problems == []
+  tags: [citus, citus_restore]
+
+- name: Stop Patroni on the primaries
+  cistern.core.citus_patroni: {operation: stop, node: "{{ __citus_server }}"}
+  when: __citus_check.ha and __citus_restore_status.is_target and __citus_restore_status.problems == []
+  tags: [citus, citus_restore]
+
+- name: Stop the nodes and block clients
+  cistern.core.citus_restore: {phase: close, restore: "{{ __citus_restore }}"}
+  register: __citus_restore_closed
+  when: __citus_restore_status.is_target and __citus_restore_status.problems == []
+  tags: [citus, citus_restore]
+
+- name: Start the nodes with the restored data
+  cistern.core.citus_restore: {phase: replace, restore: "{{ __citus_restore }}"}
+  register: __citus_restore_replaced
+  when: __citus_restore_status.is_target and __citus_restore_status.problems == []
+  tags: [citus, citus_restore]
+
+- name: Verify the cluster on the coordinator
+  cistern.core.citus_restore: {phase: verify, restore: "{{ __citus_restore }}"}
+  register: __citus_restore_proven
+  when: __citus_restore_status.verifies and __citus_restore_status.problems == []
+  tags: [citus, citus_restore]
+
+# Once clients can write, no standby may still have the old data.
+- name: Set the data of the standbys aside
+  cistern.core.citus_patroni: {operation: set_aside, node: "{{ __citus_server }}"}
+  when: __citus_check.ha and not __citus_restore_status.is_target and __citus_restore_status.problems == []
+  tags: [citus, citus_restore]
+
+- name: Allow client connections again, or roll back a failed restore
+  cistern.core.citus_restore: {phase: finish, restore: "{{ __citus_restore }}", problems: "{{ __citus_restore_status.problems }}"}
+  environment: "{{ __citus_local_session }}"
+  when: __citus_restore_status.is_target or __citus_restore_fetched is not skipped
+  tags: [citus, citus_restore]
+
+# Patroni cannot take over a primary while etcd lists members of its group.
+- name: Wait until the stopped members have expired in etcd
+  cistern.core.citus_patroni: {operation: expire, node: "{{ __citus_server }}"}
+  when: __citus_check.ha
+  tags: [citus, citus_restore]
+
+- name: Fail if the restore was rolled back
+  ansible.builtin.assert:
+    that: __citus_restore_status.problems == []
+    fail_msg: >-
+      [RESTORE_ROLLED_BACK] The restore failed and was rolled back: {{ __citus_restore_status.problems | join('; ') }}.{{
+      ' Run cistern.core.citus to make sure that Patroni and the standbys are running.' if __citus_check.ha else '' }}
+    quiet: true
+  run_once: true
+  tags: [citus, citus_restore]
+
+- name: Apply the inventory to the restored cluster
+  ansible.builtin.include_role:
+    name: citus
+    rolespec_validate: false
+    apply:
+      tags: [citus, citus_restore]
+  # All roles share this variable, so it has no role prefix.
+  vars: {__cistern_operation: citus_restore}  # noqa: var-naming[no-role-prefix]
+  when: not ansible_check_mode
+  tags: [citus, citus_restore]
