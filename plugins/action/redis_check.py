@@ -16,7 +16,9 @@ from ..plugin_utils.common.check import (
 from ..plugin_utils.model import redis  # noqa: F401 - compiled before forking
 from ..plugin_utils.redis.check import TAGS, Check, Request
 from ..plugin_utils.redis.deployments import select_linked
+from ..plugin_utils.redis.instance_checks import validate_variables
 from ..plugin_utils.redis.result import CheckResult
+from ..plugin_utils.redis.spec import Host
 
 
 class ActionModule(InventoryCheck):
@@ -25,6 +27,10 @@ class ActionModule(InventoryCheck):
     ROLE = "redis"
 
     def validate(self) -> Iterator[Finding]:
+        if self.operation == "redis_image":  # An image has no password and belongs to no deployment.
+            for name in self.vars["ansible_play_hosts"]:
+                yield from validate_variables(Host(self.inventory[name]))
+            return
         request = dataclasses.replace(
             records.load(Request, self._task.args),
             operation=self.operation,
@@ -43,4 +49,4 @@ class ActionModule(InventoryCheck):
             yield from find_hosts_that_skipped_role(self.vars, members, request.observed)
 
     def build_result(self) -> CheckResult:
-        return self._check.build_result()
+        return CheckResult() if self.operation == "redis_image" else self._check.build_result()

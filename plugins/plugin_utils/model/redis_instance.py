@@ -36,6 +36,7 @@ from .base import Model, build_file_spec, build_python_package_file_specs
 from .signing import NamedAuthority, SigningRequest
 
 APT_KEY = "/etc/apt/keyrings/cistern-redis.asc"
+IMAGE_PRESET = "/etc/systemd/system-preset/00-cistern-redis-image.preset"
 DROP_IN_TEMPLATES = "etc/systemd/system/redis-server.service.d"
 WILDCARD_ADDRESSES = ("*", "::*", "0.0.0.0", "::")
 
@@ -577,7 +578,8 @@ class RedisInstance(RedisHost):
         if self.has_custom_log:
             files += [build_file_spec(os.path.dirname(self.spec.log_file), "2750", self.flavor.name, "adm")]
         if self.machine.is_owner:
-            values, absent = {"kernel": self.kernel_settings}, not self.spec.tune_kernel
+            values = {"kernel": self.kernel_settings}
+            absent = not self.spec.tune_kernel
             files += [
                 build_file_spec(path, template=template, vars=values, absent=absent)
                 for path, template in (
@@ -585,7 +587,7 @@ class RedisInstance(RedisHost):
                     ("/etc/tmpfiles.d/redis-hugepages.conf", "etc/tmpfiles.d/redis.conf.j2"),
                 )
             ]
-            files += self.upgrade_exclusion_files
+            files += [*self.upgrade_exclusion_files, build_file_spec(IMAGE_PRESET, absent=True)]
         return files
 
     # Module arguments

@@ -18,7 +18,7 @@ from ..redis import certificates, packages, settings, spec
 from ..redis.conf_syntax import Directives
 from ..redis.deployments import Deployment
 from .base import build_file_spec
-from .redis_instance import DROP_IN_TEMPLATES, CertificateTasks, PackageTasks, RedisHost
+from .redis_instance import DROP_IN_TEMPLATES, IMAGE_PRESET, CertificateTasks, PackageTasks, RedisHost
 from .signing import NamedAuthority
 
 HOOK_DIRECTORY = "/usr/local/lib/cistern"
@@ -146,7 +146,9 @@ class Sentinel(RedisHost):
         ]
         for deployment in self.tls_deployments:
             files += certificates.list_ca_bundle_and_tls_endpoint_files(deployment, self.authority, self.uses_tls)
-        return files if self.has_instance else [*files, self.config_directory]
+        if not self.has_instance:
+            files += [self.config_directory, build_file_spec(IMAGE_PRESET, absent=True)]
+        return files
 
     # Module arguments
 

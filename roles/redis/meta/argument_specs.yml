@@ -442,6 +442,11 @@ argument_specs:
         description: The unit's C(OOMScoreAdjust), from -1000 (never killed) to 1000 (killed first). It is not set in a container.
         type: int
         default: -500
+  image:
+    short_description: Install Redis into a machine image without starting it
+    description:
+      - Installs the packages that the variables of the main entry point select, and leaves their services disabled. It needs no password.
+    options: {}
   rolling_restart:
     short_description: Perform a rolling restart of a deployment
     description:
