@@ -105,6 +105,7 @@ nav:
           - integration/molecule.md
           - integration/awx-ci.md
           - integration/mirrors.md
+          - integration/image.md
           - integration/adopt.md
           - integration/migrating.md
       - Diagnosis:

@@ -10,11 +10,15 @@ from ..plugin_utils.redis.progress import RedisProgressAction
 class ActionModule(RedisProgressAction):
     """Renders a Redis instance's configuration files and runs the redis_config module.
 
-    The module's options that describe the instance are nested in the dictionary `instance`.
+    The module's options that describe the instance are nested in the dictionary `instance`. `template` names the
+    role's template of redis.conf.
     """
 
     def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
-        instance = module_args.build_instance_args(self, task_vars, args.pop("instance"))
+        unrendered = args.pop("instance")
+        if template := args.pop("template", ""):
+            unrendered = {**unrendered, "conf": {**unrendered["conf"], "template": template}}
+        instance = module_args.build_instance_args(self, task_vars, unrendered)
         self._login = {name: instance[name] for name in ("host", "addresses", "port", "password")}
         self._login |= {name: instance[name] for name in ("deployment", "sentinel_passwords") if instance.get(name)}
         if args.get("phase") == "restart" and not self._task.check_mode:

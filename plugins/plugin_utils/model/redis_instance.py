@@ -37,6 +37,8 @@ from .signing import NamedAuthority, SigningRequest
 
 APT_KEY = "/etc/apt/keyrings/cistern-redis.asc"
 IMAGE_PRESET = "/etc/systemd/system-preset/00-cistern-redis-image.preset"
+# tasks/configure.yml must name the same template, or each inspection would report a difference.
+CONF_TEMPLATE = "etc/redis/redis.conf.j2"
 DROP_IN_TEMPLATES = "etc/systemd/system/redis-server.service.d"
 WILDCARD_ADDRESSES = ("*", "::*", "0.0.0.0", "::")
 
@@ -604,13 +606,16 @@ class RedisInstance(RedisHost):
         return dataclasses.replace(tasks, is_needed=is_needed)
 
     def describe_desired_instance_state(self) -> UnrenderedInstance:
-        template, values = "etc/redis/redis.conf.j2", {"settings": self.settings}
+        values = {"settings": self.settings}
+        conf = build_file_spec(
+            self.conf_path, mode="0640", owner=self.flavor.name, template=CONF_TEMPLATE, vars=values, secret=True
+        )
         return UnrenderedInstance(
             host=self.host,
             deployment_name=self.deployment_name,
             confirm=self.confirmations,
             unit=self.unit,
-            conf=build_file_spec(self.conf_path, "0640", self.flavor.name, template=template, vars=values, secret=True),
+            conf=conf,
             conf_template=self.spec.conf_template,
             baseline_directives=self.spec.baseline,
             packaged_modules=self.spec.packaged_modules,
