@@ -21,6 +21,7 @@ BIN = Path(sys.prefix) / "bin"
 PACKAGES = Path(sys.prefix) / f"lib/python{sys.version_info.major}.{sys.version_info.minor}/site-packages"
 # ansible-test caches its virtual environments here between runs.
 STATE = ROOT / "lab/.state/sanity"
+IMPORTER = ROOT / "lab/.state/galaxy-importer"
 SHIPPED = {
     *("CHANGELOG.md", "CONTRIBUTING.md", "FILES.json", "LICENSE", "MANIFEST.json", "README.md", "SECURITY.md"),
     *("bindep.txt", "changelogs", "docs", "meta", "playbooks", "plugins", "roles", "templates"),
@@ -129,6 +130,27 @@ def test_role_can_be_used_by_its_fully_qualified_name(role, installed):
 
 
 # -- Collection requirements
+
+
+def test_requirements_file_of_the_installation_page_installs_the_collection(tarball, tmp_path):
+    page = (ROOT / "docs/getting-started/install.md").read_text(encoding="utf-8")
+    (tmp_path / "requirements.yml").write_text(re.search(r"(?s)```yaml\n(collections:.*?)```", page)[1], "utf-8")
+    shutil.copy(tarball, tmp_path)
+    run("ansible-galaxy", "collection", "install", "--no-deps", "-r", "requirements.yml", cwd=tmp_path, home=tmp_path)
+    assert (tmp_path / ".ansible/collections/ansible_collections/cistern/core/roles/redis").is_dir()
+
+
+def test_galaxy_importer_accepts_the_collection_without_warnings(tarball, tmp_path):
+    """The importer's dependencies conflict with requirements.lock, so it has its own environment."""
+    python = IMPORTER / "bin/python"
+    if not (IMPORTER / "bin/pip").exists():
+        subprocess.run([sys.executable, "-m", "venv", "--clear", IMPORTER], check=True)
+    subprocess.run([python, "-m", "pip", "install", "--quiet", "--no-compile", "galaxy-importer==0.4.44"], check=True)
+    # The stage lint:ansible applies the same profile, without the importer's fixed time limit.
+    settings = {"GALAXY_IMPORTER_RUN_ANSIBLE_LINT": "false"}
+    output = run(python, "-m", "galaxy_importer.main", tarball, cwd=tmp_path, home=tmp_path, **settings)
+    assert re.findall(r"(?m)^(?:WARNING|ERROR).*", output) == []
+    assert (tmp_path / "importer_result.json").exists()
 
 
 def test_documentation_passes_antsibull_lint(installed):
