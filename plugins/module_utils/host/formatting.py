@@ -6,6 +6,7 @@ import difflib
 from collections.abc import Iterable
 
 UNITS = ("B", "KiB", "MiB", "GiB")
+REDIS_UNITS = {"gb": 1 << 30, "g": 10**9, "mb": 1 << 20, "m": 10**6, "kb": 1 << 10, "k": 10**3}
 # Like pg_size_pretty(), switch to the next unit at ten times its size.
 PG_UNITS, PG_FULL = ("bytes", "kB", "MB", "GB", "TB"), 10240
 
@@ -22,6 +23,12 @@ def format_redis_size(number: float) -> str:
     if abs(number) < 1 << 17:
         return f"{number:.0f} bytes"
     return f"{number / (1 << 20):.1f}".removesuffix(".0") + "mb"
+
+
+def format_exact_redis_size(number: int) -> str:
+    """Format a byte count in the largest unit of redis.conf that divides it, without rounding."""
+    units = (f"{number // size}{unit}" for unit, size in REDIS_UNITS.items() if number and number % size == 0)
+    return next(units, str(number))
 
 
 def format_pg_size(number: float) -> str:

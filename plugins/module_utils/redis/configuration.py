@@ -11,6 +11,7 @@ from collections.abc import Collection, Iterator
 
 from ..host import files, fs, secrets
 from ..host.findings import Finding
+from ..host.formatting import format_exact_redis_size
 from . import flavors
 
 # Redis maintains its replication source and ACL users in the file. These lines are kept when the file is replaced.
@@ -18,6 +19,14 @@ SERVER_OWNED = ("replicaof", "slaveof", "user")
 
 # The header of a generated file; a file without it was made by the package or by the operator.
 HEADER_MARKER = "Written by Cistern"
+
+# CONFIG GET returns these in bytes. A directive that is missing here is only displayed without a unit.
+SIZE_DIRECTIVES = (
+    *("active-defrag-ignore-bytes", "auto-aof-rewrite-min-size", "client-query-buffer-limit"),
+    *("cluster-link-sendbuf-limit", "hash-max-listpack-value", "hash-max-ziplist-value", "hll-sparse-max-bytes"),
+    *("maxmemory", "maxmemory-clients", "proto-max-bulk-len", "repl-backlog-size", "replica-full-sync-buffer-limit"),
+    *("stream-node-max-bytes", "zset-max-listpack-value", "zset-max-ziplist-value"),
+)
 
 _ESCAPES = {"n": "\n", "r": "\r", "t": "\t", "b": "\b", "a": "\a"}
 _HEX = re.compile(r"\\x([0-9a-fA-F]{2})")
@@ -152,6 +161,18 @@ def resolve_paths_redis_writes_to(text: str) -> dict[str, str]:
     written = [path for path in found.values() if path]
     written += [os.path.join(found["dir"], name) for name in files if found["dir"] and name]
     return {os.path.normpath(path): fs.realpath(path) for path in written}
+
+
+def format_setting(name: str, value: str | None) -> str:
+    """Return a value of CONFIG GET for display: masked if it is secret, and with units if it contains sizes."""
+    text = secrets.mask_setting(name, value)
+    if name not in (*SIZE_DIRECTIVES, "client-output-buffer-limit"):
+        return text
+    # Every fourth word of client-output-buffer-limit is a number of seconds.
+    return " ".join(
+        format_exact_redis_size(int(word)) if re.fullmatch("[0-9]{1,20}", word) and position % 4 else word
+        for position, word in enumerate(text.split(" "), 1)
+    )
 
 
 def mask_secrets(text: str) -> str:

@@ -18,6 +18,7 @@ from dataclasses import dataclass, field
 
 from ..host import files, fs, sandbox
 from ..host.findings import Finding, Severity
+from ..host.formatting import format_size
 from . import flavors, modules, temporary_server
 from .connection import Client
 from .info import Info
@@ -192,7 +193,7 @@ def describe_data_size(data: DataFiles) -> str:
     """Return the amount of data in the data files as text for messages, for example "120 keys"."""
     if data.exact:
         return f"{data.keys} keys"
-    return f"{data.bytes} bytes of data" + (f" (about {data.keys} keys)" if data.keys else "")
+    return f"{format_size(data.bytes)} of data" + (f" (about {data.keys} keys)" if data.keys else "")
 
 
 def _read_rdb_header(path: str) -> RdbHeader:

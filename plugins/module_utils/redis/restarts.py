@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
-from ..host import files, secrets
+from ..host import files
 from ..host.files import File, FileState
 from ..host.systemd import UnitState
+from .configuration import format_setting
 
 
 @dataclass(frozen=True)
@@ -20,7 +21,7 @@ class RestartReason:
 
     @staticmethod
     def for_setting(name: str, before: str | None, after: str) -> RestartReason:
-        return RestartReason(name, secrets.mask_setting(name, before), secrets.mask_setting(name, after))
+        return RestartReason(name, format_setting(name, before), format_setting(name, after))
 
     def __str__(self) -> str:
         return self.name if self.after is None else f"{self.name}: {self.before} -> {self.after}"

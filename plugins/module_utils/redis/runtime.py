@@ -13,6 +13,7 @@ from typing import Protocol
 
 from ..host import progress, versions, wait
 from ..host.findings import Finding
+from ..host.formatting import format_size
 from . import modes, modules
 from .connection import Client, RedisError, Reply, parse_pairs
 from .info import Info
@@ -66,7 +67,8 @@ def wait_until_loaded(client: Client, seconds: float = STALL_SECONDS) -> None:
     raise TimeoutError(
         Finding(
             "REDIS_LOAD_TIMEOUT",
-            f"The server has stopped making progress after loading {info.get_int('loading_loaded_bytes', 0)} bytes",
+            "The server has stopped making progress after loading "
+            + format_size(info.get_int("loading_loaded_bytes", 0)),
             "Check its log and its disk, and rerun when it has finished.",
         )
     )

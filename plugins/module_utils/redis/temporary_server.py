@@ -16,6 +16,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from ..host import fs, sandbox, wait
 from ..host.errors import ConfigRejected
 from ..host.findings import Finding
+from ..host.formatting import format_size
 from . import acl, configuration, flavors, modules, runtime
 from .connection import Client, RedisError
 
@@ -94,7 +95,9 @@ class Server:
                     return
                 loaded = info.get_text("loading_loaded_bytes", "")
             self._require_running()
-        problem = f"the temporary server made no progress for {LOAD_STALL_SECONDS} s after loading {loaded or 0} bytes"
+        problem = (
+            f"the temporary server made no progress for {LOAD_STALL_SECONDS} s after loading {format_size(loaded or 0)}"
+        )
         raise TimeoutError(problem)
 
     def _require_running(self) -> None:

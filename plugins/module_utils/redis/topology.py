@@ -16,6 +16,7 @@ from typing import Literal
 from ..host import progress, versions, wait
 from ..host.endpoint import Endpoint
 from ..host.findings import Finding, Severity, format_all
+from ..host.formatting import format_size
 from . import connection, modes
 from .connection import Client, RedisError, parse_pairs
 from .info import Info
@@ -415,7 +416,7 @@ def _check_replica(hosts: Mapping[str, str], seen: View, replica: str, primary: 
     if not state.is_link_up:
         return Finding("REDIS_REPLICA_LINK_DOWN", f"{host} is disconnected from its primary {hosts[primary]}")
     if (lag := seen.nodes[primary].offset - state.offset) > behind:
-        return Finding("REDIS_REPLICA_LAGGING", f"{host} is {lag} bytes behind {hosts[primary]}")
+        return Finding("REDIS_REPLICA_LAGGING", f"{host} is {format_size(lag)} behind {hosts[primary]}")
     return None
 
 

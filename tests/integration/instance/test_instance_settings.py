@@ -88,7 +88,7 @@ def test_rejected_configuration_is_not_written(instance, reconfigure):
 
 def test_reverts_a_manual_config_set_on_the_running_server(instance, reconfigure):
     instance.call("CONFIG SET", "maxmemory", "1mb")
-    assert reconfigure({}, check=True) == [Message("REDIS_SET_CONFIG", ["maxmemory", 1 << 20, 256 << 20])]
+    assert reconfigure({}, check=True) == [Message("REDIS_SET_CONFIG", ["maxmemory", "1mb", "256mb"])]
     assert instance.get_config("maxmemory") == str(1 << 20)
     reconfigure({})
     assert instance.get_config("maxmemory") == str(256 << 20) and reconfigure({}, check=True) == []

@@ -12,7 +12,7 @@ def test_corrects_a_redis_setting_without_restart_or_failed_requests(all_instanc
     instance.redis().config_set("maxmemory", "96mb")
     with Writer(instance) as writer:
         run = playbook.run()
-    assert run.steps(instance.name) == [Message("REDIS_SET_CONFIG", ["maxmemory", 96 << 20, 256 << 20])]
+    assert run.steps(instance.name) == [Message("REDIS_SET_CONFIG", ["maxmemory", "96mb", "256mb"])]
     assert instance.redis().config_get("maxmemory") == {"maxmemory": str(256 << 20)}
     assert writer.written and writer.errors == []
     assert instance.pid() == pid

@@ -293,7 +293,7 @@ IN_SYNC = {"is_link_up": True, "is_loading": False, "is_syncing": False, "offset
     [
         ({}, []),
         ({"offset": 5000000 - 1048576}, []),
-        ({"offset": 5000000 - 1048577}, [Message("REDIS_REPLICA_LAGGING", ["b", "a"], 1048577)]),
+        ({"offset": 5000000 - 1048577}, [Message("REDIS_REPLICA_LAGGING", ["b", "a"], "1.0 MiB")]),
         (dataclasses.asdict(UNREACHABLE), [Message("REDIS_REPLICA_UNREACHABLE", "b", "no route")]),
         ({"is_loading": True}, [Message("REDIS_REPLICA_LOADING", "b")]),
         ({"is_syncing": True, "is_link_up": False}, [Message("REDIS_REPLICA_LOADING", "b")]),

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field, replace
 
 from ...host import fs, records, wait
 from ...host.findings import Finding
+from ...host.formatting import format_size
 from ...redis.backups import TakeRequest, TakeResult
 from ...redis.cluster import slots
 from ...redis.connection import LibraryClient, query_info, redis
@@ -133,7 +134,7 @@ def _take_backup(job: Job, begun: float, moment: int | None, is_accepted: bool) 
     unused = _find_unused_cluster_backup_id(job, moment) if moment is not None and is_scheduled else moment
     manifest, snapshot = create_snapshot(job, tags, unused)
     text = (
-        f"backed up {manifest.keys} keys of {job.config.host} ({manifest.role}), {manifest.bytes} bytes, in "
+        f"backed up {manifest.keys} keys of {job.config.host} ({manifest.role}), {format_size(manifest.bytes)}, in "
         f"{time.time() - begun:.1f} s as {snapshot[:8]}"
     )
     if moment is None:

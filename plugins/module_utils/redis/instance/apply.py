@@ -227,7 +227,8 @@ def build_diffs(planned: list[InstanceStep], spec: InstanceSpec, state: Instance
     """Return the --diff entries for files and runtime settings, with secrets masked."""
 
     def format_settings(settings: dict[str, str]) -> str:
-        return configuration.mask_secrets("".join(f"{name} {text}\n" for name, text in settings.items()))
+        lines = (f"{name} {configuration.format_setting(name, text)}\n" for name, text in settings.items())
+        return configuration.mask_secrets("".join(lines))
 
     written = dict.fromkeys(
         spec.conf if isinstance(step, steps.WriteConfig) else step.file

@@ -9,7 +9,7 @@ import time
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 
-from ...host import files, fs, kernel, progress, secrets, systemd, wait
+from ...host import files, fs, kernel, progress, systemd, wait
 from ...host.endpoint import convert_to_connect_address
 from ...host.files import File
 from ...host.findings import Finding
@@ -197,7 +197,8 @@ class SetConfig(InstanceStep):
 
     def describe(self) -> str:
         return "set at runtime: " + ", ".join(
-            f"{name} {secrets.mask_setting(name, self.before[name])} -> {secrets.mask_setting(name, value)}"
+            f"{name} {configuration.format_setting(name, self.before[name])} -> "
+            f"{configuration.format_setting(name, value)}"
             for name, value in self.after.items()
         )
 

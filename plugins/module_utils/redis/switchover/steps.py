@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from ...host import progress, wait
 from ...host.errors import Failed
 from ...host.findings import Finding
+from ...host.formatting import format_size
 from ...host.interruption import require_active_run
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
 from .. import data_sets, proxy, topology
@@ -202,7 +203,7 @@ class WaitForOffset(SwitchoverStep):
                     Finding(
                         "SWITCHOVER_CATCH_UP_TIMEOUT",
                         f"the replica did not catch up within {CATCH_UP_TIMEOUT_SECONDS:.0f} s after writes were "
-                        f"paused: {node.host} is {behind} bytes behind {run.hosts[run.old]}",
+                        f"paused: {node.host} is {format_size(behind)} behind {run.hosts[run.old]}",
                     )
                 )
 

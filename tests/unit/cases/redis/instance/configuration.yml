@@ -5,7 +5,7 @@ already_absent_file_needs_no_steps:
 applies_runtime_setting_without_restart:
   state: {wanted: {maxmemory: '536870912'}}
   steps:
-    - [REDIS_SET_CONFIG, [maxmemory, 268435456, 536870912]]
+    - [REDIS_SET_CONFIG, [maxmemory, 256mb, 512mb]]
     - [FILE_WRITE, /etc/redis/redis.conf]
 
 check_mode_plans_all_steps_for_new_host:
@@ -94,7 +94,7 @@ reverts_manual_config_set:
   # The file is correct, so only the running server changes.
   state: {running: {maxmemory: '1'}}
   steps:
-    - [REDIS_SET_CONFIG, [maxmemory, 1, 268435456]]
+    - [REDIS_SET_CONFIG, [maxmemory, 1, 256mb]]
 
 rewrites_unparsable_config_file:
   state: {on_disk: null}

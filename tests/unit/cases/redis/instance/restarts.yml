@@ -21,7 +21,7 @@ reports_pending_restart_when_restart_is_disabled:
   spec: {phase: change}
   state: {wanted: {databases: '32', maxmemory: '1'}}
   steps:
-    - [REDIS_SET_CONFIG, [maxmemory, 268435456, 1]]
+    - [REDIS_SET_CONFIG, [maxmemory, 256mb, 1]]
     - [FILE_WRITE, /etc/redis/redis.conf]
     - [REDIS_RESTART_PENDING, redis-server.service, [databases, 16, 32]]
 

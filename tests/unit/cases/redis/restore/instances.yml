@@ -39,7 +39,7 @@ refuses_disconnected_and_unreachable_replicas:
 
 refuses_replication_lag_above_limit:
   have: {nodes: {r1: {offset: 1048677}, r2: {offset: 1048677}}}
-  refused: [REDIS_REPLICA_LAGGING, [redis3, 1048577, redis1]]
+  refused: [REDIS_REPLICA_LAGGING, [redis3, 1.0 MiB, redis1]]
 
 refuses_sentinel_not_monitoring_deployment:
   have: {sentinels: {s3: {primary: null}}, down_after: {s3: null}}

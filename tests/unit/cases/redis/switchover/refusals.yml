@@ -18,7 +18,7 @@ refuses_emptied_candidate:
 refuses_lagging_replica:
   state: {nodes: {r1: {offset: 9000000}, r2: {offset: 9000000}}}
   refused:
-    - [REDIS_REPLICA_LAGGING, [redis3, 8999900, redis1]]
+    - [REDIS_REPLICA_LAGGING, [redis3, 8.6 MiB, redis1]]
 
 refuses_primary_missing_from_inventory:
   state:
