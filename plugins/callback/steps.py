@@ -2,7 +2,7 @@
 
 from ansible.plugins.callback.default import CallbackModule as Default
 
-from ..plugin_utils.ansible_compat import unpack_callback_result
+from ..plugin_utils.ansible_compat import Variables, unpack_callback_result
 from ..plugin_utils.common.action import format_task_result_lines
 
 DOCUMENTATION = r"""
@@ -12,6 +12,7 @@ short_description: The default output, with the steps below each host
 description:
   - Like P(ansible.builtin.default#callback), but prints a result's C(steps), C(pending), C(notes) and C(report) below
     the host's status line. With other callbacks, the same lines appear above it.
+  - Prints validation errors as plain text.
   - In check mode, the steps are those that a run would take.
 extends_documentation_fragment:
   - default_callback
@@ -23,6 +24,13 @@ class CallbackModule(Default):
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "stdout"
     CALLBACK_NAME = "cistern.core.steps"
+
+    def _dump_results(self, result: Variables, *args: object, **kwargs: object) -> str:
+        """Print validation errors as plain lines, because quoting would alter the commands in their remedies."""
+        rest = dict(result)
+        sections = rest.pop("validation_errors") if isinstance(rest.get("validation_errors"), dict) else {}
+        lines = [line for heading, texts in sections.items() for line in (heading, *(f"- {text}" for text in texts))]
+        return "\n".join([super()._dump_results(rest, *args, **kwargs), *lines])
 
     def v2_runner_on_ok(self, result: object) -> None:
         super().v2_runner_on_ok(result)

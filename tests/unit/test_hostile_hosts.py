@@ -197,8 +197,9 @@ def test_cache_report_shows_reported_text_as_text(text):
 @SETTINGS
 @given(TEXT)
 def test_each_validation_error_is_one_line(text):
-    lines = build_failure_result([Finding("HOST_PORT_IN_USE", text)])["msg"].split("\n")
-    assert len(lines) == 2
+    [[error]] = build_failure_result([Finding("HOST_PORT_IN_USE", text)])["validation_errors"].values()
+    lines = error.split("\n")
+    assert len(lines) == 1
     assert_printable(lines)
 
 

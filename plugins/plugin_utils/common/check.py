@@ -186,7 +186,10 @@ def require_tags(hosts: Iterable[str], problem: str, tags: Iterable[str]) -> Ite
 
 
 def build_failure_result(errors: Sequence[Finding]) -> TaskData:
-    """Return the failed task result for validation errors. Data-loss errors are listed under their own heading."""
+    """Return the failed task result for validation errors. Data-loss errors are listed under their own heading.
+
+    `validation_errors` is {heading: messages}. They are not in `msg`, which ansible-core 2.19 and later print twice.
+    """
     risks = format_all(each for each in errors if each.code in DATA_SAFETY_CODES)
     unsafe = format_all(each for each in errors if each.code in UNSAFE_PATH_CODES)
     mistakes = [text for text in format_all(errors) if text not in risks + unsafe]
@@ -197,9 +200,12 @@ def build_failure_result(errors: Sequence[Finding]) -> TaskData:
         ): risks,
         Finding("HOST_PATHS_UNSAFE", f"The run was refused due to {format_count(len(unsafe), 'unsafe path')}."): unsafe,
     }
-    lines = []
-    for heading, texts in sections.items():
-        lines += (
-            [f"{heading} No host was touched.", *(f"- {escape_unprintable(text)}" for text in texts)] if texts else []
-        )
-    return {"failed": True, "msg": "\n".join(lines)}
+    return {
+        "failed": True,
+        "msg": "Validation failed. No host was touched.",
+        "validation_errors": {
+            str(heading): [escape_unprintable(text) for text in texts] for heading, texts in sections.items() if texts
+        },
+        # Makes Ansible's callbacks indent the result, as they do for `assert`, so that each error has its own line.
+        "_ansible_verbose_always": True,
+    }

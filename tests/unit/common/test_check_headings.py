@@ -26,7 +26,7 @@ OPERATIONS = {"restore", "removal", "switchover", "failover.py"}
 )
 def test_inventory_mistakes_and_data_loss_risks_are_reported_under_separate_headings(errors, codes):
     result = check.build_failure_result(errors)
-    assert result["failed"] and extract_codes(result["msg"]) == codes
+    assert result["failed"] and extract_codes(result["validation_errors"].items()) == codes
 
 
 def test_every_data_loss_error_is_reported_under_the_data_at_risk_heading():
