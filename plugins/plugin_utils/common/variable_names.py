@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import functools
 
-from ...module_utils.host.findings import Finding
+from ...module_utils.host.findings import Finding, Severity
 
 # Close to one of our names, but widely used for something else.
 UNRELATED_VARIABLES = ("redis_user", "redis_node")
@@ -44,20 +44,56 @@ FOREIGN_VARIABLES = {
     "redis_extra_config": "redis_config",
     "redis_logfile": "redis_log_file",
     "redis_requirepass": "redis_password",
-    "redis_sentinel": "redis_mode: sentinel",
+    "redis_sentinel": "one play for the servers and the group redis_sentinel, with `redis_mode: sentinel`",
     "redis_sentinel_logfile": "redis_sentinel_log_file",
     "redis_sentinel_monitors": "redis_sentinel_master_name, redis_sentinel_quorum and redis_sentinel_config",
-    "redis_slaveof": "redis_mode: replication and redis_initial_primary",
+    "redis_slaveof": "one play for all members, with `redis_mode: replication` and `redis_initial_primary: HOST`",
+}
+# Their variables for the installation and the service. Ignoring these endangers no data, so they cause a warning.
+IGNORED_VARIABLES = {
+    **dict.fromkeys(
+        ("redis_enabled", "redis_as_service"),
+        "the role always enables and starts Redis. To install without starting it, use include_role with "
+        "`tasks_from: image` (docs/integration/image.md)",
+    ),
+    **dict.fromkeys(
+        (
+            *("redis_checksum", "redis_download_url", "redis_enablerepo", "redis_install_dir", "redis_make_32bit"),
+            *("redis_install_from_source", "redis_package", "redis_tarball", "redis_verify_checksum"),
+        ),
+        "select the APT packages with redis_package_source, redis_version and redis_flavor",
+    ),
+    **dict.fromkeys(
+        ("redis_conf_path", "redis_config_file_name", "redis_daemon", "redis_service_name"),
+        "redis_instance determines the names of the unit and the configuration file",
+    ),
+    **dict.fromkeys(
+        ("redis_conf_dir_mode", "redis_conf_mode", "redis_group"),
+        "the server runs as the package's user and group, and the file modes are fixed",
+    ),
+    **dict.fromkeys(("redis_daemonize", "redis_pidfile", "redis_sentinel_pidfile"), "systemd supervises the process"),
+    "redis_local_facts": "use the role cistern.core.app_env to pass the addresses to applications",
+    "redis_make_tls": "use redis_tls",
+    "redis_nofile_limit": "use maxclients in redis_config, which determines the unit's LimitNOFILE",
+    "redis_sentinel_dir": "Sentinel keeps its state in sentinel.conf",
+    "redis_sentinel_oom_score_adjust": "set OOMScoreAdjust in a systemd drop-in of Sentinel's unit",
+    "redis_sentinel_protected_mode": "use redis_sentinel_bind and redis_sentinel_password",
+    "redis_sentinel_syslog_ident": "use redis_sentinel_log_file",
 }
 
 
 @functools.cache
 def describe_unknown_variable(name: str, known: tuple[str, ...]) -> Finding | None:
-    """Return the error for a variable name that is not in `known`, or None if the variable belongs to another role."""
+    """Return the error or warning for a variable name that is not in `known`, or None if it is unrelated."""
     remedy = "If another role uses it, add it to cistern_ignore_variables"
     if name in FOREIGN_VARIABLES:
         return Finding(
             "VAR_OF_OTHER_ROLE", f"this variable has no effect in Cistern; use {FOREIGN_VARIABLES[name]}", remedy
+        )
+    if name in IGNORED_VARIABLES:
+        advice = IGNORED_VARIABLES[name]
+        return Finding(
+            "VAR_IGNORED", f"this variable has no effect in Cistern; {advice}", remedy, severity=Severity.WARNING
         )
     meant = [each for each in known if name not in UNRELATED_VARIABLES and _is_typo(name, each)]
     if meant:

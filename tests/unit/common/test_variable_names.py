@@ -59,7 +59,8 @@ def test_variable_from_a_third_party_redis_role_is_rejected_with_the_name_to_use
 
 
 def test_migration_hints_for_third_party_role_variables_name_only_valid_redis_directives():
-    assert not variable_names.FOREIGN_VARIABLES.keys() & role_files.load_role_argument_spec("redis").keys()
+    foreign = variable_names.FOREIGN_VARIABLES | variable_names.IGNORED_VARIABLES
+    assert not foreign.keys() & role_files.load_role_argument_spec("redis").keys()
     for name in variable_names.FOREIGN_DIRECTIVES.values():
         found = str(
             [
@@ -72,8 +73,10 @@ def test_migration_hints_for_third_party_role_variables_name_only_valid_redis_di
         assert "REDIS_DIRECTIVE_" not in found, name
 
 
-@pytest.mark.parametrize("name", ["redis_prot", "redis_timeout"])
-@pytest.mark.parametrize("ignored", [["redis_prot", "redis_timeout"], "redis_prot,redis_timeout"])
+@pytest.mark.parametrize("name", ["redis_prot", "redis_enabled", "redis_timeout"])
+@pytest.mark.parametrize(
+    "ignored", [["redis_prot", "redis_enabled", "redis_timeout"], "redis_prot,redis_enabled,redis_timeout"]
+)
 def test_cistern_ignore_variables_suppresses_unknown_variable_errors(name, ignored):
     assert validate(name, cistern_ignore_variables=ignored) == []
 
