@@ -200,6 +200,8 @@ class Inventory(Mapping[str, "HostVariables"]):
                 continue
             if problems := list(find_unintended_yaml_conversions(values[variable])):
                 broken[variable] = Finding.from_error(problems[0].code, ValueError(*problems))
+            if options[variable]["type"] in ("list", "dict"):
+                values[variable] = convert_value(values[variable], options[variable])
             if variable in layers and isinstance(raw, dict):
                 origins.update(
                     {(variable, key): ansible_compat.format_source_location(value, key) for key, value in raw.items()}

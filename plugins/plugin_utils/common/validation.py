@@ -38,7 +38,9 @@ TYPE_NAMES = {
     "int": "an integer",
     "float": "a number",
 }
-# -e NAME=VALUE and INI inventories pass lists and dictionaries as strings. Only numbers and booleans are converted.
+# {type of a list's elements: the pattern that separates them in a string}
+LIST_SEPARATORS = {"str": r"[\s,]+", "path": r"\s*,\s*"}
+# -e NAME=VALUE and INI inventories pass lists and dictionaries as strings. Their syntax is not parsed.
 STRING_HINT = """, not a string. Define it in YAML, or pass it as JSON: -e '{"name": ...}'"""
 
 
@@ -230,6 +232,7 @@ def is_unquoted_yaml_off(value: object, option: Variables) -> bool:
 def convert_value(value: object, option: Variables) -> object:
     """Convert the strings that -e and INI inventories use for numbers and booleans, and an unquoted `off`.
 
+    A string in place of a list of strings is split at commas and whitespace, or only at commas if it contains paths.
     The keys of mappings and the entries of lists are converted too, if `option` describes them.
     """
     kind, keys = option["type"], option.get("options")
@@ -237,6 +240,8 @@ def convert_value(value: object, option: Variables) -> object:
         return int(value)
     if kind == "bool" and isinstance(value, str) and value.lower() in ("true", "false", "yes", "no"):
         return value.lower() in ("true", "yes")
+    if option.get("elements") in LIST_SEPARATORS and isinstance(value, str) and re.match(r"\s*[^\s,\[{]", value):
+        return [each for each in re.split(LIST_SEPARATORS[option["elements"]], value.strip()) if each]
     if keys and kind == "list" and isinstance(value, list):
         return [convert_value(entry, {"type": "dict", "options": keys}) for entry in value]
     if keys and kind == "dict" and isinstance(value, dict):

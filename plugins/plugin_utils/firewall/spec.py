@@ -121,6 +121,8 @@ class _Services:
         if name in self._redis.hosts:
             instance = self._redis.instances.get(name) or redis.Instance(self._inventory[name])
             yield from (instance.address, str(instance.directives.get("bind-source-addr") or ""))
+        if name in self._redis.sentinels:
+            yield self._redis.sentinels[name].address
         if name in self._etcd_members:
             yield self._etcd_members[name].address
         if name in self._monitoring:

@@ -34,6 +34,7 @@ def build_units_spec(model: ClusterModel) -> UnitsSpec:
         "socket_dir": spec.SOCKET_DIR,
         "auth_user": "postgres",
         "addresses": ",".join(node.bind),
+        "client_networks": node.client_networks,
         "application_roles": node.roles,
         "tls": Pair(spec.CERTIFICATE_FILE, spec.KEY_FILE),
         "settings": settings,

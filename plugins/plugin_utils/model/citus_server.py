@@ -97,6 +97,7 @@ class ServerModel(ClusterModel):
             "pg_hba.conf",
             "0640",
             observers=self.observers,
+            client_networks=self.node.client_networks,
             node_networks=[format_pg_hba_address(node.address) for node in self.nodes],
             mapped_roles=self.mapped_roles,
             application_roles=self.node.roles,

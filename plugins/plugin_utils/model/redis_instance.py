@@ -87,6 +87,7 @@ class Server:
     """The port, passwords and topology that modules need to connect to an instance and its deployment."""
 
     conf: str
+    addresses: list[str]
     port: int
     # None for a standalone instance, and outside cluster mode.
     deployment: topology.Deployment | None
@@ -256,7 +257,8 @@ class RedisHost(Model):
     def list_certificate_names(self, bind: Iterable[str]) -> list[str]:
         bound = [address for each in bind if (address := each.removeprefix("-")) not in WILDCARD_ADDRESSES]
         local = ["127.0.0.1", "::1", "localhost"]
-        return signing.deduplicate_names([self.spec.address, *bound, *local, *self.spec.certificate_names])
+        own = [self.spec.address, self.spec.given_address]
+        return signing.deduplicate_names([*own, *bound, *local, *self.spec.certificate_names])
 
     def describe_certificate_authority(self, deployment: str, host: str) -> NamedAuthority:
         """Return a deployment's certificate authority (CA), from the variables of one of its instances."""
@@ -636,6 +638,7 @@ class RedisInstance(RedisHost):
     def build_connection_args(self) -> Server:
         return Server(
             conf=self.conf_path,
+            addresses=self.spec.bind,
             port=self.port,
             deployment=self.deployment.for_module() if self.mode.linked else None,
             cluster=build_cluster_spec(self.deployment) if self.mode.has_slots else None,

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from ...module_utils.host import versions
+from ...module_utils.host.endpoint import is_host_name
 from ...module_utils.host.errors import Refused
 from ...module_utils.host.findings import Finding
 from ...module_utils.redis import acl, modes
@@ -111,7 +112,8 @@ def describe_deployment(name: str, hosts: Mapping[str, HostInspection], given: M
     found = {}
     for host in dict.fromkeys([*instances, *sentinels]):
         own = {key: given[host][key] for key in COPIED_VARIABLES if key in given[host]}
-        if addresses[host] != given[host].get("ansible_host", host):
+        announces_name = shared["redis_mode"] != "standalone" and is_host_name(addresses[host])
+        if announces_name or addresses[host] != given[host].get("ansible_host", host):
             own["redis_address"] = addresses[host]
         if host in instances:
             own |= {"redis_deployment": name, **shared, **({"redis_users": declared} if declared else {})}

@@ -97,6 +97,7 @@ class Check:
     def find_problems(self) -> Iterator[Finding]:
         """Yield all errors and warnings."""
         yield from validate_inventory(self.spec, self.deployments, self._inspected, self.request.offline)
+        yield from deployment_checks.find_unresolved_names(self._declared)
         yield from self._validate_operation()
         yield from proxies.validate_proxies(self.inventory, self._declared)
         if user_checks.removes_users(self._declared):
@@ -123,6 +124,9 @@ class Check:
             sentinels=deployments.list_sentinels(self.deployments),
             machines=describe_machines(self._declared, self._playing),
             claims=self._claims,
+            resolved_names={
+                each.given_address: each.resolved_address for each in self._declared.servers if each.resolved_address
+            },
             proxied=proxies.list_proxied_deployments(self.inventory),
             leaving=self.removal.leaving,
         )

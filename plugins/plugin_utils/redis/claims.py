@@ -5,7 +5,7 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Iterator
 
-from ...module_utils.host.claims.spec import Claims, DirectoryClaim, PortClaim, UnitClaim
+from ...module_utils.host.claims.spec import BindClaim, Claims, DirectoryClaim, PortClaim, UnitClaim
 from ...module_utils.host.endpoint import is_host_name, normalize_host_name
 from ..common.hostvars import Machine
 from ..common.validation import parse_integer_or_default
@@ -71,6 +71,16 @@ def _claim_port(server: Instance | Sentinel, variable: str, port: int) -> PortCl
     return PortClaim(server.declared.locate(variable), variable, port, server.bind)
 
 
+def _claim_addresses(server: Instance | Sentinel, variable: str) -> list[BindClaim]:
+    """The controller may have another view of DNS than the members, so the machine must have the resolved address."""
+    resolved = server.resolved_address
+    found = [claim_addresses(server.locate(variable), variable, [each for each in server.bind if each != resolved])]
+    if resolved:
+        label = f"{server.given_address}, as resolved by the controller"
+        found.append(claim_addresses(label, "redis_address", [resolved], is_list=False))
+    return found
+
+
 def _claim_instance(each: Instance) -> Claims:
     ports, binds = [_claim_port(each, "redis_port", each.port)], []
     if each.tls != OFF:
@@ -89,7 +99,7 @@ def _claim_instance(each: Instance) -> Claims:
         ports=ports,
         directories=[DirectoryClaim(each.locate("redis_data_dir"), "redis_data_dir", each.data_dir)],
         units=[UnitClaim(each.locate("redis_instance"), each.unit, program, each.conf_path, each.flavor.name, OPTIONS)],
-        binds=[*binds, claim_addresses(each.locate("redis_bind"), "redis_bind", each.bind)],
+        binds=[*binds, *_claim_addresses(each, "redis_bind")],
     )
 
 
@@ -102,7 +112,7 @@ def _claim_sentinel(each: Sentinel, uses_tls: bool) -> Claims:
         each.name,
         ports=ports,
         units=[UnitClaim("redis_sentinel", each.unit, program, each.conf_path, each.flavor.name, SENTINEL_OPTIONS)],
-        binds=[claim_addresses(each.locate("redis_sentinel_bind"), "redis_sentinel_bind", each.bind)],
+        binds=_claim_addresses(each, "redis_sentinel_bind"),
     )
 
 

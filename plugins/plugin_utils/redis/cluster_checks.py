@@ -5,7 +5,6 @@ from __future__ import annotations
 import collections
 from collections.abc import Iterable, Iterator
 
-from ...module_utils.host.endpoint import normalize_host_name, normalize_ip
 from ...module_utils.host.findings import Finding
 from ...module_utils.host.formatting import format_count
 from ...module_utils.redis.cluster import placement
@@ -86,14 +85,7 @@ def check_failure_timeout(timeout: int) -> Iterator[Finding]:
 
 
 def _validate_instance(deployment: Deployment, instance: Instance, node: Member) -> Iterator[Finding]:
-    """Yield an error if a node's address, bus port or settings are invalid in a cluster."""
-    if normalize_host_name(node.address) != "localhost" and normalize_ip(node.address) is None:
-        yield Finding(
-            "CLUSTER_ADDRESS_NOT_IP",
-            f"{instance.name} has the host name {node.address}, but cluster nodes identify each other by IP address",
-            "Use the IP address",
-            instance.locate("redis_address"),
-        )
+    """Yield an error if a node's bus port or settings are invalid in a cluster."""
     if node.bus_port > MAX_PORT:
         yield Finding(
             "CLUSTER_BUS_PORT_INVALID",

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...module_utils.host import versions
-from ...module_utils.host.endpoint import convert_to_connect_address, is_loopback, normalize_ip
+from ...module_utils.host.endpoint import convert_to_connect_address, is_loopback
 from ...module_utils.host.findings import Finding
 from ...module_utils.redis import flavors
 from ...module_utils.redis.inspection.spec import RedisObservation
@@ -43,12 +43,7 @@ def _validate_deployment(spec: DeploymentSpec, deployment: Deployment) -> Iterat
         return
     yield from map(_describe_mismatch, _list_differing_variables(spec))
     if deployment.initial is None:
-        yield Finding(
-            "REDIS_INITIAL_PRIMARY_UNKNOWN",
-            f"{deployment.initial_primary} is not a host of this deployment",
-            "Use the inventory name of one of its hosts",
-            spec.first.locate("redis_initial_primary"),
-        )
+        yield _describe_unknown_primary(spec)
     yield from filter(None, map(_validate_address, spec.instances))
     yield from _validate_capacity(spec)
     for each in spec.instances:
@@ -85,10 +80,46 @@ def _validate_address(instance: Instance) -> Finding | None:
     if all(is_loopback(each.lstrip("-")) for each in instance.bind):
         problem, where = f"{name} listens only on loopback", instance.locate("redis_bind")
         return Finding("REDIS_BIND_LOOPBACK_ONLY", problem, f"Add {address} to this list", where)
-    if not (instance.is_declared("redis_bind") or normalize_ip(address) or instance.mode.has_slots):
-        remedy = "Set redis_bind to the IP addresses to listen on"
-        return Finding("REDIS_BIND_REQUIRED", f"{name} uses the host name {address}", remedy)
     return None
+
+
+def find_unresolved_names(spec: Spec) -> Iterator[Finding]:
+    """Yield one error for all members whose DNS name does not have exactly one usable address."""
+    problems = {
+        each.name: f"{each.given_address} ({', '.join(each.dns_answers) or 'no non-loopback address'})"
+        for each in spec.servers
+        if each.dns_answers is not None and not each.resolved_address
+    }
+    if problems:
+        names = ", ".join(dict.fromkeys(problems.values()))
+        hosts = ", ".join(problems)
+        yield Finding(
+            "REDIS_ADDRESS_UNRESOLVED",
+            f"the controller cannot resolve these names to one IP address each: {names}",
+            f"For {hosts}, set redis_address to the IP address at which the other members reach the host",
+            subject="redis_address",
+        )
+
+
+def _describe_unknown_primary(spec: DeploymentSpec) -> Finding:
+    primary = spec.initial_primary
+    inventory = spec.first.variables.inventory
+    where = spec.first.locate("redis_initial_primary")
+    if primary in inventory and primary not in inventory.groups["redis"] and primary not in inventory.targets:
+        hosts = ",".join([primary, *spec.instance_hosts])
+        return Finding(
+            "REDIS_PRIMARY_OUTSIDE_PLAY",
+            f"{primary} is not in this play, but a primary and its replicas are configured together",
+            f"Replace their plays with one that has `hosts: {hosts}`, `redis_mode: {spec.mode.name}` and "
+            f"`redis_initial_primary: {primary}`. If the inventory has a group redis, put all of them in it",
+            subject=where,
+        )
+    return Finding(
+        "REDIS_INITIAL_PRIMARY_UNKNOWN",
+        f"{primary} is not a host of this deployment",
+        "Use the inventory name of one of its hosts. A primary and its replicas belong in the same play",
+        subject=where,
+    )
 
 
 def _validate_capacity(spec: DeploymentSpec) -> Iterator[Finding]:
@@ -141,7 +172,9 @@ def _find_risks(spec: DeploymentSpec) -> Iterator[Finding]:
     count, settings = len(spec.instances), spec.first.directives
     if count == 1:
         problem = "has only one instance, so no failover is possible"
-        yield Finding("REDIS_SINGLE_INSTANCE", problem, "Add a host to its group")
+        yield Finding(
+            "REDIS_SINGLE_INSTANCE", problem, "Add a host to its group, and configure all members in one play"
+        )
     if count == 2 and spec.first.get_integer("min-replicas-to-write") == 1:
         yield Finding(
             "REDIS_MIN_REPLICAS_NO_SPARE",

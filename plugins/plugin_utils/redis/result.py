@@ -75,6 +75,8 @@ class CheckResult:
     sentinels: Mapping[str, SentinelNode] = field(default_factory=dict)
     machines: Mapping[str, MachineSettings] = field(default_factory=dict)
     claims: Mapping[str, Claims] = field(default_factory=dict)
+    # {DNS name of a member: its IP address for the rest of the run}
+    resolved_names: Mapping[str, str] = field(default_factory=dict)
     # The deployments that an application host reaches through its proxy.
     proxied: list[str] = field(default_factory=list)
     leaving: Leaving = field(default_factory=Leaving)

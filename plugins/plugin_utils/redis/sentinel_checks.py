@@ -6,7 +6,6 @@ import itertools
 import re
 from collections.abc import Iterator
 
-from ...module_utils.host.endpoint import normalize_ip
 from ...module_utils.host.findings import Finding, Severity
 from ..common.validation import parse_integer_or_default
 from . import cluster_checks
@@ -19,10 +18,6 @@ SENTINEL_SETTINGS = ("down-after-milliseconds", "failover-timeout", "parallel-sy
 def validate_sentinels(spec: DeploymentSpec) -> Iterator[Finding]:
     yield from filter(None, [_validate_quorum(spec), _validate_placement(spec.sentinels)])
     yield from _validate_passwords(spec)
-    for each in spec.sentinels:
-        if not each.is_declared("redis_sentinel_bind") and not normalize_ip(each.address):
-            remedy = "Set redis_sentinel_bind to the IP addresses to listen on"
-            yield Finding("SENTINEL_BIND_REQUIRED", f"{each.name} uses the host name {each.address}", remedy)
     if not all(map(_has_password_variable, spec.sentinels)):
         yield Finding("VAR_MISSING", "one of its Sentinels has no redis_sentinel_password", "Set it in group_vars/all")
     yield from (finding.about(spec.first.locate("redis_sentinel_config")) for finding in _validate_settings(spec.first))

@@ -18,13 +18,14 @@ from typing import TypeVar
 from ansible.errors import AnsibleError
 
 from ...module_utils.host import records
+from ...module_utils.host.endpoint import is_host_name
 from ...module_utils.redis import flavors, modes
 from ..ansible_compat import Unchecked, Variables
 from ..common import repositories, role_files
 from ..common.certificates import Authority
 from ..common.hostvars import HostVariables, Inventory, Machine
 from ..common.validation import Declared, convert_value, parse_integer_or_default, validate_value
-from . import buffers, directives, schema
+from . import addresses, buffers, directives, schema
 from .conf_syntax import Directives, parse_size
 
 T = TypeVar("T")
@@ -148,6 +149,7 @@ class Host:
     remove_data = _operation_variable("redis_remove_data", bool)
     rotate_grace_seconds = _operation_variable("redis_rotate_grace_seconds", int)
     _address = _variable("redis_address", str)
+    _bind = _variable("redis_bind", _parse_strings)
 
     @property
     def name(self) -> str:
@@ -159,9 +161,43 @@ class Host:
         return self.variables.inventory.get_ssh_address_and_port(self.name)
 
     @property
+    def given_address(self) -> str:
+        """redis_address or its default, which may be a DNS name."""
+        return self._address or self.machine[0]
+
+    @property
     def address(self) -> str:
         """The address that other hosts connect to."""
-        return self._address or self.machine[0]
+        return self.resolved_address if self.resolved_address and self._announces_ip else self.given_address
+
+    @cached_property
+    def dns_answers(self) -> list[str] | None:
+        """The IP addresses of `given_address` on the controller, or None if the server does not need them."""
+        if is_host_name(self.given_address) and (self._announces_ip or self._binds_own_name):
+            return addresses.resolve_name(self.given_address, self.variables.inventory.results)
+        return None
+
+    @property
+    def resolved_address(self) -> str:
+        """The only entry of `dns_answers`, or ""."""
+        return self.dns_answers[0] if self.dns_answers and len(self.dns_answers) == 1 else ""
+
+    @cached_property
+    def bind(self) -> list[str]:
+        """The listen addresses, with the member's IP address in place of its DNS name."""
+        own = self.resolved_address
+        if not own:
+            return self._bind
+        return list(dict.fromkeys(own if each == self.given_address else each for each in self._bind))
+
+    @property
+    def _announces_ip(self) -> bool:
+        """A member announces a DNS name only if the operator has put it in redis_address."""
+        return not (self._address and self.variables.select_user_defined_variables(("redis_address",)))
+
+    @property
+    def _binds_own_name(self) -> bool:
+        return self.given_address in self._bind
 
     @property
     def pinned_version(self) -> str | None:
@@ -183,7 +219,7 @@ class Host:
         if self.package_source == "distribution":
             return None
         vendor = dataclasses.replace(repositories.REDIS_KEY, uri="https://packages.redis.io/deb", components=["main"])
-        declared = self.variables["redis_apt_repository"]
+        declared = self.variables.get_valid("redis_apt_repository", OPTIONS["redis_apt_repository"])
         return repositories.describe(
             "redis_apt_repository", declared, vendor if self.package_source == "redis.io" else None
         )
@@ -211,7 +247,6 @@ class Instance(Host):
     password = _variable("redis_password", str)
     port = _variable("redis_port", int)
     announce_port = _variable("redis_announce_port", int)
-    bind = _variable("redis_bind", _parse_strings)
     data_dir = _variable("redis_data_dir", str)
     # "" for the journal.
     log_file = _variable("redis_log_file", str)
@@ -249,6 +284,14 @@ class Instance(Host):
     ca_certificate = _variable("redis_ca_certificate", str)
     ca_key = _variable("redis_ca_key", str)
     ca_passphrase = _variable("redis_ca_passphrase", str)
+
+    @property
+    def _announces_ip(self) -> bool:
+        return self.mode.has_slots or (self.mode.linked and super()._announces_ip)
+
+    @property
+    def _binds_own_name(self) -> bool:
+        return self.mode.linked and super()._binds_own_name
 
     @property
     def service_name(self) -> str:
@@ -369,7 +412,7 @@ class Sentinel(Host):
     port = _variable("redis_sentinel_port", int)
     tls_port = _variable("redis_sentinel_tls_port", int)
     announce_port = _variable("redis_sentinel_announce_port", int)
-    bind = _variable("redis_sentinel_bind", _parse_strings)
+    _bind = _variable("redis_sentinel_bind", _parse_strings)
     anonymous_discovery = _variable("redis_sentinel_anonymous_discovery", bool)
     # "" if it is derived; see users.list_sentinel_passwords().
     admin_password = _variable("redis_sentinel_admin_password", str)

@@ -95,7 +95,7 @@ argument_specs:
           - Additional directories that PostgreSQL may write in its systemd sandbox, for tablespaces, C(COPY TO) or your own C(archive_command).
           - Create them first, with the owner C(postgres). Adding a directory needs a restart; see O(citus_restart_policy).
         type: list
-        elements: str
+        elements: path
         default: []
       citus_node_state:
         description:

@@ -81,7 +81,7 @@ argument_specs:
       monitoring_rules:
         description: Paths of additional Prometheus rule files on the controller.
         type: list
-        elements: str
+        elements: path
         default: []
       monitoring_receivers:
         description:

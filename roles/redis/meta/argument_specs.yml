@@ -22,7 +22,8 @@ argument_specs:
       redis_address:
         description:
           - Address that the instance announces, and that other hosts and applications connect to.
-          - A host name requires O(redis_bind). Sentinel then resolves and announces host names.
+          - If it is unset and C(ansible_host) is a DNS name, members use the IP address that the controller resolves.
+            If it is set to a DNS name, they announce that name, except in a cluster.
         type: str
         default: ansible_host
       redis_announce_port:
@@ -47,7 +48,7 @@ argument_specs:
         type: int
         default: 6379
       redis_bind:
-        description: Addresses the instance listens on. Cistern connects to the first one.
+        description: Addresses the instance listens on. Cistern connects to the first one. A string is split at spaces and commas.
         type: list
         elements: str
         default: 127.0.0.1, and redis_address unless redis_mode is standalone

@@ -5,7 +5,7 @@
 - name: Check that the deployment is available
   cistern.core.redis_health:
     host: "{{ inventory_hostname }}"
-    addresses: "{{ redis_bind }}"
+    addresses: "{{ __redis_server.addresses }}"
     port: "{{ __redis_server.port }}"
     password: "{{ redis_password }}"
     sentinel_passwords: "{{ __redis_server.sentinel_passwords }}"

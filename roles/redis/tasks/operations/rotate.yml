@@ -37,7 +37,7 @@
 - name: Add the new passwords to the instances
   cistern.core.redis_password:
     conf: "{{ __redis_server.conf }}"
-    addresses: "{{ redis_bind }}"
+    addresses: "{{ __redis_server.addresses }}"
     port: "{{ __redis_server.port }}"
     password: "{{ redis_password }}"
     link_password: "{{ __redis_server.replication_password }}"
@@ -52,7 +52,7 @@
   cistern.core.redis_password:
     phase: use
     conf: "{{ __redis_server.conf }}"
-    addresses: "{{ redis_bind }}"
+    addresses: "{{ __redis_server.addresses }}"
     port: "{{ __redis_server.port }}"
     password: "{{ redis_password }}"
     link_password: "{{ __redis_server.replication_password }}"

@@ -27,7 +27,7 @@
   cistern.core.redis_password:
     phase: wait
     conf: "{{ __redis_server.conf }}"
-    addresses: "{{ redis_bind }}"
+    addresses: "{{ __redis_server.addresses }}"
     port: "{{ __redis_server.port }}"
     password: "{{ redis_password }}"
     link_password: "{{ __redis_server.replication_password }}"

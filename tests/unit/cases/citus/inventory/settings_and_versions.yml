@@ -21,7 +21,7 @@ ignores_unused_apt_repository:
   hosts: {c: }
 
 rejects_apt_components_given_as_string:
-  common: {citus_apt_repository: {uri: 'http://y', suite: noble, components: main, key: k}}
+  common: {citus_apt_repository: {uri: 'http://y', suite: noble, components: 5, key: k}}
   hosts: {c: }
   errors:
     - [VAR_WRONG_TYPE, citus_apt_repository, components, '[c]']
@@ -30,7 +30,7 @@ rejects_incomplete_apt_repositories:
   common:
     postgresql_package_source: repository
     postgresql_apt_repository: {uri: 'http://x', suite: noble}
-    citus_apt_repository: {uri: 'http://y', suit: noble, components: main, key: ''}
+    citus_apt_repository: {uri: 'http://y', suit: noble, components: 5, key: ''}
   hosts: {c: null, w: null}
   errors:
     - [VAR_UNKNOWN_KEY, citus_apt_repository, suit, suite]

@@ -143,8 +143,8 @@ rejects_shared_variables_differing_between_nodes:
 rejects_wrong_types:
   hosts:
     c:
-      says: {citus_bind: 127.0.0.1, citus_config: [work_mem], citus_auto_rebalance: maybe, citus_port: many, postgresql_version: 17,
-             citus_version: 13.2, citus_client_networks: 10.0.0.0/8, citus_hba: [all], citus_tables: [users]}
+      says: {citus_bind: '[127.0.0.1]', citus_config: [work_mem], citus_auto_rebalance: maybe, citus_port: many, postgresql_version: 17,
+             citus_version: 13.2, citus_client_networks: '[10.0.0.0/8]', citus_hba: [all], citus_tables: [users]}
   errors:
     - [VAR_WRONG_TYPE, postgresql_version, 17, '[c]']
     - [VAR_WRONG_TYPE, citus_version, '13.2', '[c]']

@@ -16,12 +16,10 @@ rejects_addresses_unreachable_by_peers:
   hosts:
     a: {machine: 127.0.0.1}
     b: {machine: 10.0.0.2, says: {redis_bind: [127.0.0.1]}}
-    c: {machine: c.example.com}
     d: {machine: d.example.com, says: {redis_address: 10.0.0.4}}
   errors:
     - [REDIS_ADDRESS_LOOPBACK, cache, a, 127.0.0.1, redis_address]
     - [REDIS_BIND_LOOPBACK_ONLY, cache, redis_bind, b, 10.0.0.2]
-    - [REDIS_BIND_REQUIRED, cache, c, c.example.com, redis_bind]
 
 rejects_alternative_loopback_addresses:
   common: {redis_mode: replication}
@@ -69,16 +67,6 @@ rejects_wildcard_address:
   errors:
     - [REDIS_ADDRESS_LOOPBACK, cache, a, 0.0.0.0, redis_address]
     - [REDIS_ADDRESS_LOOPBACK, cache, b, redis_address]
-
-requires_bind_addresses_for_hosts_addressed_by_name:
-  common: {redis_password: long.enough.for.all, redis_mode: sentinel}
-  hosts:
-    a: {machine: a.example.com, says: {redis_bind: [10.0.0.1], redis_sentinel_bind: [10.0.0.1]}}
-    b: {machine: b.example.com, says: {redis_bind: [10.0.0.2]}}
-    c: {machine: c.example.com, says: {redis_sentinel_bind: [10.0.0.3]}}
-  errors:
-    - [REDIS_BIND_REQUIRED, cache, c, c.example.com, redis_bind]
-    - [SENTINEL_BIND_REQUIRED, cache, b, b.example.com, redis_sentinel_bind]
 
 wildcard_bind_conflicts_with_same_port_on_any_address:
   hosts:

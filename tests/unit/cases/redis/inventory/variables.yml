@@ -78,7 +78,7 @@ rejects_rename_command_without_new_name:
     - [REDIS_RENAME_MALFORMED, rename-command, redis_config, "''", '[a]']
 
 rejects_wrong_types:
-  hosts: {a: {says: {redis_bind: 127.0.0.1, redis_config: [maxmemory], redis_tune_kernel: maybe}}}
+  hosts: {a: {says: {redis_bind: '[127.0.0.1]', redis_config: [maxmemory], redis_tune_kernel: maybe}}}
   errors:
     - [VAR_WRONG_TYPE, redis_bind, '[a]']
     - [VAR_WRONG_TYPE, redis_config, '[a]']
