@@ -12,7 +12,7 @@ dependencies:
   # Keep in sync with the dependencies in galaxy.yml.
   galaxy:
     collections:
-      - {name: community.crypto, version: '>=3.0.0'}
-      - {name: community.postgresql, version: '>=4.0.0'}
+      - {name: community.crypto, version: '>=2.17.1'}
+      - {name: community.postgresql, version: '>=3.3.0'}
   python: meta/ee-requirements.txt
   system: bindep.txt

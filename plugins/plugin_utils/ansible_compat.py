@@ -18,15 +18,17 @@ from typing import Any, NamedTuple, TypeVar
 import jinja2
 from ansible import constants, release
 from ansible import template as templating
-from ansible.errors import AnsibleError, AnsibleOptionsError, AnsibleUndefinedVariable
+from ansible.errors import AnsibleError, AnsibleLookupError, AnsibleUndefinedVariable
 from ansible.parsing import vault
 from ansible.parsing.dataloader import DataLoader
 from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import filter_loader, test_loader
 from ansible.template import Templar
+from ansible.utils.display import Display
 from ansible.vars.plugins import get_vars_from_inventory_sources, get_vars_from_path
 
 VERSION = tuple(int(part) for part in release.__version__.split(".")[:2])
+IS_SUPPORTED = VERSION >= (2, 16)
 HAS_DATA_TAGGING = VERSION >= (2, 19)
 
 if HAS_DATA_TAGGING:
@@ -54,15 +56,15 @@ _UNDEFINED_REASON = re.compile(r"'\w+' is undefined|'?[\w.]+ object'? has no (?:
 
 
 def require_supported_ansible() -> None:
-    """Raise AnsibleOptionsError, which Ansible does not reword in a lookup, if the roles cannot run safely."""
-    if VERSION < (2, 16):
-        raise AnsibleOptionsError(
+    """Raise AnsibleLookupError, which Ansible does not reword in a lookup, if the roles cannot run safely."""
+    if not IS_SUPPORTED:
+        raise AnsibleLookupError(
             f"[ANSIBLE_VERSION_UNSUPPORTED] cistern.core requires ansible-core 2.16 or later, and this is "
             f"{release.__version__}. Install a newer one with: sudo apt install python3-venv && "
             "python3 -m venv ~/ansible && . ~/ansible/bin/activate && pip install --upgrade ansible"
         )
     if not HAS_DATA_TAGGING and constants.DEFAULT_ALLOW_UNSAFE_LOOKUPS:
-        raise AnsibleOptionsError(
+        raise AnsibleLookupError(
             f"[ANSIBLE_SETTING_UNSAFE] With allow_unsafe_lookups, ansible-core {release.__version__} could evaluate "
             "text from the servers as a template. Remove that setting from ansible.cfg"
         )
@@ -126,7 +128,14 @@ def look_up_template(templar: Templar, name: str, search_path: list[str], litera
     variables = {**templar.available_variables, **own}
     options = "" if HAS_DATA_TAGGING else ", convert_data=false"
     text = f"{{{{ lookup('ansible.builtin.template', __name, template_vars=__vars{options}) }}}}"
-    return str(_create_evaluators(templar).create(variables)(trust_as_template(text)) or "")
+    return str(create_evaluators(templar).create(variables)(trust_as_template(text)) or "")
+
+
+def remove_unrequested_traceback(result: TaskData) -> TaskData:
+    """Return an action's result without a traceback, which versions before 2.19 announce above every error."""
+    if HAS_DATA_TAGGING or Display().verbosity >= 3:
+        return result
+    return {key: value for key, value in result.items() if key != "exception"}
 
 
 def unpack_callback_result(result: Any) -> tuple[str, Variables]:
@@ -136,8 +145,9 @@ def unpack_callback_result(result: Any) -> tuple[str, Variables]:
 
 def preload_jinja_plugins() -> None:
     """Load Jinja's built-in filters and tests before Ansible forks, so that each worker need not load them again."""
-    filter_loader.get("bool")
-    test_loader.get("match")
+    if IS_SUPPORTED:
+        filter_loader.get("bool")
+        test_loader.get("match")
 
 
 def get_vault(loader: DataLoader) -> vault.VaultLib:
@@ -232,7 +242,7 @@ class TaskVariableSource:
     def __init__(self, templar: Templar, task_vars: Variables) -> None:
         require_supported_ansible()
         self.current = task_vars
-        self._evaluators = _create_evaluators(templar)
+        self._evaluators = create_evaluators(templar)
         self._manager = task_vars["hostvars"]._variable_manager
         self._task = _get_running_task()
         self._play = self._task.get_play() if self._task else None
@@ -303,7 +313,8 @@ class TaskVariableSource:
         return self._evaluators.create(variables)
 
 
-def _create_evaluators(templar: Templar) -> _TaggedEvaluators | _UntaggedEvaluators:
+def create_evaluators(templar: Templar) -> _TaggedEvaluators | _UntaggedEvaluators:
+    """Return an object whose create(variables) returns a function that evaluates the templates in a value."""
     return _TaggedEvaluators(templar) if HAS_DATA_TAGGING else _UntaggedEvaluators(templar)
 
 

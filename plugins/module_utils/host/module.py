@@ -124,6 +124,6 @@ def run_main(main: Callable[[], object]) -> None:
         unexpected = Finding(
             "HOST_UNEXPECTED_ERROR",
             f"{type(error).__name__}: {error}",
-            "For a traceback, rerun with ANSIBLE_DISPLAY_TRACEBACK=error",
+            "For a traceback, rerun with -vvv and ANSIBLE_DISPLAY_TRACEBACK=error",
         )
         AnsibleModule.current.fail_json(error if error.args and isinstance(error.args[0], Finding) else unexpected)

@@ -18,7 +18,7 @@ from ansible.plugins.action import ActionBase
 from ...module_utils.host import fs
 from ...module_utils.host.findings import strip_code
 from ...module_utils.host.quoting import escape_unprintable
-from ..ansible_compat import TaskData, Unchecked, Variables, require_supported_ansible
+from ..ansible_compat import TaskData, Unchecked, Variables, remove_unrequested_traceback, require_supported_ansible
 from .results import list_reported_notes
 
 PROGRESS_INTERVAL_SECONDS = 20
@@ -69,7 +69,7 @@ class Action(ActionBase):
         # This worker is a fork of Ansible's main process. Each full garbage collection would copy the inherited heap.
         gc.freeze()
         super().run(tmp, task_vars)
-        return self.execute(dict(self._task.args), task_vars)
+        return remove_unrequested_traceback(self.execute(dict(self._task.args), task_vars))
 
     def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
         return self._execute_module(module_args=args, task_vars=task_vars)

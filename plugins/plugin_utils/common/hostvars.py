@@ -192,16 +192,19 @@ class Inventory(Mapping[str, "HostVariables"]):
             if variable not in options:
                 if host.describe_unknown_variable(variable, options):
                     values[variable] = None
+                    origins[variable] = ansible_compat.format_source_location(raw, variable)
                 continue
             try:
                 values[variable] = host[variable]
             except AnsibleError as error:
                 broken[variable] = describe_template_error(error)
                 continue
-            if problems := list(find_unintended_yaml_conversions(values[variable])):
+            if problems := list(find_unintended_yaml_conversions(values[variable], variable)):
                 broken[variable] = Finding.from_error(problems[0].code, ValueError(*problems))
             if options[variable]["type"] in ("list", "dict"):
                 values[variable] = convert_value(values[variable], options[variable])
+            if variable.endswith(("password", "passphrase")) and (error := _check_secret_text(values[variable])):
+                broken[variable] = error
             if variable in layers and isinstance(raw, dict):
                 origins.update(
                     {(variable, key): ansible_compat.format_source_location(value, key) for key, value in raw.items()}
@@ -344,6 +347,17 @@ class HostVariables(Mapping[str, Unchecked]):
     def evaluate(self) -> Callable[[object], Unchecked]:
         """A function that evaluates the Jinja templates in a raw value, using this host's variables."""
         return self.inventory.source.create_template_evaluator({**DEFAULTS, **self._raw})
+
+
+def _check_secret_text(secret: object) -> Finding | None:
+    """Return an error if a task that passes this secret to a module would change it."""
+    if not ansible_compat.is_converted_by_templates(secret):
+        return None
+    return Finding(
+        "VAR_SECRET_CONVERTED",
+        "looks like a Python value, such as a list, and this version of Ansible would convert it",
+        "Choose another one, or use ansible-core 2.19 or later",
+    )
 
 
 def _validate_shared_variable(host: HostVariables, variable: str, is_operation: bool) -> Finding | None:

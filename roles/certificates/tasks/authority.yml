@@ -21,7 +21,7 @@
     curve: secp256r1
     passphrase: "{{ certificates_authority.passphrase or omit }}"
     # A key without ca.crt may be the only copy of the operator's own CA key.
-    cipher: "{{ 'auto' if certificates_authority.passphrase else omit }}"  # required by community.crypto 2.17
+    cipher: "{{ 'auto' if __certificates_encrypts_ca else omit }}"  # required by community.crypto 2.17
     regenerate: never
     mode: '0600'
 

@@ -6,3 +6,4 @@ __certificates_uses_variables: "{{ certificates_authority.certificate | default(
 # The lookup decrypts a vault-encrypted file.
 __certificates_key: >-
   {{ certificates_authority.key if __certificates_uses_variables else lookup('ansible.builtin.file', certificates_authority.dir ~ '/ca.key') }}
+__certificates_encrypts_ca: "{{ certificates_authority.passphrase is truthy }}"

@@ -28,16 +28,19 @@ def request(names, *extensions):
     return csr.public_bytes(serialization.Encoding.PEM).decode("ascii")
 
 
+def evaluate(condition, variables):
+    result = Templar(DataLoader(), variables).template(trust_as_template(f"{{{{ {condition} }}}}"))
+    assert isinstance(result, bool)
+    return result
+
+
 def is_accepted(text, names):
     """Return whether a request is accepted for the common name chat. `names` is empty for a client certificate."""
     # The task computes its vars with this filter.
     variables = dict.fromkeys(GUARD["vars"], openssl_csr_info_filter(text))
     variables["certificates_server"] = {"common_name": "chat", "names": names}
     variables["__certificates_names"] = [f"DNS:{name}" for name in names]
-    templar = Templar(loader=DataLoader(), variables=variables)
-    return all(
-        templar.evaluate_conditional(trust_as_template(each)) for each in GUARD["ansible.builtin.assert"]["that"]
-    )
+    return all(evaluate(each, variables) for each in GUARD["ansible.builtin.assert"]["that"])
 
 
 @pytest.mark.parametrize(
@@ -64,7 +67,4 @@ def test_ca_signs_a_csr_only_if_its_names_and_key_usages_are_as_expected(names, 
 def test_encrypted_ca_key_requires_a_passphrase(key, passphrase, is_usable):
     variables = {"__certificates_key": f"-----BEGIN {key}-----\n"}
     variables["certificates_authority"] = {"passphrase": passphrase}
-    templar = Templar(loader=DataLoader(), variables=variables)
-    assert (
-        templar.evaluate_conditional(trust_as_template(PASSPHRASE_GUARD["ansible.builtin.assert"]["that"])) is is_usable
-    )
+    assert evaluate(PASSPHRASE_GUARD["ansible.builtin.assert"]["that"], variables) is is_usable

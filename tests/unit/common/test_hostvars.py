@@ -6,6 +6,7 @@ import pytest
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
+from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import create_evaluators
 from any_ansible import trust_as_template
 from local_role import resolve_host_variables
 from messages import Message
@@ -26,7 +27,7 @@ def test_variable_with_a_template_error_is_reported_with_a_hint(text, hint):
     inventory = resolve_host_variables(
         "redis", "redis1", {"redis1": {"redis_password": trust_as_template(text)}}
     ).inventory
-    inventory.source.create_template_evaluator = lambda variables: Templar(DataLoader(), variables).template
+    inventory.source.create_template_evaluator = create_evaluators(Templar(DataLoader())).create
     error = inventory.read("redis1", "redis", ("redis_",)).broken["redis_password"]
     assert error == Message("VAR_TEMPLATE_ERROR", hint) and ("!unsafe" in str(error)) == (hint == "!unsafe")
     assert "geheim" not in str(error)

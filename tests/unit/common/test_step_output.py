@@ -15,7 +15,7 @@ def test_progress_and_failed_results_contain_no_step_code(monkeypatch):
     monkeypatch.delenv("CISTERN_STEP_CODES", raising=False)
     monkeypatch.setattr("gc.freeze", lambda: None)
     task = mock.Mock(args={}, async_val=0, check_mode=False, no_log=False)
-    action = PollingAction(task, mock.Mock(), mock.Mock(), mock.Mock(), mock.Mock())
+    action = PollingAction(task, mock.Mock(), mock.Mock(), mock.Mock(), mock.Mock(), None)
     action._display = mock.Mock()
     failure = {"failed": True, "msg": "[HOST_STEP_FAILED] no space", "steps": [str(STEP)]}
     action._execute_module = mock.Mock(side_effect=[{"progress": {"message": str(STEP)}}, failure])

@@ -117,7 +117,8 @@ def test_rejected_argument_hides_the_secret(run):
 
 
 def test_unexpected_exception_hides_the_secret(run, monkeypatch):
-    monkeypatch.setattr(basic._traceback, "is_traceback_enabled", lambda _event: True)
+    if hasattr(basic, "_traceback"):  # Before ansible-core 2.19, tracebacks are always returned.
+        monkeypatch.setattr(basic._traceback, "is_traceback_enabled", lambda _event: True)
 
     def main():
         raise KeyError(base.AnsibleModule(Options).options.file.content)
