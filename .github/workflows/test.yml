@@ -32,7 +32,19 @@ jobs:
       - name: Install micromamba, which provides newer servers
         uses: mamba-org/setup-micromamba@v2
       - run: make setup-test
-      - run: tests/run --all --skip molecule
+      - run: tests/run --all --skip molecule --skip oldest
+
+  # The versions of Ansible and its collections that Ubuntu 24.04 packages.
+  oldest-ansible:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - name: Install micromamba, which provides Python
+        uses: mamba-org/setup-micromamba@v2
+      - run: make setup-test
+      - run: tests/run oldest
 
   molecule:
     name: molecule test on ${{ matrix.image }}

@@ -20,6 +20,7 @@ class ActionModule(ReportingAction):
         check = records.load(CacheCheck, args.pop("check"), ignore_unknown=True)
         deployment = deployments.select_deployment(args.pop("deployment"), check.policies)
         errors = [deployment] if isinstance(deployment, Finding) else []
+        args.update({name: int(args[name]) for name in ("rate", "sample_seconds")})  # A template may return text.
         errors += deployments.validate_report_limits(args["rate"], args["sample_seconds"])
         if errors:
             return {"failed": True, "msg": deployments.format_invalid_request("No server was queried.", errors)}

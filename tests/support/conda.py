@@ -6,15 +6,17 @@ import subprocess
 from pathlib import Path
 
 DIRECTORY = Path(__file__).resolve().parents[2] / "lab/.state/conda"
-VERSIONS = {"redis-server": "8.8.0", "valkey-server": "9.1.0", "python": "3.13", "nodejs": "24.16.0"}
+VERSIONS = {"redis-server": "8.8.0", "valkey-server": "9.1.0", "nodejs": "24.16.0"}
 
 
-def install(package: str) -> Path:
-    """Install a package of VERSIONS unless it is present, and return the directory of its programs.
+def install(package: str, version: str = "") -> Path:
+    """Install a package unless it is present, and return the directory of its programs.
 
-    Raises RuntimeError if micromamba is missing or fails.
+    `version` defaults to the one in VERSIONS. Raises RuntimeError if micromamba is missing or fails.
     """
-    spec, prefix = f"{package}={VERSIONS[package]}", DIRECTORY / f"{package}-{VERSIONS[package]}"
+    version = version or VERSIONS[package]
+    spec = f"{package}={version}"
+    prefix = DIRECTORY / f"{package}-{version}"
     DIRECTORY.mkdir(parents=True, exist_ok=True)
     with open(DIRECTORY / f"{package}.lock", "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)  # stages and pytest workers run in parallel

@@ -62,6 +62,8 @@ def build_inventory(hosts):
         "redis_sentinel_password": "{{ vault['sentinel' ~ generation] }}",
         "redis_users": [{"name": "chat", "cache": True, "password": "{{ vault['acl' ~ generation] }}"}],
         "redis_config": {"loglevel": "verbose", "rename-command": ["SORT Secret7command7terceS"]},
+        "redis_tls": "optional",
+        "redis_ca_passphrase": "{{ vault.ca }}",
         "redis_backup": REDIS_BACKUP,
         "cache_families": {"user_profile": {"warm": {"sql": "SELECT 1 AS user_id, 'a' AS value", "every": "1h"}}},
         "cache_warm_database": {"user": "reporting"},
@@ -168,6 +170,15 @@ def test_backups_and_cache_warming_print_no_secret(run):
     run("redis_backup", cistern_target="redis")
     run("citus_backup", cistern_target="chat")
     run("cache_warm", cistern_target="redis")
+
+
+def test_restore_and_cache_report_print_no_secret(run, hosts, tmp_path):
+    client = redis.Redis(hosts["s3"].address, password=VAULT["redis"], protocol=2, socket_timeout=30)
+    client.set(f"{{{{lookup('pipe','>{tmp_path}/marker')}}}}", "written after the backup")
+    run("cache_report", cistern_target="redis", cache_report_dir=str(tmp_path), cache_report_sample_seconds=1)
+    assert {path.name for path in tmp_path.iterdir()} == {"redis.html", "redis.json"}
+    run("redis_restore", cistern_target="redis", cistern_confirm="redis", redis_restore_to="latest")
+    assert client.keys("*marker*") == []
 
 
 def test_failures_print_no_secret(run):

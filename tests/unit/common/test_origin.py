@@ -11,6 +11,8 @@ from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import
     get_source_position,
 )
 
+requires_tags = pytest.mark.skipif(not ansible_compat.HAS_DATA_TAGGING, reason="requires ansible-core 2.19")
+
 
 def test_source_location_of_a_variable_from_a_file_is_its_path_and_line(tmp_path, monkeypatch):
     path = tmp_path / "vars.yml"
@@ -24,6 +26,7 @@ def test_source_location_of_a_variable_from_a_file_is_its_path_and_line(tmp_path
     assert format_source_location(read["b"]) == f"{path}:2"
 
 
+@requires_tags
 def test_source_location_of_an_extra_var_is_the_command_line_option():
     tagged = Origin(description="<CLI option '-e'>").tag("x")
     assert (
@@ -33,6 +36,7 @@ def test_source_location_of_an_extra_var_is_the_command_line_option():
     assert get_source_position("x") == (None, None, None)
 
 
+@requires_tags
 def test_source_location_without_a_line_number_is_the_file_path(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     tagged = Origin(path=os.fspath(tmp_path / "vars.yml")).tag("x")
@@ -43,6 +47,7 @@ def test_source_location_without_a_line_number_is_the_file_path(tmp_path, monkey
     )
 
 
+@requires_tags
 @pytest.mark.parametrize("changed", [None, object, type("Origin", (), {"get_tag": staticmethod(str)})])
 def test_locations_are_omitted_if_ansible_stores_them_differently(monkeypatch, changed):
     tagged = Origin(path="/vars.yml", line_num=1).tag("x")

@@ -4,6 +4,7 @@ import datetime
 
 import pytest
 from ansible.parsing.dataloader import DataLoader
+from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import HAS_DATA_TAGGING
 from ansible_collections.cistern.core.plugins.plugin_utils.common import validation as variables
 from ansible_collections.cistern.core.plugins.plugin_utils.common.yaml_literals import find_unintended_yaml_conversions
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives, schema
@@ -23,7 +24,11 @@ def read(tmp_path, text):
         ("b: 1\nc: 2\na: 0770", Message("VAR_YAML_AMBIGUOUS_NUMBER", "a", 504, "'0770'")),
         ("{a: 0660}", Message("VAR_YAML_AMBIGUOUS_NUMBER", "a", 432, "'0660'")),
         ("a: 22:30  # a time", Message("VAR_YAML_AMBIGUOUS_NUMBER", "a", 1350, "'22:30'")),
-        ("a: {b: [x, 1_000]}", Message("VAR_YAML_AMBIGUOUS_NUMBER", "a: b", 1000, "'1_000'")),
+        pytest.param(
+            "a: {b: [x, 1_000]}",
+            Message("VAR_YAML_AMBIGUOUS_NUMBER", "a: b", 1000, "'1_000'"),
+            marks=pytest.mark.skipif(not HAS_DATA_TAGGING, reason="a number in a list has no source position"),
+        ),
         ("a: 0x10", Message("VAR_YAML_AMBIGUOUS_NUMBER", "a", 16, "'0x10'")),
         ("a: 2026-01-02", Message("VAR_YAML_UNQUOTED_DATE", "a:", "2026-01-02")),
         ("a: 190:20:30.15", Message("VAR_YAML_AMBIGUOUS_NUMBER", "a", 685230.15, "'190:20:30.15'")),
@@ -61,7 +66,9 @@ def test_file_mode_without_a_source_location_must_be_a_string(tmp_path):
         return [problem.finding for problem in found]
 
     assert message(504) == [Message("VAR_YAML_AMBIGUOUS_NUMBER", 504)]
-    assert message("0770") == message("770") == message(read(tmp_path, "a: 770")["a"]) == []
+    assert message("0770") == message("770") == []
+    unquoted = message(read(tmp_path, "a: 770")["a"])
+    assert unquoted == ([] if HAS_DATA_TAGGING else [Message("VAR_YAML_AMBIGUOUS_NUMBER", 770)])
 
 
 def test_rejects_mapping_keys_that_are_not_strings(tmp_path):

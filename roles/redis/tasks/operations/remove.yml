@@ -68,7 +68,7 @@
     host: "{{ inventory_hostname }}"
     confirm: "{{ cistern_confirm | default([]) }}"
     data_dir: "{{ redis_data_dir }}"
-    deployment: "{{ __redis_removal.instance.deployment }}"
+    deployment: "{{ __redis_removal.instance.deployment or omit }}"
     leaving: "{{ __redis_removal.instance.leaving }}"
     password: "{{ redis_password }}"
     sentinel_passwords: "{{ __redis_removal.instance.sentinel_passwords }}"

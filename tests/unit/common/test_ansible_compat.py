@@ -1,0 +1,38 @@
+"""Templates give the same results on every supported version of Ansible. The stage oldest:ansible runs this too."""
+
+import pytest
+from ansible.errors import AnsibleError
+from ansible.parsing.dataloader import DataLoader
+from ansible.template import Templar
+from ansible_collections.cistern.core.plugins.plugin_utils import ansible_compat as compat
+from hostile_text import FRAGMENTS
+
+
+@pytest.mark.parametrize("value", [1, 0.5, None, True, "1", "True", "[1,2]", "{{ 6 * 7 }}", ["1", 1], {"a": None}])
+def test_variable_keeps_its_value_and_type_through_references(value):
+    variables = {
+        "source": compat.mark_as_literal({"key": value}),
+        "alias": compat.trust_as_template("{{ source.key }}"),
+    }
+    evaluate = compat.create_evaluators(Templar(DataLoader())).create(variables)
+    assert repr(evaluate(compat.trust_as_template("{{ alias }}"))) == repr(value)
+
+
+def test_constant_expression_keeps_its_type():
+    evaluate = compat.create_evaluators(Templar(DataLoader())).create({})
+    assert evaluate([*map(compat.trust_as_template, ["{{ 6 * 7 }}", "{{ ['a'] }}"])]) == [42, ["a"]]
+
+
+def test_rendered_file_is_text_and_contains_hostile_values_literally(tmp_path):
+    (tmp_path / "part").write_text("{{ values[0] }}")
+    render = compat.create_template_renderer(Templar(DataLoader()), [str(tmp_path)])
+    for text in FRAGMENTS:
+        rendered = render("['{% include 'part' %}']\n", compat.mark_as_literal({"values": [text]}))
+        assert rendered == f"['{text}']\n"
+        assert not compat.is_trusted_as_template(rendered)
+
+
+def test_unsupported_version_is_refused_before_any_variable_is_read(monkeypatch):
+    monkeypatch.setattr(compat, "IS_SUPPORTED", False)
+    with pytest.raises(AnsibleError, match=f"ANSIBLE_VERSION_UNSUPPORTED.*{compat.release.__version__}"):
+        compat.TaskVariableSource(Templar(DataLoader()), {})
