@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ..module_utils.host import records
-from ..plugin_utils.ansible_compat import TaskData, Variables
+from ..plugin_utils.ansible_compat import TaskData, Variables, create_evaluators
 from ..plugin_utils.cache import deployments, invalidation
 from ..plugin_utils.cache.spec import CacheCheck
 from ..plugin_utils.common.action import ReportingAction
@@ -19,7 +19,8 @@ class ActionModule(ReportingAction):
     def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
         check = records.load(CacheCheck, args.pop("check"), ignore_unknown=True)
         names = {*invalidation.VARIABLES, *invalidation.list_invalidation_arguments(check.policies)}
-        variables = {name: self._templar.template(task_vars[name]) for name in names if name in task_vars}
+        evaluate = create_evaluators(self._templar).create(task_vars)
+        variables = {name: evaluate(task_vars[name]) for name in names if name in task_vars}
         request = invalidation.resolve_key_patterns_to_delete(variables, check.policies)
         if request.errors:
             return {"failed": True, "msg": deployments.format_invalid_request("No keys were deleted.", request.errors)}

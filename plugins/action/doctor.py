@@ -37,7 +37,7 @@ class ActionModule(ReportingAction):
     def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
         doctor = Doctor(hostvars.resolve_host_variables(self._templar, task_vars, "doctor"))
         options = format_run_options(task_vars.get("ansible_inventory_sources") or [], context.CLIARGS)
-        case = doctor.build_diagnosis(options, variables.load_limits(args["thresholds"]))
+        case = doctor.build_diagnosis(options, variables.load_limits(doctor["doctor_thresholds"]))
         findings = checks.collect_findings(case)
         if args["json"]:
             when = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())

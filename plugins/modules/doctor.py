@@ -12,7 +12,6 @@ description:
 author: Cistern (@cistern)
 version_added: 1.0.0
 options:
-  thresholds: {description: "Overrides the default thresholds, by name.", type: dict, required: true}
   json:
     description: Path of a JSON file on the controller for the findings. If empty, no file is written.
     type: str
@@ -21,7 +20,6 @@ options:
 EXAMPLES = r"""
 - name: Report the findings
   cistern.core.doctor:
-    thresholds: "{{ doctor_thresholds }}"
     json: ''
   run_once: true
 """

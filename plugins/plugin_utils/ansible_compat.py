@@ -402,7 +402,8 @@ def _describe_root_cause(error: BaseException) -> str:
     while error.__context__ and isinstance(error, AnsibleError):
         error = error.__context__
     if isinstance(error, jinja2.TemplateSyntaxError):
-        return f"Syntax error in template: {error.message}"
+        unknown = re.match(r'Could not load ("[\w.]+")', error.message or "")
+        return f"No filter or test named {unknown[1]}" if unknown else f"Syntax error in template: {error.message}"
     if isinstance(error, (jinja2.UndefinedError, AnsibleUndefinedVariable)):
         return ["a variable is undefined", *_UNDEFINED_REASON.findall(str(error))][-1]
     return str(error) or type(error).__name__

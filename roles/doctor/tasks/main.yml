@@ -31,7 +31,6 @@
 
 - name: Report the findings
   cistern.core.doctor:
-    thresholds: "{{ doctor_thresholds }}"
     json: "{{ doctor_json }}"
   register: __doctor_report
   run_once: true

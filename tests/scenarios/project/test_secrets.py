@@ -62,7 +62,7 @@ def build_inventory(hosts):
         "redis_sentinel_password": "{{ vault['sentinel' ~ generation] }}",
         "redis_users": [{"name": "chat", "cache": True, "password": "{{ vault['acl' ~ generation] }}"}],
         "redis_config": {"loglevel": "verbose", "rename-command": ["SORT Secret7command7terceS"]},
-        "redis_tls": "optional",
+        "redis_tls": "both",
         "redis_ca_passphrase": "{{ vault.ca }}",
         "redis_backup": REDIS_BACKUP,
         "cache_families": {"user_profile": {"warm": {"sql": "SELECT 1 AS user_id, 'a' AS value", "every": "1h"}}},
