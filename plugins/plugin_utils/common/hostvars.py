@@ -203,8 +203,8 @@ class Inventory(Mapping[str, "HostVariables"]):
                 broken[variable] = Finding.from_error(problems[0].code, ValueError(*problems))
             if options[variable]["type"] in ("list", "dict"):
                 values[variable] = convert_value(values[variable], options[variable])
-            if variable.endswith(("password", "passphrase")) and (error := _check_secret_text(values[variable])):
-                broken[variable] = error
+            if variable.endswith(("password", "passphrase")) and (problem := _check_secret_text(values[variable])):
+                broken[variable] = problem
             if variable in layers and isinstance(raw, dict):
                 origins.update(
                     {(variable, key): ansible_compat.format_source_location(value, key) for key, value in raw.items()}
