@@ -18,4 +18,4 @@
       ansible.builtin.include_tasks: install.yml
       when:
         - __cache_installed is not skipped
-        - __cache_installed.missing != [] or __cache_data_files.files != {}
+        - __cache_data_files.files != {} or __cache_installed.missing != []

@@ -9,5 +9,7 @@
 - name: Rebalance the shards after the standbys have started
   cistern.core.citus_node:
     cluster: "{{ lookup('cistern.core.spec', 'citus.final_topology') }}"
-  when: __citus_check.ha and citus_auto_rebalance | bool and not ansible_check_mode and __citus_node.is_coordinator and __citus_node.is_present
+  when:
+    - __citus_check.ha and citus_auto_rebalance | bool and not ansible_check_mode
+    - __citus_node.is_coordinator and __citus_node.is_present
   tags: [citus, citus_topology]

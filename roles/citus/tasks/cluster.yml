@@ -20,7 +20,9 @@
     database: "{{ citus_database }}"
     port: "{{ citus_port }}"
     tables: "{{ citus_tables }}"
-  when: citus_tables | length > 0 and __citus_node.is_coordinator
+  when:
+    - citus_tables | length > 0
+    - __citus_node.is_coordinator
   tags: [citus, citus_tables]
 
 # After the topology and the tables, because Citus does not copy the privileges of all objects to a worker.
@@ -35,7 +37,9 @@
   environment: "{{ __citus_local_session }}"
   register: __citus_granted
   changed_when: __citus_granted is not failed and __citus_granted.query_all_results[-2][0].missing > 0
-  when: not ansible_check_mode and __citus_catalog.needs_grants
+  when:
+    - not ansible_check_mode
+    - __citus_catalog.needs_grants
   tags: [citus, citus_configure]
 
 - name: Start Patroni

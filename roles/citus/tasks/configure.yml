@@ -41,4 +41,6 @@
     file: inspect_node.yml
     apply:
       tags: [citus, citus_configure]
-  when: __citus_check.ha and __citus_changes.may_have_new_primaries
+  when:
+    - __citus_check.ha
+    - __citus_changes.may_have_new_primaries

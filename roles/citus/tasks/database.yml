@@ -32,7 +32,9 @@
   ansible.builtin.debug:
     msg: "{{ __citus_catalog.steps }}"
   changed_when: true
-  when: ansible_check_mode and __citus_catalog.steps != []
+  when:
+    - ansible_check_mode
+    - __citus_catalog.steps != []
 
 - name: Manage the users and extensions
   ansible.builtin.include_tasks:
@@ -42,4 +44,6 @@
       become_user: postgres
       vars: {ansible_pipelining: true}
       environment: "{{ __citus_local_session }}"
-  when: not ansible_check_mode and __citus_catalog.steps != []
+  when:
+    - not ansible_check_mode
+    - __citus_catalog.steps != []

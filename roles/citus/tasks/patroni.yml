@@ -3,11 +3,15 @@
 
 - name: Restart the primaries under Patroni
   cistern.core.citus_patroni: {operation: start, node: "{{ __citus_server }}"}
-  when: __citus_changes.needs_patroni and __citus_node.is_primary
+  when:
+    - __citus_changes.needs_patroni
+    - __citus_node.is_primary
 
 - name: Start the standbys
   cistern.core.citus_patroni: {operation: start, node: "{{ __citus_server }}"}
-  when: __citus_changes.needs_patroni and not __citus_node.is_primary
+  when:
+    - __citus_changes.needs_patroni
+    - not __citus_node.is_primary
 
 - name: Inspect the node under Patroni
   ansible.builtin.import_tasks: inspect_node.yml

@@ -45,4 +45,6 @@
     port: "{{ citus_pgbouncer_port }}"
     timeout: 30
     msg: "[CITUS_PGBOUNCER_NOT_LISTENING] PgBouncer is not listening. Run journalctl -u cistern-pgbouncer-{{ citus_cluster }} on {{ inventory_hostname }}."
-  when: citus_pgbouncer | bool and __citus_node.is_present and __citus_node.is_coordinator and not ansible_check_mode
+  when:
+    - citus_pgbouncer | bool
+    - __citus_node.is_present and __citus_node.is_coordinator and not ansible_check_mode

@@ -4,7 +4,9 @@
     phase: restart
     force: "{{ __citus_forces_restart | default(false) }}"
     node: "{{ __citus_server }}"
-  when: inventory_hostname == __citus_batch and not __citus_node.has_failed_peer
+  when:
+    - inventory_hostname == __citus_batch
+    - not __citus_node.has_failed_peer
   register: __citus_restarted
   ignore_errors: true
 

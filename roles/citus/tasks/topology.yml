@@ -12,7 +12,9 @@
     file: detach.yml
     apply:
       tags: [citus, citus_topology]
-  when: __citus_check.ha and __citus_node.has_leaving_groups
+  when:
+    - __citus_check.ha
+    - __citus_node.has_leaving_groups
 
 - name: Stop the servers of removed nodes
   ansible.builtin.include_tasks:

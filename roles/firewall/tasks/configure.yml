@@ -27,4 +27,4 @@
   ansible.builtin.include_tasks: confirm.yml
   when:
     - __firewall_applied is not skipped
-    - __firewall_applied.missing != [] or (__firewall_applied.steps != [] and __firewall_state.has_rules)
+    - (__firewall_state.has_rules and __firewall_applied.steps != []) or __firewall_applied.missing != []

@@ -13,5 +13,5 @@
     timeout: "{{ __redis_plan.selected.verify[inventory_hostname] | default(omit) }}"
     wait_for_replicas: "{{ __redis_has_changes | default(__redis_verifies is defined or inventory_hostname in __redis_plan.selected.hosts) }}"
   register: __redis_verified
-  when: (__redis_verifies and not ansible_check_mode) if __redis_verifies is defined else inventory_hostname in __redis_plan.selected.verify
+  when: ((__redis_verifies and not ansible_check_mode) if __redis_verifies is defined else inventory_hostname in __redis_plan.selected.verify)
   tags: [always, health]

@@ -39,7 +39,7 @@
       loop_control:
         loop_var: __redis_unit
       environment: {SYSTEMD_OFFLINE: "1"}
-      when: not ansible_check_mode or __redis_apt.missing == []
+      when: __redis_apt.missing == [] or not ansible_check_mode
 
     - name: Inspect the installed packages
       cistern.core.observe:

@@ -4,7 +4,9 @@
     msg: >-
       [APT_VERSIONS_UNKNOWN] {{ inventory_hostname }}: the versions of {{ __redis_apt.missing | join(', ') }} are not known yet:
       {{ __redis_apt.unknown_reason }}
-  when: ansible_check_mode and __redis_apt.missing != [] and __redis_apt.unknown_reason != ''
+  when:
+    - ansible_check_mode
+    - __redis_apt.missing != [] and __redis_apt.unknown_reason != ''
 
 - name: Disable the package's default instance, which the inventory does not use
   ansible.builtin.systemd_service:

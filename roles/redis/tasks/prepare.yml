@@ -40,7 +40,9 @@
 
     - name: Install or upgrade Redis
       ansible.builtin.include_tasks: {file: install.yml, apply: {tags: [redis, redis_install]}}
-      when: __redis_apt.is_needed and not __redis_preparation.installs_before
+      when:
+        - __redis_apt.is_needed
+        - not __redis_preparation.installs_before
       tags: [redis, redis_install]
 
     - name: Check and hold the installed packages

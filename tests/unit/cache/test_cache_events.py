@@ -10,6 +10,7 @@ import importlib
 from unittest import mock
 
 import pytest
+from ansible.template import Templar
 from ansible_collections.cistern.core.plugins.module_utils.cache import invalidate
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.redis import connection
@@ -155,7 +156,7 @@ def test_invalid_request_fails_before_any_host_is_contacted(monkeypatch, name, a
     instances = {"a": Location("cache", ["127.0.0.1"], 6379, Node("a", "192.0.2.1", 6379))}
     check = CacheCheck({"cache": POLICY, "media": POLICY}, instances=instances)
     task = mock.Mock(args={"check": records.dump(check), **arguments})
-    action = plugin.ActionModule(task, mock.Mock(), None, None, mock.Mock(template=str))
+    action = plugin.ActionModule(task, mock.Mock(), None, None, Templar())
     action._execute_module = mock.Mock()
     result = action.execute(task.args, {"inventory_hostname": "a", "cistern_target": "cache", **variables})
     assert result["failed"] and extract_messages(result["msg"]) == [Message("CACHE_REQUEST_INVALID"), error]

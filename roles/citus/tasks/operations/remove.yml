@@ -30,7 +30,9 @@
     - name: Remove PgBouncer from the removed nodes
       cistern.core.systemd_units:
         service: "{{ __citus_pgbouncer }}"
-      when: not __citus_node.is_present and __citus_changes.needs_pgbouncer
+      when:
+        - not __citus_node.is_present
+        - __citus_changes.needs_pgbouncer
       tags: [citus, citus_remove]
 
     - name: Delete the data of the removed nodes

@@ -51,12 +51,16 @@
 # The standbys stop first, so that none of them is promoted.
 - name: Stop Patroni on the standbys
   cistern.core.citus_patroni: {operation: stop, node: "{{ __citus_server }}"}
-  when: __citus_check.ha and not __citus_restore_status.is_target and __citus_restore_status.problems == []
+  when:
+    - __citus_check.ha
+    - not __citus_restore_status.is_target and __citus_restore_status.problems == []
   tags: [citus, citus_restore]
 
 - name: Stop Patroni on the primaries
   cistern.core.citus_patroni: {operation: stop, node: "{{ __citus_server }}"}
-  when: __citus_check.ha and __citus_restore_status.is_target and __citus_restore_status.problems == []
+  when:
+    - __citus_check.ha
+    - __citus_restore_status.is_target and __citus_restore_status.problems == []
   tags: [citus, citus_restore]
 
 - name: Stop the nodes and block clients
@@ -80,7 +84,9 @@
 # Once clients can write, no standby may still have the old data.
 - name: Set the data of the standbys aside
   cistern.core.citus_patroni: {operation: set_aside, node: "{{ __citus_server }}"}
-  when: __citus_check.ha and not __citus_restore_status.is_target and __citus_restore_status.problems == []
+  when:
+    - __citus_check.ha
+    - not __citus_restore_status.is_target and __citus_restore_status.problems == []
   tags: [citus, citus_restore]
 
 - name: Allow client connections again, or roll back a failed restore

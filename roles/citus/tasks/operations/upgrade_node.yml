@@ -2,7 +2,9 @@
 # The old server keeps running until the new binaries and libraries have been tested.
 
 - name: Upgrade one node
-  when: inventory_hostname == __citus_batch and not __citus_node.has_failed_peer
+  when:
+    - inventory_hostname == __citus_batch
+    - not __citus_node.has_failed_peer
   block:
     - name: Add the repositories and their keys
       cistern.core.managed_files:

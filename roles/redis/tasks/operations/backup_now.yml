@@ -40,4 +40,6 @@
       [BACKUP_INCOMPLETE] The backup of {{ __redis_backup_target }} is incomplete, because a shard was not copied. See the results above.
       A restore uses the newest complete backup.
     quiet: true
-  when: redis_deployment == __redis_backup_target and __redis_server.is_cluster and __redis_server.is_leader
+  when:
+    - redis_deployment == __redis_backup_target
+    - __redis_server.is_cluster and __redis_server.is_leader

@@ -31,4 +31,4 @@
     __redis_has_changes: "{{ __redis_switched is changed }}"
     __redis_verifies: >-
       {{ inventory_hostname in __redis_check.instances and redis_deployment == cistern_target
-         and (inventory_hostname == redis_failover_to if redis_failover_to | default('') else __redis_server.is_leader) }}
+         and (inventory_hostname == redis_failover_to if redis_failover_to | default('') else lookup('cistern.core.spec', 'redis.server').is_leader) }}

@@ -23,7 +23,9 @@
     balance: "{{ redis_rebalance_by | default('slots') }}"
     stop: "{{ redis_rebalance_stop | default(false) }}"
   register: __redis_rebalanced
-  when: redis_deployment == cistern_target and __redis_server.is_leader
+  when:
+    - redis_deployment == cistern_target
+    - __redis_server.is_leader
   tags: [redis, redis_rebalance]
 
 - name: Check the health of the deployment
@@ -31,4 +33,5 @@
   vars:
     __redis_has_changes: "{{ __redis_rebalanced is changed }}"
     __redis_verifies: >-
-      {{ redis_deployment == cistern_target and __redis_server.is_leader and not redis_rebalance_stop | default(false) | bool }}
+      {{ redis_deployment == cistern_target and lookup('cistern.core.spec', 'redis.server').is_leader
+         and not redis_rebalance_stop | default(false) | bool }}

@@ -128,7 +128,9 @@
 
 - name: Remove the other components of a whole deployment
   ansible.builtin.include_tasks: {file: uninstall.yml, apply: {tags: [redis, redis_remove]}}
-  when: __redis_check.leaving.deployments != {} and __redis_uninstall.is_needed
+  when:
+    - __redis_check.leaving.deployments != {}
+    - __redis_uninstall.is_needed
   tags: [redis, redis_remove]
 
 - name: Fail if the deployment could not be uninstalled from an unreachable machine
@@ -136,7 +138,9 @@
     msg: >-
       [REDIS_REMOVAL_INCOMPLETE] {{ __redis_uninstall.unreachable | join(', ') }}: the machine is unreachable, and keeps its servers,
       files and firewall rules. If the machine returns, repeat this command before you delete the deployment from the inventory.
-  when: __redis_check.leaving.deployments != {} and __redis_uninstall.unreachable != []
+  when:
+    - __redis_check.leaving.deployments != {}
+    - __redis_uninstall.unreachable != []
   run_once: true
   tags: [redis, redis_remove]
 

@@ -6,7 +6,7 @@
   vars:
     __redis_restore_action: list the backups
     __redis_restore_selector: ''
-  when: redis_restore_to | default('', true) == '' or __redis_restore.is_per_member
+  when: __redis_restore.is_per_member or redis_restore_to | default('', true) == ''
   tags: [redis, redis_restore]
 
 - name: Collect the backup lists of all members
@@ -27,7 +27,9 @@
     file: restore_transfer.yml
     apply:
       tags: [redis, redis_restore]
-  when: redis_restore_to | default('', true) != '' and __redis_restore.is_per_member and not ansible_check_mode
+  when:
+    - redis_restore_to | default('', true) != ''
+    - __redis_restore.is_per_member and not ansible_check_mode
   tags: [redis, redis_restore]
 
 - name: Restore the backup

@@ -65,7 +65,9 @@
     phase: change
     sentinel: "{{ __redis_sentinel }}"
   register: __redis_sentinel_rotated
-  when: inventory_hostname in __redis_check.sentinels and __redis_sentinel_rollout.differs
+  when:
+    - inventory_hostname in __redis_check.sentinels
+    - __redis_sentinel_rollout.differs
   tags: [redis, redis_rotate]
 
 - name: Fail if there is no new password to rotate to
@@ -94,9 +96,9 @@
   cistern.core.redis_sentinel:
     phase: restart
     sentinel: "{{ __redis_sentinel }}"
-  when: >-
-    __redis_sentinel_rotated.has_old_password | default(false) and __redis_sentinel_rotated.version is version('6.2', '<')
-    and __redis_sentinel_rollout.is_first
+  when:
+    - __redis_sentinel_rotated.has_old_password | default(false) and __redis_sentinel_rotated.version is version('6.2', '<')
+    - __redis_sentinel_rollout.is_first
   tags: [redis, redis_rotate]
 
 - name: Record the start of the grace period for the old passwords

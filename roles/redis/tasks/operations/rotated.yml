@@ -20,7 +20,9 @@
       [REDIS_ROTATION_GRACE_PERIOD] The old passwords are accepted for another {{ __redis_rotation.grace_seconds }} s,
       {{ 'as set by redis_rotate_grace_seconds' if __redis_rotation.is_timed else 'because app_env_restart did not restart every application' }}.
   run_once: true
-  when: __redis_rotation_has_clients and not __redis_rotation.has_restarted_applications
+  when:
+    - __redis_rotation_has_clients
+    - not __redis_rotation.has_restarted_applications
   tags: [redis, redis_rotate]
 
 - name: Wait for clients that have an old password
