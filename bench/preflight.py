@@ -8,6 +8,8 @@ import sys
 import time
 from pathlib import Path
 
+import provisioners
+
 ROOT = Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(ROOT / "collections"))
 
@@ -21,7 +23,7 @@ def is_rejection_fast(playbook: str, variable: str) -> bool:
     """Measure how long a playbook takes to reject a misspelled variable."""
     command = ["ansible-playbook", "-i", "inventories/lab-all", f"playbooks/{playbook}.yml", "-e", f"{variable}=1"]
     before = os.times()
-    output = subprocess.run(command, cwd=ROOT, capture_output=True, text=True).stdout
+    output = subprocess.run(command, cwd=ROOT, env=provisioners.ENVIRONMENT, capture_output=True, text=True).stdout
     after = os.times()
     if "[VAR_UNKNOWN]" not in output:
         sys.exit(f"{playbook}.yml did not reject {variable}:\n{output}")
@@ -31,6 +33,7 @@ def is_rejection_fast(playbook: str, variable: str) -> bool:
 
 
 def main():
+    provisioners.compile_ansible()
     with socket.create_server(("127.0.0.1", 0)) as listener:
         claims = spec.Claims(
             "localhost",

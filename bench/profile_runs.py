@@ -57,6 +57,7 @@ def format_table(profiles):
 
 
 def main():
+    provisioners.compile_ansible()
     provisioners.STATE.mkdir(exist_ok=True)
     cistern = Profiled("Cistern", 0)
     try:

@@ -1,5 +1,7 @@
 """The provisioning tools that are timed. Each gets identical hosts, the same settings and a new SSH connection."""
 
+import compileall
+import importlib.util
 import json
 import os
 import re
@@ -37,6 +39,15 @@ PEER_SETTINGS = {
         "redis_maxmemory_policy": "allkeys-lru",
     }
 }
+
+
+def compile_ansible() -> None:
+    """Write the bytecode of Ansible and its libraries, as a normal installation does. .venv is installed without it.
+
+    Otherwise the first timed run would compile them, unless an earlier command ran without PYTHONDONTWRITEBYTECODE.
+    """
+    for name in ("ansible", "cryptography", "jinja2", "packaging", "redis", "resolvelib", "yaml"):
+        compileall.compile_dir(Path(importlib.util.find_spec(name).origin).parent, quiet=2)
 
 
 class RunFailed(Exception):

@@ -193,6 +193,7 @@ class Bench:
 
 
 def main():
+    provisioners.compile_ansible()
     selection = os.environ.get("BENCH_HOSTS", "1 4 8 sentinel tls citus many site ha").split()
     sizes = [int(word) for word in selection if word.isdigit()]
     repeat = int(os.environ.get("BENCH_REPEAT", "5"))

@@ -86,6 +86,7 @@ def measure_validation(size):
 
 
 def main():
+    provisioners.compile_ansible()
     (small_seconds, _), (large_seconds, memory_mb) = measure_validation(SMALL), measure_validation(LARGE)
     ratio = large_seconds / small_seconds
     print(f"CPU time ratio: {ratio:.1f} (limit {MAX_TIME_RATIO}); memory: {memory_mb:.0f} MB (limit {MAX_MEMORY_MB})")
