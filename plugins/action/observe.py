@@ -11,7 +11,6 @@ from ..module_utils.redis.connection import explain_uninspected
 from ..module_utils.units.drift import HostObservation, HostRequest
 from ..plugin_utils import ansible_compat
 from ..plugin_utils.ansible_compat import TaskData, Variables
-from ..plugin_utils.citus import observation as citus
 from ..plugin_utils.common.action import ReportingAction
 from ..plugin_utils.common.rendering import render_file_templates
 from ..plugin_utils.redis import observation as redis
@@ -27,11 +26,17 @@ UNITS = {
 }
 # {request for the module backup_probe: the component that installs the settings}
 PROBES = {"backup_probe": "backup", "node_backup_probe": "node"}
+# Only a request with one of these parts imports the Citus code, which Ansible would compile for nothing in other runs.
+CITUS_PARTS = {"node", "etcd", "cluster", "tables", "catalog", "citus_health"}
 
 
 def decide_changes(result: Variables, due: Variables) -> dict[str, bool]:
     """Return whether each component needs changes. `due` is {component: what the decision requires}."""
-    decided = redis.decide_changes(result, due) | citus.decide_changes(result, due)
+    decided = redis.decide_changes(result, due)
+    if due.keys() & CITUS_PARTS:
+        from ..plugin_utils.citus import observation as citus
+
+        decided |= citus.decide_changes(result, due)
     observed = records.load(HostObservation, result, ignore_unknown=True)
     return {name: decided[name] if name in decided else _needs_unit_changes(name, due[name], observed) for name in due}
 
@@ -97,7 +102,12 @@ class ActionModule(ReportingAction):
 
     def _inspect(self, args: TaskData, task_vars: Variables) -> TaskData:
         shared = {each.name: args[each.name] for each in dataclasses.fields(HostRequest) if each.name in args}
-        of_redis, of_citus = (product.build_options(self, task_vars, args) for product in (redis, citus))
+        of_redis = redis.build_options(self, task_vars, args)
+        of_citus = {}
+        if args.keys() & CITUS_PARTS:
+            from ..plugin_utils.citus import observation as citus
+
+            of_citus = citus.build_options(self, task_vars, args)
         if not of_redis:
             module = "citus_observe" if of_citus else "observe"
             return self._execute_module(f"cistern.core.{module}", shared | of_citus, task_vars=task_vars)

@@ -11,8 +11,6 @@ from typing import Annotated
 from urllib.error import HTTPError
 from urllib.parse import urljoin
 
-from ansible.module_utils.urls import open_url
-
 from . import fs
 from .files import File
 from .findings import Finding
@@ -68,6 +66,9 @@ def fetch_signing_key(source: Source) -> str:
     """Return a repository's signing key, downloading it if necessary."""
     if source.key_content:
         return source.key_content
+    # Import lazily: the controller needs only the records of this file.
+    from ansible.module_utils.urls import open_url
+
     url = source.key_url
     for _request in range(MAX_REDIRECTS):
         if not url.lower().startswith(("https://", "http://") if source.fingerprints else "https://"):

@@ -132,13 +132,20 @@ class Results:
         status = self.get_status(register, host)
         return self._load(register, record_type, host, "") if status and not status.skipped else None
 
-    def _load(self, register: Register, record_type: type[T], host: str | None, part: str) -> T | None:
+    def get_fields(self, register: Register, record_type: type[T], host: str, part: str) -> T | None:
+        """Like get(), for a record that has only some of the fields of `part`."""
+        status = self.get_status(register, host)
+        return self._load(register, record_type, host, part, is_partial=True) if status and status.succeeded else None
+
+    def _load(
+        self, register: Register, record_type: type[T], host: str | None, part: str, is_partial: bool = False
+    ) -> T | None:
         result = self._read(register, host)
         data = result.get(part) if part else result
         if data is None:
             return None
         try:
-            return records.load(record_type, data, ignore_unknown=not part)
+            return records.load(record_type, data, ignore_unknown=is_partial or not part)
         except records.InvalidRecord as error:
             problem = f"returned an invalid result for {register.value}: {error}"
             raise AnsibleError(str(Finding("HOST_RESULT_INVALID", problem, subject=host or self._host))) from error

@@ -10,19 +10,16 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from ...module_utils.citus import health
-from ...module_utils.citus.inspection.spec import ClusterDrift, EtcdDrift, NodeDrift
 from ...module_utils.host.findings import Finding, Severity, format_all
 from ...module_utils.host.quoting import escape_unprintable
 from ...module_utils.redis.availability.health import HealthResult
 from ...module_utils.redis.instance.results import ConfigResult, InstanceHealth, InstanceReport
 from ...module_utils.redis.sentinel.results import SentinelReport, SentinelResult
-from ...module_utils.units.drift import Drift
 from ..common.results import Register, Results
 from ..redis.result import CheckResult
 
 # The subject of the findings about the Citus cluster and its etcd cluster.
-CITUS = health.HealthResult.scope
+CITUS = "Citus"
 # Problems that a failed connection to the inventory's address and port can cause.
 UNREACHABLE = {"REDIS_PRIMARY_UNAVAILABLE", "SENTINEL_NO_QUORUM", "SENTINEL_NO_PRIMARY", "CLUSTER_SLOTS_UNCOVERED"}
 # Problems that end when the replica in the value `host` has synchronized.
@@ -167,7 +164,9 @@ def _read_host(results: Results, host: str, deployment: str) -> HostHealth:
     instance = next(filter(None, views), InstanceHealth())
     changes = [configured, results.get_even_if_failed(Register.SENTINEL_CHANGED, SentinelResult, host)]
     redis = results.get(Register.REDIS_VERIFIED, HealthResult, host)
-    citus = results.get(Register.CITUS_VERIFIED, health.HealthResult, host)
+    citus = results.get(Register.CITUS_VERIFIED, _Checked, host)
+    verified = {redis.scope: redis.health} if redis else {}
+    verified |= {CITUS: citus.health or []} if citus else {}
     return HostHealth(
         reported=[
             *(each.about(f"deployment {deployment}") for each in instance.deployment),
@@ -176,9 +175,9 @@ def _read_host(results: Results, host: str, deployment: str) -> HostHealth:
             *(each.about(CITUS) for each in _read_citus_findings(results, host)),
             *(each.about(host) for each in _read_unit_findings(results, host)),
         ],
-        verified={each.scope: each.health for each in (redis, citus) if each},
+        verified=verified,
         synchronized=redis.synchronized if redis else [],
-        etcd=_read_latest(results, host, [Register.ETCD_VERIFIED], "etcd", EtcdDrift),
+        etcd=_read_latest(results, host, [Register.ETCD_VERIFIED], "etcd"),
         has_instance=any(observed),
         awaits_new_endpoint=any(reason.changes_endpoint for each in changes if each for reason in each.restart_reasons),
     )
@@ -201,13 +200,13 @@ def _read_sentinel_findings(results: Results, host: str) -> Iterator[Finding]:
 
 def _read_citus_findings(results: Results, host: str) -> Iterator[Finding]:
     changes = [Register.CITUS_VERIFIED, Register.CITUS_JOINED]
-    yield from _read_latest(results, host, changes, "cluster", ClusterDrift) or []
-    yield from _read_latest(results, host, [], "node", NodeDrift) or []
+    yield from _read_latest(results, host, changes, "cluster") or []
+    yield from _read_latest(results, host, [], "node") or []
 
 
 def _read_unit_findings(results: Results, host: str) -> Iterator[Finding]:
     for part, register in UNITS.items():
-        yield from _read_latest(results, host, [register], part, Drift, [Register.OBSERVED]) or []
+        yield from _read_latest(results, host, [register], part, [Register.OBSERVED]) or []
 
 
 def _read_latest(
@@ -215,11 +214,10 @@ def _read_latest(
     host: str,
     changes: Iterable[Register],
     part: str,
-    drift_type: type[Drift],
     inspections: Iterable[Register] = (Register.CITUS_OBSERVED, Register.OBSERVED),
 ) -> list[Finding] | None:
-    reports: list[_Checked | Drift | None] = [
+    reports = [
         *(results.get_even_if_failed(register, _Checked, host) for register in changes),
-        *(results.get(register, drift_type, host, part) for register in inspections),
+        *(results.get_fields(register, _Checked, host, part) for register in inspections),
     ]
     return next((each.health for each in reports if each and each.health is not None), None)

@@ -5,11 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from ..citus import proxies
-from ..citus import spec as citus
 from ..common.hostvars import HostVariables, Inventory, Machine
 from ..common.validation import Declared
-from ..monitoring import spec as monitoring
 from ..redis import claims
 from ..redis import spec as redis
 
@@ -101,8 +98,15 @@ class _Services:
     """The services of all hosts."""
 
     def __init__(self, inventory: Inventory) -> None:
-        self._inventory, self._groups = inventory, inventory.groups
-        self._redis, cluster = redis.Spec.read(inventory), citus.read_cluster(inventory)
+        # Import lazily: Ansible caches no bytecode of collections, and most runs have no firewall.
+        from ..citus import proxies
+        from ..citus import spec as citus
+        from ..monitoring import spec as monitoring
+
+        self._inventory = inventory
+        self._groups = inventory.groups
+        self._redis = redis.Spec.read(inventory)
+        cluster = citus.read_cluster(inventory)
         self._claims = claims.list_claims(self._redis)
         # A node that is being removed keeps serving until it is drained.
         self._nodes = {node.host: node for node in cluster.nodes}

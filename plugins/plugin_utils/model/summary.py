@@ -14,9 +14,6 @@ from ...module_utils.redis.inspection.spec import RedisObservation
 from ...module_utils.redis.instance.results import ConfigResult
 from ...module_utils.redis.tls import CA_FILE, DIRECTORY
 from ...module_utils.units.drift import HostObservation
-from ..citus.groups import select_primaries
-from ..citus.observation import Observation
-from ..citus.result import CitusCheck
 from ..common.hostvars import Inventory
 from ..common.results import Register
 from ..redis import certificates, result
@@ -29,10 +26,11 @@ def format_run_summary(inventory: Inventory, problems: Sequence[Finding]) -> lis
 
     The subject of each health problem is a host, "deployment NAME" or "Citus".
     """
-    redis, citus = result.read_latest(inventory.results), inventory.results.get(Register.CITUS_CHECK, CitusCheck)
+    redis = result.read_latest(inventory.results)
+    citus = inventory.results.get_status(Register.CITUS_CHECK)
     deployments = redis.deployments.values() if redis else ()
     lines = [line for each in deployments for line in _format_redis_summary(inventory, each, problems)]
-    return lines + (_format_citus_summary(inventory, citus, problems) if citus else [])
+    return lines + (_format_citus_summary(inventory, problems) if citus and citus.succeeded else [])
 
 
 def _format_health(
@@ -119,7 +117,13 @@ def _format_redis_cli(inventory: Inventory, deployment: Deployment, host: str) -
     return f"{' '.join(words)} --askpass (on {host})"
 
 
-def _format_citus_summary(inventory: Inventory, cluster: CitusCheck, problems: Sequence[Finding]) -> list[str]:
+def _format_citus_summary(inventory: Inventory, problems: Sequence[Finding]) -> list[str]:
+    # Import lazily: a run without Citus would compile these files for nothing.
+    from ..citus.groups import select_primaries
+    from ..citus.observation import Observation
+    from ..citus.result import CitusCheck
+
+    cluster = inventory.results.require(Register.CITUS_CHECK, CitusCheck)
     nodes, observed = [node for node in cluster.nodes if node.is_present], {}
     for node in nodes:
         registers = (Register.CITUS_OBSERVED, Register.OBSERVED)

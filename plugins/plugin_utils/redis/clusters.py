@@ -4,20 +4,23 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass
+from typing import TYPE_CHECKING
 
 from ...module_utils.host.errors import Refused
 from ...module_utils.host.findings import Finding
-from ...module_utils.redis.cluster import functions, slots
+from ...module_utils.redis.cluster import slots
 from ...module_utils.redis.cluster.observe import (
     predict_state_after_configuring_nodes,
     use_inventory_endpoints_in_cluster_state,
 )
-from ...module_utils.redis.cluster.plan import NodesUnreachable, plan_cluster_changes, refuse_unconfirmed_risks
 from ...module_utils.redis.cluster.spec import ClusterSpec
 from ...module_utils.redis.cluster.state import ClusterState, NodeView
-from ...module_utils.redis.cluster.topology import UnknownNode, find_nodes_not_in_inventory
 from .deployments import Deployment, Deployments
 from .tls import Observed, get_instance_report
+
+# The functions import the planner lazily: Ansible caches no bytecode of collections, and most runs have no cluster.
+if TYPE_CHECKING:
+    from ...module_utils.redis.cluster.topology import UnknownNode
 
 
 @dataclass(frozen=True)
@@ -59,6 +62,8 @@ def _get_view(host: str, spec: ClusterSpec, observed: Observed) -> NodeView:
 
 def _needs_changes(spec: ClusterSpec, state: ClusterState, observed: Observed) -> bool:
     """Raises Refused if the changes are impossible or unsafe."""
+    from ...module_utils.redis.cluster.plan import NodesUnreachable, plan_cluster_changes, refuse_unconfirmed_risks
+
     if any(observed.get(node.host) for node in spec.leaving):
         # A node that is being removed is reachable but was not queried. The module queries it later.
         return True
@@ -75,6 +80,9 @@ def _needs_changes(spec: ClusterSpec, state: ClusterState, observed: Observed) -
 
 
 def _find_warnings(spec: ClusterSpec, state: ClusterState) -> Iterator[Finding]:
+    from ...module_utils.redis.cluster import functions
+    from ...module_utils.redis.cluster.topology import find_nodes_not_in_inventory
+
     yield from map(_describe_unknown_node, find_nodes_not_in_inventory(spec, state))
     if libraries := functions.find_inconsistent_libraries(state):
         yield Finding(
