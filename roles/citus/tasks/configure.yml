@@ -26,6 +26,15 @@
         node: "{{ __citus_server }}"
       when: __citus_changes.needs_revert
 
+# In ansible-core 2.16, any_errors_fatal does not stop the nodes that enter an `always` section.
+- name: Stop after a failed configuration
+  ansible.builtin.fail:
+    msg: "[CITUS_CONFIGURATION_STOPPED] The configuration of another node failed, so no node was restarted. Fix the error above and rerun."
+  vars:
+    __citus_results: "{{ ansible_play_hosts_all | map('extract', hostvars, '__citus_configured') | select('defined') | list }}"
+  when: __citus_results | select('failed') | list != [] or __citus_results | select('unreachable') | list != []
+  run_once: true
+
 - name: Restart one node at a time, the coordinator last
   ansible.builtin.include_tasks:
     file: restart_node.yml

@@ -97,14 +97,24 @@ def test_playbook_gathers_the_facts_that_variables_use(run):
     run("redis_validate", groups={"redis": {"hosts": {"h1": {"ansible_connection": "local"}}, "vars": variables}})
 
 
-def test_config_rollback_task_still_runs_on_a_citus_node_after_another_node_fails(run):
+def fail_citus_configuration_on_h1(run, *later_tasks, needs_revert):
     # Without __citus_server, a task fails on each host that runs it.
     changes = {
         "needs_configuration": "{{ inventory_hostname == 'h1' }}",
-        "needs_revert": "{{ inventory_hostname == 'h2' }}",
+        "needs_revert": needs_revert,
+        "restarts": [],
     }
-    configure = {"any_errors_fatal": True, "block": [{"import_tasks": f"{ROOT}/roles/citus/tasks/configure.yml"}]}
     certificates = dict.fromkeys(["needs_authority", "needs_trust", "needs_issued_key", "needs_signature"], False)
-    variables = {"__citus_changes": changes, "__citus_certificates": certificates}
-    output = run({"vars": variables, "tasks": [configure]}, fails=True)
+    variables = {"__citus_changes": changes, "__citus_certificates": certificates, "__citus_check": {"ha": False}}
+    tasks = [{"include_tasks": f"{ROOT}/roles/citus/tasks/configure.yml"}, *later_tasks]
+    return run({"vars": variables, "tasks": [{"any_errors_fatal": True, "block": tasks}]}, fails=True)
+
+
+def test_config_rollback_task_still_runs_on_a_citus_node_after_another_node_fails(run):
+    output = fail_citus_configuration_on_h1(run, needs_revert="{{ inventory_hostname == 'h2' }}")
     assert re.findall(r"^(h\d) .* failed=1", output, re.MULTILINE) == ["h1", "h2"]
+
+
+def test_no_citus_node_continues_after_the_configuration_of_one_fails(run):
+    output = fail_citus_configuration_on_h1(run, {"debug": {"msg": "CONTINUED"}}, needs_revert=False)
+    assert "CONTINUED" not in output
