@@ -11,6 +11,7 @@ import math
 import os
 import shlex
 import time
+from dataclasses import dataclass
 from pathlib import Path
 from urllib.parse import quote
 
@@ -20,17 +21,24 @@ from ansible.utils.display import Display
 
 from ..module_utils.host import records, wait
 from ..module_utils.host.findings import Finding
-from ..module_utils.host.lock import Lease
 from ..plugin_utils import ansible_compat
 from ..plugin_utils.ansible_compat import TaskData, Variables
 from ..plugin_utils.common import hostvars, locking
 from ..plugin_utils.common.action import Action
+from ..plugin_utils.common.locking import Lease
 
 # With two leases, runs still exclude each other when one machine reboots, joins or is unreachable for one of them.
 LEASES_PER_LOCK = 2
 RENEWALS_PER_DURATION = 4
 EXIT_POLL_SECONDS = 0.2
 SKIPPED = {"changed": False, "skipped": True}
+
+
+@dataclass(frozen=True)
+class Options:
+    name: str
+    directory: str = "/run/cistern/locks"
+    duration: int = 60
 
 
 class ActionModule(Action):
@@ -47,13 +55,14 @@ class ActionModule(Action):
         return result
 
     def _take_lease(self, args: TaskData, task_vars: Variables) -> TaskData:
-        self._vars, self._name = task_vars, args["name"]
+        self._vars = task_vars
+        self._options = records.load(Options, args)
         self._holder = locking.build_lock_holder_record(os.getppid(), " ".join(context.CLIARGS.get("args", ())))
         host = self._task.delegate_to or task_vars["inventory_hostname"]
         machine = hostvars.resolve_host_variables(self._templar, task_vars).inventory.get_ssh_address_and_port(host)
         # Workers share no memory, so files record this run's attempts.
         attempts = Path(constants.DEFAULT_LOCAL_TMP, f"cistern-locks-{self._holder.id}")
-        record = attempts / self._name / quote(str(machine), safe="")
+        record = attempts / self._options.name / quote(str(machine), safe="")
         record.parent.mkdir(parents=True, exist_ok=True)
         outcomes = [path.read_text("ascii") for path in record.parent.iterdir()]
         if record.exists() or outcomes.count("held") >= LEASES_PER_LOCK:
@@ -71,7 +80,7 @@ class ActionModule(Action):
         if other:
             if lease.holder.id == self._holder.id:
                 self._release_lock(result["path"])
-            problem = f"Another run has locked {self._name}: {locking.describe_lock_holder(other)}"
+            problem = f"Another run has locked {self._options.name}: {locking.describe_lock_holder(other)}"
             remedy = "Rerun when it has finished, or stop that process."
             return {"failed": True, "msg": str(Finding("LOCK_HELD", problem, remedy))}
         record.write_text("held", "ascii")
@@ -79,7 +88,13 @@ class ActionModule(Action):
         return result
 
     def _request_lock(self, replace: str = "") -> Lease | None:
-        args = {**self._task.args, "holder": records.dump(self._holder), "replace": replace}
+        directory = os.path.join(self._options.directory, self._options.name)
+        args = {
+            "directory": directory,
+            "duration": self._options.duration,
+            "holder": records.dump(self._holder),
+            "replace": replace,
+        }
         try:
             result = self._execute_module("cistern.core.deployment_lock", args, task_vars=self._vars)
             self.cleanup(force=True)
@@ -88,6 +103,10 @@ class ActionModule(Action):
                 "unreachable" if isinstance(error, AnsibleConnectionFailure) else "failed": True,
                 "msg": str(error),
             }
+        if strerror := result.pop("strerror", ""):
+            problem = f"Cannot write the deployment lock in {directory}: {strerror}."
+            remedy = "Check that the file system is writable and has free space."
+            result["msg"] = str(Finding("LOCK_NOT_WRITABLE", problem, remedy))
         self._last_result: TaskData = result
         return records.load(Lease, result["lease"]) if "lease" in result else None
 
@@ -97,7 +116,7 @@ class ActionModule(Action):
 
     def _display_lock_wait_message(self, lease: Lease) -> None:
         Display().display(
-            f"{self._name} is locked by {locking.describe_lock_holder(lease.holder)}. "
+            f"{self._options.name} is locked by {locking.describe_lock_holder(lease.holder)}. "
             f"Waiting up to {lease.duration:g} s to find out whether that run is still active."
         )
 

@@ -1,14 +1,22 @@
 #!/usr/bin/python
-"""Take or renew the lease of a deployment lock on one host."""
+"""Take or renew the lease of a deployment lock on one host.
 
+A lock is a directory with at most one lease, a JSON file that is named after its holder's ID. A holder releases the
+lock by deleting that file, so a late release cannot remove the lease of a successor.
+
+This is a JSONARGS module: Ansible inserts the arguments and sends only this file. It runs on one host after another,
+and again for each renewal, so it imports only the standard library. The action plugin validates the arguments.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import errno
+import fcntl
+import json
 import os
-from dataclasses import dataclass
-from typing import Annotated
-
-from ..module_utils.host import lock
-from ..module_utils.host.findings import Finding
-from ..module_utils.host.module import AnsibleModule, run_main
-from ..module_utils.host.records import OPAQUE, FilePath
+import stat
+import time
 
 DOCUMENTATION = r"""
 module: deployment_lock
@@ -25,8 +33,6 @@ options:
   name: {description: Name of the lock., type: str, required: true}
   directory: {description: Directory of the locks on the host., type: path, default: /run/cistern/locks}
   duration: {description: Seconds after which a lease expires unless it is renewed., type: int, default: 60}
-  holder: {description: Identity of this run. The action plugin sets it., type: dict, required: true}
-  replace: {description: ID of a holder that has exited. The action plugin sets it., type: str, default: ''}
 """
 EXAMPLES = r"""
 - name: Prevent concurrent Cistern runs
@@ -41,31 +47,65 @@ lease: {description: "The lease, with C(holder), C(renewed) and C(duration).", t
 path: {description: The lease file on the host., type: str, returned: unless skipped}
 """
 
-
-@dataclass(frozen=True)
-class Options:
-    name: str
-    holder: Annotated[lock.Holder, OPAQUE]
-    directory: FilePath = "/run/cistern/locks"
-    duration: int = 60
-    replace: str = ""
+ARGUMENTS = r"""<<INCLUDE_ANSIBLE_MODULE_JSON_ARGS>>"""
 
 
-OPTIONS = Options
+def acquire_lease(directory: str, holder: dict[str, object], duration: float, replace: str = "") -> dict[str, object]:
+    """Take or renew the lease for `duration` seconds, unless another run has it. Raises OSError.
+
+    Return the `lease` that is in force and its `path`. To take over the lease of a run that has exited, pass its ID as
+    `replace`. See Holder and Lease in plugin_utils/common/locking.py for the fields.
+    """
+    _make_trusted_directory(os.path.abspath(directory))
+    own_path = f"{directory}/{holder['id']}.json"
+    with os.fdopen(os.open(f"{directory}/.mutex", os.O_WRONLY | os.O_CREAT, 0o600), "wb") as mutex:
+        fcntl.flock(mutex, fcntl.LOCK_EX)
+        for path in {f"{directory}/{name}" for name in os.listdir(directory) if name.endswith(".json")} - {own_path}:
+            other = _read_unexpired_lease(path)
+            if other and path != f"{directory}/{replace}.json":
+                return {"lease": other, "path": path}
+            with contextlib.suppress(FileNotFoundError):  # A release does not take the mutex.
+                os.unlink(path)
+        lease = {"holder": holder, "renewed": time.monotonic(), "duration": duration}
+        with open(f"{directory}/.new", "w", encoding="ascii") as file:
+            file.write(json.dumps(lease) + "\n")
+        os.rename(file.name, own_path)
+        return {"lease": lease, "path": own_path}
+
+
+def _make_trusted_directory(path: str, may_be_shared: bool = False) -> None:
+    """Create a directory and its parents. Raises PermissionError if another user could redirect a path in it."""
+    if path == "/":
+        return
+    _make_trusted_directory(os.path.dirname(path), may_be_shared=True)
+    with contextlib.suppress(FileExistsError):
+        os.mkdir(path, 0o755)
+    found = os.lstat(path)
+    # In a sticky directory, users cannot replace each other's entries. A symbolic link has the mode 0777.
+    is_writable = found.st_mode & (stat.S_IWGRP | stat.S_IWOTH) and not (may_be_shared and found.st_mode & stat.S_ISVTX)
+    if is_writable or found.st_uid not in (0, os.geteuid()):
+        raise PermissionError(errno.EPERM, f"{path} must be a directory that only root can write")
+
+
+def _read_unexpired_lease(path: str) -> object:
+    with contextlib.suppress(FileNotFoundError, ValueError, KeyError, TypeError), open(path, "rb") as file:
+        lease = json.load(file)
+        # A negative age means that the file has survived a reboot.
+        if lease["holder"]["id"] and 0 <= time.monotonic() - lease["renewed"] < lease["duration"]:
+            return lease
+    return None
 
 
 def main() -> None:
-    module = AnsibleModule(OPTIONS)
-    options = module.options
-    directory = os.path.join(options.directory, options.name)
+    args = json.loads(ARGUMENTS)
+    # A stricter session umask would make /run/cistern unreadable for services.
+    os.umask(0o022)
     try:
-        current = lock.acquire_lease(directory, options.holder, options.duration, options.replace)
+        result = acquire_lease(args["directory"], args["holder"], args["duration"], args["replace"])
     except OSError as error:
-        problem = f"Cannot write the deployment lock in {directory}: {error.strerror}."
-        remedy = "Check that the file system is writable and has free space."
-        module.fail_json(Finding("LOCK_NOT_WRITABLE", problem, remedy))
-    module.exit_json(changed=False, lease=current, path=lock.get_lease_path(directory, current.holder))
+        result = {"failed": True, "strerror": error.strerror}
+    print(json.dumps({"changed": False, **result}))
 
 
 if __name__ == "__main__":
-    run_main(main)
+    main()

@@ -30,6 +30,17 @@ ALLOWED = {
 # Methods of AnsibleModule that follow links.
 MODULE_METHODS = {"atomic_move", "backup_local", "preserved_copy", "set_fs_attributes_if_different", "digest_from_file"}
 EXCEPTIONS = {
+    # It cannot import the file layer, and instead refuses a directory that another user could change.
+    "modules/deployment_lock.py": [
+        "os.lstat",
+        "os.rename",
+        "os.mkdir",
+        "open",
+        "os.open",
+        "open",
+        "os.unlink",
+        "os.listdir",
+    ],
     "module_utils/host/claims/processes.py": ["os.stat"],
     # These calls follow no links.
     "module_utils/host/sandbox.py": ["os.fwalk", "os.open", "os.chown"],

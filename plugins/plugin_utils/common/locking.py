@@ -15,7 +15,6 @@ from pathlib import Path
 from typing import NamedTuple
 
 from ...module_utils.host import wait
-from ...module_utils.host.lock import Holder, Lease
 from ...module_utils.host.quoting import escape_unprintable
 
 POLL_SECONDS = 3
@@ -27,6 +26,29 @@ class LockHost:
 
     name: str
     host: str
+
+
+@dataclass(frozen=True)
+class Holder:
+    """The ansible-playbook process that holds a lease."""
+
+    id: str
+    # The controller's PID namespace, and the process in it. `started` is its start time in clock ticks.
+    namespace: str = ""
+    pid: int = 0
+    started: str | None = None
+    user: str = ""
+    controller: str = ""
+    playbook: str = ""
+    since: str = ""
+
+
+@dataclass(frozen=True)
+class Lease:
+    holder: Holder
+    # Seconds on the host's monotonic clock.
+    renewed: float
+    duration: float
 
 
 class Attempt(NamedTuple):

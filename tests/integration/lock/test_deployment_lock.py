@@ -8,7 +8,8 @@ import faults
 import plays
 import pytest
 import yaml
-from ansible_collections.cistern.core.plugins.module_utils.host import lock as leases
+from ansible_collections.cistern.core.plugins.module_utils.host import records
+from ansible_collections.cistern.core.plugins.modules import deployment_lock
 from ansible_collections.cistern.core.plugins.plugin_utils.common import locking
 from instances import ROOT
 from messages import Message, extract_messages
@@ -67,7 +68,13 @@ def test_lock_of_a_killed_run_does_not_block_the_next_run(start, tmp_path):
 
 
 def test_refused_run_takes_no_further_lease(start, tmp_path):
-    leases.acquire_lease(f"{tmp_path}/h1/redis-cache", locking.build_lock_holder_record(os.getpid(), "other.yml"), 600)
+    other = locking.build_lock_holder_record(os.getpid(), "other.yml")
+    deployment_lock.acquire_lease(f"{tmp_path}/h1/redis-cache", records.dump(other), 600)
     output = start("--limit", "h1").communicate(120)[0]
     assert Message("LOCK_HELD", "other.yml") in extract_messages(output)
     assert not (tmp_path / "h2").exists()
+
+
+def test_run_fails_if_its_own_host_cannot_store_the_lease(start, tmp_path):
+    (tmp_path / "h1").touch()
+    assert Message("LOCK_NOT_WRITABLE", "redis-cache") in extract_messages(start("--limit", "h1").communicate(120)[0])

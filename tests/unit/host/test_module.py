@@ -128,7 +128,10 @@ def test_unexpected_exception_hides_the_secret(run, monkeypatch):
     assert "Traceback" in result["exception"] and not has_secret(result)
 
 
-@pytest.mark.parametrize("path", MODULES, ids=lambda path: path.stem)
+# deployment_lock receives no secret, and uses none of Ansible's code.
+@pytest.mark.parametrize(
+    "path", [path for path in MODULES if path.stem != "deployment_lock"], ids=lambda path: path.stem
+)
 def test_every_module_starts_through_the_collection_class(path, monkeypatch):
     started = []
     monkeypatch.setattr(base, "run_main", started.append)
