@@ -64,7 +64,13 @@ def _call_systemctl(
 ) -> subprocess.CompletedProcess[str]:
     """Run systemctl and return its result. `watch()` is called periodically, and may raise to stop waiting."""
     deadline = time.monotonic() + (math.inf if seconds is None else seconds)
-    with subprocess.Popen(["systemctl", *words], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:
+    # `enable` would also run update-rc.d, with two more daemon-reloads, for an init script that systemd does not use.
+    # See https://systemd.io/ENVIRONMENT.
+    environment = {**os.environ, "SYSTEMCTL_SKIP_SYSV": "1"} if words[0] == "enable" else None
+    command = ["systemctl", *words]
+    with subprocess.Popen(
+        command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, env=environment
+    ) as process:
         try:
             while (remaining := deadline - time.monotonic()) > 0:
                 with contextlib.suppress(subprocess.TimeoutExpired):
