@@ -49,6 +49,11 @@ options:
     description: For each Redis release series, such as C(7.0), the directives that require a restart.
     type: dict
     default: {}
+  mutable:
+    description: Directives that need no restart in any series of O(immutable). A temporary server tests the others.
+    type: list
+    elements: str
+    default: []
   aliases: {description: Maps each alias to its directive., type: dict, default: {}}
   since:
     description: The first release series that supports each directive. Unsupported directives are omitted.

@@ -244,10 +244,12 @@ def query_version_and_settings(
     acl_file = found.get("aclfile", [[""]])[-1][0]
     acl_text = acl.make_default_user_unrestricted(acl.read_acl_file(acl_file, flavors.USER)) if acl_file else ""
     rules = tuple((name, tuple(words)) for name, words in (users or {}).items())
-    asked = frozenset({*found, *names} - _LEFT_OUT)
-    version, known = _query_settings_cached(
-        configuration.remove_directives(text, _LEFT_OUT), rules, (acl_file, acl_text), asked, declared
-    )
+    applied = configuration.remove_directives(text, _LEFT_OUT)
+    asked = frozenset(found.keys() - _LEFT_OUT)
+    version, known = _query_settings_cached(applied, rules, (acl_file, acl_text), asked, declared)
+    # Hidden directives are rare. Without `names`, the first result also serves the verification after a change.
+    if hidden := {*names} - _LEFT_OUT - asked - known.keys():
+        version, known = _query_settings_cached(applied, rules, (acl_file, acl_text), asked | hidden, declared)
     settings = dict(known)
     for name, default in _NOT_APPLIED.items():
         settings[name] = _normalize_value(name, " ".join(found[name][-1])) if name in found else default
@@ -283,6 +285,8 @@ def find_immutable_directives(text: str, values: dict[str, str]) -> list[str]:
     """
     lines = configuration.select_directives(_expand_includes(text), ("loadmodule",))
     names = [name for name in values if name not in _LEFT_OUT]
+    if not names:
+        return []
     return _query(
         lines, lambda client: [name for name in names if _is_immutable(client, name, values[name])], declared=text
     )

@@ -45,6 +45,7 @@ def build_instance_args(action: ActionBase, task_vars: Variables, unrendered: Va
         "baseline": directives.format_config_lines(baseline, schema.load_directives()),
         "files": render_file_templates(action, task_vars, args["files"], "redis"),
         "immutable": schema.list_immutable_directives(),
+        "mutable": schema.list_mutable_directives(),
         "aliases": schema.get_directive_aliases(),
         "since": schema.get_min_versions_of_default_settings(),
     }

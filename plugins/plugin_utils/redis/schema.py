@@ -56,6 +56,18 @@ def list_immutable_directives() -> dict[str, list[str]]:
 
 
 @functools.cache
+def list_mutable_directives() -> list[str]:
+    """Return the directives that every supported version has, and can change with CONFIG SET."""
+    schema = load_directives()
+    return [
+        name
+        for name, entry in schema.items()
+        if not entry.since
+        and all(directives.is_changeable_at_runtime(name, schema, each) for each in directives.SUPPORTED_VERSIONS)
+    ]
+
+
+@functools.cache
 def get_min_versions_of_default_settings() -> dict[str, str]:
     """Return {directive: first Redis release series that supports it} for the role's default settings.
 
@@ -83,5 +95,6 @@ def get_monitor_baseline() -> Directives:
 
 # Fill the caches on import. Ansible imports an action before it forks, so the workers inherit them.
 list_immutable_directives()
+list_mutable_directives()
 get_min_versions_of_default_settings()
 role_files.load_role_argument_spec("cache")

@@ -243,14 +243,16 @@ def _add_running_server(spec: InstanceSpec, state: InstanceState, link: Link) ->
     wanted = _omit_users(state.wanted)
     running = runtime.read_running_settings(client, wanted)
     changed = {name: value for name, value in wanted.items() if running.get(name, value) != value}
-    can_ask = changed and versions.parse_series(state.version) >= (7, 0)
+    mutable = spec.list_mutable_directives(state.version)
+    uncertain = {name: value for name, value in changed.items() if name not in mutable}
+    can_ask = uncertain and versions.parse_series(state.version) >= (7, 0)
     loaded_at = max(state.unit.started, systemd.read_reload_time(spec.unit))
     return replace(
         state,
         running=running,
         running_version=info.version,
         open_files_limit=systemd.read_open_files_limit(state.unit.pid),
-        immutable=temporary_server.find_immutable_directives(spec.conf_text, changed) if can_ask else [],
+        immutable=temporary_server.find_immutable_directives(spec.conf_text, uncertain) if can_ask else [],
         keys=info.keys,
         databases=list(info.keyspace),
         memory_bytes=info.get_int("used_memory") - info.get_int("mem_not_counted_for_evict", 0),

@@ -35,6 +35,8 @@ class InstanceSpec:
     kernel: dict[str, int | str] = field(default_factory=dict)
     # {release series: the directives that require a restart}
     immutable: dict[str, list[str]] = field(default_factory=dict)
+    # Directives that CONFIG SET can change in each of those series.
+    mutable: list[str] = field(default_factory=list)
     # {alias: directive}
     aliases: dict[str, str] = field(default_factory=dict)
     # {directive: the first release series that supports it}
@@ -71,3 +73,7 @@ class InstanceSpec:
         """Return the directives that CONFIG SET cannot change in a version, or in the closest older known series."""
         known = [each for each in self.immutable if versions.parse_series(each) <= versions.parse_series(version or "")]
         return self.immutable[max(known, key=versions.parse_series)] if known else []
+
+    def list_mutable_directives(self, version: str) -> list[str]:
+        """Return directives that CONFIG SET is known to change in a version, or [] if its series is unknown."""
+        return self.mutable if versions.parse_series(version) in map(versions.parse_series, self.immutable) else []
