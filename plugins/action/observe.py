@@ -8,7 +8,8 @@ from collections.abc import Iterable
 from ..module_utils.host import facts, records
 from ..module_utils.host.files import File, differs_from_fingerprint
 from ..module_utils.redis.connection import explain_uninspected
-from ..module_utils.units.drift import HostObservation, HostRequest
+from ..module_utils.units.drift import HostObservation
+from ..module_utils.units.spec import HostRequest
 from ..plugin_utils import ansible_compat
 from ..plugin_utils.ansible_compat import TaskData, Variables
 from ..plugin_utils.common.action import ReportingAction
@@ -123,7 +124,12 @@ class ActionModule(ReportingAction):
         return {**other, **result, "citus_facts": other["facts"], "notes": result["notes"] + other["notes"]}
 
     def _inspect_redis(self, args: TaskData, task_vars: Variables) -> TaskData:
-        return self._execute_module("cistern.core.redis_observe", dict(args), task_vars=task_vars)
+        if "sentinel" in args:
+            return self._execute_module("cistern.core.redis_observe", dict(args), task_vars=task_vars)
+        # All hosts wait while Ansible packs a module. This one is smaller, and is then ready for the changes.
+        request = {name: value for name, value in args.items() if name != "instance"}
+        options = {**args["instance"], "inspect": request}
+        return self._execute_module("cistern.core.redis_config", options, task_vars=task_vars)
 
     def _install_redis_py_and_inspect_host(self, args: TaskData, task_vars: Variables) -> TaskData:
         """Install python3-redis, inspect the host again, and return the result. Fails in check mode.

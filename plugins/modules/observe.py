@@ -3,7 +3,8 @@
 
 from ..module_utils.host.findings import Finding
 from ..module_utils.host.module import AnsibleModule, run_main
-from ..module_utils.units.drift import HostRequest, observe_host
+from ..module_utils.units.drift import observe_host
+from ..module_utils.units.spec import HostRequest
 
 DOCUMENTATION = r"""
 module: observe

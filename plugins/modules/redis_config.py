@@ -5,10 +5,9 @@ from ..module_utils.host.errors import ConfigRejected, FailedWithResult
 from ..module_utils.host.findings import Finding
 from ..module_utils.host.module import AnsibleModule, run_main
 from ..module_utils.redis.connection import LibraryMissing, WrongPassword
-from ..module_utils.redis.instance.apply import run_phase
 from ..module_utils.redis.instance.drift import FAILURES, UNUSABLE
 from ..module_utils.redis.instance.rollback import StartFailed
-from ..module_utils.redis.instance.spec import InstanceSpec
+from ..module_utils.redis.instance.spec import ConfigOptions, InspectionRequest
 
 DOCUMENTATION = r"""
 module: redis_config
@@ -105,6 +104,11 @@ options:
     default: []
   default_user: {description: Whether the user C(default) is enabled., type: bool, required: true}
   hosts_in_play: {description: "Hosts in the current run, for phase V(verify).", type: list, elements: str, default: []}
+  inspect:
+    description:
+      - If set, the module changes nothing, and returns what M(cistern.core.redis_observe) returns. Takes the options of
+        that module, except C(instance) and C(sentinel).
+    type: dict
 """
 EXAMPLES = r"""
 - name: Apply the configuration
@@ -135,11 +139,32 @@ health:
   returned: in phases join and verify, and in every phase for a standalone instance
 """
 
-OPTIONS = InstanceSpec
+OPTIONS = ConfigOptions
 
 
 def main() -> None:
     module = AnsibleModule(OPTIONS, supports_check_mode=True)
+    # Each branch imports its own code, because the host compiles every imported file.
+    if module.options.inspect:
+        _inspect(module, module.options.inspect)
+    else:
+        _configure(module)
+
+
+def _inspect(module: AnsibleModule[ConfigOptions], request: InspectionRequest) -> None:
+    from ..module_utils.redis.inspection.observe import observe_redis_host
+
+    try:
+        module.exit_json(observe_redis_host(request, module.options), sentinel=None, changed=False)
+    except LibraryMissing as error:
+        module.fail_json(error, needs_redis_py=True)
+    except RuntimeError as error:
+        module.fail_json(Finding.from_error("HOST_OBSERVATION_FAILED", error), needs_redis_py=False)
+
+
+def _configure(module: AnsibleModule[ConfigOptions]) -> None:
+    from ..module_utils.redis.instance.apply import run_phase
+
     spec = module.options
     if spec.template_errors:
         module.fail_json("\n".join(map(str, spec.template_errors)))

@@ -6,6 +6,7 @@ from ..module_utils.host.module import AnsibleModule, run_main
 from ..module_utils.redis.connection import LibraryMissing
 from ..module_utils.redis.inspection.observe import observe_redis_host
 from ..module_utils.redis.inspection.spec import RedisRequest
+from ..module_utils.redis.sentinel.drift import detect_sentinel_drift
 
 DOCUMENTATION = r"""
 module: redis_observe
@@ -16,6 +17,7 @@ description:
   - The module is read-only.
   - A component whose changes cannot be planned is reported as different. The module that changes it reports the reason.
   - Used through the action plugin M(cistern.core.observe), which renders the files.
+  - For a host without a Sentinel, that action calls M(cistern.core.redis_config) with C(inspect) instead.
 author: Cistern (@cistern)
 version_added: 1.0.0
 extends_documentation_fragment: [cistern.core.observe]
@@ -49,8 +51,12 @@ OPTIONS = RedisRequest
 
 def main() -> None:
     module = AnsibleModule(OPTIONS, supports_check_mode=True)
+    request = module.options
     try:
-        module.exit_json(observe_redis_host(module.options, module.check_mode), changed=False)
+        sentinel = detect_sentinel_drift(request.sentinel, module.check_mode) if request.sentinel else None
+        host = observe_redis_host(request, request.instance)
+        notes = host.notes + (sentinel.notes if sentinel else [])
+        module.exit_json(host, sentinel=sentinel, notes=notes, changed=False)
     except LibraryMissing as error:
         module.fail_json(error, needs_redis_py=True)
     except RuntimeError as error:

@@ -3,16 +3,13 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import Annotated
 
 from ..host import facts, fs, packages
-from ..host.claims.spec import Claims
 from ..host.facts import Facts
 from ..host.findings import Finding
-from ..host.records import OPAQUE
 from . import observe
 from .plan import plan_unit_changes
-from .spec import UnitsSpec
+from .spec import HostRequest, UnitsSpec
 
 
 @dataclass(frozen=True)
@@ -25,21 +22,6 @@ class Drift:
     notes: list[str] = field(default_factory=list)
     # None if the inspection ended before the health check.
     health: list[Finding] | None = None
-
-
-@dataclass(frozen=True)
-class HostRequest:
-    """The options of the module observe, which documents them."""
-
-    packages: list[str] = field(default_factory=list)
-    files: list[str] = field(default_factory=list)
-    claims: Annotated[Claims, OPAQUE] | None = None
-    cache: UnitsSpec | None = None
-    backup: UnitsSpec | None = None
-    node_backup: UnitsSpec | None = None
-    pgbouncer: UnitsSpec | None = None
-    exporters: UnitsSpec | None = None
-    firewall: UnitsSpec | None = None
 
 
 @dataclass(frozen=True)

@@ -52,3 +52,18 @@ class UnitsSpec:
     checks_exporters: bool = False
     packages: list[str] = field(default_factory=list)
     claims: Annotated[Claims, OPAQUE] | None = None
+
+
+@dataclass(frozen=True)
+class HostRequest:
+    """The options of the module observe, which documents them."""
+
+    packages: list[str] = field(default_factory=list)
+    files: list[str] = field(default_factory=list)
+    claims: Annotated[Claims, OPAQUE] | None = None
+    cache: UnitsSpec | None = None
+    backup: UnitsSpec | None = None
+    node_backup: UnitsSpec | None = None
+    pgbouncer: UnitsSpec | None = None
+    exporters: UnitsSpec | None = None
+    firewall: UnitsSpec | None = None

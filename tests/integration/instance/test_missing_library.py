@@ -30,6 +30,9 @@ def test_modules_fail_without_redis_py_whether_the_server_runs_or_not(instance):
             with raises(ModuleFailed, CODE) as caught:
                 instance.host.run("redis_observe", {"instance": instance.arguments()})
             assert caught.value.result["needs_redis_py"]
+            with raises(ModuleFailed, CODE) as caught:
+                instance.host.run("redis_config", {**instance.arguments(), "inspect": {}})
+            assert caught.value.result["needs_redis_py"]
             with raises(ModuleFailed, CODE):
                 instance.configure()
         instance.service.stop()

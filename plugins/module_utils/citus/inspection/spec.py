@@ -9,7 +9,8 @@ from ...etcd.spec import EtcdSpec
 from ...etcd.state import Member
 from ...host.certificate import CertificateState
 from ...host.findings import Finding
-from ...units.drift import Drift, HostObservation, HostRequest
+from ...units.drift import Drift, HostObservation
+from ...units.spec import HostRequest
 from ..catalog import CatalogChanges, CatalogSpec
 from ..nodes.spec import NodesSpec
 from ..server.spec import ServerSpec

@@ -10,6 +10,7 @@ from ...host.certificate import Certificate
 from ...host.files import File
 from ...host.findings import Finding
 from ...host.records import OPAQUE, Secret
+from ...units.spec import HostRequest
 from ..acl import User
 from ..topology import Deployment
 
@@ -18,7 +19,7 @@ Phase = Literal["change", "join", "protect", "restart", "revert", "verify"]
 
 @dataclass(frozen=True)
 class InstanceSpec:
-    """The options of the module redis_config, which documents them."""
+    """The options of the module redis_config that describe the instance. The module documents them."""
 
     host: str
     deployment_name: str
@@ -77,3 +78,18 @@ class InstanceSpec:
     def list_mutable_directives(self, version: str) -> list[str]:
         """Return directives that CONFIG SET is known to change in a version, or [] if its series is unknown."""
         return self.mutable if versions.parse_series(version) in map(versions.parse_series, self.immutable) else []
+
+
+@dataclass(frozen=True)
+class InspectionRequest(HostRequest):
+    """What to inspect besides the servers."""
+
+    # Whether to check the availability of the instance's whole deployment.
+    probe: bool = False
+
+
+@dataclass(frozen=True)
+class ConfigOptions(InstanceSpec):
+    """All options of the module redis_config."""
+
+    inspect: InspectionRequest | None = None
