@@ -7,8 +7,6 @@ from dataclasses import dataclass, field
 from ..host import facts, fs, packages
 from ..host.facts import Facts
 from ..host.findings import Finding
-from . import observe
-from .plan import plan_unit_changes
 from .spec import HostRequest, UnitsSpec
 
 
@@ -61,6 +59,10 @@ def detect_unit_drift(spec: UnitsSpec | None) -> Drift | None:
     """Compare units, their files and their users with `spec`. Conflicts and missing packages count as drift."""
     if spec is None:
         return None
+    # Import lazily: other hosts would compile these files for nothing.
+    from . import observe
+    from .plan import plan_unit_changes
+
     if observe.find_claim_conflicts(spec) or packages.find_missing_packages(spec.packages):
         return Drift(differs=True)
     if spec.only_if_exists and not fs.exists(spec.only_if_exists):

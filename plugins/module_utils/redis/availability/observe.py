@@ -13,7 +13,6 @@ from ...host.endpoint import convert_to_connect_address
 from ...host.progress import Work
 from ...host.records import OPAQUE, Secret
 from .. import connection, modes, topology
-from ..cluster.observe import query_cluster_state_from_node
 from ..cluster.state import NodeView
 from ..connection import parse_pairs
 from ..health import WRITE_SETTINGS, is_synchronizing
@@ -101,7 +100,12 @@ def _query_instance(spec: HealthSpec, node: Node) -> _Reply:
             if info.is_primary:
                 words = [word for name in WRITE_SETTINGS for word in client.execute_command("CONFIG", "GET", name)]
                 primary = PrimaryState(info, parse_pairs(words))
-            view = query_cluster_state_from_node(client, info) if spec.members.traits.has_slots else None
+            view = None
+            if spec.members.traits.has_slots:
+                # Import lazily: other hosts would compile these files for nothing.
+                from ..cluster.observe import query_cluster_state_from_node
+
+                view = query_cluster_state_from_node(client, info)
             return _Reply(topology.parse_node_state(info), primary, view, work=info.sync_work or info.save_work)
     except connection.ERRORS as error:
         return _Reply(NodeState.unreachable(error))

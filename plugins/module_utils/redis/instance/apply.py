@@ -16,7 +16,6 @@ from ...host.steps import apply_steps, require_convergence
 from .. import configuration, connection_checks, topology
 from ..connection import Link
 from ..restarts import REQUESTED
-from ..start_guard.state import read_state_file
 from . import checks, health, persistence, rollback, steps, write_protection
 from .conf import adapt_to_host
 from .drift import list_operator_warnings
@@ -98,6 +97,8 @@ def _converge(
         begin_changes()
         _apply(actions, Instance(spec, state, link))
         if any(isinstance(step, steps.Start) for step in actions):
+            from ..start_guard.state import read_state_file  # Only a start needs it.
+
             result = replace(result, notes=notes + (read_state_file(spec.unit, "report") or "").splitlines())
         state, planned = _verify_convergence(Instance(spec, state, link), result)
     pending = [step for step in planned if isinstance(step, steps.PendingRestart)]

@@ -12,7 +12,6 @@ from ...host.errors import ConfigRejected, LosesData, Refused
 from ...host.findings import Finding
 from .. import acl, configuration, connection, data_files, flavors, modes, runtime, temporary_server, tls, topology
 from ..connection import Client, Link
-from ..start_guard.state import compare_data_files_with_last_shutdown
 from ..topology import Deployment, NodeState, View
 from . import health, persistence
 from .spec import InstanceSpec
@@ -53,6 +52,10 @@ def read_instance_state(spec: InstanceSpec, link: Link, seconds: float = FAILOVE
     state = _add_data_files(spec, _add_acl_users(spec, state, link.client))
     if not spec.deployment:
         return state
+    # Import lazily: other hosts would compile these files for nothing.
+    from ..start_guard.state import compare_data_files_with_last_shutdown
+
+    state = replace(state, data_origin=compare_data_files_with_last_shutdown(spec.unit, state.current))
     if spec.deployment.traits.has_slots:
         return _add_cluster_node(spec, spec.deployment, state, link.client) if link.client else state
     return _add_other_members(spec, spec.deployment, state, link.client, seconds)
@@ -166,12 +169,7 @@ def _add_data_files(spec: InstanceSpec, state: InstanceState) -> InstanceState:
     destination_has_data = persistence.has_data_at_new_data_path(state)
     data = data_files.inspect_rdb_and_aof_files(current, count_keys=state.running is None)
     return replace(
-        state,
-        current=current,
-        destination_has_data=destination_has_data,
-        data=data,
-        has_data_files=bool(data.files),
-        data_origin=compare_data_files_with_last_shutdown(spec.unit, current),
+        state, current=current, destination_has_data=destination_has_data, data=data, has_data_files=bool(data.files)
     )
 
 

@@ -10,7 +10,6 @@ from ...host.findings import Finding
 from ...host.safety import Risk
 from .. import data_sets, topology
 from ..data_sets import DataSet, Newest
-from ..start_guard import state as start_guard
 from ..topology import NodeState
 from . import replication
 from .spec import InstanceSpec
@@ -149,6 +148,8 @@ def select_start_mode(spec: InstanceSpec, state: InstanceState) -> str:
 
     Call this only after the planned steps were checked for data loss.
     """
+    from ..start_guard import state as start_guard  # Only a start needs it.
+
     if find_replica_to_recover_from(spec, state)[0]:
         return start_guard.RECOVER
     return start_guard.CONFIRMED if spec.is_confirmed else start_guard.START

@@ -18,7 +18,6 @@ from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
 from .. import acl, configuration, connection, data_files, flavors, runtime, tls, topology
 from ..connection import Client, Link, RedisError
 from ..restarts import RestartReason, format_reasons
-from ..start_guard import state as start_guard
 from ..topology import Deployment, Node
 from . import persistence, replication_risks, rollback, setting_risks
 from .observe import describe_stuck_shutdown
@@ -502,6 +501,8 @@ class Start(InstanceStep):
         yield from replication_risks.find_risks_of_starting_server(spec, state)
 
     def apply(self, target: Instance) -> None:
+        from ..start_guard import state as start_guard  # Only a start needs it.
+
         spec, state = target.spec, target.state
 
         def start(settings: Settings) -> None:
@@ -556,6 +557,8 @@ class Restart(InstanceStep):
         yield from setting_risks.find_risks_of_restart(spec, state)
 
     def apply(self, target: Instance) -> None:
+        from ..start_guard import state as start_guard  # Only a start needs it.
+
         spec, state, client = target.spec, target.state, target.client
         old, new = state.current, setting_risks.get_settings_after_change(spec, state)
         previous, began = rollback.build_rollback_files_for_restart(spec, state, client), time.monotonic()
