@@ -6,6 +6,7 @@ backslashes, quotes and line breaks.
 
 from __future__ import annotations
 
+import gc
 import json
 import os
 import re
@@ -116,6 +117,8 @@ def _mask(value: Any, secrets: list[str]) -> Any:
 
 def run_main(main: Callable[[], object]) -> None:
     """Run a module. Report an unexpected exception with fail_json(), because Ansible's own handler masks nothing."""
+    # The imported code lives until the process exits, so garbage collections need not examine it.
+    gc.freeze()
     try:
         main()
     except Exception as error:
