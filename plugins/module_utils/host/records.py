@@ -110,6 +110,8 @@ class _UnionRewriter(ast.NodeTransformer):
 
 def _evaluate(annotation: str, names: dict[str, object]) -> Any:
     """Evaluate a postponed annotation. typing.get_type_hints() cannot evaluate `X | Y` on Python 3.9."""
+    if "|" not in annotation:
+        return eval(annotation, names)
     tree = ast.fix_missing_locations(_UnionRewriter().visit(ast.parse(annotation, mode="eval")))
     return eval(compile(tree, "<annotation>", "eval"), names, {"Union": Union})
 

@@ -29,6 +29,8 @@ SIZE_DIRECTIVES = (
 )
 
 _ESCAPES = {"n": "\n", "r": "\r", "t": "\t", "b": "\b", "a": "\a"}
+# Printable ASCII without quotes, as in most lines.
+_PLAIN = re.compile(r"[ !#-&(-~]*")
 _HEX = re.compile(r"\\x([0-9a-fA-F]{2})")
 # The characters that separate arguments, and those that end an unquoted argument.
 SPACES, _ENDS = " \t\n\r\v\f", " \t\n\r"
@@ -46,6 +48,8 @@ def split_arguments(text: str) -> list[str]:
     The rules are those of sdssplitargs() in the server's src/sds.c: double quotes support escapes and \xHH, single
     quotes support only \', and a closing quote must be followed by whitespace.
     """
+    if _PLAIN.fullmatch(text):
+        return text.split()
     # The server works on bytes. Latin-1 maps each byte to one character.
     raw = text.encode("utf-8", "surrogateescape").decode("latin-1")
     found: list[str] = []
