@@ -57,13 +57,12 @@ def list_immutable_directives() -> dict[str, list[str]]:
 
 @functools.cache
 def list_mutable_directives() -> list[str]:
-    """Return the directives that every supported version has, and can change with CONFIG SET."""
+    """Return the directives that CONFIG SET can change in every supported version that has them."""
     schema = load_directives()
     return [
         name
-        for name, entry in schema.items()
-        if not entry.since
-        and all(directives.is_changeable_at_runtime(name, schema, each) for each in directives.SUPPORTED_VERSIONS)
+        for name in schema
+        if all(directives.is_changeable_at_runtime(name, schema, each) for each in directives.SUPPORTED_VERSIONS)
     ]
 
 

@@ -108,7 +108,8 @@ def test_vendor_repository_needs_the_pinned_key_or_its_declared_successor(machin
 
 def test_second_run_changes_nothing_and_only_inspects_the_host(repeated_run):
     assert repeated_run.changed == 0
-    assert {*re.findall(r"Using module file \S+/(\w+)\.py", repeated_run.output)} == {"redis_observe"}
+    # One call for each of the two instances.
+    assert re.findall(r"Using module file \S+/(\w+)\.py", repeated_run.output) == ["redis_config"] * 2
 
 
 def test_playbook_refuses_to_downgrade_redis(all_instances, playbook):
