@@ -15,8 +15,8 @@ description:
   - The module is read-only.
   - A component whose changes cannot be planned is reported as different. The module that changes it reports the reason.
   - The action plugin of the same name renders the files. For a database server it calls M(cistern.core.redis_config),
-    M(cistern.core.redis_observe)
-    or M(cistern.core.citus_observe) instead, so that a host receives only the code that it needs.
+    M(cistern.core.redis_observe) or M(cistern.core.citus_observe) instead, so that a host receives only the code that
+    it needs.
   - If Redis cannot be inspected because C(python3-redis) is missing, the action installs that package and repeats the
     inspection. In check mode it fails instead.
 author: Cistern (@cistern)
