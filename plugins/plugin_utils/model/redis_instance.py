@@ -599,7 +599,10 @@ class RedisInstance(RedisHost):
     @property
     def package_names(self) -> list[str]:
         # redis-server requires redis-tools of the same version.
-        optional = {self.flavor.sentinel: self.has_sentinel, "python3-cryptography": self.has_tls}
+        optional = {
+            self.flavor.sentinel: self.has_sentinel,
+            "python3-cryptography": self.has_tls or self.machine.has_tls,
+        }
         return [self.flavor.server, f"{self.flavor.name}-tools", "python3-redis", *filter(optional.get, optional)]
 
     def plan_instance_packages(self) -> PackageTasks:

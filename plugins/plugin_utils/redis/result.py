@@ -22,6 +22,8 @@ class MachineSettings:
     unnamed: bool
     # The highest tcp-backlog of the machine's instances.
     tcp_backlog: int
+    # Whether any instance on the machine uses TLS.
+    has_tls: bool = False
 
 
 @dataclass(frozen=True)

@@ -280,3 +280,10 @@ def test_sentinel_has_an_exporter_user_only_if_it_is_scraped(value, users):
     play = {} if value is None else {"monitoring_scrape_sentinels": value}
     variables = resolve_checked(hosts, groups=groups, cistern_monitoring=True, **play)
     assert len(Sentinel(variables).describe_desired_sentinel_state().users) == users
+
+
+@pytest.mark.parametrize(("machine", "is_needed"), [("192.0.2.1", True), ("192.0.2.2", False)])
+def test_first_instance_installs_the_tls_library_for_another_on_its_machine(machine, is_needed):
+    other = {"ansible_host": machine, "redis_deployment": "other", "redis_instance": "two", "redis_tls": "required"}
+    names = RedisInstance(resolve_checked({"a": {}, "b": other})).package_names
+    assert ("python3-cryptography" in names) == is_needed
