@@ -16,6 +16,7 @@ import fcntl
 import json
 import os
 import stat
+import sys
 import time
 
 DOCUMENTATION = r"""
@@ -104,8 +105,9 @@ def main() -> None:
         result = acquire_lease(args["directory"], args["holder"], args["duration"], args["replace"])
     except OSError as error:
         result = {"failed": True, "strerror": error.strerror}
-    print(json.dumps({"changed": False, **result}))
+    json.dump({"changed": False, **result}, sys.stdout)
 
 
-if __name__ == "__main__":
+# `ansible-test sanity` runs this file without inserting the arguments.
+if __name__ == "__main__" and ARGUMENTS.startswith("{"):
     main()

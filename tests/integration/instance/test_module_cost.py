@@ -9,6 +9,7 @@ import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host import systemd
 from ansible_collections.cistern.core.plugins.module_utils.redis import temporary_server
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema
+from local_deployment import Deployment
 from messages import Message
 
 # Runs the module in a new interpreter, in which nothing is imported yet. The unit's state replaces systemd.
@@ -60,3 +61,13 @@ def test_change_starts_one_temporary_server_for_each_version_of_the_file(instanc
         assert reconfigure({}) == [Message("REDIS_SET_CONFIG", "hz"), Message("FILE_WRITE")]
     # For an unknown series, another server tests whether the change needs a restart.
     assert started.call_count == (2 if series in schema.SERIES else 3)
+
+
+def test_both_modules_report_the_same_about_an_instance(network):
+    deployment = Deployment(network, 3, redis_mode="sentinel").converge()
+    instance = deployment.instances[0]
+    servers = {"instance": instance.arguments(), "sentinel": deployment.sentinels[0].arguments()}
+    both = instance.host.run("redis_observe", servers)
+    alone = instance.host.run("redis_config", {**instance.arguments(), "inspect": {}})
+    assert both.keys() == alone.keys() and both["instance"] == alone["instance"]
+    assert both["sentinel"]["summary"]["running"] and alone["sentinel"] is None
