@@ -12,7 +12,7 @@ from ..module_utils.host.errors import Refused
 from ..module_utils.host.findings import Finding
 from ..module_utils.host.quoting import escape_unprintable
 from ..module_utils.redis.adoption.state import HostInspection
-from ..plugin_utils.ansible_compat import TaskData, Variables, get_vault
+from ..plugin_utils.ansible_compat import TaskData, TaskVariableSource, Variables, get_vault
 from ..plugin_utils.common import hostvars, run_variables
 from ..plugin_utils.common.action import ReportingAction
 from ..plugin_utils.common.results import Register, Results
@@ -48,7 +48,7 @@ class ActionModule(ReportingAction):
             if not args.get("inspected"):
                 return {"changed": False}
             inspected = self._read_hosts(inventory.results, Register(args["inspected"]), hosts)
-            given = {host: _select_input_variables(task_vars["hostvars"][host]) for host in hosts}
+            given = {host: _select_input_variables(inventory.source, host) for host in hosts}
             adopted = adoption.describe_deployment(name, inspected, given)
             files = adoption_files.format_files(adopted, lambda text: vault.encrypt(text).decode())
             if not self._task.check_mode:
@@ -73,5 +73,7 @@ class ActionModule(ReportingAction):
         }
 
 
-def _select_input_variables(variables: Variables) -> Variables:
-    return {key: variables[key] for key in adoption.INPUT_VARIABLES if key in variables}
+def _select_input_variables(source: TaskVariableSource, host: str) -> Variables:
+    variables = source.get_inventory_variables(host)
+    evaluate = source.create_template_evaluator(variables)
+    return {key: evaluate(variables[key]) for key in adoption.INPUT_VARIABLES if key in variables}

@@ -20,6 +20,7 @@ SPECS: dict[str, Callable[[HostVariables], object]] = {
     "locks": lambda variables: ClusterModel(variables).list_lock_hosts(),
     "topology": lambda variables: ClusterModel(variables).build_topology_spec(),
     "final_topology": lambda variables: ClusterModel(variables).build_topology_spec(keeps_patroni_groups=False),
+    "tables": lambda variables: ClusterModel(variables).node.tables,
     "verifier": lambda variables: ClusterModel(variables).select_health_check_host(),
     "restart_targets": lambda variables: ClusterModel(variables).list_restart_targets(),
     "patroni_error": lambda variables: str(citus_package.check_patroni_candidate(ClusterModel(variables)) or ""),

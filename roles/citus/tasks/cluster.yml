@@ -19,7 +19,7 @@
   cistern.core.citus_table:
     database: "{{ citus_database }}"
     port: "{{ citus_port }}"
-    tables: "{{ citus_tables }}"
+    tables: "{{ lookup('cistern.core.spec', 'citus.tables') }}"
   when:
     - citus_tables | length > 0
     - __citus_node.is_coordinator

@@ -6,6 +6,7 @@ import re
 
 import plays
 import pytest
+from ansible.parsing.vault import VaultLib, VaultSecret
 from local_redis import start_replica, start_sentinels, start_server
 from messages import Message, extract_messages
 
@@ -88,6 +89,13 @@ def test_writes_a_valid_inventory_with_encrypted_secrets_and_never_replaces_it(a
     code, output = adopt(*vault)
     assert code and Message("ADOPT_DIRECTORY_EXISTS", tmp_path / "new") in extract_messages(output)
     assert {path: path.read_text() for path in written} == written
+
+
+def test_connection_variable_may_be_a_vault_string(adopt, vault, tmp_path):
+    encrypted = VaultLib().encrypt("operator", VaultSecret(b"throw-away")).decode()
+    (tmp_path / "user.yml").write_text(f"ansible_user: !vault {json.dumps(encrypted)}")
+    code, output = adopt(*vault, "-e", f"@{tmp_path}/user.yml")
+    assert code == 0 and "ansible_user: operator" in (tmp_path / "new/hosts.yml").read_text(), output
 
 
 def test_check_mode_writes_nothing(adopt, vault, tmp_path):
