@@ -51,7 +51,7 @@ TaskData = dict[str, Any]
 Unchecked = Any
 T = TypeVar("T")
 
-_TEMPLATE_FILE_OPTIONS = {"escape_backslashes": False, "overrides": {"trim_blocks": True, "newline_sequence": "\n"}}
+_TEMPLATE_FILE_OPTIONS = {"escape_backslashes": False, "overrides": {"trim_blocks": True}}
 _UNDEFINED_REASON = re.compile(r"'\w+' is undefined|'?[\w.]+ object'? has no (?:attribute '[^']*'|element \d+)")
 
 
