@@ -87,16 +87,16 @@ class Server:
 
     def wait_until_loaded(self, client: Client) -> None:
         """Wait while the server makes progress loading its data. Raises the errors of wait_for()."""
-        loaded = ""
+        loaded = 0
         for _elapsed in wait.poll_while_progressing(lambda: loaded, LOAD_STALL_SECONDS, 0.05):  # noqa: B023 (the latest value)
             with contextlib.suppress(OSError, RedisError):
                 info = client.info("persistence")
                 if not info.is_loading:
                     return
-                loaded = info.get_text("loading_loaded_bytes", "")
+                loaded = info.get_int("loading_loaded_bytes", 0)
             self._require_running()
         problem = (
-            f"the temporary server made no progress for {LOAD_STALL_SECONDS} s after loading {format_size(loaded or 0)}"
+            f"the temporary server made no progress for {LOAD_STALL_SECONDS} s after loading {format_size(loaded)}"
         )
         raise TimeoutError(problem)
 
