@@ -167,3 +167,12 @@ def test_does_not_replace_a_directory_that_appeared_after_validation(tmp_path):
     with raises(Refused, "ADOPT_WRITE_FAILED"):
         adoption_files.create_directory(str(tmp_path / "inventory"), {"hosts.yml": "generated"})
     assert [path.read_text() for path in tmp_path.rglob("*.yml")] == ["mine"]
+
+
+def test_adopted_member_keeps_announcing_its_dns_name():
+    hosts = {f"old{number}": describe_host(number, has_sentinel=False) for number in (1, 2, 3)}
+    for name in ("old2", "old3"):
+        hosts[name]["instance"]["state"]["upstream"] = "old1 6379"
+    given = {"old1": {}, "old2": {"ansible_host": "192.0.2.2"}, "old3": {"ansible_host": "192.0.2.3"}}
+    adopted = adoption.describe_deployment("cache", records.load(dict[str, HostInspection], hosts), given)
+    assert [each.get("redis_address") for each in adopted.hosts.values()] == ["old1", None, None]
