@@ -9,7 +9,7 @@
     port: "{{ __redis_server.port }}"
     password: "{{ redis_password }}"
     sentinel_passwords: "{{ __redis_server.sentinel_passwords }}"
-    deployment: "{{ __redis_server.deployment }}"
+    deployment: "{{ __redis_server.deployment or omit }}"
     timeout: "{{ __redis_plan.selected.verify[inventory_hostname] | default(omit) }}"
     wait_for_replicas: "{{ __redis_has_changes | default(__redis_verifies is defined or inventory_hostname in __redis_plan.selected.hosts) }}"
   register: __redis_verified

@@ -41,7 +41,7 @@
 - name: Check that the instances on unreachable hosts are down and are not the primary
   cistern.core.redis_remove:
     lost: "{{ __redis_removal.lost }}"
-    deployment: "{{ __redis_server.deployment }}"
+    deployment: "{{ __redis_server.deployment or omit }}"
     password: "{{ redis_password }}"
     sentinel_passwords: "{{ __redis_server.sentinel_passwords }}"
   when: __redis_removal.lost != []
