@@ -46,7 +46,8 @@ class Site:
     def resolve(self, host, targets=("cache",), registers=None, **play):
         inventory = resolve_host_variables("redis", host, self.hosts, self.groups).inventory
         check = redis_specs.check(inventory, operation="redis_remove", target=",".join(targets))
-        common = {"__redis_check": check, "__firewall_check": {"machines": {}}}
+        machines = {name: {"is_owner": True, "protected_ports": []} for name in self.hosts}
+        common = {"__redis_check": check, "__firewall_check": {"machines": machines}}
         registers = {name: {**common, **(registers or {}).get(name, {})} for name in self.hosts}
         return resolve_host_variables("redis", host, self.hosts, self.groups, registers, **play)
 
