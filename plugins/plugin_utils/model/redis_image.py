@@ -20,7 +20,7 @@ class Image(RedisInstance):
 
     @property
     def has_sentinel(self) -> bool:
-        return self.mode.name == "sentinel"
+        return self.mode.has_sentinels
 
     @property
     def has_tls(self) -> bool:

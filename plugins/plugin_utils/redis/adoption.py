@@ -112,7 +112,7 @@ def describe_deployment(name: str, hosts: Mapping[str, HostInspection], given: M
     found = {}
     for host in dict.fromkeys([*instances, *sentinels]):
         own = {key: given[host][key] for key in COPIED_VARIABLES if key in given[host]}
-        announces_name = shared["redis_mode"] != "standalone" and is_host_name(addresses[host])
+        announces_name = shared["redis_mode"] in modes.LINKED and is_host_name(addresses[host])
         if announces_name or addresses[host] != given[host].get("ansible_host", host):
             own["redis_address"] = addresses[host]
         if host in instances:

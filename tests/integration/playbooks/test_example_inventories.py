@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -66,7 +67,9 @@ def test_example_inventory_passes_validation(play, environment, playbook):
         pytest.skip(f"{environment} has no monitoring")
     done = play(environment, f"playbooks/{playbook}")
     assert done.returncode == 0, done.stdout + done.stderr
-    assert "ok=1" in done.stdout and "WARNING" not in done.stdout + done.stderr
+    # The lab keeps its backups in a local directory.
+    expected = ["BACKUP_REPOSITORY_LOCAL"] if (environment, playbook) == ("lab-all", "redis_validate.yml") else []
+    assert "ok=1" in done.stdout and re.findall(r"WARNING\W+(\w+)", done.stdout + done.stderr) == expected
     assert not done.contacted
 
 

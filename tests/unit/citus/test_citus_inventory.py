@@ -77,7 +77,9 @@ def test_citus_validation_does_not_crash_on_a_variable_of_any_type(variable, val
     assert all(extract_codes(text) for text in errors)
     kinds = {"str": str, "path": str, "dict": dict, "list": list, "bool": bool, "int": int}
     kind = kinds[spec.OPTIONS[variable]["type"]]
-    if not isinstance(value, kind) or (kind is int and isinstance(value, bool)):
+    if value == "words" and spec.OPTIONS[variable].get("elements") in ("str", "path"):
+        assert errors == list_errors({name: {"says": {variable: [value]}} for name in hosts})
+    elif not isinstance(value, kind) or (kind is int and isinstance(value, bool)):
         assert Message("VAR_YAML_KEY_NOT_STRING" if value == {1: 2} else "VAR_WRONG_TYPE", variable) in errors
 
 
