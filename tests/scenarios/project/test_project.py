@@ -22,6 +22,11 @@ def build_sentinel_play(**settings):
     return build_play(redis_mode="sentinel", redis_config={"maxmemory": "64mb", **settings})
 
 
+def build_queue_play():
+    variables = {"redis_instance": "queue", "redis_deployment": "queue", "redis_port": 6380}
+    return build_play("h3", **variables, redis_bind=["{{ ansible_host }}"], redis_conf_template="own.j2")
+
+
 @pytest.fixture(scope="module")
 def project(tmp_path_factory, inventory):
     project = Project(tmp_path_factory.mktemp("project"), inventory, {"vault_redis_password": PASSWORD})
@@ -71,8 +76,7 @@ def test_default_callback_shows_a_pending_restart_in_check_mode(project):
 def test_second_play_adds_a_redis_instance_with_a_custom_template(project):
     (project.directory / "templates").mkdir()
     (project.directory / "templates/own.j2").write_text("{% include 'etc/redis/redis.conf.j2' %}\nhz 25\n")
-    variables = {"redis_instance": "queue", "redis_deployment": "queue", "redis_port": 6380}
-    queue = build_play("h3", **variables, redis_bind=["{{ ansible_host }}"], redis_conf_template="own.j2")
+    queue = build_queue_play()
     project.run([build_sentinel_play(), queue])
     assert connect(ADDRESSES[2], 6380).config_get("hz") == {"hz": "25"}
     assert connect(ADDRESSES[2]).config_get("hz") == {"hz": "10"}
@@ -80,6 +84,16 @@ def test_second_play_adds_a_redis_instance_with_a_custom_template(project):
     (project.directory / "templates/own.j2").write_text("port 6380\n")
     output = project.run([queue], fails=True)
     assert Message("REDIS_TEMPLATE_MISMATCH", "requirepass") in extract_messages(output) and count_changes(output) == 0
+
+
+def test_operation_on_the_standalone_instance_passes_its_health_check(project):
+    before = connect(ADDRESSES[2], 6380).info("server")["run_id"]
+    (project.directory / "templates/own.j2").write_text("{% include 'etc/redis/redis.conf.j2' %}\nhz 25\n")
+    play = build_queue_play()
+    [role] = play.pop("roles")
+    restart = {"name": role["role"], "tasks_from": "rolling_restart"}
+    project.run([{**play, "tasks": [{"import_role": restart, "vars": role["vars"]}]}], "-e", "cistern_target=queue")
+    assert connect(ADDRESSES[2], 6380).info("server")["run_id"] != before
 
 
 def test_health_check_runs_when_the_role_is_selected_by_a_custom_tag(project):
