@@ -22,6 +22,7 @@ import conda  # noqa: E402 - requires the path above
 class Release:
     python: str
     packages: tuple[str, ...]
+    pytest_options: tuple[str, ...] = ()
 
 
 RELEASES = {
@@ -29,6 +30,8 @@ RELEASES = {
     "oldest": Release(
         python="3.12",
         packages=("ansible==9.2.0", "ansible-core==2.16.3", "cryptography==41.0.7", "jinja2==3.1.2", "pyyaml==6.0.1"),
+        # This file tests `make verify`, which always uses the locked release.
+        pytest_options=("--ignore=tests/integration/playbooks/test_verify_errors.py",),
     ),
     "newest": Release(python="3.13", packages=("ansible", "ansible-core")),
 }
@@ -90,7 +93,8 @@ def main() -> int:
     subprocess.run(["ansible", "--version"], check=True)
     if args.project:
         return run_project_scenario(arguments)
-    return subprocess.run(["pytest", *(arguments or TESTS)], check=False).returncode
+    options = RELEASES[args.release].pytest_options
+    return subprocess.run(["pytest", *options, *(arguments or TESTS)], check=False).returncode
 
 
 if __name__ == "__main__":

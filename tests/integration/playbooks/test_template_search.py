@@ -50,7 +50,7 @@ def test_finds_and_renders_templates_as_the_template_module_does(tmp_path):
     files = {
         "action_plugins/build.py": ACTION,
         "play.yml": json.dumps([{**play, "roles": ["caller"]}]),
-        "managed.yml": f"managed: !unsafe {json.dumps(MANAGED)}",
+        "managed.yml": f"managed: {json.dumps(MANAGED)}".replace('"se ', '!unsafe "se '),
         "roles/caller/tasks/main.yml": json.dumps([{"include_role": {"name": "called"}}]),
         "roles/called/tasks/main.yml": json.dumps([task]),
         "templates/playbook.j2": extended,

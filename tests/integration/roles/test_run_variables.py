@@ -5,6 +5,7 @@ import json
 import plays
 import pytest
 import yaml
+from ansible_collections.cistern.core.plugins.plugin_utils.ansible_compat import HAS_DATA_TAGGING
 from instances import ROOT
 from messages import Message, extract_messages
 
@@ -68,7 +69,7 @@ def test_rejects_a_confirmation_in_every_source_of_inventory_variables(run):
     files = {
         "inventory/group_vars/all.yml": "other: cache\ncistern_confirm: '{{ other }}'\n",
         "inventory/host_vars/cache1/main.yml": "cistern_confirm: [cache]\ncistern_ignore_variables: [cistern_confirm]",
-        "inventory/more.ini": "[old]\ncache1 cistern_confirm=cache\n",
+        "inventory/in_ini": "[old]\ncache1 cistern_confirm=cache\n",
         "inventory/more.yml": "parent:\n  children: {redis: }\n  vars:\n    cistern_confirm: cache\n",
         "inventory/script": f"#!/bin/sh\necho '{json.dumps(script)}'\n",
         "group_vars/redis.yml": "\n\ncistern_confirm: cache\n",
@@ -76,7 +77,8 @@ def test_rejects_a_confirmation_in_every_source_of_inventory_variables(run):
     }
     # An extra variable would hide the stored value for this run only.
     output = run(describe_play("redis", "main"), files, "-e", "cistern_confirm=cache")
-    places = ["all.yml:2", "cache1/main.yml:1", "more.ini", "more.yml:4", "dynamic", "redis.yml:3", "cache1.yml:1"]
+    places = ["all.yml:2", "cache1/main.yml:1", "more.yml:4", "dynamic", "redis.yml:3", "cache1.yml:1"]
+    places.append("in_ini" if HAS_DATA_TAGGING else "(host cache1)")
     assert_refused(output, *(("cistern_confirm", place) for place in places))
 
 
