@@ -99,11 +99,7 @@ def test_playbook_gathers_the_facts_that_variables_use(run):
 
 def fail_citus_configuration_on_h1(run, *later_tasks, needs_revert):
     # Without __citus_server, a task fails on each host that runs it.
-    changes = {
-        "needs_configuration": "{{ inventory_hostname == 'h1' }}",
-        "needs_revert": needs_revert,
-        "restarts": [],
-    }
+    changes = {"needs_configuration": "{{ inventory_hostname == 'h1' }}", "needs_revert": needs_revert, "restarts": []}
     certificates = dict.fromkeys(["needs_authority", "needs_trust", "needs_issued_key", "needs_signature"], False)
     variables = {"__citus_changes": changes, "__citus_certificates": certificates, "__citus_check": {"ha": False}}
     tasks = [{"include_tasks": f"{ROOT}/roles/citus/tasks/configure.yml"}, *later_tasks]
