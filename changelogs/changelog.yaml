@@ -8,6 +8,9 @@ releases:
           inventory before any change, report drift in check mode, and refuse to destroy
           data without a confirmation. Real Ubuntu hosts are untested; see the support
           table in the README.
+        - Support for ansible-core 2.16, as in Ubuntu 24.04, and later.
+        - Installation of Redis into a machine image, and notices for the variables
+          of other Redis roles.
         - Redis and Valkey in standalone, replication, Sentinel and Cluster mode,
           with Redis modules and several instances per machine.
         - Live Redis configuration changes, rolling restarts, planned switchover,

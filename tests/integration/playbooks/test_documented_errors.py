@@ -1,7 +1,6 @@
 """The validation errors that the documentation quotes have the codes that a real run prints."""
 
 import os
-import re
 import shutil
 import subprocess
 import sys
@@ -31,8 +30,7 @@ def run_failing_playbook(tmp_path):
             env={**os.environ, "ANSIBLE_SSH_EXECUTABLE": "/bin/false", "ANSIBLE_NOCOLOR": "1"},
         )
         assert done.returncode and "UNREACHABLE" not in done.stdout
-        [message] = re.findall(r"^    msg: \|-\n((?:^ {8}.*\n)+)", done.stdout, re.M)
-        return re.sub(r"^ {8}", "", message, flags=re.M)
+        return done.stdout
 
     return run
 

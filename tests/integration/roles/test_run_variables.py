@@ -32,7 +32,8 @@ ENTRY_POINTS = [
     for path in sorted(ROOT.glob("roles/*/meta/argument_specs.yml"))
     for name, spec in yaml.safe_load(path.read_text())["argument_specs"].items()
     # The other roles and entry points only continue a run that one of these has validated.
-    if path.parents[1].name not in ("certificates", "etcd", "health") and name not in ("certificates", "rotated")
+    if path.parents[1].name not in ("certificates", "etcd", "health", "proxy")
+    and name not in ("certificates", "rotated")
 ]
 
 
