@@ -127,6 +127,13 @@ def test_restart_steps_include_only_writing_redis_conf_and_restarting_redis(forc
     assert select_restart_steps(planned[:2], spec, with_file) == []
 
 
+def test_diff_keeps_the_primary_and_the_users_that_a_run_keeps():
+    old = "port 2\nreplicaof 192.0.2.1 6379\nuser other on >secret\n"
+    spec, state = load_case({"spec": {"conf": {"content": "port 1\n"}}, "state": {"files": {CONF: {"text": old}}}})
+    [diff] = build_diffs([steps.WriteConfig(CONF)], spec, state)
+    assert diff.after == "port 1\nreplicaof 192.0.2.1 6379\nuser (hidden)\n"
+
+
 def test_diff_shows_changes_without_secrets():
     spec, state = load_case(
         {

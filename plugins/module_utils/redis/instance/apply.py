@@ -231,12 +231,14 @@ def build_diffs(planned: list[InstanceStep], spec: InstanceSpec, state: Instance
         lines = (f"{name} {configuration.format_setting(name, text)}\n" for name, text in settings.items())
         return configuration.mask_secrets("".join(lines))
 
-    written = dict.fromkeys(
-        spec.conf if isinstance(step, steps.WriteConfig) else step.file
-        for step in planned
-        if isinstance(step, (steps.WriteConfig, steps.WriteFile, steps.RemoveFile))
-    )
-    return [files.build_file_diff(file, state.files[file.path], configuration.mask_secrets) for file in written] + [
+    written = {}
+    for step in planned:
+        if isinstance(step, steps.WriteConfig):
+            written[step.path] = spec.conf.with_text(step.build_text(spec, state))
+        elif isinstance(step, (steps.WriteFile, steps.RemoveFile)):
+            written[step.file.path] = step.file
+    diffs = [files.build_file_diff(new, state.files[path], configuration.mask_secrets) for path, new in written.items()]
+    return diffs + [
         Diff("running server", "running server", format_settings(step.before), format_settings(step.after))
         for step in planned
         if isinstance(step, steps.SetConfig)

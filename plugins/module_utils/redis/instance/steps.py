@@ -164,7 +164,7 @@ class WriteConfig(InstanceStep):
     def apply(self, target: Instance) -> None:
         if target.state.files[self.path]:
             self._back_up_hand_written_file(target.state.get_text(self.path))
-        files.write_shared_file_if_changed(target.spec.conf.with_text(self._build_text(target.spec, target.state)))
+        files.write_shared_file_if_changed(target.spec.conf.with_text(self.build_text(target.spec, target.state)))
 
     def _back_up_hand_written_file(self, text: str) -> None:
         if configuration.HEADER_MARKER in text or files.is_unmodified_package_conffile(self.path, text):
@@ -172,7 +172,8 @@ class WriteConfig(InstanceStep):
         if not fs.lexists(original := f"{self.path}.before-cistern"):
             fs.copy(self.path, original, 0o640)
 
-    def _build_text(self, spec: InstanceSpec, state: InstanceState) -> str:
+    def build_text(self, spec: InstanceSpec, state: InstanceState) -> str:
+        """Return the file's new content, including its passwords."""
         text = spec.conf_text
         if self.appendonly:
             text = configuration.remove_directives(text, ["appendonly"]) + f"appendonly {self.appendonly}\n"
