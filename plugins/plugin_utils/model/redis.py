@@ -35,7 +35,7 @@ class Preparation:
     is_needed: bool
     applies_firewall: bool
     # Whether the host installs its packages before these tasks, because none of them must precede the installation.
-    installs_before: bool = False
+    can_install_first: bool = False
 
 
 @dataclass(frozen=True)
@@ -218,7 +218,7 @@ def plan_preparation(variables: HostVariables) -> Preparation:
     return Preparation(
         is_needed=precedes_installation or follows_installation,
         applies_firewall=applies_firewall,
-        installs_before=apt.is_needed and not precedes_installation,
+        can_install_first=apt.is_needed and not precedes_installation,
     )
 
 

@@ -367,6 +367,7 @@ class RedisHost(Model):
         missing = packages.list_packages_to_install(names, facts.packages, self.spec.version)
         wrongly_held = packages.find_apt_hold_mismatches(facts.packages, self.spec.package_hold)
         is_pinned = self.spec.version != "" or self.spec.package_hold
+        warns_of_versions = self["ansible_check_mode"] and facts.versions_unknown_reason != ""
         return PackageTasks(
             missing=missing,
             wrongly_held=wrongly_held,
@@ -379,7 +380,7 @@ class RedisHost(Model):
             source_pattern=_build_source_pattern(source) if source else "",
             changes_repository=bool(observed.differing_files),
             disables_default_instance=server in missing and server not in facts.packages and not self.machine.unnamed,
-            needs_more_tasks=bool(self["ansible_check_mode"] or is_pinned or wrongly_held or not self.machine.unnamed),
+            needs_more_tasks=bool(warns_of_versions or is_pinned or wrongly_held or not self.machine.unnamed),
         )
 
 

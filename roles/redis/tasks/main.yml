@@ -1,6 +1,11 @@
 ---
 # The inspection selects the hosts that each later task applies to. ../vars/main/specs.yml describes the __redis_* variables.
 
+# --list-tags does not read included files. On the include itself, --skip-tags redis_sentinel would also skip the restarts.
+- name: List the tag of the Sentinel tasks
+  ansible.builtin.meta: noop
+  tags: [redis_sentinel]
+
 # This comes first because its action loads the role's Python code before Ansible forks the workers of later tasks.
 - name: Validate the variables
   ansible.builtin.import_tasks: validate.yml
@@ -27,7 +32,7 @@
   vars: {__redis_apt: "{{ __redis_packages }}"}
   when:
     - inventory_hostname in __redis_plan.selected.instances
-    - __redis_preparation.installs_before
+    - __redis_preparation.can_install_first
   tags: [redis, redis_install]
 
 - name: Prepare the firewall, package versions and certificates
@@ -69,8 +74,3 @@
   run_once: true
   check_mode: false
   tags: [always, health]
-
-# --list-tags does not read included files. On the include itself, --skip-tags redis_sentinel would also skip the restarts.
-- name: List the tag of the Sentinel tasks
-  ansible.builtin.meta: noop
-  tags: [redis_sentinel]

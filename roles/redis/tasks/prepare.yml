@@ -42,7 +42,7 @@
       ansible.builtin.include_tasks: {file: install.yml, apply: {tags: [redis, redis_install]}}
       when:
         - __redis_apt.is_needed
-        - not __redis_preparation.installs_before
+        - not __redis_preparation.can_install_first
       tags: [redis, redis_install]
 
     - name: Check and hold the installed packages
