@@ -158,10 +158,12 @@ class BackupJobs:
         private = {
             "__redis_restore": records.dump(Backup(variables).build_restore_task_options()),
             "__redis_restore_listings": listings,
+            "omit": object(),
         }
         arguments = local_role.evaluate_task_options(
             task["cistern.core.redis_restore"], collections.ChainMap(private, variables)
         )
+        arguments = {name: value for name, value in arguments.items() if value is not private["omit"]}
         with mock.patch("signal.signal"):  # Keep pytest's signal handlers.
             return self.host.run("redis_restore", arguments, check)
 
