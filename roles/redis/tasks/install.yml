@@ -2,21 +2,6 @@
 # Installs the packages in __redis_apt.missing: on a new host, redis-server, redis-tools and python3-redis.
 # One instance does so for its machine. After an upgrade, a rolling restart starts the new version.
 
-# The packaged configuration has no password, so a unit is enabled only after it has been configured. A package applies
-# presets only at its first installation, which leaves existing servers alone.
-- name: Keep new packages from enabling their services
-  cistern.core.managed_files:
-    files:
-      - path: /run/systemd/system-preset/00-cistern-redis.preset
-        owner: root
-        group: root
-        mode: "0644"
-        content: |
-          disable {{ redis_flavor }}-server.service
-          disable {{ redis_flavor }}-sentinel.service
-  changed_when: false
-  when: __redis_apt.missing != [] and not ansible_check_mode
-
 - name: Install the Redis packages
   ansible.builtin.apt:
     name: "{{ __redis_apt.missing }}"
@@ -28,13 +13,12 @@
     lock_timeout: 600
     install_recommends: false
     allow_change_held_packages: true
+    # The packaged configuration has no password, so a systemd preset keeps new units disabled while dpkg runs.
+    # A package applies presets only at its first installation, which leaves existing servers alone.
+    dpkg_options: "force-confdef,force-confold,pre-invoke={{ __redis_write_preset }},post-invoke=rm -f {{ __redis_preset }}"
+  vars:
+    __redis_preset: /run/systemd/system-preset/00-cistern-redis.preset
+    __redis_write_preset: "mkdir -p {{ __redis_preset | dirname }} && echo 'disable {{ redis_flavor }}-*' > {{ __redis_preset }}"
   # The server must not start with the package's default configuration.
   environment: {SYSTEMD_OFFLINE: "1"}
   when: __redis_apt.missing != [] and (not ansible_check_mode or __redis_apt.unknown_reason == '')
-
-- name: Remove the temporary systemd preset
-  ansible.builtin.file:
-    path: /run/systemd/system-preset/00-cistern-redis.preset
-    state: absent
-  changed_when: false
-  when: __redis_apt.missing != [] and not ansible_check_mode
