@@ -97,6 +97,7 @@ nav:
           - applications/example.md
       - Infrastructure:
           - infrastructure/monitoring.md
+          - infrastructure/existing-prometheus.md
           - infrastructure/firewall.md
           - infrastructure/certificate-authority.md
       - Integration:

@@ -35,6 +35,8 @@ releases:
           sandboxes and an nftables firewall.
         - Prometheus, Alertmanager, exporters, alert rules with runbooks, and Grafana
           dashboard files.
+        - Scrape targets, alert rules and dashboards for an existing Prometheus and
+          Grafana.
         - A health check, ``cistern.core.doctor``, that reports each problem with
           evidence and a remedy.
         - A generated ``.env`` file for applications, and cache warming, invalidation

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import dataclasses
+
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ..module_utils.host.findings import Finding
@@ -20,7 +22,18 @@ class ActionModule(InventoryCheck):
             return [error]
         self._spec, self._playing = spec.read_spec(self.inventory), set(self.vars["ansible_play_hosts_all"])
         hosts = self._spec.hosts
-        return [*validation.validate_monitoring_variables(hosts), *validation.list_warnings(hosts, self._playing)]
+        findings = [*validation.validate_monitoring_variables(hosts), *validation.list_warnings(hosts, self._playing)]
+        if any(host.settings.external_addresses or host.settings.external_dir for host in hosts):
+            from ..plugin_utils.monitoring import external
+
+            findings += external.validate_settings(self.vars, self._spec)
+        return findings
 
     def build_result(self) -> services.PrometheusCheck:
-        return services.build_check(self._spec, self._playing)
+        check = services.build_check(self._spec, self._playing)
+        if not spec.read_settings(self.vars).external_dir:
+            return check
+        from ..plugin_utils.model.monitoring_files import find_changes
+
+        changes = find_changes(self, self.inventory.source.current, self.vars, check)
+        return dataclasses.replace(check, has_outdated_files=bool(changes))

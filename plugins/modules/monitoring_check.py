@@ -25,7 +25,7 @@ machines: {description: "For each host, the monitoring services on its machine."
 claims: {description: "For each host, the ports and units that monitoring requires.", type: dict, returned: success}
 targets: {description: "Scrape targets by job, each with C(targets) and C(labels).", type: dict, returned: success}
 prometheus_addresses:
-  description: Addresses of the hosts that run Prometheus.
+  description: Addresses and networks from which Prometheus connects.
   type: list
   elements: str
   returned: success
@@ -44,5 +44,6 @@ families:
   type: list
   elements: dict
   returned: success
+has_outdated_files: {description: Whether C(monitoring_external_dir) needs an update., type: bool, returned: success}
 backs_up_citus: {description: Whether Citus backups are configured., type: bool, returned: success}
 """

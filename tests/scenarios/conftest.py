@@ -28,6 +28,7 @@ DEFAULT_PLAYBOOKS = {
     "citus_debian13": "citus",
     "citus_ha": "site",
     "monitoring": "site",
+    "monitoring_external": "site",
 }
 # Holds the extra variables files for the whole session.
 EXTRA_VARS_DIRECTORY = tempfile.TemporaryDirectory(prefix="cistern-more-")

@@ -184,6 +184,8 @@ class Machine:
         listeners += [(each.vars["redis_sentinel_bind"], each.host.sentinel_port) for each in self.sentinels]
         listeners += [(each.vars["citus_bind"], each.vars["citus_port"]) for each in self.nodes]
         listeners += [([address], port) for address, port in (self.monitored.units.values() if self.monitored else ())]
+        if self.monitored and not self.monitored.vars["monitoring_manage_node_exporter"]:
+            listeners.append((["*", "::", self.address], self.monitored.vars["monitoring_node_exporter_port"]))
         flat = [(address.lstrip("-"), port) for addresses, port in listeners for address in addresses]
         return {f"[{address}]:{port}" if ":" in address else f"{address}:{port}" for address, port in flat}
 

@@ -57,11 +57,17 @@ def _list_ports(target, other):
         yield f"the PostgreSQL of {each}", each.vars, each.vars["citus_address"], each.vars["citus_port"], is_allowed
         if each.vars["citus_ha"]:
             port = each.vars["citus_patroni_port"]
-            yield f"the Patroni of {each}", each.vars, each.vars["citus_address"], port, other.nodes
+            is_allowed = other.nodes or is_external_prometheus(target, other)
+            yield f"the Patroni of {each}", each.vars, each.vars["citus_address"], port, is_allowed
     for unit, (address, port) in (target.monitored.units if target.monitored else {}).items():
         if unit.endswith("-exporter.service"):
             is_allowed = other.runs_prometheus or _is_in_allowlist(target.monitored.vars, other)
+            is_allowed = is_allowed or is_external_prometheus(target, other)
             yield f"{unit} of {target}", target.monitored.vars, address, port, is_allowed
+
+
+def is_external_prometheus(target, other):
+    return target.monitored and _is_in_allowlist({}, other, target.monitored.vars["monitoring_external_addresses"])
 
 
 def get_announced_address(host_vars):

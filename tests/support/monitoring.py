@@ -21,7 +21,11 @@ def read_machines(inventory):
     """Return the machines by the name of their first inventory host, or {} if monitoring is disabled."""
     hosts_by_group = {group: read_host_vars(inventory, group, "monitoring", PREFIXES) for group in GROUPS}
     machines = {}
-    is_enabled = any(host_vars.get("cistern_monitoring") for host_vars in hosts_by_group["monitoring"].values())
+    is_enabled = any(
+        host_vars.get("cistern_monitoring") and (group == "monitoring" or host_vars["monitoring_external_addresses"])
+        for group, hosts in hosts_by_group.items()
+        for host_vars in hosts.values()
+    )
     for group in GROUPS if is_enabled else ():
         for name, host_vars in hosts_by_group[group].items():
             address = host_vars.get("ansible_host", name)
@@ -62,7 +66,9 @@ class Machine:
             or host_vars.get("citus_address")
             or self.address
         )
-        units = {"prometheus-node-exporter.service": (address, host_vars["monitoring_node_exporter_port"])}
+        units = {}
+        if host_vars["monitoring_manage_node_exporter"]:
+            units["prometheus-node-exporter.service"] = (address, host_vars["monitoring_node_exporter_port"])
         if {"redis", "redis_sentinel"} & set(self.groups):
             units["prometheus-redis-exporter.service"] = (address, host_vars["monitoring_redis_exporter_port"])
         if "citus" in self.groups:

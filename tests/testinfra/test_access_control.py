@@ -84,7 +84,12 @@ def test_firewall_blocks_untrusted_machine(machine):
 
 
 @pytest.mark.only_if(
-    lambda machine: machine.monitored and machine.untrusted_machine and not machine.untrusted_machine.runs_prometheus
+    lambda machine: (
+        machine.monitored
+        and machine.untrusted_machine
+        and not machine.untrusted_machine.runs_prometheus
+        and not firewall_peers.is_external_prometheus(machine, machine.untrusted_machine)
+    )
 )
 def test_exporters_reject_machines_other_than_prometheus(machine):
     """IPAddressDeny= needs kernel support that containers may lack."""

@@ -54,7 +54,7 @@ def test_exporters_allow_only_prometheus_and_local_addresses(machine, machines):
     """Check the unit's properties only: IPAddressDeny= needs kernel support that containers may lack."""
     prometheus_addresses = {
         address for each in machines.values() if each.runs_prometheus for address, _port in [get_first_endpoint(each)]
-    }
+    } | {each.removesuffix("/32").removesuffix("/128") for each in machine.vars["monitoring_external_addresses"]}
     for unit in machine.units:
         if unit.endswith("-exporter.service"):
             lines = machine.run(f"systemctl show {unit} --property IPAddressDeny,IPAddressAllow").splitlines()

@@ -14,12 +14,14 @@ from .files import Fingerprint
 from .packages import Package
 
 FIREWALL = "/etc/systemd/system/cistern-firewall.service"
-# Every monitored machine has the node exporter.
+# Every monitored machine has Cistern's node exporter, its certificate metrics, or both.
 EXPORTERS = "/etc/systemd/system/prometheus-node-exporter.service.d/cistern.conf"
+CERTIFICATE_METRICS = "/etc/systemd/system/cistern-certificates.timer"
 # Files that indicate which of Cistern's services are installed.
 PROGRAMS = (
     FIREWALL,
     EXPORTERS,
+    CERTIFICATE_METRICS,
     "/etc/systemd/system/cistern-pgbouncer-*",
     *("/etc/systemd/system/cistern-cache-*", "/etc/cistern/cache-*", "/var/lib/cistern/cache-warm-data/*/*.jsonl"),
     *(

@@ -61,10 +61,12 @@ def _apply(
         loaded = dataclasses.replace(spec, units=[dataclasses.replace(unit, check_command=[]) for unit in spec.units])
         require_convergence(plan_unit_changes(loaded, observe.observe_units(loaded)))
     public = [step.file for step in steps if isinstance(step, WriteFile) and step.file.secret_content is None]
+    # The operator's own files may contain secrets.
+    before = {**state.files, **dict.fromkeys(state.backup_paths)}
     return dataclasses.replace(
         result,
         changed=bool(steps),
         steps=summarize_steps(steps),
-        diff=[files.build_file_diff(file, state.files[file.path]) for file in public],
+        diff=[files.build_file_diff(file, before[file.path]) for file in public],
         health=health + observe.find_exposed_exporters(spec),
     )

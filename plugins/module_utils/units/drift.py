@@ -20,6 +20,8 @@ class Drift:
     notes: list[str] = field(default_factory=list)
     # None if the inspection ended before the health check.
     health: list[Finding] | None = None
+    # Errors about the operator's own services, which Cistern changes only with a confirmation.
+    takeovers: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True)
@@ -64,7 +66,7 @@ def detect_unit_drift(spec: UnitsSpec | None) -> Drift | None:
     from .plan import plan_unit_changes
 
     if observe.find_claim_conflicts(spec) or packages.find_missing_packages(spec.packages):
-        return Drift(differs=True)
+        return Drift(differs=True, takeovers=[*map(str, observe.find_takeovers(spec.claims))] if spec.claims else [])
     if spec.only_if_exists and not fs.exists(spec.only_if_exists):
         return Drift(differs=False)
     steps = plan_unit_changes(spec, observe.observe_units(spec))

@@ -8,13 +8,17 @@ import os
 import pwd
 import subprocess
 import urllib.request
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 from ..host import exporters, files, fs, systemd
 from ..host.claims.conflicts import find_conflicts
 from ..host.claims.observe import observe_usage
+from ..host.claims.spec import Claims
+from ..host.claims.units import HEAD
 from ..host.files import FileState
 from ..host.findings import Finding, Severity
+from ..host.safety import Risk
 from ..host.systemd import UnitState
 from .spec import BACKUP_SUFFIX, COMMAND_TIMEOUT_SECONDS, Unit, UnitsSpec
 
@@ -61,7 +65,34 @@ def observe_units(spec: UnitsSpec) -> UnitsState:
 
 
 def find_claim_conflicts(spec: UnitsSpec) -> list[Finding]:
-    return find_conflicts(spec.claims, observe_usage(spec.claims)) if spec.claims else []
+    claims = spec.claims
+    return [*find_takeovers(claims), *find_conflicts(claims, observe_usage(claims))] if claims else []
+
+
+def find_takeovers(claims: Claims) -> Iterator[Finding]:
+    """Yield an error for each service that the operator has set up, and that Cistern would reconfigure."""
+    for each in claims.takeovers:
+        if fs.exists(each.marker):
+            continue
+        paths = [path for pattern in each.files for path in fs.glob(pattern) if BACKUP_SUFFIX not in path]
+        custom = [
+            path
+            for path, file in files.read_file_states(paths).items()
+            # An interrupted run may have written a file before the marker.
+            if _is_custom_file(path, file) and not fs.read_text_or_empty(path).startswith(HEAD)
+        ]
+        if custom:
+            loss = (
+                f"{each.unit} on {claims.host} would stop using {', '.join(custom)}, which Cistern did not write. "
+                f"A replaced file is kept as <file>{BACKUP_SUFFIX}."
+            )
+        elif each.protects_running and systemd.read_unit_states([each.unit])[each.unit].active == "active":
+            loss = (
+                f"{each.unit} already runs on {claims.host}. Cistern would replace its options and limit its clients."
+            )
+        else:
+            continue
+        yield Risk("MONITORING_SERVICE_UNMANAGED", loss, each.alternative, target=claims.host).finding
 
 
 def find_failed_units(spec: UnitsSpec) -> list[Finding]:

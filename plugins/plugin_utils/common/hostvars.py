@@ -154,6 +154,17 @@ class Inventory(Mapping[str, "HostVariables"]):
         return groups
 
     @functools.cached_property
+    def is_monitored(self) -> bool:
+        """Whether the hosts get exporters, for the group "monitoring" or for the operator's own Prometheus."""
+        current = self[self.source.current["inventory_hostname"]]
+        if not current.get_optional_boolean("cistern_monitoring"):
+            return False
+        names = ("monitoring_external_addresses", "monitoring_external_dir")
+        # If only some hosts have these variables, validation must run to report that.
+        hosts = map(self.__getitem__, [current.name, *self.servers])
+        return bool(self.groups["monitoring"]) or any(host.get(name) for host in hosts for name in names)
+
+    @functools.cached_property
     def leaving(self) -> dict[str, list[str]]:
         """The hosts that are being uninstalled, as {group: hosts}, while other roles are applied without them."""
         return self[self.source.current["inventory_hostname"]].get("__cistern_leaving") or {}

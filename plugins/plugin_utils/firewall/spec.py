@@ -116,8 +116,13 @@ class _Services:
         for deployment in self._redis.deployments.values():
             for sentinel in deployment.sentinels:
                 self._sentinel_peers.setdefault(sentinel.name, []).extend(deployment.hosts)
-        monitored = [*self._claims, *self._nodes, *self._groups["monitoring"]] if self._groups["monitoring"] else []
+        monitored = [*self._claims, *self._nodes, *self._groups["monitoring"]] if inventory.is_monitored else []
         self._monitoring = {name: monitoring.read_settings(inventory[name]) for name in monitored}
+        self._scrapers = {
+            name: [*map(str, monitoring.read_settings(inventory[name]).external_addresses)]
+            for name in [*monitored, *self._etcd_members]
+            if inventory.is_monitored
+        }
         self._redis_machines = set(map(inventory.get_ssh_address_and_port, self._claims))
         self._citus_machines = {node.machine for node in cluster.nodes}
 
@@ -136,22 +141,25 @@ class _Services:
 
     def list_ports(self, name: str) -> Iterator[Port]:
         groups = self._groups
+        scrapers = self._scrapers.get(name, [])
         if name in self._claims:
             yield from self._list_redis_ports(name)
         if member := self._etcd_members.get(name):
             yield Port("etcd_client_port", member.client_port, [*groups["citus"], *groups["citus_etcd"]])
             yield Port("etcd_peer_port", member.peer_port, groups["citus_etcd"])
-            if groups["monitoring"]:
-                yield Port("etcd_metrics_port", member.metrics_port, groups["monitoring"])
+            if self._inventory.is_monitored:
+                yield Port("etcd_metrics_port", member.metrics_port, groups["monitoring"], scrapers)
         if settings := self._monitoring.get(name):
             machine = self._inventory.get_ssh_address_and_port(name)
-            for each in settings.list_exporters(machine in self._redis_machines, machine in self._citus_machines):
-                yield Port(each.variable, each.port, groups["monitoring"])
+            for each in settings.list_managed_exporters(
+                machine in self._redis_machines, machine in self._citus_machines
+            ):
+                yield Port(each.variable, each.port, groups["monitoring"], scrapers)
         if node := self._nodes.get(name):
             yield Port("citus_port", node.port, groups["citus"], node.admitted_networks)
             if node.patroni:
                 readers = [*groups["monitoring"], *(self._proxy_hosts if node.is_coordinator else ())]
-                yield Port("citus_patroni_port", node.patroni.port, [*groups["citus"], *readers])
+                yield Port("citus_patroni_port", node.patroni.port, [*groups["citus"], *readers], scrapers)
             if node.pgbouncer:
                 yield Port("citus_pgbouncer_port", node.pgbouncer.port, networks=node.client_networks)
 

@@ -10,8 +10,8 @@ from ...module_utils.host.findings import Finding
 from ..common.hostvars import Inventory
 from ..common.results import Register
 
-# Opt-in variable: the file that shows that the feature is installed.
-FEATURES = {"cistern_firewall": facts.FIREWALL, "cistern_monitoring": facts.EXPORTERS}
+# Opt-in variable: the files that show that the feature is installed.
+FEATURES = {"cistern_firewall": {facts.FIREWALL}, "cistern_monitoring": {facts.EXPORTERS, facts.CERTIFICATE_METRICS}}
 
 
 def find_installed_service_paths(inventory: Inventory, host: str, registers: Sequence[Register]) -> list[str] | None:
@@ -30,8 +30,8 @@ def find_services_installed_without_opt_in(
     """
     programs = {host: find_installed_service_paths(inventory, host, registers) or [] for host in hosts}
     firewall, exporters = (
-        [host for host in hosts if path in programs[host] and inventory[host].get_optional_boolean(variable) is None]
-        for variable, path in FEATURES.items()
+        [host for host in hosts if paths & {*programs[host]} and inventory[host].get_optional_boolean(variable) is None]
+        for variable, paths in FEATURES.items()
     )
     if firewall:
         # The inventory hosts of a machine share one table, and only some of them may want rules.

@@ -153,7 +153,7 @@ class Services(Cache):
 
     @cached_property
     def is_monitored(self) -> bool:
-        return bool(self.policy.families and self.groups["monitoring"])
+        return bool(self.policy.families and self.inventory.is_monitored)
 
     def describe_systemd_units(self, ca_may_be_missing: bool = False) -> UnitsSpec:
         """Return the systemd_units arguments that install or remove the cache warming and metrics services."""

@@ -137,7 +137,7 @@ class ClusterModel(Model):
 
     @property
     def is_monitored(self) -> bool:
-        return bool(self.groups["monitoring"])
+        return self.inventory.is_monitored
 
     @property
     def common_names(self) -> list[str]:

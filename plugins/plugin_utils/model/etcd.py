@@ -76,7 +76,7 @@ class EtcdModel(Model):
         own, tls = self.own, self.tls
         # etcd can listen only on an IP address.
         bind = own.address if normalize_ip(own.address) else "0.0.0.0"
-        metrics_port = own.metrics_port if self.groups["monitoring"] else 0
+        metrics_port = own.metrics_port if self.inventory.is_monitored else 0
         values = {
             "metrics_port": metrics_port,
             "member": own.peer,

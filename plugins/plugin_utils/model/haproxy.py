@@ -21,7 +21,7 @@ from ..common import role_files
 from ..common.certificates import Authority, read_signing_ca, read_trusted_cas
 from ..common.rendering import FileTemplate
 from ..host.claims import claim_addresses
-from ..monitoring.spec import find_address
+from ..monitoring.spec import find_address, read_settings
 from .app_env import Client
 from .base import build_file_spec
 
@@ -175,6 +175,8 @@ class Proxy(Client):
     def _describe_metrics(self) -> Metrics | None:
         """The listeners use wildcard addresses, because the address that Prometheus scrapes may be translated."""
         addresses = {normalize_ip(find_address(self.inventory[host])) for host in self.groups["monitoring"]}
+        if self.inventory.is_monitored:
+            addresses.update(read_settings(self.variables).external_networks)
         clients = sorted(filter(None, addresses))
         port = self._get_setting("metrics_port")
         listeners = {f"[::]:{port} v6only" if ":" in each else f"0.0.0.0:{port}" for each in clients}

@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from pathlib import Path
 
 from ...module_utils.host import records
+from ...module_utils.host.claims.spec import Claims, Takeover
 from ...module_utils.host.findings import Finding
 from ...module_utils.host.formatting import format_count
 from ...module_utils.units.apply import UnitsResult
@@ -16,12 +17,12 @@ from ...module_utils.units.spec import Check, Unit, UnitsSpec
 from ..citus.spec import read_node
 from ..common import role_files
 from ..common.certificates import read_signing_ca, read_trusted_cas
-from ..common.hostvars import HostVariables
+from ..common.hostvars import HostVariables, Inventory
 from ..common.rendering import FileTemplate
 from ..common.results import Register
 from ..monitoring import services
 from ..monitoring.services import MonitoringCheck, PrometheusCheck
-from ..monitoring.spec import THRESHOLDS, read_settings
+from ..monitoring.spec import THRESHOLDS, Settings, read_settings
 from .base import (
     Model,
     build_file_spec,
@@ -36,6 +37,7 @@ POSTGRES_EXPORTER = "prometheus-postgres-exporter.service"
 PROMETHEUS = "prometheus.service"
 ALERTMANAGER = "prometheus-alertmanager.service"
 
+SHIPPED = role_files.ROLES / "monitoring/files"
 UNITS = "/etc/systemd/system"
 LIBRARY = "/usr/local/lib/cistern"
 PROGRAM_DIRECTORY = get_python_package_install_directory("monitoring")
@@ -88,6 +90,40 @@ def link_runbooks(rules: str, url: str) -> str:
     )
 
 
+def describe_expected_values(check: PrometheusCheck, settings: Settings) -> dict[str, object]:
+    """Return the variables of the template thresholds.yml.j2."""
+    return {
+        "thresholds": {**THRESHOLDS, **{str(name): value for name, value in settings.thresholds.items()}},
+        "deployments": check.deployments,
+        "instances": check.instances,
+        "families": check.families,
+        "backs_up_citus": check.backs_up_citus,
+    }
+
+
+def read_citus_cas(inventory: Inventory) -> str:
+    """Return the CAs with which Prometheus verifies Patroni, or "" if they are not on the controller yet."""
+    authority = read_node(inventory[inventory.groups["citus"][0]]).authority
+    return read_signing_ca(authority.dir, authority.certificate) + read_trusted_cas(authority.dir)
+
+
+def _describe_takeover(unit: str, has_external_prometheus: bool) -> Takeover:
+    replaced = {PROMETHEUS: [PROMETHEUS_CONFIG, *SWEEP], ALERTMANAGER: [ALERTMANAGER_CONFIG]}
+    if unit in replaced:
+        alternative = "To keep it, remove the host from the group monitoring and set monitoring_external_addresses."
+    elif unit == NODE_EXPORTER:
+        alternative = "To keep it, set monitoring_manage_node_exporter: false."
+    else:
+        alternative = "To keep it, move it to a unit with another name and port."
+    return Takeover(
+        unit=unit,
+        marker=_format_drop_in_path(unit),
+        files=[f"/etc/default/{unit.removesuffix('.service')}", *replaced.get(unit, [])],
+        protects_running=has_external_prometheus and unit not in replaced,
+        alternative=alternative,
+    )
+
+
 def _bracket_ipv6(address: str) -> str:
     return f"[{address}]" if ":" in address else address
 
@@ -109,9 +145,10 @@ CERTIFICATE_METRICS_REMOVAL = _build_unit_removal_options(
     ["cistern-certificates.timer"],
     "/var/lib/prometheus/node-exporter/cistern-certificates.prom",
     *list_installed_python_module_globs(PROGRAM_DIRECTORY),
+    SYSUSERS,
     *(f"{CERTIFICATES}.service", f"{CERTIFICATES}.timer"),
 )
-NODE_EXPORTER_REMOVAL = _build_unit_removal_options([NODE_EXPORTER], SYSUSERS, _format_drop_in_path(NODE_EXPORTER))
+NODE_EXPORTER_REMOVAL = _build_unit_removal_options([NODE_EXPORTER], _format_drop_in_path(NODE_EXPORTER))
 REMOVALS = [
     REDIS_EXPORTER_REMOVAL,
     _build_unit_removal_options([POSTGRES_EXPORTER], CITUS_QUERIES, _format_drop_in_path(POSTGRES_EXPORTER)),
@@ -155,7 +192,7 @@ class Monitoring(Model):
         machine = self.machine
         has_server = bool(machine.redis or machine.postgresql)
         components = (
-            (self._describe_node_exporter, True),
+            (self._describe_node_exporter, read_settings(self.variables).manage_node_exporter),
             (self._describe_certificate_metrics_service, has_server),
             (self._describe_redis_exporter, machine.redis),
             (self._describe_postgres_exporter, machine.postgresql),
@@ -174,17 +211,27 @@ class Monitoring(Model):
 
     def describe_guarded_units(self) -> UnitsSpec:
         """Like describe_systemd_units(), but nothing is changed while a package is missing or a port is in use."""
-        claims = self.check.claims[self.host]
+        claims = dataclasses.replace(self.check.claims[self.host], takeovers=self._list_takeovers())
         # In check mode, the Redis role has not created the exporter's password file.
         if self["ansible_check_mode"]:
             claims = dataclasses.replace(claims, prerequisites=[])
         units = self.describe_systemd_units()
         return dataclasses.replace(units, packages=self.list_packages(), requires_packages=True, claims=claims)
 
+    def describe_takeover_check(self) -> UnitsSpec:
+        """Return systemd_units options that change nothing, and only report the operator's own services."""
+        return UnitsSpec(files=[], claims=Claims(host=self.host, takeovers=self._list_takeovers()))
+
+    def _list_takeovers(self) -> list[Takeover]:
+        if self.host in (str(name).strip() for name in self.confirmations):
+            return []
+        is_external = bool(read_settings(self.variables).external_addresses)
+        return [_describe_takeover(unit, is_external) for unit in self.check.claims[self.host].managed_units]
+
     def list_packages(self) -> list[str]:
         machine = self.machine
         packages = {
-            "prometheus-node-exporter": True,
+            "prometheus-node-exporter": read_settings(self.variables).manage_node_exporter,
             "python3-prometheus-client": machine.redis or machine.postgresql,
             "prometheus-redis-exporter": machine.redis,
             "prometheus-postgres-exporter": machine.postgresql,
@@ -253,9 +300,7 @@ class Monitoring(Model):
         return [build_file_spec("/etc/cistern", "0755"), queries, drop_in], [unit]
 
     def _list_citus_ca_files(self) -> list[FileTemplate]:
-        """Return the CAs with which Prometheus verifies Patroni, unless they are not on the controller yet."""
-        authority = read_node(self.inventory[self.groups["citus"][0]]).authority
-        content = read_signing_ca(authority.dir, authority.certificate) + read_trusted_cas(authority.dir)
+        content = read_citus_cas(self.inventory)
         return [build_file_spec(CITUS_CA, content=content)] if content else []
 
     def _describe_prometheus(self) -> Component:
@@ -263,22 +308,20 @@ class Monitoring(Model):
             self.results.require(Register.MONITORING_CHECK, PrometheusCheck),
             read_settings(self.variables),
         )
-        bind, shipped = settings.bind, role_files.ROLES / "monitoring/files"
+        bind = settings.bind
         local = _bracket_ipv6({"0.0.0.0": "127.0.0.1", "::": "::1"}.get(bind, bind))
-        expected = {
-            "thresholds": {**THRESHOLDS, **{str(name): value for name, value in settings.thresholds.items()}},
-            "deployments": check.deployments,
-            "instances": check.instances,
-            "families": check.families,
-            "backs_up_citus": check.backs_up_citus,
-        }
         files = [
             *(build_file_spec(path, "0755") for path in (RULES, TARGETS, DASHBOARDS)),
             _build_template_file_spec(
                 PROMETHEUS_CONFIG,
-                {"local_address": local, "jobs": list(check.targets), "deployments": check.deployments},
+                {
+                    "local_address": local,
+                    "jobs": list(check.targets),
+                    "deployments": check.deployments,
+                    "external_name": "",
+                },
             ),
-            _build_template_file_spec(f"{RULES}/thresholds.yml", expected),
+            _build_template_file_spec(f"{RULES}/thresholds.yml", describe_expected_values(check, settings)),
             build_file_spec(
                 ALERTMANAGER_CONFIG, "0600", "prometheus", template=f"{ALERTMANAGER_CONFIG[1:]}.j2", secret=True
             ),
@@ -295,10 +338,10 @@ class Monitoring(Model):
                 build_file_spec(
                     f"{RULES}/{path.name}", content=link_runbooks(path.read_text("utf-8"), settings.runbook_url)
                 )
-                for path in sorted(shipped.glob("rules/*.yml"))
+                for path in sorted(SHIPPED.glob("rules/*.yml"))
             ),
             *_build_copied_file_specs(settings.rules, f"{RULES}/own"),
-            *_build_copied_file_specs(shipped.glob("dashboards/*.json"), DASHBOARDS),
+            *_build_copied_file_specs(SHIPPED.glob("dashboards/*.json"), DASHBOARDS),
         ]
         # Prometheus rereads target files without a reload.
         rules = [file.path for file in files if file.path.startswith(f"{RULES}/")]
@@ -320,10 +363,11 @@ def _build_host_inspection_options(variables: HostVariables) -> dict[str, object
 
 
 SPECS: dict[str, Callable[[HostVariables], object]] = {
-    "is_enabled": lambda variables: bool(variables.inventory.groups["monitoring"]),
+    "is_enabled": lambda variables: variables.inventory.is_monitored,
     "is_owner": lambda variables: Monitoring(variables).is_owner,
     "packages": lambda variables: Monitoring(variables).list_packages(),
     "guarded_units": lambda variables: Monitoring(variables).describe_guarded_units(),
+    "takeovers": lambda variables: Monitoring(variables).describe_takeover_check(),
     "units": lambda variables: Monitoring(variables).describe_systemd_units(),
     "conflicts": lambda variables: Monitoring(variables).format_resource_conflicts(),
     "removals": lambda variables: Monitoring(variables).build_uninstall_options(),

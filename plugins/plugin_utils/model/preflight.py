@@ -39,7 +39,9 @@ def check_groups_and_list_hosts_needing_facts(variables: HostVariables) -> list[
 
 
 def list_populated_groups(variables: HostVariables) -> dict[str, bool]:
-    return {name: bool(hosts) for name, hosts in variables.inventory.groups.items()}
+    """Return whether each group has hosts. An existing Prometheus counts as a host of the group monitoring."""
+    inventory = variables.inventory
+    return {name: bool(hosts) for name, hosts in inventory.groups.items()} | {"monitoring": inventory.is_monitored}
 
 
 SPECS = {"groups": list_populated_groups, "hosts_needing_facts": check_groups_and_list_hosts_needing_facts}

@@ -198,7 +198,7 @@ class RedisHost(Model):
 
     @property
     def is_monitored(self) -> bool:
-        return bool(self.groups["monitoring"])
+        return self.inventory.is_monitored
 
     @property
     def failed_hosts(self) -> list[str]:

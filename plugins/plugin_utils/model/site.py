@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import dataclass
 
+from ansible.errors import AnsibleError
+
+from ...module_utils.units.drift import Drift
 from ..common.affected_hosts import select_affected_hosts
-from ..common.hostvars import HostVariables
+from ..common.hostvars import HostVariables, Inventory
 from ..common.results import Register
+from ..monitoring.services import PrometheusCheck
 from ..redis.result import CheckResult
 from . import cache, citus, firewall, monitoring, redis
 
@@ -16,13 +19,15 @@ MODELS = {"firewall": firewall, "redis": redis, "citus": citus, "cache": cache, 
 
 @dataclass(frozen=True)
 class _Verdict:
-    """The only part of a host's observation that site.yml needs."""
+    """The only parts of a host's observation that site.yml needs."""
 
     needs_changes: dict[str, bool]
+    exporters: Drift | None = None
 
 
-def list_hosts_by_role(groups: Mapping[str, list[str]]) -> dict[str, list[str]]:
+def list_hosts_by_role(inventory: Inventory) -> dict[str, list[str]]:
     """Return {Ansible role: the hosts that the role manages}."""
+    groups = inventory.groups
     of_redis = [*groups["redis"], *groups["redis_sentinel"]]
     machines = [*of_redis, *groups["citus"], *groups["monitoring"]]
     return {
@@ -30,13 +35,13 @@ def list_hosts_by_role(groups: Mapping[str, list[str]]) -> dict[str, list[str]]:
         "redis": of_redis,
         "citus": [*groups["citus"], *groups["citus_etcd"]],
         "cache": groups["redis"],
-        "monitoring": machines if groups["monitoring"] else [],
+        "monitoring": machines if inventory.is_monitored else [],
     }
 
 
 def build_inspection_options_by_role(variables: HostVariables) -> list[object]:
     """Return each role's options for inspecting this host, as the `requests` option of the observe action."""
-    hosts = list_hosts_by_role(variables.inventory.groups)
+    hosts = list_hosts_by_role(variables.inventory)
     return [model.SPECS["observation"](variables) for role, model in MODELS.items() if variables.name in hosts[role]]
 
 
@@ -45,11 +50,16 @@ def select_hosts_needing_changes(variables: HostVariables) -> dict[str, list[str
 
     If a host needs changes, the other hosts of its machine, Redis deployment and Citus cluster are included. A host
     that could not be inspected is assumed to need changes.
+
+    Raises AnsibleError if the run would take over a monitoring service without a confirmation.
     """
     inventory = variables.inventory
-    results, managed = inventory.results, list_hosts_by_role(inventory.groups)
+    results, managed = inventory.results, list_hosts_by_role(inventory)
     tried = [host for host in variables["ansible_play_hosts_all"] if results.get_status(Register.OBSERVED, host)]
-    needs = {host: each.needs_changes for host, each in results.collect(Register.OBSERVED, _Verdict).items()}
+    verdicts = results.collect(Register.OBSERVED, _Verdict)
+    if refused := [text for each in verdicts.values() if each.exporters for text in each.exporters.takeovers]:
+        raise AnsibleError("\n".join(["No host was touched.", *refused]))
+    needs = {host: each.needs_changes for host, each in verdicts.items()}
     shared: dict[str, set[object]] = {host: {inventory.get_ssh_address_and_port(host)} for host in tried}
     members = (results.get(Register.REDIS_CHECK, CheckResult) or CheckResult()).members
     groups = [[*each.instances, *each.sentinels] for each in members.values()] + [managed["citus"]]
@@ -61,6 +71,10 @@ def select_hosts_needing_changes(variables: HostVariables) -> dict[str, list[str
     selected["firewall"] = [
         host for host in changing if any(map(needs.get(host, {}).get, ("firewall", "firewall_left")))
     ]
+    check = results.get(Register.MONITORING_CHECK, PrometheusCheck)
+    if check and check.has_outdated_files and needs.keys().isdisjoint(selected["monitoring"]):
+        # Any reachable host can update the files on the controller.
+        selected["monitoring"] += [host for host in managed["monitoring"] if host in needs][:1]
     # A Citus cluster changes as a whole or not at all.
     if (shared.keys() - needs.keys()) & {*managed["citus"]}:
         selected["citus"] = []

@@ -17,13 +17,10 @@ from .spec import (
     RedisTarget,
     Spec,
     group_by_machine,
-    list_machine_exporters,
     list_redis_uris,
 )
 
-REDIS_PASSWORD = Prerequisite(
-    "/etc/cistern/cistern-exporter.password", "cistern.core.redis with this machine in the group monitoring"
-)
+REDIS_PASSWORD = Prerequisite("/etc/cistern/cistern-exporter.password", "cistern.core.redis with monitoring enabled")
 
 
 @dataclass(frozen=True)
@@ -78,16 +75,19 @@ class PrometheusCheck(MonitoringCheck):
     instances: list[RedisTarget]
     families: list[ExpectedFamily]
     backs_up_citus: bool
+    # Whether the files in monitoring_external_dir need an update.
+    has_outdated_files: bool = False
 
 
 def build_check(spec: Spec, playing: Collection[str]) -> PrometheusCheck:
     hosts = spec.hosts
     etcd = [ScrapeTarget([at], {"instance": name, "deployment": "citus"}) for name, at in spec.etcd.items()]
     proxies = [ScrapeTarget([each.endpoint], {"instance": each.host, "service": each.service}) for each in spec.proxies]
+    external = {each for host in hosts for each in host.settings.external_networks}
     return PrometheusCheck(
         machines=assign_services_to_hosts(hosts, playing),
         claims=list_claims(hosts),
-        prometheus_addresses=sorted({host.address for host in hosts if host.runs_prometheus}),
+        prometheus_addresses=sorted({host.address for host in hosts if host.runs_prometheus} | external),
         targets=build_scrape_targets(hosts)
         | ({"etcd": etcd} if etcd else {})
         | ({"proxy": proxies} if proxies else {}),
@@ -130,7 +130,8 @@ def list_claims(hosts: Sequence[Host]) -> dict[str, Claims]:
 
 def _claim_machine(host: Host, members: Sequence[Host]) -> Claims:
     locate, bind = host.declared.locate, host.settings.bind
-    services = dict.fromkeys(list_machine_exporters(host, members), host.address)
+    exporters = host.settings.list_managed_exporters(bool(list_redis_uris(members)), any(each.node for each in members))
+    services = dict.fromkeys(exporters, host.address)
     binds = [claim_addresses(locate("monitoring_address"), "monitoring_address", [host.address], is_list=False)]
     if any(each.runs_prometheus for each in members):
         services |= dict.fromkeys(host.settings.list_prometheus_services(), bind)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ipaddress
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
@@ -49,6 +50,10 @@ class Settings:
     node_exporter_port: int
     redis_exporter_port: int
     postgresql_exporter_port: int
+    manage_node_exporter: bool
+    external_addresses: list[object]
+    external_dir: str
+    environment: str
     scrape_sentinels: bool
     bind: str
     prometheus_port: int
@@ -62,6 +67,15 @@ class Settings:
     # In Alertmanager's format.
     receivers: list[object] = field(repr=False)
     route: dict[object, object] = field(repr=False)
+
+    @property
+    def external_networks(self) -> list[str]:
+        """The valid entries of external_addresses."""
+        return [*filter(None, map(normalize_network, self.external_addresses))]
+
+    def list_managed_exporters(self, has_redis: bool, has_postgresql: bool) -> list[Service]:
+        node, *others = self.list_exporters(has_redis, has_postgresql)
+        return [node, *others] if self.manage_node_exporter else others
 
     def list_exporters(self, has_redis: bool = True, has_postgresql: bool = True) -> list[Service]:
         node = Service("prometheus-node-exporter", "monitoring_node_exporter_port", self.node_exporter_port)
@@ -161,6 +175,15 @@ class Spec:
     # {etcd member: the address:port of its metrics}
     etcd: dict[str, str] = field(default_factory=dict)
     proxies: list[ProxyTarget] = field(default_factory=list)
+
+
+def normalize_network(value: object) -> str:
+    """Return an IP address or network in the notation that systemd and HAProxy accept, or "" if it is invalid."""
+    try:
+        network = ipaddress.ip_network(str(value))
+    except ValueError:
+        return ""
+    return "" if "%" in str(value) else str(network).removesuffix(f"/{network.max_prefixlen}")
 
 
 def read_settings(variables: HostVariables) -> Settings:

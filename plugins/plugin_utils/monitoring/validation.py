@@ -27,12 +27,13 @@ def check_monitoring_is_enabled(variables: HostVariables, is_removing: bool) -> 
             "cistern_monitoring",
         )
         return validation.name_hosts(error, missing)
-    if inventory.groups["monitoring"] or is_removing:
+    if inventory.is_monitored or is_removing:
         return None
     return Finding(
         "INVENTORY_GROUP_MISSING",
         "is true, but the group monitoring has no hosts",
-        "Add the host that will run Prometheus to that group, or select another group with cistern_groups",
+        "Add the host that will run Prometheus to that group, or select another group with cistern_groups. "
+        "To use your own Prometheus, set monitoring_external_addresses and monitoring_external_dir",
         "cistern_monitoring",
     )
 
@@ -52,6 +53,9 @@ def _find_differences(members: Sequence[Host]) -> Iterator[Finding]:
         if len(set(exporters)) > 1:
             problem = "differs between inventory hosts on one machine; set the same value for all of them"
             yield Finding("MONITORING_PORT_MISMATCH", problem, subject=exporters[0].variable)
+    if len({host.settings.manage_node_exporter for host in members}) > 1:
+        problem = "differs between inventory hosts on one machine; set the same value for all of them"
+        yield Finding("VAR_DIFFERS_BETWEEN_HOSTS", problem, subject="monitoring_manage_node_exporter")
     addresses = dict.fromkeys(host.address for host in members)
     if len(addresses) > 1:
         yield Finding(

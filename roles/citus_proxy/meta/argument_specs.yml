@@ -20,6 +20,6 @@ argument_specs:
         type: int
         default: 30
       citus_proxy_metrics_port:
-        description: With C(cistern_monitoring), the port of HAProxy's metrics. Only the hosts of the group C(monitoring) may connect.
+        description: With C(cistern_monitoring), the port of HAProxy's metrics. Only Prometheus may connect.
         type: int
         default: 8406

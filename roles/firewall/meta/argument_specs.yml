@@ -6,7 +6,7 @@ argument_specs:
     description:
       - A dedicated nftables table allows the peers and clients in the inventory, and rejects all other connections to these ports.
         Other ports and other tables are not affected.
-      - Independently of this role, the exporters' systemd units accept remote connections only from the group C(monitoring).
+      - Independently of this role, the exporters' systemd units accept remote connections only from Prometheus.
     options:
       cistern_firewall:
         description:

@@ -6,6 +6,11 @@ monitoring_address: ''
 monitoring_node_exporter_port: 9100
 monitoring_redis_exporter_port: 9121
 monitoring_postgresql_exporter_port: 9187
+monitoring_manage_node_exporter: true
+
+# -- an existing Prometheus
+monitoring_external_addresses: []
+monitoring_external_dir: ''
 
 # -- Prometheus and Alertmanager
 monitoring_scrape_sentinels: true

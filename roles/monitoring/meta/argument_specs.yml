@@ -32,6 +32,25 @@ argument_specs:
         description: Port of the PostgreSQL exporter.
         type: int
         default: 9187
+      monitoring_manage_node_exporter:
+        description:
+          - Set V(false) on a machine that has your own node exporter. Cistern then neither configures it nor filters its port.
+          - It is still scraped on O(monitoring_node_exporter_port), and must serve the files in C(/var/lib/prometheus/node-exporter).
+        type: bool
+        default: true
+      monitoring_external_addresses:
+        description:
+          - IP addresses or networks from which your existing Prometheus connects. They may reach all scrape targets.
+          - Set it for all hosts. The group C(monitoring) is then optional.
+        type: list
+        elements: str
+        default: []
+      monitoring_external_dir:
+        description:
+          - Directory on the controller for the scrape targets, alert rules and dashboards. Required with O(monitoring_external_addresses).
+          - Cistern writes only to its subdirectory C(cistern-<monitoring_environment>). A relative path starts at the working directory.
+        type: str
+        default: ''
       monitoring_scrape_sentinels:
         description:
           - Whether to scrape the host's Sentinel. Before Redis 6.2, as on Ubuntu 22.04, Sentinel has no ACL users for the exporter.
@@ -53,7 +72,9 @@ argument_specs:
         type: int
         default: 9093
       monitoring_environment:
-        description: Value of the C(environment) label on every alert.
+        description:
+          - Value of the C(environment) label on every alert.
+          - In an existing Prometheus, the label is C(cistern_environment), and the value is also part of the names of jobs and dashboards.
         type: str
         default: name of the inventory directory
       monitoring_scrape_interval:

@@ -13,6 +13,14 @@
         __monitoring_has_firewall: "{{ lookup('cistern.core.spec', 'firewall.is_enabled') }}"
       run_once: true
 
+    - name: Check for existing monitoring services before filtering their ports
+      cistern.core.systemd_units:
+        service: "{{ lookup('cistern.core.spec', 'monitoring.takeovers') }}"
+        fail_if_refused: true
+      when:
+        - __monitoring_has_firewall
+        - lookup('cistern.core.spec', 'monitoring.is_owner')
+
     - name: Apply the firewall role
       ansible.builtin.include_role:
         name: firewall
@@ -40,3 +48,8 @@
     - name: Install the missing packages
       ansible.builtin.include_tasks: install.yml
       when: __monitoring_configured is not skipped and __monitoring_configured.missing != []
+
+    - name: Write the files for the existing Prometheus and Grafana
+      cistern.core.monitoring_files:
+      when: __monitoring_check.has_outdated_files
+      run_once: true

@@ -32,7 +32,10 @@ def test_removes_and_reinstalls_prometheus_without_losing_metrics(playbook, prom
     # Configuration that was written by hand in the meantime is preserved.
     paths = [f"/etc/prometheus/{name}.yml" for name in ("prometheus", "alertmanager", "rules/custom")]
     prometheus_host.run(f"echo '# custom' | tee {' '.join(paths)}")
-    run = playbook.run(options=["--limit", "watch1"], name="monitoring")
+    refused = playbook.run(options=["--limit", "watch1"], name="monitoring", fails=True)
+    assert refused.changed == 0
+    assert all(Message("MONITORING_SERVICE_UNMANAGED", path) in refused.messages for path in paths)
+    run = playbook.run({"cistern_confirm": "watch1"}, ["--limit", "watch1"], name="monitoring")
     assert playbook.run(options=["--limit", "watch1"], name="monitoring").changed == 0
     for path in paths:
         assert Message("FILE_RENAME", [path, f"{path}.before-cistern"]) in run.steps("watch1")

@@ -36,6 +36,7 @@ def test_monitoring_group_is_ignored_unless_cistern_monitoring_is_set(value, mem
         (INSTALLED, {"cistern_firewall": True}, [MONITORING]),
         (INSTALLED, {"cistern_firewall": False, "cistern_monitoring": "false"}, []),
         ({"facts": {"programs": []}}, {}, []),
+        ({"facts": {"programs": [facts.CERTIFICATE_METRICS]}}, {}, [MONITORING]),
         ({"unreachable": True}, {}, []),
     ],
 )

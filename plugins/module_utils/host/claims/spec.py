@@ -53,6 +53,19 @@ class Prerequisite:
 
 
 @dataclass(frozen=True)
+class Takeover:
+    """A packaged monitoring service that the operator may have set up. It is Cistern's once `marker` exists."""
+
+    unit: str
+    marker: str
+    # Globs of the configuration that Cistern would replace or ignore.
+    files: list[str]
+    # Whether a running unit is the operator's even with the package's configuration.
+    protects_running: bool
+    alternative: str
+
+
+@dataclass(frozen=True)
 class Claims:
     # The machine's name in messages.
     host: str
@@ -68,3 +81,4 @@ class Claims:
     # Host names that must resolve.
     names: list[str] = field(default_factory=list)
     prerequisites: list[Prerequisite] = field(default_factory=list)
+    takeovers: list[Takeover] = field(default_factory=list)

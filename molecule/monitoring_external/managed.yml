@@ -1,0 +1,4 @@
+# Hands the operator's Prometheus to Cistern.
+monitoring:
+  hosts:
+    watch1:
