@@ -9,6 +9,8 @@ from ansible_collections.cistern.core.plugins.plugin_utils.monitoring import sco
 from inventory import ROOT
 
 SUITES = ROOT / "tests/alerts"
+# The first is not exported. The others take minutes, and the remaining suites load the same rules.
+OMITTED = {"monitoring", "backup_days", "citus_backup_days"}
 run_suite = runpy.run_path(str(SUITES / "run_suites.py"))["run_suite"]
 
 
@@ -17,7 +19,7 @@ def relabel(series, environment):
     return f'{name}{{cistern_environment="{environment}", {labels or "}"}'
 
 
-@pytest.mark.parametrize("name", sorted({path.stem for path in SUITES.glob("*.yml")} - {"monitoring"}))
+@pytest.mark.parametrize("name", sorted({path.stem for path in SUITES.glob("*.yml")} - OMITTED))
 def test_restricted_rules_give_the_same_alerts(name, tmp_path):
     suite = yaml.safe_load((SUITES / f"{name}.yml").read_text())
     groups = [each for path in suite["rule_files"] for each in scope.restrict_rules((SUITES / path).read_text(), "a")]
