@@ -24,3 +24,19 @@ options:
       digests: {description: SHA-256 password hashes of a user without C(path)., type: list, elements: str, default: []}
       rules_by_series: {description: Rules for older Redis series such as C(6.0)., type: dict, default: {}}
 """
+
+    SOURCE = r"""
+options:
+  source:
+    description: The external primary of the deployment.
+    type: dict
+    suboptions:
+      host: {description: Its address., type: str, required: true}
+      port: {description: Its port., type: int, required: true}
+      user: {description: "The ACL user, or empty for C(default).", type: str, required: true}
+      secret: {description: "The password, with the prefix C(password:).", type: str, required: true}
+      conf_lines: {description: Lines for the redis.conf of the member that replicates it., type: str, required: true}
+      ca: {description: "Its CAs in PEM format, or empty without TLS.", type: str, default: ''}
+      certificate: {description: Path of the certificate to present to it., type: str, default: ''}
+      key: {description: Path of the key of that certificate., type: str, default: ''}
+"""

@@ -33,6 +33,7 @@ options:
       log: {description: Path of the log file. Empty for the journal., type: str, required: true}
       host: {description: The inventory name., type: str, required: true}
       deployment: {description: The members and mode of a deployment that is not standalone., type: dict}
+      source: {description: "The external primary, as in M(cistern.core.redis_config).", type: dict}
       sentinel_passwords:
         description: Passwords to try on the Sentinels, first for C(cistern-admin) and then for C(default).
         type: list

@@ -29,6 +29,7 @@ extends_documentation_fragment:
   - cistern.core.confirm
   - cistern.core.file.server
   - cistern.core.redis_connection
+  - cistern.core.redis_connection.source
   - cistern.core.redis_connection.users
 options:
   host: {description: Inventory name of the instance., type: str, required: true}

@@ -55,6 +55,10 @@ options:
       auth_pass: {description: Password that Sentinel uses for the instances., type: str, required: true}
       password: {description: Password that Cistern uses for the instances., type: str, required: true}
       settings: {description: Settings of the monitor in sentinel.conf syntax., type: dict, default: {}}
+      has_external_primary:
+        description: Whether the deployment is monitored only after its promotion.
+        type: bool
+        default: false
       initial: {description: "Address and port of the initial primary.", type: str, required: true}
       nodes:
         description: The instances, each a mapping of C(host), C(address) and C(port).

@@ -13,12 +13,14 @@ from dataclasses import dataclass, field
 from ..host import logs, secrets
 from ..host.errors import ConfigRejected
 from ..host.findings import Finding
-from ..redis import acl, configuration, flavors, health, temporary_server
+from ..redis import acl, configuration, flavors, health, source, temporary_server
 from ..redis.availability.health import find_problems
 from ..redis.availability.observe import HealthSpec, query_state
 from ..redis.connection import parse_pairs
 from ..redis.info import Info
+from ..redis.source_spec import Following
 from ..redis.start_guard.state import BlockedStart, read_blocked_start
+from ..redis.topology import query_instance_state
 from . import cluster, machine, redis_queries, service, startup
 from .redis_queries import Connection
 from .spec import RedisServer
@@ -83,6 +85,9 @@ class DeploymentView:
     health: list[Finding] = field(default_factory=list)
     # {endpoint: error} for the instances and Sentinels that did not respond.
     unreachable: dict[str, str] = field(default_factory=dict)
+    # The host that follows an external primary, or "", and its link as seen from this host.
+    follower: str = ""
+    following: Following | None = None
 
 
 @dataclass(frozen=True)
@@ -164,9 +169,19 @@ def check_deployment(server: RedisServer) -> DeploymentView:
     login = server.password, server.sentinel_passwords
     spec = HealthSpec(server.host, server.addresses, server.port, *login, server.deployment)
     state = query_state(spec)
+    follower = next((node for node in spec.members.nodes if state.nodes[node.endpoint].source), None)
+    following = None
+    if follower and follower.host == server.host and server.source:
+        found = source.query_state(server.source)
+        following = source.describe_link(server.source, found, query_instance_state(spec.local, [server.password]))
     unreachable = {endpoint: each.error for endpoint, each in state.nodes.items() if not each.is_reachable}
     unreachable |= {endpoint: each.error for endpoint, each in state.sentinels.items() if not each.is_reachable}
-    return DeploymentView(find_problems(spec.members, state), unreachable)
+    return DeploymentView(
+        health=find_problems(spec.members, state),
+        unreachable=unreachable,
+        follower=follower.host if follower else "",
+        following=following,
+    )
 
 
 def _parse_with_temporary_server(text: str, module_lines: str) -> tuple[dict[str, str], Finding | None]:

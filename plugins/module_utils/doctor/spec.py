@@ -10,6 +10,7 @@ from ..citus.spec import Node
 from ..etcd.spec import Peer
 from ..host.certificate import Certificate
 from ..host.records import NO_LOG, OPAQUE, FilePath, Secret
+from ..redis.source_spec import Source
 from ..redis.topology import Deployment
 from .proxies import ProxySpec
 
@@ -37,6 +38,7 @@ class RedisServer(Server):
     directory: FilePath
     certificates: list[FilePath] = field(default_factory=list)
     module_lines: str = ""
+    source: Annotated[Source, OPAQUE] | None = None
     # None for a standalone instance.
     deployment: Annotated[Deployment, OPAQUE] | None = None
     sentinel_passwords: Annotated[list[str], NO_LOG] = field(default_factory=list)

@@ -18,7 +18,7 @@ REDIS = (
 # `sentinel` directives in sentinel.conf. In auth-pass, the monitor name precedes the value.
 SENTINEL = ("auth-pass", "sentinel-pass")
 # Suffixes of secret inventory variables. Receivers, routes, backup settings and users can contain credentials.
-VARIABLES = ("_password", "_passphrase", "_ca_key", "_receivers", "_route", "_backup", "_users")
+VARIABLES = ("_password", "_passphrase", "_ca_key", "_receivers", "_route", "_backup", "_users", "_external_primary")
 # Words that can precede a secret in a log. Servers echo invalid configuration lines.
 _WORDS = (*REDIS, *SENTINEL, "AUTH", r"PASSWORD(?=\s+')")
 _IN_LOG = re.compile(rf"\b({'|'.join(_WORDS)})(\s+).*", re.IGNORECASE)

@@ -116,7 +116,8 @@ def check_sentinels(deployment: Deployment, seen: View) -> list[Finding]:
 
     The states in `seen.sentinels` must include `quorum_error`.
     """
-    if not seen.sentinels:
+    # The Sentinels do not monitor a deployment that follows an external primary.
+    if not seen.sentinels or any(state.source for state in seen.nodes.values()):
         return []
     hosts = {each.endpoint: each.host for each in deployment.sentinels}
     errors = {endpoint: _explain_no_quorum(deployment, state) for endpoint, state in seen.sentinels.items()}

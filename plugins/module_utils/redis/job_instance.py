@@ -40,7 +40,11 @@ def select_job_instance(
     * in_sync: a function that logs in to a node and returns whether it is a synchronized replica
     """
     others = sorted((node for node in nodes if node.host != me), key=lambda each: each.host)
-    if replication.is_primary:
+    # The follower of an external primary is the primary of the other members.
+    is_follower = replication.get_int("slave_priority", 1) == 0 and any(
+        node.endpoint == each.endpoint for node in others for each in replication.replicas
+    )
+    if replication.is_primary or is_follower:
         return _decide_whether_primary_is_scanned(replication, me, others, in_sync)
     if not replication.is_synchronized:
         return Selection(False, "replica", f"{me} is disconnected from its primary or still loading its data")

@@ -26,6 +26,9 @@ TIMEOUT = 2
 MAX_LAG_BYTES = 1 << 20
 # The address that the start guard announces while it downloads the data of a temporarily promoted replica.
 DOWNLOAD_ADDRESS = "cistern-start-guard"
+# The port that a member announces to an external primary. Nothing listens there, so that primary's Sentinels can
+# neither promote nor reconfigure the member. They remember its endpoint, also after a promotion.
+FOLLOWER_PORT = 1
 SYNC_REMEDY = (
     "See the logs of the primary and the replica. If the full synchronization keeps restarting, raise "
     "client-output-buffer-limit for replicas."
@@ -97,6 +100,8 @@ class NodeState:
     role: Literal["primary", "replica"] | None = None
     # The endpoint of a replica's primary.
     upstream: str | None = None
+    # The endpoint of the external primary that it follows; see read_node_state().
+    source: str | None = None
     is_link_up: bool = False
     is_syncing: bool = False
     is_loading: bool = False
@@ -212,9 +217,27 @@ def query_deployment_state(
 
 def query_instance_state(node: Node, passwords: Sequence[str]) -> NodeState:
     try:
-        return parse_node_state(connection.connect_remote(node.address, node.port, passwords, TIMEOUT).info())
+        return read_node_state(connection.connect_remote(node.address, node.port, passwords, TIMEOUT))
     except connection.ERRORS as error:
         return NodeState.unreachable(error)
+
+
+def read_node_state(client: Client, info: Info | None = None) -> NodeState:
+    """Return an instance's state within its deployment, where the follower of an external primary is the primary."""
+    state = parse_node_state(info or client.info())
+    may_follow = state.is_replica and state.priority == 0
+    if may_follow and str(FOLLOWER_PORT) in client.execute_command("CONFIG", "GET", "replica-announce-port"):
+        return dataclasses.replace(state, role="primary", upstream=None, source=state.upstream)
+    return state
+
+
+def explain_following(name: str) -> Finding:
+    """Return the refusal of an operation that needs a writable primary."""
+    return Finding(
+        "REDIS_SOURCE_NOT_PROMOTED",
+        f"this operation is not possible while {name} follows an external primary",
+        "Run cistern.core.redis_promote first",
+    )
 
 
 def parse_node_state(info: Info) -> NodeState:
@@ -271,8 +294,8 @@ def list_replicas_or_sentinels(
 
 
 def parse_member_flags(members: Iterable[Mapping[str, str]]) -> dict[str, list[str]]:
-    """Omit port 0: Sentinel lists a client that has downloaded a snapshot as a replica, but can never promote it."""
-    found = (each for each in members if int(each["port"]))
+    """Omit snapshot downloads (port 0) and followers: Sentinel lists them as replicas, but can never promote them."""
+    found = (each for each in members if int(each["port"]) > FOLLOWER_PORT)
     return {normalize_endpoint(each["ip"], each["port"]): each["flags"].split(",") for each in found}
 
 
@@ -360,6 +383,7 @@ def _determine_primary_from_instances(deployment: Deployment, seen: View) -> Dec
     upstreams = {state.upstream for state in nodes.values() if state.is_replica}
     primaries = [endpoint for endpoint, state in nodes.items() if state.is_primary]
     followed = [endpoint for endpoint in primaries if endpoint in upstreams or nodes[endpoint].replicas]
+    followed = followed or [endpoint for endpoint in primaries if nodes[endpoint].source]
     if len(followed) > 1:
         hosts = [deployment.hosts[endpoint] for endpoint in sorted(followed)]
         split_brain = Finding(

@@ -89,6 +89,11 @@ class Doctor(Client):
     def _describe_instance(self, instance: Instance) -> RedisServer:
         deployment = self.deployments[instance.deployment]
         certificate = f"{tls.DIRECTORY}/{deployment.name}/{instance.service_name}.crt"
+        source = None
+        if instance.external_primary:
+            from ..redis import following  # Few inventories need it.
+
+            source = following.describe_source(instance, instance.external_primary, deployment.has_tls)
         return RedisServer(
             unit=instance.unit,
             log=instance.log_file,
@@ -99,6 +104,7 @@ class Doctor(Client):
             host=instance.name,
             directory=instance.data_dir,
             certificates=[certificate, certificates.get_ca_path(deployment.name)] if deployment.has_tls else [],
+            source=source,
             module_lines=instance.module_lines,
             deployment=deployment.for_module() if deployment.traits.linked else None,
             sentinel_passwords=users.list_sentinel_passwords(self.inventory, deployment, self.deployments.values()),

@@ -8,12 +8,14 @@ from typing import TypeVar
 
 from ansible.errors import AnsibleError
 
+from ...module_utils.host.endpoint import convert_to_connect_address
 from ...module_utils.host.files import File
 from ...module_utils.host.findings import Finding
 from ...module_utils.redis import acl, topology
 from ...module_utils.redis.inspection.spec import RedisObservation
 from ...module_utils.redis.rotation.spec import RotationResult
 from ...module_utils.redis.sentinel.results import SentinelResult
+from ...module_utils.redis.source_spec import Source
 from ...module_utils.units.spec import UnitsSpec
 from ..app_env.delivery import check_env_files_are_deployed
 from ..common.hostvars import HostVariables
@@ -53,6 +55,14 @@ class Switchover:
     host: str
     password: str
     sentinel_passwords: list[str]
+
+
+@dataclass(frozen=True)
+class Promotion:
+    """Options of the module redis_promote."""
+
+    deployment: topology.Deployment
+    source: Source | None
 
 
 @dataclass(frozen=True)
@@ -243,6 +253,15 @@ def describe_switchover(variables: HostVariables) -> Switchover:
     return Switchover(name, spec.Instance(host.inventory[name]).password, host.get_sentinel_passwords(deployment))
 
 
+def describe_promotion(variables: HostVariables) -> Promotion:
+    model = RedisInstance(variables)
+    deployment = model.deployment.for_module()
+    if not model.mode.linked:
+        local = topology.Node(host=model.host, address=convert_to_connect_address(model.spec.bind[0]), port=model.port)
+        deployment = replace(deployment, nodes=[local])
+    return Promotion(deployment=deployment, source=model.external_primary)
+
+
 def has_failed_upgrade(variables: HostVariables) -> bool:
     """Whether this run upgrades the deployment of this host's instance, and another of its hosts has failed."""
     instance = RedisInstance(variables)
@@ -375,6 +394,7 @@ SPECS: dict[str, Callable[[HostVariables], object]] = {
     "restore_errors": _bind(Backup, Backup.validate_restore_request),
     "drill_errors": _bind(Backup, Backup.validate_restore_test_request),
     "switchover": describe_switchover,
+    "promotion": describe_promotion,
     "upgrade_failed": has_failed_upgrade,
     "upgrade_progress": describe_upgrade_progress,
     "removal": plan_removal,

@@ -14,7 +14,7 @@ from ...module_utils.host.facts import Facts
 from ...module_utils.host.files import File
 from ...module_utils.host.findings import strip_code
 from ...module_utils.host.repositories import Source
-from ...module_utils.redis import acl, flavors, modes, topology
+from ...module_utils.redis import acl, flavors, modes, source_spec, topology
 from ...module_utils.redis.cluster.spec import ClusterSpec
 from ...module_utils.redis.inspection.spec import RedisObservation
 from ...module_utils.redis.instance.results import ConfigResult, InstanceReport
@@ -497,6 +497,24 @@ class RedisInstance(RedisHost):
         # The tasks read this again after another member has failed in one of them.
         return dataclasses.replace(tasks, is_needed=tasks.is_needed and not self.is_halted)
 
+    # The external primary. Few inventories have one, so its code is imported lazily.
+
+    @property
+    def external_primary(self) -> source_spec.Source | None:
+        if not (external := self.spec.external_primary):
+            return None
+        from ..redis import following
+
+        return following.describe_source(self.spec, external, self.has_tls)
+
+    @property
+    def follower_files(self) -> list[File]:
+        if not (external := self.spec.external_primary) or not external.ca_certificate:
+            return []
+        from ..redis import following
+
+        return [following.describe_ca_bundle(self.spec, external, self.tls_files[0].content or "")]
+
     # Users
 
     @property
@@ -579,7 +597,7 @@ class RedisInstance(RedisHost):
             files += [build_file_spec("/var/lib/cistern-start-guard", "0750", self.flavor.name)]
             files += build_python_package_file_specs("/usr/local/lib/cistern_start_guard", "redis/start_guard")
         files += [self.config_directory, build_file_spec(self.spec.data_dir, "0750", self.flavor.name)]
-        files += [*self.list_service_files(), *self.tls_files]
+        files += [*self.list_service_files(), *self.tls_files, *self.follower_files]
         if self.has_custom_log:
             files += [build_file_spec(os.path.dirname(self.spec.log_file), "2750", self.flavor.name, "adm")]
         if self.machine.is_owner:
@@ -633,6 +651,7 @@ class RedisInstance(RedisHost):
             password=self.spec.password,
             certificate=self.certificate,
             users=self.users,
+            source=self.external_primary,
             default_user=self.spec.default_user,
             remove_users=users.list_users_to_remove(self.spec),
             deployment=self.deployment.for_module(self.node.endpoint) if self.mode.linked else None,

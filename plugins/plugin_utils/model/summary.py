@@ -84,8 +84,10 @@ def _format_redis_summary(inventory: Inventory, deployment: Deployment, problems
         if each.version
     }
     unknown = [host for host in hosts if host not in {*primaries, *replicas}]
+    following = "".join(_format_following(inventory, host, observed.get(host)) for host in primaries)
     fields = {
-        "Primary": ", ".join(primaries) or "unknown",
+        "Follows": following,
+        "Follower" if following else "Primary": ", ".join(primaries) or "unknown",
         "Replicas": ", ".join(replicas) or ("" if unknown else "none"),
         "Not inspected": ", ".join(unknown),
         "Sentinels": ", ".join(f"{each.address}:{each.port}" for each in deployment.sentinels),
@@ -98,6 +100,14 @@ def _format_redis_summary(inventory: Inventory, deployment: Deployment, problems
     failed = [host for host in hosts if any(status and status.failed for status in statuses[host])]
     health = _format_health(inventory, problems, {f"deployment {deployment.name}", *hosts}, observed.values(), failed)
     return _format_section(f"Redis deployment {deployment.name} ({deployment.traits.name}): {health}", fields)
+
+
+def _format_following(inventory: Inventory, host: str, observed: RedisObservation | None) -> str:
+    """Return the external primary that a host follows and its latest lag, or ""."""
+    registers = (Register.REDIS_CONNECTIONS_VERIFIED, Register.REDIS_RESTARTED, Register.REDIS_CONFIGURED)
+    views = [found.health for each in registers if (found := inventory.results.get(each, ConfigResult, host))]
+    views += [observed.instance.health] if observed and observed.instance else []
+    return next((str(each.following or "") for each in views if each), "")
 
 
 def _format_redis_cli(inventory: Inventory, deployment: Deployment, host: str) -> str:

@@ -139,12 +139,14 @@ class Check:
 
     def _validate_operation(self) -> Iterator[Finding]:
         operation, target, before = self.request.operation, self.request.target, self.removal.before
-        if self._is_targeted or operation == "redis_upgrade":
+        if self._is_targeted or operation in ("redis_upgrade", "redis_promote"):
             allowed = modes.SHARDED if operation == "redis_rebalance" else None
             for each in self._removed or [target]:
                 yield from target_checks.validate_target_deployment(each, before, operation == "redis_remove", allowed)
         if operation == "redis_upgrade":
             yield from upgrade.validate_upgrade_request(self._declared, target)
+        if operation == "redis_promote" and target in self.spec.deployments:
+            yield from target_checks.validate_promotion(self.spec.deployments[target], self._playing)
         if operation == "redis_rotate_scope":
             uses = {
                 host: [each.deployment, *(one.deployment for one in proxies.read_proxy(self.inventory[host]).listeners)]
@@ -168,10 +170,15 @@ class Check:
             yield from tls.describe_unfinished_migration(self.spec.deployments[name], each.tls, each.clients, observed)
         yield from tls_checks.check_ca_change_includes_all_hosts(self.deployments, observed, request.excluded)
         yield from tls_checks.check_controller_has_cas(self.spec, self.deployments, self._latest)
-        if request.operation in ("", "redis_restart", "redis_upgrade"):
+        if request.operation in ("", "redis_promote", "redis_restart", "redis_upgrade"):
             yield from dependents.find_broken_dependents(self.spec, self.deployments, observed, self._play)
         if request.operation == "redis_rotate":
             yield from user_checks.find_unchecked_rules(observed)
+        for one in self.spec.deployments.values():
+            if one.first.external_primary:
+                from . import following  # Few inventories need it.
+
+                yield from following.validate_against_hosts(one, observed, request.operation)
         restarted = request.target if request.operation == "redis_restart" else ""
         yield from rollout.find_unsafe_changes(self.spec, self.deployments, observed, request.excluded, restarted)
 
@@ -238,7 +245,7 @@ class Check:
     @cached_property
     def _scope(self) -> Collection[str]:
         """The hosts that this run may change."""
-        if self.request.operation == "redis_upgrade":
+        if self.request.operation in ("redis_upgrade", "redis_promote"):
             return host_selection.select_hosts_to_upgrade(self._declared, self.deployments, self.request.target)
         return self._declared.hosts
 

@@ -21,7 +21,7 @@ DEPLOYMENT_VARIABLES = (
     *("redis_mode", "redis_password", "redis_initial_primary", "redis_sentinel_quorum", "redis_sentinel_config"),
     *("redis_cluster_replicas", "redis_cluster_rebalance", "redis_users", "redis_users_policy"),
     *("redis_tls", "redis_tls_clients", "redis_ca_dir", "redis_default_user", "redis_sentinel_master_name"),
-    *("redis_ca_certificate", "redis_ca_key"),
+    *("redis_ca_certificate", "redis_ca_key", "redis_external_primary"),
 )
 # Redis 7.4 introduced RDB format 12. Valkey reads the formats of Redis up to 11 (RDB_VERSION in src/rdb.h).
 LAST_COMPATIBLE_REDIS = (7, 2)
@@ -35,6 +35,10 @@ def validate_deployments(spec: Spec, deployments: Deployments) -> Iterator[Findi
 
 
 def _validate_deployment(spec: DeploymentSpec, deployment: Deployment) -> Iterator[Finding]:
+    if any(each.external_primary for each in spec.instances):
+        from . import following  # Few inventories need it.
+
+        yield from following.validate_variable(spec, deployment)
     if not spec.mode.linked:
         # An invalid redis_mode is reported separately.
         is_valid = not any("redis_mode" in each.declared.broken for each in spec.instances)

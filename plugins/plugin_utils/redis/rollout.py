@@ -179,6 +179,9 @@ class _Rollout:
         state, result = self.instances.get(self.primary), self.observed.get(self.primary)
         if not state or not result or not state.running or not self.peers or len(self.nodes) == 1:
             return
+        health = self.reports[self.primary].health
+        if self.reports[self.primary].new_source or (health and health.following):
+            return  # The follower of an external primary restarts in place.
         own, is_forced = spec.instances[self.primary], restarted == self.name
         is_pending = state.restarts or (
             own.version and packages.list_packages_to_install([own.flavor.server], result.facts.packages, own.version)

@@ -216,6 +216,7 @@ def describe_monitor(deployment: Deployment, first: Instance) -> MonitoredDeploy
         auth_pass=users.get_peer_password(first, users.SENTINEL),
         password=first.password,
         initial=deployment.initial or "",
+        has_external_primary=first.external_primary is not None,
         nodes=deployment.nodes,
         sentinels=deployment.sentinels,
         settings={name: str(value) for name, value in options.items() if value is not None},

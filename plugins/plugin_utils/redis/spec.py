@@ -79,6 +79,17 @@ class Backup:
     verify: str
 
 
+@dataclass(frozen=True)
+class ExternalPrimary:
+    """The variable redis_external_primary."""
+
+    host: str
+    port: int
+    user: str
+    password: str = field(repr=False)
+    ca_certificate: str
+
+
 def _load_keys(record_type: type[T], declared: Variables, variable: str) -> T:
     """Return a mapping as a record. A missing or invalid key has the default of the argument specification."""
     data = {}
@@ -101,6 +112,10 @@ def parse_user(entry: Unchecked) -> User | None:
 def parse_backup(declared: Variables) -> Backup | None:
     """Return a value of redis_backup, or None if it is empty."""
     return _load_keys(Backup, declared, "redis_backup") if declared else None
+
+
+def _parse_external_primary(declared: Variables) -> ExternalPrimary | None:
+    return _load_keys(ExternalPrimary, declared, "redis_external_primary") if declared else None
 
 
 def _parse_users(entries: Iterable[Unchecked]) -> list[User]:
@@ -275,6 +290,7 @@ class Instance(Host):
 
     # These apply to the whole deployment. DeploymentSpec resolves the empty values.
     initial_primary = _variable("redis_initial_primary", str)
+    external_primary = _variable("redis_external_primary", _parse_external_primary)
     sentinel_master_name = _variable("redis_sentinel_master_name", str)
     sentinel_quorum = _variable("redis_sentinel_quorum", int)
     sentinel_config = _variable("redis_sentinel_config", _parse_directives)

@@ -7,6 +7,7 @@ from collections.abc import Collection, Iterator, Mapping
 from ...module_utils.host.findings import Finding
 from ..common.affected_hosts import select_affected_hosts
 from .deployments import Deployments, Removal, list_sentinels, select_linked
+from .spec import DeploymentSpec
 
 
 def validate_target_deployment(
@@ -28,6 +29,15 @@ def validate_target_deployment(
     elif known.count(value) > 1 and len(deployments[value].nodes) > 1:
         problem = f"{value} is both a deployment and one of its hosts"
         yield Finding("REDIS_TARGET_AMBIGUOUS", problem, "Rename the host in the inventory", "cistern_target")
+
+
+def validate_promotion(spec: DeploymentSpec, playing: Collection[str]) -> Iterator[Finding]:
+    if not spec.first.external_primary:
+        problem = f"{spec.name} has no redis_external_primary"
+        yield Finding("PROMOTION_NOT_FOLLOWING", problem, "To promote a replica, use cistern.core.redis_failover")
+    if missing := [host for host in spec.hosts if host not in playing]:
+        problem = f"This run would promote {spec.name}, but excludes its hosts {', '.join(missing)}"
+        yield Finding("REDIS_SOURCE_MEMBER_MISSING", problem, "Remove --limit, or include these hosts")
 
 
 def validate_uninstall(removal: Removal, playing: Collection[str]) -> Iterator[Finding]:

@@ -10,6 +10,7 @@ redis_port: 6379
 redis_address: "{{ ansible_host | default(inventory_hostname) }}"
 redis_announce_port: 0
 redis_bind: "{{ ['127.0.0.1'] + ([redis_address] if redis_mode != 'standalone' else []) }}"
+redis_external_primary: {}
 redis_initial_primary: ''
 
 # -- Paths

@@ -36,6 +36,32 @@ argument_specs:
           - Empty means the first host of the deployment. If only one host has data, that host becomes the primary instead.
         type: str
         default: ''
+      redis_external_primary:
+        description:
+          - A Redis outside the inventory that the deployment replicates, read-only, until C(cistern.core.redis_promote) runs. Not for cluster mode.
+          - After the promotion it has no effect.
+        type: dict
+        default: {}
+        options:
+          host:
+            description: Its IP address or DNS name.
+            type: str
+          port:
+            description: Its port.
+            type: int
+            default: 6379
+          user:
+            description: The ACL user to log in as. Empty means C(default).
+            type: str
+            default: ''
+          password:
+            description: The password of that user, if it has one.
+            type: str
+            default: ''
+          ca_certificate:
+            description: The CA of its certificate, as PEM text. Enables TLS on the link, and requires O(redis_tls=required).
+            type: str
+            default: ''
       redis_instance:
         description:
           - Name of the instance, needed only when a machine runs more than one.
@@ -546,6 +572,16 @@ argument_specs:
         description: The inventory host to promote. Empty selects the best replica. Required for a cluster.
         type: str
         default: ''
+  promote:
+    short_description: Promote a deployment that follows an external primary
+    description:
+      - Stops the writes on the external primary, makes the deployment writable, and enables failover.
+      - Used by C(cistern.core.redis_promote).
+    options:
+      cistern_target:
+        description: The deployment to promote.
+        type: str
+        required: true
   adopt:
     short_description: Write an inventory for existing servers
     description:

@@ -106,7 +106,7 @@ def _query_instance(spec: HealthSpec, node: Node) -> _Reply:
                 from ..cluster.observe import query_cluster_state_from_node
 
                 view = query_cluster_state_from_node(client, info)
-            return _Reply(topology.parse_node_state(info), primary, view, work=info.sync_work or info.save_work)
+            return _Reply(topology.read_node_state(client, info), primary, view, work=info.sync_work or info.save_work)
     except connection.ERRORS as error:
         return _Reply(NodeState.unreachable(error))
 

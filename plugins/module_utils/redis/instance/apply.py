@@ -19,7 +19,7 @@ from ..restarts import REQUESTED
 from . import checks, health, persistence, rollback, steps, write_protection
 from .conf import adapt_to_host
 from .drift import list_operator_warnings
-from .observe import read_instance_state
+from .observe import FAILOVER_WAIT_SECONDS, read_instance_state
 from .plan import plan_instance_changes, select_restart_steps
 from .results import ConfigResult
 from .setting_risks import warn_of_evictions
@@ -50,6 +50,10 @@ def run_phase(
     RuntimeError, rollback.StartFailed or FailedWithResult.
     """
     spec = adapt_to_host(spec)
+    if spec.source and spec.phase != "revert":
+        from .following import resolve_role  # Few hosts need it.
+
+        spec = resolve_role(spec, FAILOVER_WAIT_SECONDS)
     if spec.phase in ("join", "verify"):
         return _wait_for_replication(spec, check_mode)
     if spec.phase == "revert":
@@ -192,6 +196,9 @@ def _apply(planned: list[InstanceStep], instance: Instance) -> None:
             state = read_instance_state(spec, link)
             _apply(select_restart_steps(_plan(spec, state).steps, spec), Instance(spec, state, link))
             return
+    found = instance.state.source
+    if spec.source and found and (not found.problem or instance.state.followed != spec.source.endpoint):
+        wait_for_replica_link(instance)
     if spec.phase == "restart":
         _wait_after_restart(instance)
 
@@ -250,7 +257,8 @@ def _wait_for_replication(spec: InstanceSpec, check_mode: bool) -> ConfigResult:
     link = Link()
     state = read_instance_state(spec, link)
     if link.client and not check_mode:
-        wait_for_replica_link(Instance(spec, state, link))
+        if not spec.source:  # The external primary may be down.
+            wait_for_replica_link(Instance(spec, state, link))
         if spec.phase == "verify":
             connection_checks.verify_connections(checks.list_connections_to_test(spec, state, spec.hosts_in_play))
             state = read_instance_state(spec, link)
@@ -288,7 +296,7 @@ def _wait_until_replicas_in_sync(instance: Instance, seconds: float) -> None:
         return
 
     def query_members() -> topology.View:
-        own = topology.parse_node_state(instance.link.client.info()) if instance.link.client else None
+        own = topology.read_node_state(instance.link.client) if instance.link.client else None
         return topology.query_deployment_state(deployment, passwords, instance.spec.sentinel_passwords, own)
 
     _view, decision = topology.wait_for_primary(query_members, deployment)

@@ -51,6 +51,8 @@ def list_connections_to_test(spec: InstanceSpec, state: InstanceState, hosts: Co
         if user.path
         for address in map(convert_to_connect_address, spec.addresses[:1])
     ]
+    if spec.source:  # Its masterauth is that of the external primary.
+        return local
     # Any peer may become the primary.
     peers = connection_checks.select_peers(spec.deployment.nodes, spec.deployment.me, hosts) if spec.deployment else []
     user = running.get("masteruser") or running.get("primaryuser") or ""

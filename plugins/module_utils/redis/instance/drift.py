@@ -39,7 +39,10 @@ def detect_instance_drift(spec: InstanceSpec) -> InstanceReport:
     report = InstanceReport(baseline_overrides=overrides)
     try:
         # Only the phases that make changes wait for a failover to finish.
-        state = observe.read_instance_state(spec, connection.Link(), seconds=0)
+        if spec.source:
+            spec, state, report = _observe_with_source(spec, report)
+        else:
+            state = observe.read_instance_state(spec, connection.Link(), seconds=0)
         report = replace(report, stopped=_summarize_stopped(spec, state), candidate=_summarize_candidate(spec, state))
         planned = plan_instance_changes(spec, state)
         safety.refuse_unconfirmed_risks(planned, spec, state, spec.confirm)
@@ -60,6 +63,22 @@ def detect_instance_drift(spec: InstanceSpec) -> InstanceReport:
             certificate=certificate.observe_certificate(spec.certificate),
         )
     return replace(report, errors=errors)
+
+
+def _observe_with_source(
+    spec: InstanceSpec, report: InstanceReport
+) -> tuple[InstanceSpec, InstanceState, InstanceReport]:
+    from . import following  # Few hosts need it.
+
+    spec = following.resolve_role(spec, seconds=0)
+    state = observe.read_instance_state(spec, connection.Link(), seconds=0)
+    report = replace(
+        report,
+        new_source=state.source if spec.source and state.followed != spec.source.endpoint else None,
+        is_promoted=following.has_promotion_record(spec),
+        modules=following.list_modules(state),
+    )
+    return spec, state, report
 
 
 def _complete_report(
@@ -145,11 +164,12 @@ def _summarize_rollout(spec: InstanceSpec, state: InstanceState, planned: list[I
         return None
     becomes_replica = any(isinstance(step, steps.AttachReplica) for step in planned)
     immutable = spec.list_immutable_directives(state.running_version)
+    port = settings.get("replica-announce-port")
     return RolloutState(
         running=bool(own),
         is_primary=own.is_primary and not becomes_replica if own else state.replicaof == "",
         is_unused=bool(own and not own.keys and not own.replicas),
-        announced=(settings.get("replica-announce-ip"), settings.get("replica-announce-port")),
+        announced=(settings.get("replica-announce-ip"), None if port == str(topology.FOLLOWER_PORT) else port),
         restarts=any(isinstance(step, steps.PendingRestart) for step in planned),
         listens_after_restart=replication.needs_restart_to_rebind(immutable, state),
         wanted_priority=int(state.wanted["replica-priority"]),

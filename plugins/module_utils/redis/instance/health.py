@@ -22,7 +22,13 @@ def check_instance(spec: InstanceSpec, state: InstanceState) -> InstanceHealth:
     if state.version and state.running is None:
         own.append(Finding("UNIT_NOT_RUNNING", f"{spec.unit} is not running", values={"unit": spec.unit}).as_warning())
     own += find_persistence_problems(state.persistence_errors) + find_open_addresses_problems(state.open_addresses)
-    return InstanceHealth(own, _check_deployment(spec.deployment, state) if spec.deployment else [])
+    if state.following and not state.following.is_link_up:
+        problem = f"the link to the external primary {state.following.source} is down, so the data is becoming stale"
+        own.append(Finding("REDIS_SOURCE_LINK_DOWN", problem, "See the logs of both servers").as_warning())
+    if state.following and state.source and state.source.problem:
+        own.append(state.source.problem.as_warning())
+    shared = _check_deployment(spec.deployment, state) if spec.deployment else []
+    return InstanceHealth(instance=own, deployment=shared, following=state.following)
 
 
 def select_persistence_errors(info: Info) -> dict[str, str]:
@@ -71,7 +77,8 @@ def _check_deployment(deployment: Deployment, state: InstanceState) -> list[Find
 
 def _find_unknown_replicas(deployment: Deployment, primary: topology.NodeState | None) -> list[Finding]:
     """Warn of surplus replicas, such as a removed machine that has returned. A backup job announces port 0."""
-    listening = [endpoint for endpoint in primary.replicas if not endpoint.endswith(" 0")] if primary else []
+    ignored = (" 0", f" {topology.FOLLOWER_PORT}")
+    listening = [endpoint for endpoint in primary.replicas if not endpoint.endswith(ignored)] if primary else []
     return [
         Finding(
             "REDIS_REPLICA_NOT_IN_INVENTORY",

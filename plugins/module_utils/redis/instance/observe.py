@@ -10,7 +10,19 @@ from dataclasses import replace
 from ...host import certificate, files, kernel, systemd, versions, wait
 from ...host.errors import ConfigRejected, LosesData, Refused
 from ...host.findings import Finding
-from .. import acl, configuration, connection, data_files, flavors, modes, runtime, temporary_server, tls, topology
+from .. import (
+    acl,
+    configuration,
+    connection,
+    data_files,
+    data_sets,
+    flavors,
+    modes,
+    runtime,
+    temporary_server,
+    tls,
+    topology,
+)
 from ..connection import Client, Link
 from ..topology import Deployment, NodeState, View
 from . import health, persistence
@@ -43,13 +55,14 @@ def read_instance_state(spec: InstanceSpec, link: Link, seconds: float = FAILOVE
     )
     if not flavors.is_redis_installed():
         _validate_include_and_acl_files(spec)
-        return state
+        return _add_source(spec, state, None)
     renamed = find_renamed_commands(spec.conf.path, state.get_text(spec.conf.path))
     state = _add_acl_file(spec, _add_config_files(spec, state, has_renamed_commands=bool(renamed)))
     if state.unit.active in ("active", "reloading"):
         with fail_on_renamed_commands(spec.unit, renamed, link):
             state = _add_running_server(spec, state, link)
     state = _add_data_files(spec, _add_acl_users(spec, state, link.client))
+    state = _add_source(spec, state, link.client)
     if not spec.deployment:
         return state
     # Import lazily: other hosts would compile these files for nothing.
@@ -313,6 +326,27 @@ def _add_default_user(spec: InstanceSpec, state: InstanceState, client: Client, 
 # -- The deployment
 
 
+def _add_source(spec: InstanceSpec, state: InstanceState, client: Client | None) -> InstanceState:
+    """Add the external primary that the instance follows now, and the one that it is to follow."""
+    port = str(topology.FOLLOWER_PORT)
+    if (state.on_disk or {}).get("replica-announce-port") == port and state.replicaof:
+        state = replace(state, replicaof="", followed=None if client else state.replicaof)
+    if client and (state.running or {}).get("replica-announce-port") == port:
+        state = replace(state, followed=topology.read_node_state(client).source)
+    if not spec.source:
+        return state
+    from .. import source  # Few hosts need it.
+
+    found = source.query_state(spec.source)
+    own = topology.read_node_state(client) if client else None
+    return replace(
+        state,
+        source=found,
+        followed_data=data_sets.build_from_server_state(own) if own else None,
+        following=source.describe_link(spec.source, found, own) if own and own.source else None,
+    )
+
+
 def _add_cluster_node(
     spec: InstanceSpec, deployment: Deployment, state: InstanceState, client: Client
 ) -> InstanceState:
@@ -346,7 +380,7 @@ def _add_other_members(
 
     def query_members() -> View:
         nonlocal own
-        own = topology.parse_node_state(client.info()) if client else None
+        own = topology.read_node_state(client) if client else None
         return topology.query_deployment_state(deployment, state.passwords, spec.sentinel_passwords, own)
 
     view, decision = topology.wait_for_primary(query_members, deployment, seconds)

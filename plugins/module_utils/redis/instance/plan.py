@@ -6,7 +6,7 @@ import dataclasses
 
 from ...host import files, kernel
 from ...host.steps import EnableUnit, ReloadSystemd
-from .. import acl, certificates, configuration, data_files, restarts
+from .. import acl, certificates, configuration, data_files, restarts, topology
 from ..restarts import RestartReason
 from . import access, replication, steps
 from .persistence import needs_aof_rewrite
@@ -28,8 +28,14 @@ def plan_instance_changes(spec: InstanceSpec, state: InstanceState) -> list[Inst
     planned += certificates.plan_renewals(spec.certificate, state.certificate_renewal, state.client_certificate_renewal)
     write = _plan_config_file(spec, state)
     if state.running is None:
-        return planned + _plan_start(spec, state, write) + _plan_unused_data_files(state)
-    return planned + _plan_live_changes(spec, state, state.running, write)
+        planned += _plan_start(spec, state, write) + _plan_unused_data_files(state)
+    else:
+        planned += _plan_live_changes(spec, state, state.running, write)
+    if spec.source or state.followed:
+        from .following import adapt_plan  # Few hosts need it.
+
+        return adapt_plan(spec, state, planned)
+    return planned
 
 
 def _plan_kernel_settings(spec: InstanceSpec, state: InstanceState) -> list[InstanceStep]:
@@ -59,13 +65,20 @@ def _plan_config_file(spec: InstanceSpec, state: InstanceState) -> steps.WriteCo
     """Return the step that writes redis.conf, if it differs. Files are compared by their parsed settings."""
     without_text = dataclasses.replace(spec.conf, content=None, secret_content=None)
     primary = replication.select_primary_to_replicate(spec, state)
+    configured = state.replicaof
+    if spec.source:
+        primary = spec.source.endpoint
+        configured = configuration.get_replicaof(state.get_text(spec.conf.path))
+    elif primary is None and (state.on_disk or {}).get("replica-announce-port") == str(topology.FOLLOWER_PORT):
+        # A former follower must not return to the external primary at its next start.
+        primary = ""
     differs = (
         files.list_differences(without_text, state.files.get(spec.conf.path))
         or state.on_disk is None
         or diff_settings(state.wanted, state.on_disk, spec.aliases)
         or state.has_conflicting_users
         or _lacks_supervised(spec, state)
-        or (primary is not None and primary != state.replicaof)
+        or (primary is not None and primary != configured)
     )
     return steps.WriteConfig(spec.conf.path, primary) if differs else None
 

@@ -52,7 +52,7 @@ def _is_empty_standalone_server(state: InstanceState) -> bool:
 def needs_switchover(spec: InstanceSpec, state: InstanceState) -> bool:
     """Whether the instance is a primary that must be switched over before a restart."""
     deployment, own = spec.deployment, state.replication
-    if not deployment or not own or not own.is_primary:
+    if not deployment or not own or not own.is_primary or own.source:
         return False
     mode = deployment.traits
     # In a cluster, some primaries may have no replica.

@@ -203,7 +203,8 @@ def _summarize_peer_data(state: InstanceState, endpoint: str | None) -> DataSet 
 
 
 def _summarize_data_of_replicas(spec: InstanceSpec, state: InstanceState) -> dict[str, DataSet]:
-    if not spec.deployment or not state.view:
+    # A follower gets its data from the external primary. The step FollowSource assesses that.
+    if not spec.deployment or not state.view or spec.source:
         return {}
     return {
         host: data

@@ -11,6 +11,7 @@ from ...host.findings import Finding
 from ..cluster.state import NodeView
 from ..data_sets import DataSet
 from ..restarts import RestartReason
+from ..source_spec import Following, SourceState
 
 
 @dataclass(frozen=True)
@@ -19,6 +20,8 @@ class InstanceHealth:
 
     instance: list[Finding] = field(default_factory=list)
     deployment: list[Finding] = field(default_factory=list)
+    # None unless the instance follows an external primary.
+    following: Following | None = None
 
 
 @dataclass(frozen=True)
@@ -107,6 +110,11 @@ class InstanceReport:
     rollout: RolloutState | None = None
     candidate: PrimaryCandidate | None = None
     stopped: StoppedInstance | None = None
+    # With an external primary: its state if this member is about to follow it, whether the deployment was promoted,
+    # and the member's modules.
+    new_source: SourceState | None = None
+    is_promoted: bool = False
+    modules: list[str] | None = None
     # In cluster mode: this node's view, and the names in cistern_confirm.
     node: NodeView | None = None
     confirm: list[str] = field(default_factory=list)

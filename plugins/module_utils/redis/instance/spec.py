@@ -12,6 +12,7 @@ from ...host.findings import Finding
 from ...host.records import OPAQUE, Secret
 from ...units.spec import HostRequest
 from ..acl import User
+from ..source_spec import Source
 from ..topology import Deployment
 
 Phase = Literal["change", "join", "protect", "restart", "revert", "verify"]
@@ -51,6 +52,8 @@ class InstanceSpec:
     remove_users: list[str] = field(default_factory=list)
     # None for a standalone instance.
     deployment: Annotated[Deployment, OPAQUE] | None = None
+    # The external primary. After following.resolve_role(), only the member that replicates it has one.
+    source: Source | None = None
     # The port of the cluster bus, in cluster mode.
     bus_port: int = 0
     # None without TLS.

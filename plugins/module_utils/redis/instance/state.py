@@ -11,7 +11,8 @@ from ...host.systemd import UnitState
 from ..acl import Permissions
 from ..cluster.state import NodeView
 from ..data_files import DataFiles
-from ..data_sets import Origin
+from ..data_sets import DataSet, Origin
+from ..source_spec import Following, SourceState
 from ..topology import Decision, NodeState, View
 
 # Values as CONFIG GET reports them, plus each managed user's normalized rules under the key "user NAME".
@@ -64,6 +65,12 @@ class InstanceState:
     replication: NodeState | None = None
     view: View | None = None
     decision: Decision | None = None
+    # The endpoint of the external primary that the server follows, or would after a start. It then counts as a primary.
+    followed: str | None = None
+    # For the member that is to follow an external primary: that server and, while running, its own data and its link.
+    source: SourceState | None = None
+    followed_data: DataSet | None = None
+    following: Following | None = None
     # This node's view, in cluster mode.
     cluster_node: NodeView | None = None
 

@@ -27,6 +27,8 @@ def is_premature(spec: InstanceSpec, state: InstanceState) -> bool:
     """Whether the inventory would make an existing primary require replicas that have yet to synchronize."""
     deployment = spec.deployment
     previous = state.running or (state.on_disk if state.replicaof == "" else None)
+    if spec.source:  # A follower accepts no writes anyway.
+        return False
     if not deployment or not state.view or not previous or predict_primary(spec, state) != deployment.me:
         return False
     nodes = state.view.nodes

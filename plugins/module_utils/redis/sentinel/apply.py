@@ -28,6 +28,7 @@ QUORUM_TIMEOUT_SECONDS = 60
 
 def run_phase(spec: SentinelSpec, check_mode: bool, begin_changes: Callable[[], None]) -> SentinelResult:
     """Run the phase that `spec` selects. Raises Refused, RuntimeError or FailedWithResult."""
+    spec = observe.omit_following_deployments(spec)
     spec = spec if spec.phase == "change" else _disable_rotation(spec)
     return _verify(spec, check_mode) if spec.phase == "verify" else _converge(spec, check_mode, begin_changes)
 

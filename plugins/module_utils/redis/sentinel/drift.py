@@ -24,6 +24,7 @@ def detect_sentinel_drift(spec: SentinelSpec, check_mode: bool = False) -> Senti
     try:
         if errors := data_files.check_directory_handover(spec.files):
             raise Refused(*errors)
+        spec = observe.omit_following_deployments(spec)
         return _build_report(spec, observe.read_sentinel_state(spec, Link(), check_mode))
     except FAILURES as error:
         errors = list(error.args) if isinstance(error, (Refused, systemd.NotNotified)) else []

@@ -14,7 +14,7 @@ from ..connection import ADMIN_USER, Client, Link, RedisError, parse_pairs
 from ..topology import Deployment, Node, View
 from . import conf, logins
 from .conf import SentinelConfig
-from .spec import MonitoredDeployment, SentinelSpec
+from .spec import MonitoredDeployment, RetiredMonitor, SentinelSpec
 from .state import LocalSentinelState, Login, Members, Peer
 
 FAILOVER_WAIT_SECONDS = 30
@@ -23,6 +23,24 @@ FAILOVER_WAIT_SECONDS = 30
 def read_installed_version() -> str:
     """Return the installed Sentinel version, or "" if it is not installed."""
     return flavors.read_version(flavors.SENTINEL) if fs.exists(flavors.SENTINEL) else ""
+
+
+def omit_following_deployments(spec: SentinelSpec) -> SentinelSpec:
+    """Return the spec without the deployments that have an external primary and were not promoted.
+
+    The hellos of that primary's Sentinels replicate to the members, and would reconfigure a monitor of the same name.
+    """
+    for each in spec.deployments:
+        if each.has_external_primary:
+            from .. import source  # Few hosts need it.
+
+            if not source.is_any_promoted(each.nodes, [each.password]):
+                # While all members are down, an existing monitor stays.
+                is_following = any(topology.query_instance_state(node, [each.password]).source for node in each.nodes)
+                retired = [RetiredMonitor(each.name, node.endpoint) for node in each.nodes if is_following]
+                others = [one for one in spec.deployments if one is not each]
+                spec = replace(spec, deployments=others, retired=spec.retired + retired)
+    return spec
 
 
 def read_sentinel_state(spec: SentinelSpec, link: Link, check_mode: bool = False) -> LocalSentinelState:

@@ -34,6 +34,7 @@ class MonitoredDeployment:
     nodes: list[Annotated[Node, OPAQUE]]
     sentinels: list[Annotated[Node, OPAQUE]]
     settings: dict[str, str] = field(default_factory=dict)
+    has_external_primary: bool = False
 
     @property
     def members(self) -> list[Node]:

@@ -7,6 +7,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import TypeVar
 
+from ...host.errors import Refused
 from .. import connection, proxy, topology
 from ..connection import Client, RedisError, Reply, parse_pairs
 from ..topology import Deployment, NodeState, View
@@ -106,7 +107,11 @@ class Servers:
     # -- The whole deployment
 
     def query_deployment_state(self) -> View:
-        return topology.query_deployment_state(self.deployment, self._passwords, self._sentinel_passwords)
+        """Raises Refused while the deployment follows an external primary, which rules out switchovers and restores."""
+        seen = topology.query_deployment_state(self.deployment, self._passwords, self._sentinel_passwords)
+        if any(state.source for state in seen.nodes.values()):
+            raise Refused(topology.explain_following(self.deployment.name))
+        return seen
 
     def query_state_after_pending_failover(self, seconds: float = 30) -> SwitchoverState:
         """Return the state of all instances and Sentinels, after waiting up to `seconds` for any failover to finish."""

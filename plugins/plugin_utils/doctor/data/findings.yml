@@ -120,6 +120,8 @@ __doctor_findings:
   REDIS_REPLICA_LAGGING: {severity: warning, topic: Replication, means: replication lag is high}
   REDIS_TOO_FEW_REPLICAS: {severity: critical, topic: Replication, means: the primary rejects writes because too few replicas are in sync, fails_run: true}
   REPLICATION_FULL_SYNC_REPEATED: {severity: warning, topic: Replication, means: a replica began three full syncs within an hour}
+  REDIS_SOURCE_FOLLOWED: {severity: note, topic: Replication, means: the deployment follows an external primary with the lag shown}
+  REDIS_SOURCE_LINK_DOWN: {severity: warning, topic: Replication, means: the link to the external primary is down}
   REPLICATION_UNKNOWN_REPLICA: {severity: warning, topic: Replication, means: a connected replica is not in the inventory}
 
   # Sentinel. One lost Sentinel is a warning; a lost quorum is critical.

@@ -28,13 +28,19 @@ REPEATED_FULL_SYNCS = 3
 def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
     for deployment in case.deployments.values():
         infos, hosts = collect_info_by_host(case, deployment), deployment.hosts
+        for host in infos:
+            yield from _check_source(case, host)
         for host, info in infos.items() if deployment.traits.linked else ():
             if not info.is_primary:
                 yield from _check_replica(case, host, hosts, infos)
                 yield from _check_full_syncs(case, host)
             # In a cluster, unknown replicas are reported as CLUSTER_UNKNOWN_NODE.
             elif deployment.traits.replicated and (
-                unknown := [each.endpoint for each in info.replicas if each.endpoint not in hosts]
+                unknown := [
+                    each.endpoint
+                    for each in info.replicas
+                    if each.endpoint not in hosts and each.port != topology.FOLLOWER_PORT
+                ]
             ):
                 text = "This primary has a replica that is not in the inventory."
                 fix = case.format_cli(host, "info replication")
@@ -86,9 +92,36 @@ def find_replica_hosts(case: Diagnosis) -> set[str]:
 
 
 def collect_info_by_host(case: Diagnosis, deployment: Deployment) -> dict[str, Info]:
-    """Return the latest INFO of the deployment's instances that responded."""
+    """Return the latest INFO of the instances that responded. The follower of an external primary is the primary."""
     states = {host: case.get_evidence(host).redis for host in deployment.instance_hosts}
-    return {host: state.later for host, state in states.items() if state and state.later}
+    infos = {host: state.later for host, state in states.items() if state and state.later}
+    if (follower := find_follower(case, deployment)) in infos:
+        infos[follower] = Info(infos[follower].fields | {"role": "master"})
+    return infos
+
+
+def find_follower(case: Diagnosis, deployment: Deployment) -> str:
+    """Return the host that follows an external primary, or ""."""
+    states = (case.get_evidence(host).redis for host in deployment.instance_hosts)
+    return max((state.deployment.follower for state in states if state and state.deployment), default="")
+
+
+def _check_source(case: Diagnosis, host: str) -> Iterator[DoctorFinding]:
+    state = case.get_evidence(host).redis
+    if not state or not state.deployment or state.deployment.follower != host:
+        return
+    link = state.deployment.following
+    evidence = {"follows": str(link or state.later.upstream)}
+    if not state.later.is_link_up:
+        text = "The link to the external primary is down, so the data is becoming stale."
+        yield case.make_finding("REDIS_SOURCE_LINK_DOWN", host, text, evidence, _format_log_command(case, host))
+    elif link and (link.lag_bytes or 0) > case.limits.replica_lag_mb * (1 << 20):
+        text = "The server lags behind the external primary."
+        yield case.make_finding("REDIS_REPLICA_LAGGING", host, text, evidence, _format_log_command(case, host))
+    else:
+        text = "The deployment follows an external primary, and rejects writes until it is promoted."
+        fix = case.format_cli(host, "info replication")
+        yield case.make_finding("REDIS_SOURCE_FOLLOWED", host, text, evidence, fix)
 
 
 def find_primaries(case: Diagnosis, deployment: Deployment) -> list[str]:

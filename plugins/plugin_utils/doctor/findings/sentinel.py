@@ -21,7 +21,7 @@ from ..diagnosis import (
     quote_shell_argument,
 )
 from ..verdict import select_best_view
-from .replication import collect_info_by_host
+from .replication import collect_info_by_host, find_follower
 
 MIN_SENTINELS = 3
 DOWN_FLAGS = ("o_down", "s_down")
@@ -29,7 +29,11 @@ DOWN_FLAGS = ("o_down", "s_down")
 
 def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
     for deployment in case.deployments.values():
-        if deployment.traits.has_sentinels and _list_inspected(case, deployment):
+        if (
+            deployment.traits.has_sentinels
+            and _list_inspected(case, deployment)
+            and not find_follower(case, deployment)
+        ):
             yield from _check_deployment(case, deployment)
     for host, _sentinel, state in case.iter_sentinels():
         if state.tilt:

@@ -38,6 +38,8 @@ __redis_backup_units: "{{ lookup('cistern.core.spec', 'redis.backup_units') }}"
 __redis_restore: "{{ lookup('cistern.core.spec', 'redis.restore') }}"
 # The host that runs redis_failover, and its passwords
 __redis_switchover: "{{ lookup('cistern.core.spec', 'redis.switchover') }}"
+# The options of redis_promote
+__redis_promotion: "{{ lookup('cistern.core.spec', 'redis.promotion') }}"
 # The options and conditions of operations/remove.yml
 __redis_removal: "{{ lookup('cistern.core.spec', 'redis.removal') }}"
 # The options and conditions of operations/uninstall.yml, from plugins/plugin_utils/model/redis_uninstall.py

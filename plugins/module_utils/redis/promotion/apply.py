@@ -1,0 +1,107 @@
+"""Promote a deployment that follows an external primary (source): observe, plan, guard and apply.
+
+A failure before the promotion lets the source accept writes again. After SIGKILL, the short pause expires by itself.
+A source that already rejects writes, or has the long pause, stays so, and a rerun completes the promotion.
+"""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Callable
+from dataclasses import replace
+
+from ...host import safety, versions
+from ...host.errors import Failed, Refused
+from ...host.findings import Finding
+from ...host.interruption import RunEnded, require_active_run
+from .. import connection, health, source, topology
+from ..connection import ErrorReply
+from . import steps
+from .plan import advise, plan_promotion
+from .spec import PromotionResult, PromotionSpec, PromotionState
+from .steps import MIN_REPLICAS, PromotionStep, Servers
+
+FAILURES = (*connection.ERRORS, *source.MALFORMED, ErrorReply, Failed, RunEnded)
+
+
+def promote(spec: PromotionSpec, check_mode: bool, begin_changes: Callable[[], None]) -> PromotionResult:
+    """Raises Refused and FAILURES."""
+    view = topology.query_deployment_state(replace(spec.deployment, sentinels=[]), [spec.password], [])
+    followers = [endpoint for endpoint, each in view.nodes.items() if each.source]
+    if not followers and source.is_any_promoted(spec.deployment.nodes, [spec.password]):
+        return PromotionResult(report=[f"{spec.deployment.name} was already promoted. {spec.source} was not changed."])
+    if len(followers) != 1:
+        raise Refused(
+            Finding(
+                "PROMOTION_NOT_FOLLOWING",
+                f"{len(followers)} running members of {spec.deployment.name} follow an external primary",
+                "Run cistern.core.redis first. If the follower is lost, see docs/redis/follow.md",
+            )
+        )
+    servers = Servers(spec, followers[0])
+    state = _observe(servers, view)
+    planned = plan_promotion(spec, state)
+    safety.refuse_unconfirmed_risks(planned, spec, state, spec.confirm)
+    if not check_mode:
+        if not state.source.problem:
+            # Do not interrupt the source's clients while the follower is far behind.
+            steps.CatchUp().apply(servers)
+        require_active_run()
+        begin_changes()
+        _apply(planned, servers, state)
+    heading = "After a real run:" if check_mode else f"{spec.deployment.name} is promoted."
+    return PromotionResult(changed=True, steps=[*map(str, planned)], report=[heading, *advise(spec, state)])
+
+
+def _observe(servers: Servers, view: topology.View) -> PromotionState:
+    found = source.query_state(servers.spec.source)
+    info = servers.follower.info()
+    limit = info.get_int("maxmemory")
+    return PromotionState(
+        view=view,
+        follower=servers.endpoint,
+        source=found,
+        # Only a server that supports and allows the command validates its timeout.
+        can_pause=not found.problem and "negative" in servers.source.try_command("CLIENT", "PAUSE", -1, "WRITE"),
+        source_min_replicas=None if found.problem else _query_min_replicas(servers.source, found.version),
+        min_replicas=int(servers.follower.execute_command("CONFIG", "GET", MIN_REPLICAS)[1]),
+        excess_bytes=source.measure_data(info) - limit if limit else 0,
+    )
+
+
+def _query_min_replicas(link: source.SourceConnection, version: str) -> int | None:
+    with contextlib.suppress(ErrorReply, *source.MALFORMED):
+        current = int(link.call("CONFIG", "GET", MIN_REPLICAS)[1])
+        link.call("CONFIG", "SET", MIN_REPLICAS, current)
+        # Before Redis 7.0, scripts ignore the directive. A maximum lag of 0 disables it.
+        has_exempt_scripts = versions.parse(version) < (7,) and link.info("commandstats").get_groups("cmdstat_eval")
+        if int(link.call("CONFIG", "GET", "min-replicas-max-lag")[1]) and not has_exempt_scripts:
+            return current % health.MIN_REPLICAS_OFFSET
+    return None
+
+
+def _apply(planned: list[PromotionStep], servers: Servers, state: PromotionState) -> None:
+    may_be_promoted = False
+    try:
+        for step in planned:
+            may_be_promoted = may_be_promoted or isinstance(step, steps.Promote)
+            step.apply(servers)
+    except FAILURES as error:
+        cause = Finding.from_error("PROMOTION_FAILED", error)
+        # Two writable primaries would be worse than none.
+        if not may_be_promoted and _resume_source(servers.spec, state):
+            remedy = "The deployment still follows the external primary, which accepts writes. Rerun to try again."
+        else:
+            remedy = f"Rerun to complete the promotion. Assume that {advise(servers.spec, state)[0]}"
+        raise Failed(Finding(cause.code, source.format_error(servers.spec.source, cause.text), remedy)) from error
+
+
+def _resume_source(spec: PromotionSpec, state: PromotionState) -> bool:
+    """Return whether it succeeded. The previous connection may have an unread reply."""
+    with contextlib.suppress(*FAILURES), source.SourceConnection(spec.source) as link:
+        if state.source_min_replicas is not None:
+            link.call("CONFIG", "SET", MIN_REPLICAS, state.source_min_replicas)
+        if state.can_pause:
+            link.call("CLIENT", "UNPAUSE")
+        return True
+    return False

@@ -1,0 +1,103 @@
+"""Plan the promotion of a deployment that follows an external primary (source). Does no I/O."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator
+
+from ...host.endpoint import Endpoint
+from ...host.errors import Refused
+from ...host.findings import Finding
+from .. import topology
+from . import steps
+from .spec import PromotionSpec, PromotionState
+from .steps import PromotionStep
+
+
+def plan_promotion(spec: PromotionSpec, state: PromotionState) -> list[PromotionStep]:
+    """Return the steps in order. Raises Refused."""
+    if obstacle := next(_find_obstacles(spec, state), None):
+        raise Refused(obstacle)
+    planned: list[PromotionStep] = []
+    if state.can_pause:
+        # If the follower does not catch up, the source's clients notice only a delay.
+        planned += [steps.PauseWrites(steps.SHORT_PAUSE_SECONDS), steps.CatchUp()]
+    if state.source_min_replicas is not None:
+        planned.append(steps.RejectWrites(state.source_min_replicas))
+    elif state.can_pause:
+        planned.append(steps.PauseWrites(steps.LONG_PAUSE_SECONDS))
+    if not state.source.problem:
+        # On a stalled host, the short pause may have expired meanwhile.
+        planned.append(steps.CatchUp())
+    planned.append(steps.Promote(spec.deployment.hosts[state.follower]))
+    replicas = [endpoint for endpoint, each in state.view.nodes.items() if each.is_replica]
+    return [*planned, steps.RecordOnReplicas(replicas)] if replicas else planned
+
+
+def _find_obstacles(spec: PromotionSpec, state: PromotionState) -> Iterator[Finding]:
+    node = state.node
+    host = spec.deployment.hosts[state.follower]
+    if node.source != spec.source.endpoint:
+        problem = f"{host} follows another server than {spec.source}"
+        yield Finding("PROMOTION_NOT_FOLLOWING", problem, "Run cistern.core.redis first")
+    if state.source.problem and not state.source.is_unreachable:
+        yield state.source.problem
+    if not state.source.is_primary:
+        yield Finding(
+            "PROMOTION_SOURCE_IS_REPLICA",
+            f"{spec.source} is a replica, so pausing it would not stop the writes",
+            "Put its primary in redis_external_primary, and run cistern.core.redis first",
+        )
+    if node.is_loading or not (state.source.problem or node.is_link_up):
+        problem = f"{host} has not synchronized with {spec.source}"
+        yield Finding("PROMOTION_NOT_IN_SYNC", problem, "See its log, and rerun when cistern.core.doctor shows the lag")
+    if state.source.problem:
+        yield from _find_newer_replicas(spec, state)
+        return
+    problems = topology.find_replication_problems(spec.deployment, state.view, state.follower, behind=math.inf)
+    if len(state.view.nodes) - 1 - len(problems) < state.min_replicas:
+        yield Finding(
+            "REDIS_TOO_FEW_REPLICAS",
+            f"{host} would reject writes, because min-replicas-to-write is {state.min_replicas}"
+            + "".join(f"; {each.problem}" for each in problems),
+            "Run cistern.core.redis first",
+        )
+
+
+def _find_newer_replicas(spec: PromotionSpec, state: PromotionState) -> Iterator[Finding]:
+    """A follower that has restarted without its source has only its data files."""
+    node = state.node
+    hosts = spec.deployment.hosts
+    for endpoint, each in state.view.nodes.items():
+        is_newer = each.offset > node.offset if each.replication_id == node.replication_id else each.keys > node.keys
+        if each.is_replica and not each.is_link_up and is_newer:
+            yield Finding(
+                "PROMOTION_REPLICA_NEWER",
+                f"{hosts[endpoint]} ({each.keys} keys) has newer data than {hosts[state.follower]} ({node.keys} keys)",
+                f"Stop Redis on {hosts[state.follower]}, run REPLICAOF NO ONE on {hosts[endpoint]}, remove "
+                "redis_external_primary and run cistern.core.redis",
+            )
+
+
+def advise(spec: PromotionSpec, state: PromotionState) -> list[str]:
+    """Return the state in which the promotion leaves the source, and how to move its clients."""
+    deployment = spec.deployment
+    if state.source_min_replicas is not None:
+        old = (
+            f"{spec.source} rejects writes until it restarts or fails over, or until you run CONFIG SET "
+            f"{steps.MIN_REPLICAS} {state.source_min_replicas} there. It still serves reads, with old data."
+        )
+    elif state.can_pause:
+        old = (
+            f"{spec.source} stays paused for {steps.LONG_PAUSE_SECONDS // 60} minutes, or until CLIENT UNPAUSE or a "
+            "failover. It then accepts the waiting writes, which are lost. Shut it down first, with any Sentinels."
+        )
+    else:
+        old = f"{spec.source} is not paused, and any further write to it is lost. Shut it down."
+    nodes = deployment.sentinels or [node for node in deployment.nodes if node.endpoint == state.follower]
+    new = ", ".join(str(Endpoint(node.address, node.port)) for node in nodes)
+    if deployment.sentinels:
+        new = f"the Sentinels {new} (master name {deployment.monitor_name})"
+    elif not deployment.traits.linked:
+        new = f"{nodes[0].host} port {nodes[0].port}"
+    return [old, f"Point the clients at {new} with this deployment's login, or run cistern.core.app_env."]

@@ -1,0 +1,45 @@
+"""The options of the module redis_promote, and the state from which it plans."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import Annotated
+
+from ...host.records import OPAQUE, Secret
+from ..source_spec import Source, SourceState
+from ..topology import Deployment, NodeState, View
+
+
+@dataclass(frozen=True)
+class PromotionSpec:
+    deployment: Annotated[Deployment, OPAQUE]
+    source: Source
+    password: Secret
+    confirm: list[str] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class PromotionState:
+    view: View
+    # The endpoint of the member that replicates the source.
+    follower: str
+    source: SourceState
+    # Whether the source accepts CLIENT PAUSE WRITE.
+    can_pause: bool = False
+    # The source's own min-replicas-to-write, or None if raising it is forbidden or would not stop all writes.
+    source_min_replicas: int | None = None
+    # The follower's min-replicas-to-write, and the bytes by which its data exceeds its maxmemory.
+    min_replicas: int = 0
+    excess_bytes: int = 0
+
+    @property
+    def node(self) -> NodeState:
+        return self.view.nodes[self.follower]
+
+
+@dataclass(frozen=True)
+class PromotionResult:
+    changed: bool = False
+    steps: list[str] = field(default_factory=list)
+    # What the operator must know and do next.
+    report: list[str] = field(default_factory=list)

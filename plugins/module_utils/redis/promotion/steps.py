@@ -1,0 +1,161 @@
+"""The steps that stop the writes on an external primary (source) and promote its follower."""
+
+from __future__ import annotations
+
+import contextlib
+from collections.abc import Iterator
+from dataclasses import dataclass
+from functools import cached_property
+
+from ...host import wait
+from ...host.findings import Finding
+from ...host.formatting import format_size
+from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
+from .. import connection, health, source, topology
+from ..connection import Client
+from .spec import PromotionSpec, PromotionState
+
+CATCH_UP_SECONDS = 2
+# The first pause outlasts the wait for the follower, and ends soon after a killed run.
+SHORT_PAUSE_SECONDS = 5
+LONG_PAUSE_SECONDS = 3600
+REPLICAS_SECONDS = 10
+MIN_REPLICAS = "min-replicas-to-write"
+STOPS_WRITES = Hazard(Effect.BLOCKS_WRITES, safeguard="This is the purpose of the operation, and a failure undoes it.")
+
+
+class Servers:
+    """The connections of a promotion. `endpoint` is that of the follower."""
+
+    def __init__(self, spec: PromotionSpec, endpoint: str) -> None:
+        self.spec = spec
+        self.endpoint = endpoint
+        self.follower = self.connect(endpoint, connection.COMMAND_TIMEOUT_SECONDS)
+
+    def connect(self, endpoint: str, seconds: float) -> Client:
+        address, port = endpoint.split(" ")
+        return connection.connect_remote(address, port, [self.spec.password], seconds)
+
+    @cached_property
+    def source(self) -> source.SourceConnection:
+        return source.SourceConnection(self.spec.source)
+
+    def catch_up(self) -> bool:
+        """Return whether the follower reaches the source's current offset in time."""
+        goal = topology.parse_node_state(self.source.info("replication"))
+
+        def has_caught_up() -> bool:
+            own = topology.parse_node_state(self.follower.info("replication"))
+            return own.replication_id == goal.replication_id and own.offset >= goal.offset
+
+        return goal.is_primary and wait.until(has_caught_up, CATCH_UP_SECONDS, 0.005)
+
+
+PromotionStep = Step[PromotionSpec, PromotionState, Servers]
+
+
+@dataclass(frozen=True)
+class PauseWrites(PromotionStep):
+    code, hazard = "PROMOTION_PAUSE_WRITES", STOPS_WRITES
+    seconds: int
+
+    def describe(self) -> str:
+        return f"pause writes on the external primary for up to {self.seconds} s"
+
+    def apply(self, target: Servers) -> None:
+        target.source.call("CLIENT", "PAUSE", self.seconds * 1000, "WRITE")
+
+
+@dataclass(frozen=True)
+class RejectWrites(PromotionStep):
+    """Unlike a pause, this never expires, and does not make the source's Sentinels fail over."""
+
+    code, hazard = "PROMOTION_REJECT_WRITES", STOPS_WRITES
+    previous: int
+
+    def describe(self) -> str:
+        return "make the external primary reject writes"
+
+    def apply(self, target: Servers) -> None:
+        target.source.call("CONFIG", "SET", MIN_REPLICAS, health.MIN_REPLICAS_OFFSET + self.previous)
+        # The paused writes now fail. Without this command, they do so when the pause expires.
+        target.source.try_command("CLIENT", "UNPAUSE")
+
+
+@dataclass(frozen=True)
+class CatchUp(PromotionStep):
+    code, hazard = "PROMOTION_CATCH_UP", HARMLESS
+
+    def describe(self) -> str:
+        return "wait for equal replication offsets"
+
+    def apply(self, target: Servers) -> None:
+        if not target.catch_up():
+            problem = f"the deployment has not caught up with the external primary within {CATCH_UP_SECONDS} s"
+            raise TimeoutError(Finding("PROMOTION_NOT_IN_SYNC", problem))
+
+
+@dataclass(frozen=True)
+class Promote(PromotionStep):
+    code, hazard = "PROMOTION_PROMOTE", Hazard(Effect.DESTROYS_DATA)
+    host: str
+
+    def describe(self) -> str:
+        return f"promote {self.host}"
+
+    def find_risks(self, spec: PromotionSpec, state: PromotionState) -> Iterator[Risk]:
+        name = spec.deployment.name
+        if state.source.problem:
+            age = state.node.age
+            contact = "has had no link to it since starting" if age is None else f"last had contact {age} s ago"
+            yield Risk(
+                "PROMOTION_SOURCE_UNREACHABLE",
+                f"The external primary {spec.source} does not respond. {self.host} has {state.node.keys} keys and "
+                f"{contact}. Writes that it has not received would be lost, as would all later writes to that server.",
+                "Restore the connection, or make sure that the external primary stays down.",
+                name,
+            )
+        elif not state.can_pause and state.source_min_replicas is None:
+            yield Risk(
+                "PROMOTION_SOURCE_WRITABLE",
+                f"Cistern cannot stop the writes on {spec.source}, so writes after the promotion would be lost.",
+                "Allow its user CLIENT PAUSE (Redis 6.2 or later) and CONFIG, or stop all its writers first.",
+                name,
+            )
+        if state.excess_bytes > 0:
+            yield Risk(
+                "REDIS_SOURCE_TOO_LARGE",
+                f"The data on {self.host} exceeds maxmemory by {format_size(state.excess_bytes)}, so as a primary it "
+                "would evict keys or reject writes.",
+                "Raise maxmemory and run cistern.core.redis.",
+                name,
+            )
+
+    def apply(self, target: Servers) -> None:
+        port = target.endpoint.split(" ")[1] if target.spec.deployment.traits.linked else 0
+        _record(target.follower, ("REPLICAOF", "NO", "ONE"), ("CONFIG", "SET", "replica-announce-port", port))
+
+
+def _record(client: Client, *commands: tuple[object, ...]) -> None:
+    """Record the promotion on a member. One transaction runs `commands` and saves both."""
+    save = [("ACL", "SAVE")] if client.execute_command("CONFIG", "GET", "aclfile")[1] else []
+    record = ("ACL", "SETUSER", source.PROMOTED.name, source.PROMOTED.rules)
+    client.execute_transaction(*commands, record, *save, ("CONFIG", "REWRITE"))
+
+
+@dataclass(frozen=True)
+class RecordOnReplicas(PromotionStep):
+    code, hazard = "PROMOTION_RECORD", HARMLESS
+    endpoints: list[str]
+
+    def describe(self) -> str:
+        return "record the promotion on the replicas, and wait for them to reconnect"
+
+    def apply(self, target: Servers) -> None:
+        for endpoint in self.endpoints:
+            # The next run gives the record to a replica that fails here, and reports one that does not reconnect.
+            with contextlib.suppress(*connection.ERRORS):
+                _record(target.connect(endpoint, topology.TIMEOUT))
+        wait.until(
+            lambda: {*self.endpoints} <= {*topology.parse_node_state(target.follower.info()).replicas}, REPLICAS_SECONDS
+        )

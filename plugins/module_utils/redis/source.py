@@ -1,0 +1,206 @@
+"""The external primary (source) that a deployment follows: its state, and whether the deployment can hold its data.
+
+One member, the follower, replicates the source in place of being the primary. The source's replies are untrusted.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import re
+import socket
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass
+
+from ..host import fs, secrets, versions
+from ..host.findings import Finding
+from ..host.formatting import format_size
+from . import acl, connection, data_sets, flavors, topology
+from .connection import Connection, ErrorReply
+from .info import Info
+from .source_spec import Following, Source, SourceState
+from .topology import Node
+
+# The record of a promotion. An ACL user is saved with the configuration, and the other members can query it.
+PROMOTED = acl.User("cistern-promoted", "off")
+TIMEOUT_SECONDS = 5
+BUILT_IN_MODULES = ("vectorset", "lua")
+# Raised by a reply of the wrong shape.
+MALFORMED = (ValueError, LookupError, AttributeError, TypeError)
+
+
+class SourceConnection(Connection):
+    """A connection that trusts only the source's CA, and presents the certificate of the replication link."""
+
+    def __init__(self, source: Source) -> None:
+        self._source = source
+        super().__init__(source.host, source.port, source.user, source.password, TIMEOUT_SECONDS)
+
+    def _open_socket(self) -> socket.socket:
+        source = self._source
+        plain = socket.create_connection((source.host, source.port), TIMEOUT_SECONDS)
+        if not source.ca:
+            return plain
+        import ssl  # Slow, and needed only with TLS.
+
+        context = ssl.create_default_context(cadata=source.ca)
+        # Like Redis, which sends the same password on the replication link.
+        context.check_hostname = False
+        context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+        if fs.exists(source.certificate):
+            context.load_cert_chain(source.certificate, source.key)
+        return context.wrap_socket(plain, server_hostname=source.host)
+
+    def try_command(self, *words: object) -> str:
+        """Run a command and return its error, or ""."""
+        try:
+            self.call(*words)
+        except ErrorReply as error:
+            return str(error)
+        return ""
+
+
+def format_error(source: Source, error: object) -> str:
+    """Return an error for display. A server without AUTH repeats the password in its reply."""
+    text = str(error).partition(", with args beginning with")[0]
+    return (text.replace(source.password, secrets.HIDDEN) if source.password else text)[:200]
+
+
+def query_state(source: Source) -> SourceState:
+    """Return the source's state, or the reason why it cannot be replicated. Raises LibraryMissing."""
+    try:
+        with contextlib.closing(SourceConnection(source)) as link:
+            text = link.call("INFO").decode(errors="replace")
+            return _parse_state(source, text, _test_replication(link))
+    except ErrorReply as error:
+        problem = Finding(
+            "REDIS_SOURCE_LOGIN_REFUSED",
+            f"the external primary {source} refuses the login or INFO ({format_error(source, error)})",
+            "Correct user and password in redis_external_primary. The user needs +ping +info +psync +replconf",
+        )
+    except (OSError, *MALFORMED) as error:
+        problem = Finding(
+            "REDIS_SOURCE_UNREACHABLE",
+            f"the external primary {source} does not respond ({format_error(source, error)})",
+            "Check host, port and ca_certificate in redis_external_primary, and that server's bind and firewall",
+        )
+    return SourceState(problem=problem)
+
+
+def _test_replication(link: SourceConnection) -> str:
+    """Return the error for a denied or removed replication command, or "".
+
+    Every version rejects this PSYNC before it starts a synchronization (syncCommand in src/replication.c).
+    """
+    errors = [link.try_command("REPLCONF"), link.try_command("PSYNC", "?", "-1", "FAILOVER")]
+    return next((each for each in errors if each and not re.match("ERR (PSYNC FAILOVER|wrong number)", each)), "")
+
+
+def _parse_state(source: Source, text: str, denial: str) -> SourceState:
+    info = Info.parse(text)
+    if info.is_loading:
+        raise ConnectionError("it is loading its data")
+    if denial or info.is_set("cluster_enabled"):
+        reason = f"forbids replication ({format_error(source, denial)})" if denial else "is a Redis Cluster node"
+        problem = Finding(
+            "REDIS_SOURCE_NOT_REPLICABLE",
+            f"the external primary {source} {reason}",
+            "Its user needs +psync +replconf. For a Cluster, or a hosted service without these commands, remove "
+            "redis_external_primary and copy the keys with RedisShake (https://github.com/tair-opensource/RedisShake)",
+        )
+        return SourceState(problem=problem)
+    return SourceState(
+        flavor=flavors.VALKEY.name if "valkey_version" in info else flavors.REDIS.name,
+        version=".".join(str(int(part)) for part in info.version.split(".")[:2]),
+        data=data_sets.build_from_server_state(topology.parse_node_state(info)),
+        data_bytes=measure_data(info),
+        databases=max(info.keyspace, default=0) + 1,
+        modules=sorted({*re.findall(r"^module:name=([\w.-]+)", text, re.MULTILINE)} - {*BUILT_IN_MODULES}),
+        is_primary=info.is_primary,
+    )
+
+
+def measure_data(info: Info) -> int:
+    """Return the bytes that a server uses, without its buffers."""
+    buffers = ("mem_replication_backlog", "mem_clients_slaves", "mem_clients_normal", "mem_aof_buffer")
+    return info.get_int("used_memory") - sum(info.get_int(name, 0) for name in buffers)
+
+
+def describe_link(source: Source, state: SourceState, follower: topology.NodeState) -> Following:
+    """Query the follower after the source, so that the lag omits the writes between the two queries."""
+    is_comparable = follower.is_link_up and follower.replication_id == state.data.replication_id
+    return Following(
+        source=str(source),
+        is_link_up=follower.is_link_up,
+        lag_bytes=max(0, state.data.offset - follower.offset) if is_comparable else None,
+    )
+
+
+def is_promoted(client: connection.Client) -> bool:
+    return PROMOTED.name in client.execute_command("ACL", "USERS")
+
+
+def is_any_promoted(nodes: Iterable[Node], passwords: Sequence[str]) -> bool:
+    """Whether a reachable member has the record of a promotion."""
+    for node in nodes:
+        with contextlib.suppress(*connection.ERRORS):
+            if is_promoted(connection.connect_remote(node.address, node.port, passwords, topology.TIMEOUT)):
+                return True
+    return False
+
+
+@dataclass(frozen=True)
+class Capacity:
+    """The properties of a member that decide whether it can load the source's data. None means not known yet."""
+
+    host: str
+    flavor: str
+    version: str | None
+    maxmemory: int
+    databases: int
+    modules: list[str] | None
+
+
+def check_capacity(state: SourceState, member: Capacity) -> Iterator[Finding]:
+    """Yield the reasons why a member cannot hold the source's data. Does no I/O."""
+    if member.version and not can_read_format(member.flavor, member.version, state):
+        yield Finding(
+            "REDIS_SOURCE_NEWER_FORMAT",
+            f"{member.flavor} {member.version} on {member.host} cannot load the RDB format of the external primary, "
+            f"which runs {state.flavor} {state.version}",
+            "Install the same server or a later one, with redis_flavor, redis_package_source and redis_version",
+        )
+    if member.modules is not None and (missing := sorted({*state.modules} - {*member.modules})):
+        yield Finding(
+            "REDIS_SOURCE_MODULES_MISSING",
+            f"{member.host} lacks modules of the external primary: {', '.join(missing)}",
+            "Load them first (docs/redis/modules.md), or remove them from the external primary if it does not use them",
+        )
+    if 0 < member.maxmemory < state.data_bytes:
+        yield Finding(
+            "REDIS_SOURCE_TOO_LARGE",
+            f"the external primary has {format_size(state.data_bytes)} of data, but maxmemory is "
+            f"{format_size(member.maxmemory)} on {member.host}",
+            "Raise maxmemory in redis_config",
+        )
+    if member.databases < state.databases:
+        yield Finding(
+            "REDIS_SOURCE_TOO_LARGE",
+            f"the external primary uses database {state.databases - 1}, which {member.host} does not have",
+            f"Set databases in redis_config to at least {state.databases}",
+        )
+
+
+def can_read_format(flavor: str, version: str, state: SourceState) -> bool:
+    """Each series is assumed to have a new RDB format, apart from these (RDB_VERSION in src/rdb.h).
+
+    Redis 5.0 to 6.2 share format 9. Redis 7.2 and Valkey before 9 share format 11, the last that both projects read.
+    """
+
+    def find_first_series(name: str, text: str) -> tuple[int, ...]:
+        series = versions.parse_series(text)
+        if name == flavors.VALKEY.name and series < (9,):
+            return (7, 2)
+        return (5, 0) if series < (7,) else series
+
+    written = find_first_series(state.flavor, state.version)
+    return written <= find_first_series(flavor, version) and (flavor == state.flavor or written <= (7, 2))

@@ -1,0 +1,28 @@
+---
+# The tasks of cistern.core.redis_promote. One member performs the promotion.
+
+- name: Validate the variables
+  ansible.builtin.import_tasks: ../validate.yml
+  vars: {__cistern_operation: redis_promote}
+  tags: [always]
+
+- name: Skip unreachable hosts
+  ansible.builtin.import_tasks: reach.yml
+
+- name: Prevent concurrent Cistern runs
+  ansible.builtin.import_tasks: ../lock.yml
+  vars:
+    __redis_lock_targets: ["{{ cistern_target }}"]
+
+- name: Stop the writes on the external primary and promote its follower
+  cistern.core.redis_promote:
+    deployment: "{{ __redis_promotion.deployment }}"
+    source: "{{ __redis_promotion.source }}"
+    password: "{{ redis_password }}"
+    confirm: "{{ cistern_confirm | default([]) }}"
+  when: inventory_hostname == __redis_switchover.host
+  any_errors_fatal: true
+
+- name: Remove the external primary's login and enable failover
+  ansible.builtin.import_tasks: ../main.yml
+  vars: {__cistern_operation: redis_promote}

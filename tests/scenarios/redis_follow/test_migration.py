@@ -1,0 +1,73 @@
+"""A live migration from a hand-built server whose certificate is from another CA."""
+
+import shlex
+
+import external_primary
+import faults
+import instances
+import pytest
+import redis
+from issued_certificates import create_authority, issue_certificate
+from sentinel_health import is_healthy
+from waiting import wait_for
+
+
+def enable_tls(machine, client, directory):
+    (directory / "issued").mkdir()
+    create_authority(directory, "foreign")
+    issue_certificate(directory, "foreign", f"IP:{machine.address}", host="old")
+    for suffix, directive in (("crt", "tls-cert-file"), ("key", "tls-key-file")):
+        text = (directory / f"issued/old.{suffix}").read_text()
+        machine.run(f"echo {shlex.quote(text)} >/etc/redis/old.{suffix}; chown redis /etc/redis/old.{suffix}")
+        client.config_set(directive, f"/etc/redis/old.{suffix}")
+    client.config_set("tls-auth-clients", "no")
+    client.config_set("tls-port", 6380)
+
+
+def test_follows_across_a_reboot_and_is_promoted_without_loss(playbook, inventory, all_instances, tmp_path):
+    machine = instances.read_instances(inventory, "external")["old"]
+    password = machine.vars["redis_password"]
+    old = external_primary.install(machine, password)
+    enable_tls(machine, old, tmp_path)
+    old.set("before", 1)
+    ca = (tmp_path / "foreign.crt").read_text()
+    variables = {
+        "redis_tls": "required",
+        "redis_ca_dir": str(tmp_path / "ca"),
+        "redis_external_primary": {"host": machine.address, "port": 6380, "password": password, "ca_certificate": ca},
+    }
+    for each in all_instances.values():
+        each.vars.update(variables)
+    first = all_instances["cache1"]
+
+    def run(name, **more):
+        result = playbook.run(variables | more, ["--diff", "-v"], name=name)
+        (tmp_path / f"{name}-{result.changed}.log").write_text(result.output)
+        assert password not in result.output
+        return result
+
+    def connect(**options):
+        login = first.vars["redis_password"]
+        return external_primary.connect(first.address, login, port=first.port, **first.encrypted(), **options)
+
+    assert f"{machine.address}:6380, lag" in run("redis", health_strict=True).output
+    assert all(each.direct().exists("before") for each in all_instances.values())
+
+    # The follower trusts the foreign CA for servers only. The reboot undoes this setting.
+    connect().config_set("tls-auth-clients", "optional")
+    with pytest.raises(redis.ConnectionError):
+        connect(ssl_certfile=tmp_path / "issued/old.crt", ssl_keyfile=tmp_path / "issued/old.key").ping()
+
+    faults.reboot_host(first)
+    old.set("rebooted", 1)
+    wait_for(lambda: all(each.direct().exists("rebooted") for each in all_instances.values()), 120)
+    assert not run("redis", health_strict=True).changed
+    assert "REDIS_SOURCE_FOLLOWED" in run("doctor").output
+
+    with external_primary.MovingWriter(old, connect()) as writer:
+        run("redis_promote", cistern_target="cache")
+        writer.wait_for_writes("new")
+    assert writer.count_lost() == 0
+    wait_for(lambda: all(is_healthy(each.sentinel(seconds=10), "cache") for each in all_instances.values()), 60)
+    assert not run("redis", health_strict=True).changed
+    assert password not in first.run(f"cat {first.conf} /var/log/redis/*.log; journalctl")
