@@ -62,6 +62,7 @@ nav:
           - redis/proxy.md
           - redis/modules.md
           - redis/switchover.md
+          - redis/follow.md
           - redis/restart.md
           - redis/upgrade.md
           - redis/valkey.md

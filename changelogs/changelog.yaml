@@ -22,6 +22,8 @@ releases:
           job queues.
         - Adoption of existing Redis servers and Sentinels, and migration from Redis
           7.2 or earlier to Valkey.
+        - Live migration and standby sites for Redis, with ``redis_external_primary``
+          and ``cistern.core.redis_promote``.
         - Citus clusters with workers, distributed tables, users and extensions from
           the inventory, and with a choice of locale, PgBouncer, shard rebalancing
           and upgrades.

@@ -19,6 +19,24 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
             exp_annotations: {values: '<cache>'}
+  - name: 'RedisNoPrimary: does not fire while the deployment follows an external primary'
+    interval: 1m
+    input_series:
+      - {series: 'cistern:redis_replicas{deployment="cache"}', values: '1x20'}
+      - {series: 'cistern:redis_sentinels{deployment="cache"}', values: '3x20'}
+      - {series: 'redis_instance_info{job="redis", deployment="cache", instance="redis1", role="slave"}', values: '1x20'}
+      - {series: 'redis_connected_slaves{job="redis", deployment="cache", instance="redis1"}', values: '1x15 0x4'}
+      - {series: 'redis_slave_priority{job="redis", deployment="cache", instance="redis1"}', values: '0x10 100x4 0x4'}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: RedisNoPrimary, exp_alerts: []}
+      - {eval_time: 10m, alertname: RedisReplicasMissing, exp_alerts: []}
+      - {eval_time: 10m, alertname: RedisSentinelQuorumLost, exp_alerts: []}
+      - eval_time: 15m
+        alertname: RedisNoPrimary
+        exp_alerts: &no_follower
+          - exp_labels: {deployment: cache, severity: critical}
+            exp_annotations: {values: '<cache>'}
+      - {eval_time: 20m, alertname: RedisNoPrimary, exp_alerts: *no_follower}
   - name: 'RedisNoPrimary: fires if all instances are down'
     interval: 1m
     input_series:

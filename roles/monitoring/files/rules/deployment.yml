@@ -9,9 +9,14 @@ groups:
           or 0 * group by (deployment, instance) (redis_instance_info{job="redis", role="slave"})
       - record: deployment:redis_primaries:count
         expr: sum by (deployment) (instance:redis_primary:bool)
-      - record: deployment:redis_replicas:count
+      # The follower of an external primary is a replica with priority 0 that has replicas of its own.
+      - record: deployment:redis_follower_replicas:count
         expr: >-
           max by (deployment)
+          (redis_connected_slaves{job="redis"} > 0 and on (instance) redis_slave_priority{job="redis"} == 0)
+      - record: deployment:redis_replicas:count
+        expr: >-
+          deployment:redis_follower_replicas:count or max by (deployment)
           (redis_connected_slaves{job="redis"} * on (deployment, instance) instance:redis_primary:bool)
       # Replicas that count towards min-replicas-to-write.
       - record: deployment:redis_good_replicas:count
@@ -47,7 +52,8 @@ groups:
       - alert: RedisNoPrimary
         # The second part covers standalone instances, each of which is its own primary.
         expr: >-
-          ((cistern:redis_replicas > 0 or cistern:redis_nodes) unless on (deployment) deployment:redis_primaries:count > 0)
+          ((cistern:redis_replicas > 0 or cistern:redis_nodes) unless on (deployment) deployment:redis_primaries:count > 0
+           unless on (deployment) deployment:redis_follower_replicas:count)
           or ((redis_up{job="redis"} == 0 and on (deployment) (cistern:redis_replicas == 0 unless cistern:redis_nodes))
               unless on (instance) redis_exporter_last_scrape_error{job="redis", err=~"NOPERM.*"} == 1)
         for: 1m
@@ -144,7 +150,8 @@ groups:
           or (deployment:redis_sentinels:max < on (deployment) floor(cistern:redis_sentinels / 2) + 1
           unless on (deployment) deployment:redis_sentinel_quorum:max)
           or (cistern:redis_sentinels
-          unless on (deployment) (deployment:redis_sentinel_quorum:max or deployment:redis_sentinels:max))
+          unless on (deployment) (deployment:redis_sentinel_quorum:max or deployment:redis_sentinels:max)
+          unless on (deployment) deployment:redis_follower_replicas:count)
         for: 1m
         labels: {severity: critical}
         annotations:

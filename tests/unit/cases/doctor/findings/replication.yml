@@ -382,3 +382,43 @@ replication-unknown-replica:
             slave1: ip=192.0.2.13,port=6379,state=wait_bgsave,offset=0,lag=0
           later:
             slave1: ip=192.0.2.13,port=6379,state=wait_bgsave,offset=0,lag=0
+
+redis-source-followed:
+  fires:
+    have:
+      redis1:
+        redis:
+          later: {master_link_status: up}
+          deployment:
+            follower: redis1
+            following: {source: "192.0.2.99:6379", is_link_up: true, lag_bytes: 17}
+    findings:
+      - redis1 REDIS_SOURCE_FOLLOWED
+    finding:
+      evidence: ['192.0.2.99:6379', '17']
+      fix: redis-cli --askpass info replication
+  quiet:
+    have:
+      redis1:
+        redis:
+          later: {master_link_status: up}
+
+redis-source-link-down:
+  fires:
+    have:
+      redis1:
+        redis:
+          later: {master_link_status: down}
+          deployment:
+            follower: redis1
+            following: {source: "192.0.2.99:6379", is_link_up: false, lag_bytes: 17}
+    findings:
+      - redis1 REDIS_SOURCE_LINK_DOWN
+    finding:
+      evidence: ['192.0.2.99:6379']
+      fix: tail --lines 30 /var/log/redis/redis-server.log
+  quiet:
+    have:
+      redis1:
+        redis:
+          later: {master_link_status: down}
