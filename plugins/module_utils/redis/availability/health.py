@@ -66,7 +66,8 @@ def find_problems(deployment: Deployment, state: AvailabilityState) -> list[Find
 
 
 def _check_writes(deployment: Deployment, state: AvailabilityState, endpoint: str) -> Iterator[Finding]:
-    if primary := state.primaries.get(endpoint):
+    # The follower of an external primary is not expected to accept writes.
+    if (primary := state.primaries.get(endpoint)) and not state.nodes[endpoint].source:
         yield from health.check_writes(deployment.hosts[endpoint], primary.info, primary.settings)
 
 

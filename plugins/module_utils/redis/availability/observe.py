@@ -97,7 +97,8 @@ def _query_instance(spec: HealthSpec, node: Node) -> _Reply:
             if info.is_loading:
                 loading = NodeState(is_reachable=False, error="loading its data", is_loading=True)
                 return _Reply(loading, work=info.sync_work)
-            if info.is_primary:
+            state = topology.read_node_state(client, info)
+            if state.is_primary:
                 words = [word for name in WRITE_SETTINGS for word in client.execute_command("CONFIG", "GET", name)]
                 primary = PrimaryState(info, parse_pairs(words))
             view = None
@@ -106,7 +107,7 @@ def _query_instance(spec: HealthSpec, node: Node) -> _Reply:
                 from ..cluster.observe import query_cluster_state_from_node
 
                 view = query_cluster_state_from_node(client, info)
-            return _Reply(topology.read_node_state(client, info), primary, view, work=info.sync_work or info.save_work)
+            return _Reply(state, primary, view, work=info.sync_work or info.save_work)
     except connection.ERRORS as error:
         return _Reply(NodeState.unreachable(error))
 
