@@ -127,6 +127,8 @@ def start_container(machine, network, existing):
     mac_address = "02:00:" + ":".join(f"{int(part):02x}" for part in machine["address"].split("."))
     # Allow the host to manage the firewall in its network namespace.
     options += ["--cap-add", "NET_ADMIN"]
+    # A reboot ends the container. `podman kill` and `podman stop` still leave it stopped.
+    options += ["--restart", "unless-stopped"]
     options += ["--network", f"cistern-{network}", "--ip", machine["address"], "--mac-address", mac_address]
     options += [word for name in machine["names"] for word in ("--network-alias", name)]
     options += ["--label", f"cistern.network={network}", "--label", f"cistern.recipe={recipe}"]
