@@ -101,6 +101,7 @@ nav:
           - infrastructure/existing-prometheus.md
           - infrastructure/firewall.md
           - infrastructure/certificate-authority.md
+          - infrastructure/reboot.md
       - Integration:
           - integration/own-project.md
           - integration/environments.md
@@ -139,6 +140,7 @@ nav:
           - reference/firewall.md
           - reference/doctor.md
           - reference/health.md
+          - reference/reboot.md
       - reference/redis-directives.md
       - reference/modules.md
       - Filters: reference/filters.md

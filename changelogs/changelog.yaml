@@ -33,6 +33,8 @@ releases:
         - Backup and restore with restic for Redis and pgBackRest for Citus, verified
           by scheduled test restores.
         - Replacement of a dead Redis or Citus machine.
+        - Rolling reboots with ``cistern.core.reboot``, which moves the primaries
+          away first.
         - TLS and mTLS, Redis ACL users, password and certificate rotation, systemd
           sandboxes and an nftables firewall.
         - Prometheus, Alertmanager, exporters, alert rules with runbooks, and Grafana

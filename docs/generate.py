@@ -28,6 +28,7 @@ def render_pages():
         "citus.md": render_variables("citus") + render_settings(),
         "cache.md": render_variables("cache") + render_default_policy(),
         "app-env.md": render_variables("app_env") + render_default_keys(),
+        "reboot.md": render_variables("reboot"),
         "doctor.md": render_variables("doctor") + render_findings(),
         "monitoring.md": render_variables("monitoring"),
         "etcd.md": render_variables("etcd"),

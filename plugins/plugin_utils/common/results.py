@@ -76,6 +76,10 @@ class Register(str, enum.Enum):
 
     DOCTOR_PROBE = "__doctor_probe_result"
 
+    REBOOT_INSPECTED = "__reboot_inspected"
+    REBOOT_CHECK = "__reboot_check"
+    REBOOT_VACATED = "__reboot_vacated"
+
 
 # The results of the action observe.
 OBSERVATIONS = (Register.OBSERVED, Register.REDIS_OBSERVED, Register.SENTINEL_OBSERVED, Register.CITUS_OBSERVED)

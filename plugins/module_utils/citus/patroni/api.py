@@ -60,6 +60,18 @@ class Api:
             raise ApiError(Finding("CITUS_PATRONI_REQUEST_FAILED", problem), text)
         return text
 
+    def request_switchover(self, leader: str, candidate: str, seconds: float) -> bool:
+        """Start a switchover, and return whether it has finished. Patroni selects an empty `candidate` itself."""
+        request = {"leader": leader, **({"candidate": candidate} if candidate else {})}
+        try:
+            self.send_request("POST", "/switchover", request, seconds)
+        except ApiError as error:
+            # Patroni reports this after 20 s, for example during a long checkpoint, and continues the switchover.
+            if "status unknown" not in error.response:
+                raise
+            return False
+        return True
+
     def read_group(self, is_synchronous: bool) -> Group:
         """Return the leader and standbys of the node's group. Raises ApiError if Patroni or etcd is unavailable."""
         return parse_group(json.loads(self.send_request("GET", "/cluster")), is_synchronous)

@@ -225,13 +225,7 @@ class Patroni:
         """Make a standby the primary in place of this node, and wait until this node is an up-to-date standby."""
         host = self.node.host
         require_active_run()
-        request = {"leader": host, **({"candidate": candidate} if candidate else {})}
-        try:
-            self.api.send_request("POST", "/switchover", request, STATE_SECONDS)
-        except api.ApiError as error:
-            # Patroni reports this after 20 s, for example during a long checkpoint, and continues the switchover.
-            if "status unknown" not in error.response:
-                raise
+        self.api.request_switchover(host, candidate, STATE_SECONDS)
         self.wait_for(
             lambda: self.read_group().leader not in ("", host), "a standby has become the primary", RESTART_SECONDS
         )

@@ -1,0 +1,114 @@
+"""The steps that precede the reboot of a machine."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+
+from ..citus.server.patroni import RESTART_SECONDS, STATE_SECONDS
+from ..host import fs, wait
+from ..host.safety import Effect, Hazard, Risk, Step
+from ..redis.switchover.apply import switch_over
+from ..redis.switchover.shard import switch_over_shard
+from ..redis.switchover.spec import SwitchoverSpec
+from .observe import read_boot
+from .spec import MARKER, Group, Machine
+
+RebootStep = Step[Machine, object, Machine]
+
+
+@dataclass(frozen=True)
+class SwitchOver(RebootStep):
+    code = "REBOOT_SWITCHOVER"
+    hazard = Hazard(Effect.BLOCKS_WRITES, "A switchover promotes only a replica that has all acknowledged writes.")
+    group: Group
+    successor: str
+
+    def describe(self) -> str:
+        return f"switch {self.group.name} over from {self.group.primary} to {self.successor}"
+
+    def apply(self, target: Machine) -> None:
+        if self.group.product == "citus":
+            self._switch_citus(target)
+            return
+        redis = next(each for each in target.redis if self.successor in each.members.hosts.values())
+        spec = SwitchoverSpec(
+            deployment=redis.members,
+            password=redis.password,
+            to=self.successor,
+            sentinel_passwords=redis.sentinel_passwords,
+        )
+        operation = switch_over_shard if redis.members.traits.has_slots else switch_over
+        operation(spec, False, lambda: None)
+
+    def _switch_citus(self, target: Machine) -> None:
+        primary = self.group.primary
+        patroni = next(node.patroni for node in target.citus if node.patroni and node.host == primary)
+        if not patroni.api.request_switchover(primary, self.successor, STATE_SECONDS):
+            wait.until(lambda: patroni.api.read_group(False).leader not in ("", primary), RESTART_SECONDS, 1)
+
+
+@dataclass(frozen=True)
+class Reboot(RebootStep):
+    """Records that the reboot begins. The role then runs ansible.builtin.reboot."""
+
+    code = "REBOOT_MACHINE"
+    hazard = Hazard(Effect.ANY)
+    # The groups that have a member on the machine, with their roles after the switchovers.
+    groups: Sequence[Group]
+
+    def describe(self) -> str:
+        return "reboot"
+
+    def find_risks(self, spec: Machine, state: object) -> Iterator[Risk]:
+        for group in self.groups:
+            others = [host for host in group.members if host not in spec.hosts]
+            if group.primary in spec.hosts:
+                yield _describe_outage(group, others, spec.name)
+            elif len(others) - 1 < group.min_replicas:
+                setting = "min-replicas-to-write" if group.product == "redis" else "synchronous_mode_strict"
+                yield Risk(
+                    "REBOOT_BLOCKS_WRITES",
+                    f"While {spec.name} reboots, {group.name} has too few replicas for {setting}, and accepts no "
+                    "writes.",
+                    f"Add a replica on another machine, or relax {setting}.",
+                    spec.name,
+                )
+        for quorum in spec.quorums:
+            if (votes := len({*quorum.voters} - {*spec.hosts})) < quorum.needed:
+                yield Risk(
+                    "REBOOT_LOSES_QUORUM",
+                    f"While {spec.name} reboots, {quorum.name} have {votes} of the {quorum.needed} votes that a "
+                    "failover needs.",
+                    "Add a member on another machine.",
+                    spec.name,
+                )
+
+    def apply(self, target: Machine) -> None:
+        fs.write_text(MARKER, str(read_boot()))
+
+
+def _describe_outage(group: Group, others: Sequence[str], machine: str) -> Risk:
+    """Return the risk of rebooting a primary. `others` are its replicas on other machines."""
+    if not others and not group.is_persistent:
+        return Risk(
+            "REBOOT_LOSES_DATA",
+            f"Rebooting {machine} deletes all keys of {group.name}, which has no persistence and no replica on another "
+            "machine.",
+            "Enable `save` or `appendonly`, or add a replica.",
+            machine,
+        )
+    if others and not group.has_discovery:
+        return Risk(
+            "REBOOT_STOPS_PRIMARY",
+            f"While {machine} reboots, {group.name} accepts no writes. Without Sentinel, its clients might not follow "
+            "a switchover.",
+            "Reboot the replicas with --limit, run cistern.core.redis_failover, move the clients, and rerun.",
+            machine,
+        )
+    return Risk(
+        "REBOOT_STOPS_PRIMARY",
+        f"While {machine} reboots, {group.name} is unavailable, because no replica on another machine can be promoted.",
+        "Add such a replica.",
+        machine,
+    )

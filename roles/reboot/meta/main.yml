@@ -1,0 +1,11 @@
+---
+galaxy_info:
+  role_name: reboot
+  author: Cistern
+  description: Reboot the machines of Redis and Citus deployments one at a time
+  license: Apache-2.0
+  min_ansible_version: '2.16'
+  platforms:
+    - {name: Ubuntu, versions: [jammy, noble]}
+    - {name: Debian, versions: [bullseye, bookworm, trixie]}
+dependencies: []

@@ -1,0 +1,29 @@
+---
+- name: Reboot a machine, and stop the run if that fails
+  when: inventory_hostname == __reboot_host
+  any_errors_fatal: true
+  # The play's keywords must not let a reboot follow a failure.
+  ignore_errors: false
+  ignore_unreachable: false
+  block:
+    - name: Move the primaries off {{ __reboot_host }}
+      cistern.core.reboot_machine: {phase: vacate}
+      register: __reboot_vacated
+
+    - name: Reboot {{ __reboot_host }}
+      ansible.builtin.reboot:
+        reboot_timeout: "{{ reboot_timeout }}"
+        # Prints the boot ID and the start time of process 1. A container can keep its boot ID.
+        boot_time_command: cut -d ' ' -f 22 /proc/sys/kernel/random/boot_id /proc/1/stat
+      register: __reboot_rebooted
+      ignore_errors: true
+
+    - name: Stop if the machine has not returned
+      ansible.builtin.fail:
+        msg: >-
+          [REBOOT_FAILED] {{ inventory_hostname }} did not complete its reboot ({{ __reboot_rebooted.msg }}). Check its console, and
+          rerun to continue when it is up. If the machine is lost, see docs/recovery/replace-machine.md.
+      when: __reboot_rebooted is failed
+
+    - name: Wait for full redundancy with {{ __reboot_host }}
+      cistern.core.reboot_machine: {phase: rejoin}

@@ -1,0 +1,95 @@
+"""The phases before and after a reboot, in each Redis mode. Nothing here reboots."""
+
+import os
+
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host import records
+from ansible_collections.cistern.core.plugins.plugin_utils.model.reboot import RebootModel
+from local_cluster import LocalCluster
+from local_deployment import Deployment, ManagedSentinel
+from local_host import ModuleFailed
+from messages import extract_codes, raises
+
+
+def run_phase(server, phase, **options):
+    host = server.host
+    paths = {
+        "observe.MARKER": "marker",
+        "steps.MARKER": "marker",
+        "observe.REQUIRED_FILE": "required",
+        "observe.KERNELS": "vmlinuz-*",
+    }
+    host.overrides |= {f"module_utils.reboot.{name}": str(host.path(path)) for name, path in paths.items()}
+    spec = records.dump(RebootModel(server.role_variables()).build_spec("inspect"))
+    return host.run("reboot_machine", {**spec, "phase": phase, "timeout": 60, **options})
+
+
+def test_reboot_is_needed_after_an_update_or_once_per_forced_run(network):
+    [server] = Deployment(network).converge().instances
+
+    def is_needed(**options):
+        return bool(run_phase(server, "inspect", **options)["state"]["reason"])
+
+    assert not is_needed()
+    for path in map(server.host.path, ("required", "vmlinuz-6.1.0-99")):
+        path.touch()
+        # dpkg keeps the package's modification time.
+        os.utime(path, (0, 0))
+        assert is_needed()
+        path.unlink()
+    run_phase(server, "vacate", confirm=[server.name])
+    assert is_needed(force=True)
+    server.host.path("marker").write_text("an earlier boot")
+    assert not is_needed(force=True)
+    os.utime(server.host.path("marker"), (0, 0))
+    assert is_needed(force=True)
+
+
+@pytest.mark.parametrize(("save", "code"), [("60 1", "REBOOT_STOPS_PRIMARY"), ("", "REBOOT_LOSES_DATA")])
+def test_standalone_server_needs_a_confirmation(network, save, code):
+    [server] = Deployment(network).converge().instances
+    server.call("CONFIG", "SET", "save", save)
+    with raises(ModuleFailed, code, f"cistern_confirm={server.name}"):
+        run_phase(server, "vacate")
+
+
+def test_plain_replication_keeps_its_primary_and_needs_its_replica(network):
+    primary, replica = Deployment(network, 2, redis_mode="replication").converge().instances
+    assert not run_phase(replica, "vacate")["changed"]
+    with raises(ModuleFailed, "REBOOT_STOPS_PRIMARY"):
+        run_phase(primary, "vacate")
+    run_phase(primary, "vacate", confirm=[primary.name])
+    assert primary.is_primary()
+    primary.call("CONFIG", "SET", "min-replicas-to-write", 1)
+    with raises(ModuleFailed, "REBOOT_BLOCKS_WRITES"):
+        run_phase(replica, "vacate")
+    replica.service.stop()
+    with raises(ModuleFailed, "REBOOT_NOT_REDUNDANT", replica.name):
+        run_phase(replica, "rejoin", timeout=1)
+
+
+def test_primary_moves_to_a_finished_machine_and_a_lone_sentinel_waits_for_its_peers(network):
+    deployment = Deployment(network, 3, redis_mode="sentinel")
+    lone = deployment.sentinels[2] = ManagedSentinel(deployment, network.add_host("witness"), {})
+    primary, waiting, finished = deployment.converge().instances
+    assert not run_phase(lone, "vacate")["changed"]
+    run_phase(primary, "vacate", waiting=[waiting.name])
+    assert finished.is_primary()
+    deployment.sentinels[0].service.stop()
+    with raises(ModuleFailed, "REBOOT_NOT_REDUNDANT") as raised:
+        run_phase(lone, "vacate", timeout=1, confirm=[lone.name])
+    assert "SENTINEL_UNREACHABLE" in extract_codes(raised.value)
+
+
+def test_cluster_primary_returns_to_its_machine(network):
+    nodes = LocalCluster(network).deployment.instances
+    primaries = [node for node in nodes if node.is_primary()]
+    node = primaries[0]
+    demoted = run_phase(node, "vacate")["demoted"]
+    assert not node.is_primary()
+    node.service.stop()
+    with raises(ModuleFailed, "REBOOT_NOT_REDUNDANT"):
+        run_phase(primaries[1], "vacate", timeout=1)
+    node.configure()
+    run_phase(node, "rejoin", demoted=demoted)
+    assert [each for each in nodes if each.is_primary()] == primaries

@@ -1,0 +1,39 @@
+"""The order, switchovers and refusals of a rolling reboot."""
+
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host import records
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from ansible_collections.cistern.core.plugins.module_utils.reboot.plan import plan_run
+from ansible_collections.cistern.core.plugins.module_utils.reboot.spec import Boot, Machine, MachineState
+from case_files import Cases
+from messages import parse_expected_messages
+
+CASES = Cases(
+    "reboot", "groups", "confirm", "plan", "errors", machines=("hosts", "quorums", "reason", "boot", "problems")
+)
+CONTROLLER = Boot(kernel="controller", pid_namespace="pid:[1]")
+
+
+@CASES.each
+def test_plan(case_name):
+    case = CASES.read(case_name)
+    # The first member of a group is its primary.
+    groups = [
+        {"name": "group", "primary": each["members"][0], "candidates": each["members"][1:], **each}
+        for each in case.get("groups", [])
+    ]
+    machines = []
+    states = {}
+    for name, values in case["machines"].items():
+        given = {"hosts": [name], "reason": "update", "boot": {"kernel": name, "pid_namespace": ""}, **(values or {})}
+        given["groups"] = [each for each in groups if {*each["members"]} & {*given["hosts"]}]
+        machines.append(records.load(Machine, given, ignore_unknown=True))
+        states[name] = records.load(MachineState, given, ignore_unknown=True)
+    arguments = (machines, states, CONTROLLER, case.get("confirm", []))
+    if "errors" in case:
+        with pytest.raises(Refused) as raised:
+            plan_run(*arguments)
+        assert parse_expected_messages(case["errors"]) == [*raised.value.args]
+    else:
+        found = [(name, [step.successor for step in steps[:-1]]) for name, steps in plan_run(*arguments).items()]
+        assert found == [*case["plan"].items()]
