@@ -47,3 +47,5 @@
   loop: "{{ __citus_packages.wrongly_held }}"
   loop_control:
     loop_var: __citus_held
+  # Nodes on one machine share dpkg's lock, and this module does not wait for it.
+  throttle: 1
