@@ -3,11 +3,14 @@
 import os
 import pwd
 import ssl
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from types import SimpleNamespace
 
 import certificates
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host import certificate
+from ansible_collections.cistern.core.plugins.module_utils.citus.server import steps as citus_steps
+from ansible_collections.cistern.core.plugins.module_utils.host import certificate, systemd
 from messages import Message
 
 DAY = 24 * certificates.HOUR
@@ -63,6 +66,19 @@ def test_certificate_and_key_are_replaced_together(authority, tmp_path):
     install(pair, text)
     assert renewal_reason(current, authority, name="") == Message("TLS_CERT_EXPIRING", 30)
     assert Path(pair["certificate"]).read_text() == text and not (tmp_path / "has/client.key.new").exists()
+
+
+def test_citus_nodes_of_one_machine_install_their_shared_key_once(authority, tmp_path, monkeypatch):
+    monkeypatch.setattr(citus_steps, "SUPERUSER", pwd.getpwuid(os.geteuid()).pw_name)
+    monkeypatch.setattr(systemd, "RUNTIME_DIRECTORY", str(tmp_path))
+    signed = authority.certificate_for(tmp_path / "signed", "node")
+    text = Path(signed["sslcert"]).read_text()
+    Path(signed["sslkey"]).rename(tmp_path / "node.key.new")
+    tls = certificate.Certificate(f"{tmp_path}/node.crt", f"{tmp_path}/node.key", "", certificate_content=text)
+    step = citus_steps.InstallCertificate(certificate.CERTIFICATE_MISSING)
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(step.apply, [SimpleNamespace(spec=SimpleNamespace(tls=tls))] * 2))
+    ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_cert_chain(tls.certificate, tls.key)
 
 
 def test_certificate_matches_its_key_whenever_the_installation_waits_for_the_disk(authority, tmp_path, monkeypatch):

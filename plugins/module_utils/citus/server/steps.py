@@ -7,9 +7,10 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from ...host import certificate, files, systemd
+from ...host import certificate, files, fs, systemd
 from ...host.findings import Finding
 from ...host.interruption import require_active_run
+from ...host.lock import hold_machine_lock
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
 from .. import sandbox
 from ..membership import REBUILD
@@ -109,7 +110,12 @@ class InstallCertificate(ServerStep):
         return f"install a certificate from the CA: {self.reason.text}"
 
     def apply(self, target: Server) -> None:
-        certificate.install_certificate_and_key(target.spec.tls, SUPERUSER)
+        tls = target.spec.tls
+        # The nodes of a machine share one key, which another of them may have installed since this step was planned.
+        with hold_machine_lock("citus-certificate"):
+            is_installed = tls.certificate_content and fs.exists(tls.key) and not fs.exists(f"{tls.key}.new")
+            if not is_installed:
+                certificate.install_certificate_and_key(tls, SUPERUSER)
 
 
 @dataclass(frozen=True)
