@@ -114,6 +114,8 @@ def _query_redis(spec: HealthSpec, sample: _Sample) -> None:
         sample.problems += problems
     elif deployment.traits.has_slots:
         _add_shards(deployment, state, sample)
+    elif follower := next((endpoint for endpoint, each in seen.nodes.items() if each.source), None):
+        _add_following_deployment(deployment, seen, follower, sample)
     else:
         [primary] = state.primaries
         sample.problems += topology.find_replication_problems(deployment, seen, primary)
@@ -121,6 +123,16 @@ def _query_redis(spec: HealthSpec, sample: _Sample) -> None:
         ranked = sorted(seen.nodes, key=lambda endpoint: seen.nodes[endpoint].priority)
         candidates = [endpoint for endpoint in ranked if endpoint != primary and seen.nodes[endpoint].priority]
         sample.groups.append(_describe_group(deployment, state, primary, [*seen.nodes], candidates))
+
+
+def _add_following_deployment(deployment: Deployment, seen: topology.View, follower: str, sample: _Sample) -> None:
+    """It accepts no writes, and its Sentinels do not monitor it. `follower` replicates the external primary."""
+    host = deployment.hosts[follower]
+    sample.problems += topology.find_replication_problems(deployment, seen, follower)
+    if not seen.nodes[follower].is_link_up:
+        sample.problems.append(Finding("REDIS_SOURCE_LINK_DOWN", f"{host} is disconnected from the external primary"))
+    members = sorted(deployment.hosts.values())
+    sample.groups.append(Group(name=f"Redis {deployment.name}", primary=host, members=members, is_following=True))
 
 
 def _check_sentinels(deployment: Deployment, seen: topology.View) -> Iterator[Finding]:

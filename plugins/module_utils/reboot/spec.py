@@ -88,6 +88,8 @@ class Group:
     # The number of replicas without which the primary accepts no writes.
     min_replicas: int = 0
     is_persistent: bool = True
+    # Whether `primary` replicates an external primary, which rules out a switchover.
+    is_following: bool = False
 
 
 @dataclass(frozen=True)

@@ -90,6 +90,14 @@ class Reboot(RebootStep):
 
 def _describe_outage(group: Group, others: Sequence[str], machine: str) -> Risk:
     """Return the risk of rebooting a primary. `others` are its replicas on other machines."""
+    if group.is_following:
+        return Risk(
+            "REBOOT_STOPS_PRIMARY",
+            f"While {machine} reboots, {group.name} receives no writes from its external primary, and may then need a "
+            "full synchronization.",
+            "In a migration, run cistern.core.redis_promote first.",
+            machine,
+        )
     if not others and not group.is_persistent:
         return Risk(
             "REBOOT_LOSES_DATA",

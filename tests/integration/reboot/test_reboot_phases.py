@@ -8,6 +8,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model.reboot import R
 from local_cluster import LocalCluster
 from local_deployment import Deployment, ManagedSentinel
 from local_host import ModuleFailed
+from local_redis import PASSWORD, start_server
 from messages import extract_codes, raises
 
 
@@ -79,6 +80,19 @@ def test_primary_moves_to_a_finished_machine_and_a_lone_sentinel_waits_for_its_p
     with raises(ModuleFailed, "REBOOT_NOT_REDUNDANT") as raised:
         run_phase(lone, "vacate", timeout=1, confirm=[lone.name])
     assert "SENTINEL_UNREACHABLE" in extract_codes(raised.value)
+
+
+def test_follower_of_an_external_primary_needs_a_confirmation_and_its_source(network):
+    source = start_server(network)
+    external = {"host": source.address, "port": source.port, "password": PASSWORD}
+    deployment = Deployment(network, 3, redis_mode="sentinel", redis_external_primary=external)
+    follower, replica, _other = deployment.converge().instances
+    assert not run_phase(replica, "vacate")["changed"]
+    with raises(ModuleFailed, "REBOOT_STOPS_PRIMARY", "cistern.core.redis_promote"):
+        run_phase(follower, "vacate")
+    source.service.stop()
+    with raises(ModuleFailed, "REDIS_SOURCE_LINK_DOWN"):
+        run_phase(follower, "vacate", timeout=1, confirm=[follower.name])
 
 
 def test_cluster_primary_returns_to_its_machine(network):
