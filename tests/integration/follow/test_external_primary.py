@@ -11,9 +11,12 @@ import pytest
 import redis
 import tally_module
 from ansible_collections.cistern.core.plugins.module_utils.host import records
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import job_instance
 from ansible_collections.cistern.core.plugins.module_utils.redis.info import Info
 from ansible_collections.cistern.core.plugins.module_utils.redis.promotion import steps
+from ansible_collections.cistern.core.plugins.module_utils.redis.restore.observe import read_state_before_restore
+from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.observe import Servers
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis import describe_promotion
 from external_primary import MovingWriter
 from local_deployment import Deployment
@@ -348,3 +351,15 @@ def test_failed_promotion_leaves_the_source_writable_and_a_killed_one_resumes(ne
         promote(deployment)
     assert "min-replicas-to-write 0 " in " ".join(promote(deployment)["report"])
     assert deployment.instances[0].call("INCR", "after") == 2
+
+
+def test_restore_is_refused_until_the_promotion_also_without_the_default_user(network, source):
+    deployment = follow(network, source, size=2, redis_default_user=False).converge()
+    first = deployment.instances[0]
+    servers = Servers(deployment.describe().for_module(), [first.password], [])
+    with raises(Refused, "REDIS_SOURCE_NOT_PROMOTED"):
+        read_state_before_restore(servers, first.endpoint, str(first.data_directory))
+    promote(deployment)
+    assert_settled(deployment.converge())
+    assert first.get_config("masteruser") == "cistern-replica"
+    assert read_state_before_restore(servers, first.endpoint, str(first.data_directory)).decision.settled

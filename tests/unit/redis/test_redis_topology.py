@@ -115,6 +115,7 @@ def test_node_state_has_defaults_for_missing_info_fields():
     info = Info({"role": "master", "master_repl_offset": "9", "redis_version": "7.0.15", "run_id": "abc"})
     assert dataclasses.asdict(topology.parse_node_state(info)) == {
         "work": None,
+        "source": None,
         "age": 0,
         "expired": 0,
         "uptime": 0,
