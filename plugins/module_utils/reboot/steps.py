@@ -95,7 +95,7 @@ def _describe_outage(group: Group, others: Sequence[str], machine: str) -> Risk:
             "REBOOT_STOPS_PRIMARY",
             f"While {machine} reboots, {group.name} receives no writes from its external primary, and may then need a "
             "full synchronization.",
-            "In a migration, run cistern.core.redis_promote first.",
+            "In a migration, promote it first; see docs/redis/follow.md.",
             machine,
         )
     if not others and not group.is_persistent:

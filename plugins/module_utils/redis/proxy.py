@@ -65,7 +65,7 @@ def evaluate_deployment(deployment: ProxiedDeployment, servers: Sequence[Server]
             "REDIS_PROXY_NO_PRIMARY",
             f"the proxy refuses connections to {name}, because it finds no single primary ({checks})",
             "If HAProxy's health check fails at `login`, run cistern.core.redis, which creates the "
-            "proxy's user. A deployment that follows an external primary has none until cistern.core.redis_promote. "
+            "proxy's user. A deployment that follows an external primary has none until its promotion. "
             "Otherwise check the deployment and the network with cistern.core.doctor",
         )
         return

@@ -236,7 +236,7 @@ def explain_following(name: str) -> Finding:
     return Finding(
         "REDIS_SOURCE_NOT_PROMOTED",
         f"this operation is not possible while {name} follows an external primary",
-        "Run cistern.core.redis_promote first",
+        f"First run cistern.core.redis_promote -e cistern_target={name}",
     )
 
 

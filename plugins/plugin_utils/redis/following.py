@@ -79,7 +79,7 @@ def _validate(instance: Instance, external: ExternalPrimary, deployment: Deploym
     if not re.fullmatch(r"\w[\w.-]*|[0-9a-fA-F]*:[0-9a-fA-F]*:[0-9a-fA-F:.]*", external.host, re.ASCII):
         yield Finding("VAR_INVALID_FORMAT", "host must be an IP address or a DNS name, without a scheme or a port")
     elif topology.normalize_endpoint(external.host, external.port) in deployment.hosts:
-        remedy = "To manage an existing server in place, use cistern.core.redis_adopt"
+        remedy = "To manage an existing server in place, see docs/integration/adopt.md"
         yield Finding("REDIS_SOURCE_UNSUPPORTED", "names a member of this deployment", remedy)
     if not 1 <= external.port <= HIGHEST_PORT:
         yield Finding("VAR_OUT_OF_RANGE", f"port must be from 1 to {HIGHEST_PORT}, not {external.port}")

@@ -34,7 +34,8 @@ def validate_target_deployment(
 def validate_promotion(spec: DeploymentSpec, playing: Collection[str]) -> Iterator[Finding]:
     if not spec.first.external_primary:
         problem = f"{spec.name} has no redis_external_primary"
-        yield Finding("PROMOTION_NOT_FOLLOWING", problem, "To promote a replica, use cistern.core.redis_failover")
+        remedy = f"To promote a replica, run cistern.core.redis_failover -e cistern_target={spec.name}"
+        yield Finding("PROMOTION_NOT_FOLLOWING", problem, remedy)
     if missing := [host for host in spec.hosts if host not in playing]:
         problem = f"This run would promote {spec.name}, but excludes its hosts {', '.join(missing)}"
         yield Finding("REDIS_SOURCE_MEMBER_MISSING", problem, "Remove --limit, or include these hosts")

@@ -71,7 +71,7 @@ def test_provisioning_playbook_rejects_the_cistern_target_variable(run, playbook
 @pytest.mark.parametrize(
     ("playbook", "code"),
     [
-        *((f"redis_{name}", "REDIS_TARGET_UNKNOWN") for name in ("failover", "rebalance", "remove")),
+        *((f"redis_{name}", "REDIS_TARGET_UNKNOWN") for name in ("failover", "promote", "rebalance", "remove")),
         *((f"redis_{name}", "REDIS_TARGET_UNKNOWN") for name in ("restart", "restore", "rotate", "upgrade")),
         *((f"citus_{name}", "CITUS_TARGET_REQUIRED") for name in ("rebalance", "rotate", "upgrade")),
         *((f"cache_{name}", "CACHE_DEPLOYMENT_UNKNOWN") for name in ("invalidate", "report")),

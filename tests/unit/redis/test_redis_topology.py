@@ -173,6 +173,7 @@ def test_node_state_of_a_replica_has_its_primary_and_offset():
         "error": "",
         "role": "replica",
         "upstream": "10.0.0.9 6380",
+        "source": None,
         "is_link_up": True,
         "is_syncing": True,
         "is_loading": True,
