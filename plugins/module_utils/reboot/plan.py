@@ -41,7 +41,8 @@ def plan_run(
     """Return the steps by machine name, in the order of the reboots. Raises Refused with all obstacles."""
     errors = list(_find_errors(machines, states, controller))
     pending = [each for each in machines if states[each.name].reason]
-    groups = _index(group for state in states.values() for group in state.groups)
+    # A replica that is down needs a repair, so it must not lead to a request for a confirmation.
+    groups = _index(group for state in states.values() if not state.problems for group in state.groups)
     planned = {}
     unconfirmed = []
     while pending:

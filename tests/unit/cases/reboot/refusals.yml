@@ -41,6 +41,11 @@ health_problem_cannot_be_confirmed:
   confirm: [a, b]
   errors: [ETCD_MEMBER_DOWN, REBOOT_NOT_REDUNDANT]
 
+dead_standby_is_not_reported_as_a_risk_to_confirm:
+  machines: {a: {problems: [{code: CITUS_STANDBY_NOT_STREAMING, problem: b is down}]}}
+  groups: [{members: [a, b], candidates: [], product: citus}]
+  errors: [CITUS_STANDBY_NOT_STREAMING, REBOOT_NOT_REDUNDANT]
+
 controller_cannot_be_confirmed:
   machines: {a: {hosts: [a, a2], boot: {kernel: controller, pid_namespace: 'pid:[1]'}}}
   confirm: [a]
