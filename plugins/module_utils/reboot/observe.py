@@ -173,6 +173,7 @@ def _describe_group(
     server = state.primaries[primary]
     return Group(
         name=f"a shard of {deployment.name}" if deployment.traits.has_slots else f"Redis {deployment.name}",
+        deployment=deployment.name,
         primary=hosts[primary],
         members=sorted(hosts[endpoint] for endpoint in members),
         candidates=[hosts[endpoint] for endpoint in candidates],

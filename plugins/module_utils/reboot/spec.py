@@ -79,6 +79,8 @@ class Group:
     primary: str
     members: list[str]
     product: Literal["redis", "citus"] = "redis"
+    # The cistern_target of a Redis switchover.
+    deployment: str = ""
     # The replicas that may be promoted, with the preferred one first.
     candidates: list[str] = field(default_factory=list)
     # Whether clients find a new primary by themselves.

@@ -88,7 +88,7 @@ def test_follower_of_an_external_primary_needs_a_confirmation_and_its_source(net
     deployment = Deployment(network, 3, redis_mode="sentinel", redis_external_primary=external)
     follower, replica, _other = deployment.converge().instances
     assert not run_phase(replica, "vacate")["changed"]
-    with raises(ModuleFailed, "REBOOT_STOPS_PRIMARY", "cistern.core.redis_promote"):
+    with raises(ModuleFailed, "REBOOT_STOPS_PRIMARY", "docs/redis/follow.md"):
         run_phase(follower, "vacate")
     source.service.stop()
     with raises(ModuleFailed, "REDIS_SOURCE_LINK_DOWN"):
