@@ -363,3 +363,11 @@ def test_restore_is_refused_until_the_promotion_also_without_the_default_user(ne
     assert_settled(deployment.converge())
     assert first.get_config("masteruser") == "cistern-replica"
     assert read_state_before_restore(servers, first.endpoint, str(first.data_directory)).decision.settled
+
+
+def test_replicas_resume_without_a_full_synchronization(network, source):
+    deployment = follow(network, source, size=2, redis_config={"min-replicas-to-write": 1}).converge()
+    first = deployment.instances[0]
+    before = first.call("INFO", "stats")["sync_full"]
+    promote_under_writes(deployment, source)
+    assert first.call("INFO", "stats")["sync_full"] == before

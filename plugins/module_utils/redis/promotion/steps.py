@@ -149,13 +149,14 @@ class RecordOnReplicas(PromotionStep):
     endpoints: list[str]
 
     def describe(self) -> str:
-        return "record the promotion on the replicas, and wait for them to reconnect"
+        return "wait for the replicas, and record the promotion on them"
 
     def apply(self, target: Servers) -> None:
+        # The primary may reject writes until they are back, and CONFIG REWRITE blocks a replica on a busy disk.
+        wait.until(
+            lambda: {*self.endpoints} <= {*topology.parse_node_state(target.follower.info()).replicas}, REPLICAS_SECONDS
+        )
         for endpoint in self.endpoints:
             # The next run gives the record to a replica that fails here, and reports one that does not reconnect.
             with contextlib.suppress(*connection.ERRORS):
                 _record(target.connect(endpoint, topology.TIMEOUT))
-        wait.until(
-            lambda: {*self.endpoints} <= {*topology.parse_node_state(target.follower.info()).replicas}, REPLICAS_SECONDS
-        )
