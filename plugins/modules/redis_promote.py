@@ -28,6 +28,14 @@ options:
   deployment: {description: "The deployment's C(name), C(mode), C(nodes) and C(sentinels).", type: dict, required: true}
   password: {description: Password of the instances., type: str, required: true}
   source: {required: true}
+  monitor:
+    description: The monitor to add to the Sentinels, in Sentinel mode.
+    type: dict
+    suboptions:
+      quorum: {description: Sentinels that have to agree that the primary is down., type: int, required: true}
+      settings: {description: Settings of the monitor in sentinel.conf syntax., type: dict, required: true}
+      auth_pass: {description: Password that Sentinel uses for the instances., type: str, required: true}
+      sentinel_passwords: {description: Passwords to try on the Sentinels., type: list, elements: str, required: true}
 """
 
 EXAMPLES = r"""

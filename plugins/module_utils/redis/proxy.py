@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import time
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
@@ -27,6 +28,7 @@ class ProxiedDeployment:
     # The names of its instances in HAProxy.
     servers: list[str]
     has_read_listener: bool = False
+    has_external_primary: bool = False
 
 
 def list_drain_channels() -> list[str]:
@@ -59,14 +61,20 @@ def evaluate_deployment(deployment: ProxiedDeployment, servers: Sequence[Server]
     elected = [each for each in instances if _has_majority(f"{name}:votes:{each.name}", servers)]
     followed = [each for each in instances if _has_majority(f"{name}:followed:{each.name}", servers)]
     primaries = [each for each in instances if each.is_up and each in elected + followed]
+    # Until a promotion, every member accepts the login and reports that it is a replica.
+    unexpected = [each.name for each in instances if not re.search("comment: '?role", each.last_check)]
+    if deployment.has_external_primary and not primaries and len(unexpected) < len(instances):
+        if unexpected:
+            problem = f"the proxy finds no primary of {name}, and cannot check {', '.join(unexpected)}"
+            yield Finding("REDIS_PROXY_NO_PRIMARY", problem, "Run cistern.core.doctor").as_warning()
+        return
     if len(primaries) != 1:
         checks = "; ".join(f"{each.name}: {'primary' if each in primaries else each.last_check}" for each in instances)
         yield Finding(
             "REDIS_PROXY_NO_PRIMARY",
             f"the proxy refuses connections to {name}, because it finds no single primary ({checks})",
             "If HAProxy's health check fails at `login`, run cistern.core.redis, which creates the "
-            "proxy's user. A deployment that follows an external primary has none until its promotion. "
-            "Otherwise check the deployment and the network with cistern.core.doctor",
+            "proxy's user. Otherwise check the deployment and the network with cistern.core.doctor",
         )
         return
     if primaries[0] not in elected:

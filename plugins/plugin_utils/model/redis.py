@@ -13,6 +13,7 @@ from ...module_utils.host.files import File
 from ...module_utils.host.findings import Finding
 from ...module_utils.redis import acl, topology
 from ...module_utils.redis.inspection.spec import RedisObservation
+from ...module_utils.redis.promotion.spec import Monitor
 from ...module_utils.redis.rotation.spec import RotationResult
 from ...module_utils.redis.sentinel.results import SentinelResult
 from ...module_utils.redis.source_spec import Source
@@ -21,7 +22,7 @@ from ..app_env.delivery import check_env_files_are_deployed
 from ..common.hostvars import HostVariables
 from ..common.locking import LockHost, list_lock_hosts
 from ..common.results import Register
-from ..redis import spec, upgrade
+from ..redis import settings, spec, upgrade
 from . import firewall
 from .redis_backup import Backup
 from .redis_instance import Outcome, RedisHost, RedisInstance
@@ -63,6 +64,7 @@ class Promotion:
 
     deployment: topology.Deployment
     source: Source | None
+    monitor: Monitor | None
 
 
 @dataclass(frozen=True)
@@ -259,7 +261,16 @@ def describe_promotion(variables: HostVariables) -> Promotion:
     if not model.mode.linked:
         local = topology.Node(host=model.host, address=convert_to_connect_address(model.spec.bind[0]), port=model.port)
         deployment = replace(deployment, nodes=[local])
-    return Promotion(deployment=deployment, source=model.external_primary)
+    monitor = None
+    if deployment.sentinels:
+        wanted = settings.describe_monitor(model.deployment, model.spec)
+        monitor = Monitor(
+            quorum=wanted.quorum,
+            settings=wanted.settings,
+            auth_pass=wanted.auth_pass,
+            sentinel_passwords=model.get_sentinel_passwords(model.deployment),
+        )
+    return Promotion(deployment=deployment, source=model.external_primary, monitor=monitor)
 
 
 def has_failed_upgrade(variables: HostVariables) -> bool:

@@ -172,7 +172,12 @@ class RedisProxy(Proxy):
 
     def describe_health_check(self) -> ProxySpec:
         deployments = [
-            ProxiedDeployment(each.name, [*map(format_server_name, each.instance_hosts)], bool(listener.read_port))
+            ProxiedDeployment(
+                name=each.name,
+                servers=[*map(format_server_name, each.instance_hosts)],
+                has_read_listener=bool(listener.read_port),
+                has_external_primary=self._get_first_instance(each).external_primary is not None,
+            )
             for listener, each in self.served
         ]
         return ProxySpec(deployments=deployments)

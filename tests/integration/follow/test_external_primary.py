@@ -22,6 +22,7 @@ from external_primary import MovingWriter
 from local_deployment import Deployment
 from local_doctor import diagnose_deployment
 from local_host import ModuleFailed
+from local_proxy import ProxiedDeployment
 from local_redis import start_replica, start_sentinels, start_server
 from local_sentinel import SentinelDeployment
 from messages import raises
@@ -138,6 +139,25 @@ def test_sentinels_of_both_sides_stay_apart_with_the_same_name_and_password(netw
     assert first.is_replica_of(second)
     assert "cistern-promoted" in first.call("ACL", "USERS")
     assert source.call("INFO", "replication")["connected_slaves"] == 0
+
+
+def test_proxy_and_sentinel_clients_can_write_before_the_deployment_is_provisioned_again(network, source):
+    deployment = ProxiedDeployment(network, redis_default_user=False, redis_external_primary=describe(source))
+    first, _second, third = deployment.converge().start_proxy().instances
+    assert deployment.find_server() is None
+    third.service.stop()
+    wait_for(lambda: deployment.list_problems() == ["REDIS_PROXY_NO_PRIMARY"], 60)
+    *running, stopped = deployment.sentinels
+    stopped.service.stop()
+
+    promote(deployment)
+    for each in running:
+        assert each.call("INFO", "sentinel")["master0"]["address"] == f"{first.address}:{first.port}"
+        # A Sentinel discovers the replicas only if it can log in.
+        wait_for(lambda each=each: each.call("INFO", "sentinel")["master0"]["slaves"] == 1, 60)
+    wait_for(lambda: deployment.find_server() is first, 60)
+    assert deployment.connect().incr("key:1") == 2
+    assert_settled(deployment.converge())
 
 
 def test_new_machine_does_not_follow_while_the_promoted_members_are_stopped(network, source):

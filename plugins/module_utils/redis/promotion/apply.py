@@ -16,6 +16,7 @@ from ...host.findings import Finding
 from ...host.interruption import RunEnded, require_active_run
 from .. import connection, health, source, topology
 from ..connection import ErrorReply
+from ..sentinel.conf import version_logs_passwords
 from . import steps
 from .plan import advise, plan_promotion
 from .spec import PromotionResult, PromotionSpec, PromotionState
@@ -66,7 +67,15 @@ def _observe(servers: Servers, view: topology.View) -> PromotionState:
         source_min_replicas=None if found.problem else _query_min_replicas(servers.source, found.version),
         min_replicas=int(servers.follower.execute_command("CONFIG", "GET", MIN_REPLICAS)[1]),
         excess_bytes=source.measure_data(info) - limit if limit else 0,
+        sentinels=[node for node in servers.spec.deployment.sentinels if _is_configurable(servers, node)],
     )
+
+
+def _is_configurable(servers: Servers, sentinel: topology.Node) -> bool:
+    """A password that a Sentinel has logged can be masked only on its own host."""
+    with contextlib.suppress(*connection.ERRORS):
+        return not version_logs_passwords(servers.connect_to_sentinel(sentinel).info().version)
+    return False
 
 
 def _query_min_replicas(link: source.SourceConnection, version: str) -> int | None:

@@ -31,7 +31,11 @@ def plan_promotion(spec: PromotionSpec, state: PromotionState) -> list[Promotion
         planned.append(steps.CatchUp())
     planned.append(steps.Promote(spec.deployment.hosts[state.follower]))
     replicas = [endpoint for endpoint, each in state.view.nodes.items() if each.is_replica]
-    return [*planned, steps.RecordOnReplicas(replicas)] if replicas else planned
+    if replicas:
+        planned.append(steps.RecordOnReplicas(replicas))
+    if spec.monitor and state.sentinels:
+        planned.append(steps.EnableFailover(monitor=spec.monitor, sentinels=state.sentinels, replicas=replicas))
+    return planned
 
 
 def _find_obstacles(spec: PromotionSpec, state: PromotionState) -> Iterator[Finding]:

@@ -7,7 +7,17 @@ from typing import Annotated
 
 from ...host.records import OPAQUE, Secret
 from ..source_spec import Source, SourceState
-from ..topology import Deployment, NodeState, View
+from ..topology import Deployment, Node, NodeState, View
+
+
+@dataclass(frozen=True)
+class Monitor:
+    """The configuration that the Sentinels need for the promoted deployment."""
+
+    quorum: int
+    settings: dict[str, str]
+    auth_pass: Secret = field(repr=False)
+    sentinel_passwords: list[Secret] = field(repr=False)
 
 
 @dataclass(frozen=True)
@@ -15,6 +25,7 @@ class PromotionSpec:
     deployment: Annotated[Deployment, OPAQUE]
     source: Source
     password: Secret
+    monitor: Monitor | None = None
     confirm: list[str] = field(default_factory=list)
 
 
@@ -31,6 +42,8 @@ class PromotionState:
     # The follower's min-replicas-to-write, and the bytes by which its data exceeds its maxmemory.
     min_replicas: int = 0
     excess_bytes: int = 0
+    # The Sentinels that can be configured from this host. The tasks after the promotion configure the others.
+    sentinels: list[Node] = field(default_factory=list)
 
     @property
     def node(self) -> NodeState:

@@ -13,7 +13,7 @@ from ...host.formatting import format_size
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
 from .. import connection, health, source, topology
 from ..connection import Client
-from .spec import PromotionSpec, PromotionState
+from .spec import Monitor, PromotionSpec, PromotionState
 
 CATCH_UP_SECONDS = 2
 # The first pause outlasts the wait for the follower, and ends soon after a killed run.
@@ -35,6 +35,10 @@ class Servers:
     def connect(self, endpoint: str, seconds: float) -> Client:
         address, port = endpoint.split(" ")
         return connection.connect_remote(address, port, [self.spec.password], seconds)
+
+    def connect_to_sentinel(self, node: topology.Node) -> Client:
+        passwords = self.spec.monitor.sentinel_passwords if self.spec.monitor else []
+        return connection.connect_remote(node.address, node.port, passwords, topology.TIMEOUT, sentinel=True)
 
     @cached_property
     def source(self) -> source.SourceConnection:
@@ -160,3 +164,39 @@ class RecordOnReplicas(PromotionStep):
             # The next run gives the record to a replica that fails here, and reports one that does not reconnect.
             with contextlib.suppress(*connection.ERRORS):
                 _record(target.connect(endpoint, topology.TIMEOUT))
+
+
+@dataclass(frozen=True)
+class EnableFailover(PromotionStep):
+    """Lets Sentinel clients find the primary at once. The tasks after the promotion repeat whatever fails here."""
+
+    code = "PROMOTION_ENABLE_FAILOVER"
+    hazard = Hazard(Effect.DESTROYS_DATA, safeguard="The replicas must first have all writes of the external primary.")
+    monitor: Monitor
+    sentinels: list[topology.Node]
+    replicas: list[str]
+
+    def describe(self) -> str:
+        return f"make the Sentinels on {', '.join(node.host for node in self.sentinels)} monitor the new primary"
+
+    def apply(self, target: Servers) -> None:
+        goal = topology.parse_node_state(target.follower.info("replication"))
+
+        def has_caught_up(endpoint: str) -> bool:
+            with contextlib.suppress(*connection.ERRORS):
+                own = topology.parse_node_state(target.connect(endpoint, topology.TIMEOUT).info("replication"))
+                return own.replication_id == goal.replication_id and own.offset >= goal.offset
+            return False
+
+        # A replica that is behind would still publish hello messages of the source's Sentinels.
+        if not wait.until(lambda: all(map(has_caught_up, self.replicas)), REPLICAS_SECONDS):
+            return
+        name = target.spec.deployment.monitor_name
+        options = {"auth-pass": self.monitor.auth_pass, **self.monitor.settings}
+        add = ("SENTINEL", "MONITOR", name, *target.endpoint.split(" "), self.monitor.quorum)
+        configure = ("SENTINEL", "SET", name, *(word for pair in options.items() for word in pair))
+        for node in self.sentinels:
+            with contextlib.suppress(*connection.ERRORS):
+                client = target.connect_to_sentinel(node)
+                client.execute_command(*add)
+                client.execute_pipeline([configure])

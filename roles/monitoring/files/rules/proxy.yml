@@ -14,7 +14,7 @@ groups:
         expr: >-
           sum by (instance, service, deployment) (
             label_replace(haproxy_backend_active_servers{job="proxy", proxy=~"[^:]+:primary(:.+)?"}, "deployment", "$1", "proxy", "([^:]+):.*")
-          ) == 0
+          ) == 0 unless on (deployment) deployment:redis_follower_replicas:count
         for: 1m
         labels: {severity: critical}
         annotations:

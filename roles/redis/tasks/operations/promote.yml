@@ -18,11 +18,12 @@
   cistern.core.redis_promote:
     deployment: "{{ __redis_promotion.deployment }}"
     source: "{{ __redis_promotion.source }}"
+    monitor: "{{ __redis_promotion.monitor or omit }}"
     password: "{{ redis_password }}"
     confirm: "{{ cistern_confirm | default([]) }}"
   when: inventory_hostname == __redis_switchover.host
   any_errors_fatal: true
 
-- name: Remove the external primary's login and enable failover
+- name: Remove the external primary's login and verify the deployment
   ansible.builtin.import_tasks: ../main.yml
   vars: {__cistern_operation: redis_promote}
