@@ -37,7 +37,7 @@ def measure() -> bool:
     machine = instances.read_instances(INVENTORY, "external")["old"]
     first = instances.read_instances(INVENTORY)["cache1"]
     old = external_primary.install(machine, machine.vars["redis_password"])
-    new = external_primary.connect(first.address, first.vars["redis_password"])
+    new = external_primary.connect_through_sentinel(first)
     while old.info("memory")["used_memory"] < DATA_BYTES:
         write_batch(old, 2000)
     existing = old.dbsize()

@@ -13,6 +13,14 @@ def connect(address, password, seconds=60, **options):
     return redis.Redis(address, password=password, socket_timeout=seconds, retry=Retry(NoBackoff(), 0), **options)
 
 
+def connect_through_sentinel(member):
+    """Return a client of the primary that the Sentinel of an instances.Instance reports."""
+    options = {"socket_timeout": 60, "retry": Retry(NoBackoff(), 0)}
+    login = {"password": member.vars["redis_sentinel_password"]}
+    sentinel = redis.Sentinel([(member.address, member.sentinel_port)], sentinel_kwargs=options | login)
+    return sentinel.master_for(member.vars["redis_deployment"], password=member.vars["redis_password"], **options)
+
+
 def install(machine, password):
     """Install the distribution's server on an instances.Instance, open it to the network, and return a client."""
     machine.run("apt-get update -q && apt-get install -qy --no-install-recommends redis-server")
