@@ -91,9 +91,11 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, severity: warning}
             exp_annotations: {values: '<cache><1.1%>'}
-  - name: 'CacheUnknownKeys: ignores exactly 1% and an empty cache'
+  - name: 'CacheUnknownKeys: ignores exactly 1%, an empty cache, and an application that uses no family'
     interval: 1m
     input_series:
+      - {series: 'cistern_cache_unknown_keys{job="node", instance="redis2", deployment="jobs"}', values: '1000x100'}
+      - {series: 'cistern_cache_scan_keys{job="node", instance="redis2", deployment="jobs"}', values: '1000x100'}
       - {series: 'cistern_cache_unknown_keys{job="node", instance="redis2", deployment="cache"}', values: '10x100'}
       - {series: 'cistern_cache_scan_keys{job="node", instance="redis2", deployment="cache"}', values: '1000x100'}
       - {series: 'cistern_cache_unknown_keys{job="node", instance="redis2", deployment="other"}', values: '0x100'}
