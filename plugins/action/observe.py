@@ -132,13 +132,13 @@ class ActionModule(ReportingAction):
         return self._execute_module("cistern.core.redis_config", options, task_vars=task_vars)
 
     def _install_redis_py_and_inspect_host(self, args: TaskData, task_vars: Variables) -> TaskData:
-        """Install python3-redis, inspect the host again, and return the result. Fails in check mode.
+        """Install python3-redis, inspect the host again, and return the result. Check mode installs nothing.
 
         Data-safety checks query Redis before the role installs its packages, so they need the library early.
         """
         # The observing tasks set `check_mode: false`, so the task's own mode is no indication.
         if task_vars["ansible_check_mode"] or ansible_compat.is_play_in_check_mode(self):
-            return {"failed": True, "msg": str(explain_uninspected(f"Redis on {task_vars['inventory_hostname']}"))}
+            return self._inspect_without_redis_py(args, task_vars)
         # Otherwise Ubuntu's needrestart could restart a server whose libraries were upgraded earlier.
         ansible_compat.add_task_environment(self, {"NEEDRESTART_SUSPEND": "1"})
         # The package lists are usually current enough, and an update fails if any repository is unavailable.
@@ -150,6 +150,15 @@ class ActionModule(ReportingAction):
                 return {**result, "changed": True, "steps": ["[REDIS_LIBRARY_INSTALL] install python3-redis"]}
         reason = f"The installation failed: {apt.get('msg')}" if apt.get("failed") else "The package is installed."
         return {**result, "msg": f"{result['msg']} {reason}"}
+
+    def _inspect_without_redis_py(self, args: TaskData, task_vars: Variables) -> TaskData:
+        """Fail, unless the host is new and needs the library only to query an external primary."""
+        if source := args.get("instance", {}).get("source"):
+            result = self._inspect_redis({**args, "instance": {**args["instance"], "source": None}}, task_vars)
+            if not result.get("needs_redis_py"):
+                note = explain_uninspected(f"the external primary {source['host']} or plan how to follow it")
+                return {**result, "notes": [*result.get("notes", []), str(note)]}
+        return {"failed": True, "msg": str(explain_uninspected(f"Redis on {task_vars['inventory_hostname']}"))}
 
     def _find_differing_apt_files(
         self, files: Iterable[Variables], host_facts: facts.Facts, task_vars: Variables

@@ -50,6 +50,7 @@ def test_follows_across_a_reboot_and_is_promoted_without_loss(playbook, inventor
         login = first.vars["redis_password"]
         return external_primary.connect(first.address, login, port=first.port, **first.encrypted(), **options)
 
+    assert "REDIS_NOT_INSPECTED" in playbook.check(variables, name="redis").output
     assert f"{machine.address}:6380, lag" in run("redis", health_strict=True).output
     assert all(each.direct().exists("before") for each in all_instances.values())
 

@@ -40,14 +40,14 @@ assert connection.import_redis().Redis and packages.PACKAGED not in sys.path
     subprocess.run([sys.executable, "-ESBc", script, Path(redis.__file__).parents[1]], cwd=ROOT, check=True)
 
 
-def run_action(results, check=False, play_check=False):
+def run_action(results, check=False, play_check=False, source=None):
     """Return the action's result and its apt calls, given the results of successive module calls."""
     task = mock.Mock(environment={"http_proxy": "proxy"})
     task.get_play.return_value.check_mode = play_check
     action = observe.ActionModule(task, *[mock.Mock()] * 4)
     variables = {"inventory_hostname": "cache1", "ansible_play_batch": ["cache1"], "ansible_check_mode": check}
     with (
-        mock.patch.object(observe.redis, "build_options", return_value={"instance": {}}),
+        mock.patch.object(observe.redis, "build_options", return_value={"instance": {"source": source}}),
         mock.patch.object(action, "_execute_module", side_effect=results) as execute,
     ):
         result = action.execute({}, variables)
@@ -80,3 +80,9 @@ def test_host_inspection_does_not_install_redis_py_in_check_mode(mode):
         {"failed": True, "msg": Message("REDIS_NOT_INSPECTED", "cache1")},
         [],
     )
+
+
+def test_check_mode_skips_an_external_primary_without_redis_py_but_not_a_local_server():
+    result, calls = run_action([MISSING, {"notes": []}], check=True, source={"host": "old"})
+    assert (result, calls) == ({"notes": [Message("REDIS_NOT_INSPECTED", "old")]}, [])
+    assert run_action([MISSING, MISSING], check=True, source={"host": "old"})[0]["failed"]

@@ -13,7 +13,7 @@ from ...host.files import Diff
 from ...host.findings import Finding
 from ...host.interruption import require_active_run
 from ...host.steps import apply_steps, require_convergence
-from .. import configuration, connection_checks, topology
+from .. import configuration, connection, connection_checks, topology
 from ..connection import Link
 from ..restarts import REQUESTED
 from . import checks, health, persistence, rollback, steps, write_protection
@@ -50,6 +50,9 @@ def run_phase(
     RuntimeError, rollback.StartFailed or FailedWithResult.
     """
     spec = adapt_to_host(spec)
+    if spec.source and check_mode and connection.redis is None:
+        # The inspection of this new host has reported that it cannot query the external primary.
+        spec = replace(spec, source=None)
     if spec.source and spec.phase != "revert":
         from .following import resolve_role  # Few hosts need it.
 
