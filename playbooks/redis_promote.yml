@@ -6,7 +6,7 @@
 #   ... --check   prints the steps and changes nothing
 #
 # Variables: cistern_target, cistern_confirm. Page: docs/redis/follow.md.
-# Tags: redis. Validation runs with every tag.
+# Tags: redis, redis_install, redis_configure, redis_sentinel, redis_backup. Validation runs with every tag.
 - name: Check the inventory groups
   ansible.builtin.import_playbook: preflight.yml
   vars: {__cistern_groups: [redis]}

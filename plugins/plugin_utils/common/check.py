@@ -45,6 +45,7 @@ DATA_SAFETY_CODES = {
     "CLUSTER_SHARD_LOST",
     "CLUSTER_SLOT_OWNERSHIP_CONFLICT",
     "CLUSTER_USERS_MISSING",
+    "MONITORING_SERVICE_UNMANAGED",
     "REDIS_CLUSTER_MODE_CHANGED",
     "REDIS_DATABASE_HAS_KEYS",
     "REDIS_DATA_PATH_CHANGED",
@@ -63,6 +64,9 @@ DATA_SAFETY_CODES = {
     "REDIS_SETTING_EVICTS_KEYS",
     "REDIS_SETTING_REDUCES_DURABILITY",
     "REDIS_SETTING_UNVERIFIED",
+    "REDIS_SOURCE_MEMBER_MISSING",
+    "REDIS_SOURCE_REPLACES_DATA",
+    "REDIS_SOURCE_TOO_LARGE",
     "REDIS_STOPPED_PRIMARIES",
     "REDIS_STOPPED_REPLICA_NEWER",
     "SENTINEL_MONITOR_NAME_CONFLICT",
@@ -202,7 +206,7 @@ def build_failure_result(errors: Sequence[Finding]) -> TaskData:
     }
     return {
         "failed": True,
-        "msg": "Validation failed. No host was touched.",
+        "msg": "Validation failed. No server was changed.",
         "validation_errors": {
             str(heading): [escape_unprintable(text) for text in texts] for heading, texts in sections.items() if texts
         },

@@ -11,8 +11,8 @@ from messages import extract_codes
 
 PLUGINS = Path(__file__).resolve().parents[3] / "plugins"
 RISK, MISTAKE = Finding("REDIS_SETTING_EVICTS_KEYS", "text"), Finding("VAR_UNKNOWN", "text")
-# These refusals fail their operation's own module, which prints no heading.
-OPERATIONS = {"restore", "removal", "switchover", "failover.py"}
+# These refusals fail their operation's own task, which prints neither heading.
+OPERATIONS = {"restore", "removal", "switchover", "promotion", "reboot", "failover.py"}
 
 
 @pytest.mark.parametrize(

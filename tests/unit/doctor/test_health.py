@@ -130,7 +130,9 @@ def test_healthy_sentinel_has_no_problems():
 
 
 def test_connection_check_logs_in_to_peers_as_the_replication_user():
-    spec = types.SimpleNamespace(deployment=DEPLOYMENT, users=[], addresses=["*"], port=6379, password="new")
+    spec = types.SimpleNamespace(
+        deployment=DEPLOYMENT, source=None, users=[], addresses=["*"], port=6379, password="new"
+    )
     state = InstanceState({}, UnitState(), running={"masteruser": "replicator"})
     # The instance itself and hosts outside this run are skipped.
     [attempt] = checks.list_connections_to_test(spec, state, ["a", "b"])

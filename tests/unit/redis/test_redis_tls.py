@@ -215,6 +215,8 @@ def test_reports_certificate_drift_even_if_the_server_is_unreachable(monkeypatch
         baseline=[],
         aliases={},
         template_errors=[],
+        source=None,
+        deployments=[],
         files=[],
     )
     for found in (drift.detect_instance_drift(spec), sentinel_drift.detect_sentinel_drift(spec)):

@@ -395,7 +395,7 @@ redis-source-followed:
     findings:
       - redis1 REDIS_SOURCE_FOLLOWED
     finding:
-      evidence: ['192.0.2.99:6379', '17']
+      evidence: ['192.0.2.99:6379, lag 17 B']
       fix: redis-cli --askpass info replication
   quiet:
     have:

@@ -68,31 +68,31 @@ rejects_external_primary_without_host:
   common: {redis_external_primary: {port: 6380}}
   hosts: {a: {machine: 10.0.0.1}}
   errors:
-    - [VAR_INVALID_FORMAT, redis_external_primary]
+    - [VAR_INVALID_FORMAT, redis_external_primary, '[a]']
 
 rejects_external_primary_with_port_in_host:
   common: {redis_external_primary: {host: "10.0.0.9:6379"}}
   hosts: {a: {machine: 10.0.0.1}}
   errors:
-    - [VAR_INVALID_FORMAT, redis_external_primary]
+    - [VAR_INVALID_FORMAT, redis_external_primary, '[a]']
 
 rejects_external_primary_with_invalid_port:
   common: {redis_external_primary: {host: old, port: 70000}}
   hosts: {a: {machine: 10.0.0.1}}
   errors:
-    - [VAR_OUT_OF_RANGE, redis_external_primary]
+    - [VAR_OUT_OF_RANGE, redis_external_primary, '[a]']
 
 rejects_external_primary_user_without_password:
   common: {redis_external_primary: {host: old, user: copy}}
   hosts: {a: {machine: 10.0.0.1}}
   errors:
-    - [VAR_MISSING_KEY, redis_external_primary]
+    - [VAR_MISSING_KEY, redis_external_primary, '[a]']
 
 rejects_own_member_as_external_primary:
   common: {redis_external_primary: {host: 10.0.0.1}}
   hosts: {a: {machine: 10.0.0.1}}
   errors:
-    - [REDIS_SOURCE_UNSUPPORTED, redis_external_primary]
+    - [REDIS_SOURCE_UNSUPPORTED, redis_external_primary, '[a]']
 
 rejects_external_primary_for_several_standalone_instances:
   common: {redis_external_primary: {host: old}}
@@ -105,10 +105,13 @@ rejects_external_primary_in_cluster_mode:
   hosts: {a: {machine: 10.0.0.1}, b: {machine: 10.0.0.2}, c: {machine: 10.0.0.3}}
   errors:
     - [REDIS_SOURCE_UNSUPPORTED, redis_external_primary]
+  warnings:
+    - [CLUSTER_BUS_UNPROTECTED]
+    - [CLUSTER_NO_REPLICAS]
 
 rejects_external_primary_with_ca_path_and_without_own_tls:
   common: {redis_external_primary: {host: old, ca_certificate: ca.crt}}
   hosts: {a: {machine: 10.0.0.1}}
   errors:
-    - [REDIS_SOURCE_UNSUPPORTED, redis_tls]
-    - [VAR_INVALID_FORMAT, redis_external_primary]
+    - [REDIS_SOURCE_UNSUPPORTED, redis_tls, '[a]']
+    - [VAR_INVALID_FORMAT, redis_external_primary, '[a]']
