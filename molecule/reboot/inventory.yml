@@ -2,7 +2,7 @@
 all:
   vars:
     lab_network: reboot
-    lab_subnet: 10.203.1.0/24
+    lab_subnet: 10.213.75.0/24
     lab_suite: bookworm
   children:
     redis:
@@ -12,19 +12,19 @@ all:
         redis_password: throw-away-1-of-molecule
         redis_sentinel_password: throw-away-2-of-molecule
       hosts:
-        node1: {ansible_host: 10.203.1.11}
-        node2: {ansible_host: 10.203.1.12}
-        node3: {ansible_host: 10.203.1.13}
+        node1: {ansible_host: 10.213.75.11}
+        node2: {ansible_host: 10.213.75.12}
+        node3: {ansible_host: 10.213.75.13}
     citus:
       vars:
         citus_ha: true
         citus_apt_repository:
-          uri: http://10.203.1.13:8099/archive
+          uri: http://10.213.75.13:8099/archive
           suite: bookworm
           components: [main]
           key: "{{ inventory_dir }}/../../lab/.state/citus-archive-{{ lab_network }}.asc"
         citus_password: throw-away-3-of-molecule
-        citus_client_networks: [10.203.1.1/32]  # the controller
+        citus_client_networks: [10.213.75.1/32]  # the controller
         citus_config: {shared_buffers: 32MB}
         # The tables of tests/support/citus_transfers.py.
         citus_tables:
@@ -39,7 +39,7 @@ all:
         citus_worker:
           vars: {citus_group: 1}
           hosts:
-            worker2: {ansible_host: 10.203.1.12, citus_cluster: worker, citus_port: 5433, citus_patroni_port: 8009}
+            worker2: {ansible_host: 10.213.75.12, citus_cluster: worker, citus_port: 5433, citus_patroni_port: 8009}
             node3:
     citus_etcd:
       hosts:
