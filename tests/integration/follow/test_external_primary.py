@@ -112,6 +112,7 @@ def test_sentinels_of_both_sides_stay_apart_with_the_same_name_and_password(netw
     [foreign] = start_sentinels([source.host], source, settings={"failover-timeout": 1000})
     foreign.call("SENTINEL", "DEBUG", "INFO-PERIOD", 200, "PUBLISH-PERIOD", 200)
     deployment.variables["redis_external_primary"] = describe(source)
+    assert "SENTINEL_UNMANAGED_MONITOR" not in str(deployment.sentinels[0].observe().notes)
     assert_settled(deployment.converge())
     first, second, _third = deployment.instances
     assert [each.call("INFO", "sentinel")["sentinel_masters"] for each in deployment.sentinels] == [0, 0, 0]

@@ -12,7 +12,7 @@ from . import conf, logins, observe
 from .health import check_sentinel
 from .plan import find_members_not_in_inventory, plan_sentinel_changes
 from .results import MonitorSummary, SentinelReport, SentinelSummary
-from .spec import MonitoredDeployment, SentinelSpec
+from .spec import MonitoredDeployment, RetiredMonitor, SentinelSpec
 from .state import LocalSentinelState
 from .steps import list_unmanaged_monitors
 
@@ -88,6 +88,7 @@ def list_operator_warnings(spec: SentinelSpec, state: LocalSentinelState) -> lis
             "redis_sentinel_admin_password",
         )
         for name in list_unmanaged_monitors(spec, state)
+        if RetiredMonitor(name=name, endpoint="") not in spec.retired
     ]
     found += [
         Finding(

@@ -35,9 +35,9 @@ def omit_following_deployments(spec: SentinelSpec) -> SentinelSpec:
             from .. import source  # Few hosts need it.
 
             if not source.is_any_promoted(each.nodes, [each.password]):
-                # While all members are down, an existing monitor stays.
+                # An existing monitor stays until a member follows, and while all members are down.
                 is_following = any(topology.query_instance_state(node, [each.password]).source for node in each.nodes)
-                retired = [RetiredMonitor(each.name, node.endpoint) for node in each.nodes if is_following]
+                retired = [RetiredMonitor(each.name, node.endpoint if is_following else "") for node in each.nodes]
                 others = [one for one in spec.deployments if one is not each]
                 spec = replace(spec, deployments=others, retired=spec.retired + retired)
     return spec

@@ -43,7 +43,7 @@ class MonitoredDeployment:
 
 @dataclass(frozen=True)
 class RetiredMonitor:
-    """The monitor of this name is removed if this endpoint is its primary."""
+    """The monitor of this name is removed if this endpoint is its primary. An empty endpoint keeps it for now."""
 
     name: str
     endpoint: str
