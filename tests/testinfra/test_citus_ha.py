@@ -3,7 +3,7 @@
 import pytest
 from inventory import read_host_vars
 
-# Prints the HTTP status of a GET request, or "rejected". Arguments: the URL, and "yes" to send the node's certificate.
+# Prints the HTTP status or "rejected". Arguments: the URL, "yes" to send the node's certificate, and the method.
 REQUEST_SCRIPT = """
 import http.client, ssl, sys, urllib.parse
 url, directory = urllib.parse.urlsplit(sys.argv[1]), "/etc/ssl/cistern-citus/"
@@ -13,7 +13,7 @@ if sys.argv[2] == "yes":
     context.load_cert_chain(directory + "node.crt", directory + "node.key")
 try:
     connection = http.client.HTTPSConnection(url.hostname, url.port, timeout=10, context=context)
-    connection.request("GET", url.path)
+    connection.request(sys.argv[3], url.path)
     print(connection.getresponse().status)
 except (ssl.SSLError, ConnectionError) as error:
     print("rejected")
@@ -28,12 +28,20 @@ def etcd_endpoints(pytestconfig):
     return [format_endpoint(each["etcd_address"], each["etcd_client_port"]) for each in hosts.values()]
 
 
+@pytest.fixture(scope="session")
+def has_anonymous_readers(pytestconfig):
+    """Prometheus and the proxies read Patroni's API without a certificate."""
+    names = ("cistern_monitoring", "citus_proxy_port")
+    hosts = read_host_vars(pytestconfig.getoption("ansible_inventory"), "all", "citus_proxy", names)
+    return any(each.get(name) for each in hosts.values() for name in names)
+
+
 def format_endpoint(address, port):
     return f"[{address}]:{port}" if ":" in address else f"{address}:{port}"
 
 
 def assert_requires_certificate(node, url):
-    results = [node.host.run("python3 -c %s %s %s", REQUEST_SCRIPT, url, sends) for sends in ("yes", "no")]
+    results = [node.host.run("python3 -c %s %s %s GET", REQUEST_SCRIPT, url, sends) for sends in ("yes", "no")]
     assert [each.stdout.strip() for each in results] == ["200", "rejected"], (url, [each.stderr for each in results])
 
 
@@ -53,9 +61,13 @@ def test_standbys_stream_from_the_primary_and_one_is_synchronous(node, cluster, 
     assert any(modes[name] == "sync" for name in standbys) == is_synchronous, modes
 
 
-def test_patroni_api_requires_a_client_certificate(node):
+def test_patroni_api_requires_a_client_certificate(node, has_anonymous_readers):
     endpoint = format_endpoint(node.vars["citus_address"], node.vars["citus_patroni_port"])
-    assert_requires_certificate(node, f"https://{endpoint}/cluster")
+    # Without a body, this request would start no switchover even if it were allowed.
+    change = node.host.run("python3 -c %s %s no POST", REQUEST_SCRIPT, f"https://{endpoint}/switchover")
+    assert change.stdout.strip() in ("403", "rejected"), change.stderr
+    if not has_anonymous_readers:
+        assert_requires_certificate(node, f"https://{endpoint}/cluster")
 
 
 def test_etcd_requires_a_client_certificate(node, etcd_endpoints):
