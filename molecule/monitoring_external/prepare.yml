@@ -12,7 +12,7 @@
       changed_when: true
 
 - name: Install the operator's own monitoring
-  hosts: watch1:node1
+  hosts: ~^(watch1|node1)$
   become: true
   tasks:
     - name: Install the distribution's package
