@@ -77,13 +77,14 @@ def query_state(source: Source) -> SourceState:
             f"the external primary {source} refuses the login or INFO ({format_error(source, error)})",
             "Correct user and password in redis_external_primary. The user needs +ping +info +psync +replconf",
         )
+        return SourceState(problem=problem)
     except (OSError, *MALFORMED) as error:
         problem = Finding(
             "REDIS_SOURCE_UNREACHABLE",
             f"the external primary {source} does not respond ({format_error(source, error)})",
             "Check host, port and ca_certificate in redis_external_primary, and that server's bind and firewall",
         )
-    return SourceState(problem=problem)
+        return SourceState(problem=problem)
 
 
 def _test_replication(link: SourceConnection) -> str:
