@@ -1,6 +1,5 @@
 """The alert suites also pass with the rules for an existing Prometheus, next to other environments and targets."""
 
-import re
 import runpy
 
 import pytest
@@ -22,10 +21,13 @@ def relabel(series, environment):
 @pytest.mark.parametrize("name", sorted({path.stem for path in SUITES.glob("*.yml")} - OMITTED))
 def test_restricted_rules_give_the_same_alerts(name, tmp_path):
     suite = yaml.safe_load((SUITES / f"{name}.yml").read_text())
-    groups = [each for path in suite["rule_files"] for each in scope.restrict_rules((SUITES / path).read_text(), "a")]
+    exported = [path for path in suite["rule_files"] if not path.endswith("/monitoring.yml")]
+    groups = [each for path in exported for each in scope.restrict_rules((SUITES / path).read_text(), "a")]
     (tmp_path / "rules.yml").write_text(yaml.safe_dump({"groups": groups}))
     suite["rule_files"] = [tmp_path / "rules.yml"]
     suite["group_eval_order"] = [f"cistern-a-{each}" for each in suite.get("group_eval_order", [])]
+    # This alert is not exported: the thresholds are in the same file as the rules.
+    suite["tests"] = [test for test in suite["tests"] if not test["name"].startswith("MonitoringThresholdsMissing")]
     for test in suite["tests"]:
         foreign = test.get("input_series", [])
         ours = [{**each, "series": relabel(each["series"], environment)} for each in foreign for environment in "ab"]
@@ -38,7 +40,7 @@ def test_restricted_rules_give_the_same_alerts(name, tmp_path):
             if job := labels.get("job"):
                 labels["job"] = f"cistern-a-{job}"
                 if job != "proxy" and "exp_annotations" in alert:
-                    values = re.sub(f"<{job}>$", f"<cistern-a-{job}>", alert["exp_annotations"]["values"])
+                    values = alert["exp_annotations"]["values"].replace(f"<{job}>", f"<cistern-a-{job}>")
                     alert["exp_annotations"] = {"values": values}
         for sample in (each for check in test.get("promql_expr_test", []) for each in check["exp_samples"]):
             sample["labels"] = relabel(sample["labels"], "a")
