@@ -19,6 +19,17 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, severity: critical}
             exp_annotations: {values: '<cache>'}
+  - name: 'RedisReplicasMissing: does not fire while a backup reads from a replica with priority 0'
+    interval: 1m
+    input_series:
+      - {series: 'cistern:redis_replicas{deployment="cache"}', values: '2x20'}
+      - {series: 'redis_instance_info{job="redis", deployment="cache", instance="redis1", role="master"}', values: '1x20'}
+      - {series: 'redis_connected_slaves{job="redis", deployment="cache", instance="redis1"}', values: '2x20'}
+      - {series: 'redis_instance_info{job="redis", deployment="cache", instance="redis2", role="slave"}', values: '1x20'}
+      - {series: 'redis_connected_slaves{job="redis", deployment="cache", instance="redis2"}', values: '1x20'}
+      - {series: 'redis_slave_priority{job="redis", deployment="cache", instance="redis2"}', values: '0x20'}
+    alert_rule_test:
+      - {eval_time: 20m, alertname: RedisReplicasMissing, exp_alerts: []}
   - name: 'RedisNoPrimary: does not fire while the deployment follows an external primary'
     interval: 1m
     input_series:

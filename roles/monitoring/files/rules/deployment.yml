@@ -9,11 +9,12 @@ groups:
           or 0 * group by (deployment, instance) (redis_instance_info{job="redis", role="slave"})
       - record: deployment:redis_primaries:count
         expr: sum by (deployment) (instance:redis_primary:bool)
-      # The follower of an external primary is a replica with priority 0 that has replicas of its own.
+      # The follower of an external primary is a replica with priority 0 that has replicas of its own, in a deployment without a primary.
       - record: deployment:redis_follower_replicas:count
         expr: >-
           max by (deployment)
           (redis_connected_slaves{job="redis"} > 0 and on (instance) redis_slave_priority{job="redis"} == 0)
+          unless on (deployment) deployment:redis_primaries:count > 0
       - record: deployment:redis_replicas:count
         expr: >-
           deployment:redis_follower_replicas:count or max by (deployment)
