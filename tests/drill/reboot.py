@@ -13,12 +13,12 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / path) for path in ("collections", "tests/support", "tests/scenarios")]
 
-import chat_tables  # noqa: E402
-import citus_ha  # noqa: E402
-import report  # noqa: E402
-from conftest import Playbook  # noqa: E402
-from event import SWITCHOVER  # noqa: E402
-from shared_machines import BOOT_SECONDS, INVENTORY, Machines  # noqa: E402
+import chat_tables  # noqa: E402 - requires the path above
+import citus_ha  # noqa: E402 - requires the path above
+import report  # noqa: E402 - requires the path above
+from conftest import Playbook  # noqa: E402 - requires the path above
+from event import SWITCHOVER  # noqa: E402 - requires the path above
+from shared_machines import BOOT_SECONDS, INVENTORY, Machines  # noqa: E402 - requires the path above
 
 HEAD = (
     "| Event | Redis writes lost | Longest Redis write gap | Citus commits lost | Longest Citus write gap |\n"

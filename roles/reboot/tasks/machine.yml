@@ -16,6 +16,7 @@
         # Prints the boot ID and the start time of process 1. A container can keep its boot ID.
         boot_time_command: cut -d ' ' -f 22 /proc/sys/kernel/random/boot_id /proc/1/stat
       register: __reboot_rebooted
+      # The next task fails instead, with a remedy.
       ignore_errors: true
 
     - name: Stop if the machine has not returned
