@@ -23,7 +23,7 @@ def test_servers_are_valkey_and_redis_is_not_installed(all_instances):
 def test_doctor_finds_no_critical_problem(playbook, inventory, tmp_path):
     report = run_doctor(playbook, inventory, tmp_path / "doctor.json")
     assert report.critical == set(), report.output
-    assert not [name for name, _host in report.of("warning") if name.endswith("restart-pending")]
+    assert not [name for name, _host in report.of("warning") if name.endswith("_RESTART_PENDING")]
 
 
 def test_rolling_restart_keeps_the_data(cache, playbook):
