@@ -38,6 +38,7 @@ OPTIONAL_COMPONENTS = {
     "Sentinel": (r"sentinel", 'up{job="sentinel"}'),
     "Redis Cluster": (r"redis_(cluster|nodes|slots|shard)_|redis_nodes", "cistern:redis_nodes"),
     "replica": (r"slave|master_link_up|redis_lag|good_replicas", "cistern:redis_replicas > 0"),
+    "external primary": (r"^deployment:redis_follower\S+$|slave_priority\S* == 0", "redis_slave_priority == 0"),
     "lookup in the last minutes": (r"hit_rate|redis_lookups:rate5m > 0", "deployment:redis_lookups:rate5m > 0"),
     "verified backup": (
         r"redis_backup",
