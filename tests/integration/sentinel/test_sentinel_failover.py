@@ -47,6 +47,23 @@ def test_provisioning_keeps_the_new_primary_after_a_sentinel_failover(cache):
     assert cache.read_monitor_values("ip") == {new.address}
 
 
+def test_run_that_waits_for_a_failover_leaves_the_configuration_file_alone(cache, monkeypatch):
+    old, wait_for_primary = cache.primary, topology.wait_for_primary
+    first, second = (each for each in cache.instances if each is not old)
+
+    def fail_over_and_wait(*arguments):
+        monkeypatch.undo()
+        old.service.kill()
+        wait_for(lambda: first.is_replica_of(second) or second.is_replica_of(first), 120)
+        return wait_for_primary(*arguments)
+
+    monkeypatch.setattr(topology, "wait_for_primary", fail_over_and_wait)
+    result = first.configure()
+    old.service.start()
+    assert cache.wait_until_healthy().primary is not old
+    assert not result["changed"], result["steps"]
+
+
 def test_replica_can_be_added_and_removed_after_a_switchover(cache):
     if cache.primary is cache.instances[0]:
         cache.switch_over()

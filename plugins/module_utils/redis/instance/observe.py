@@ -379,7 +379,11 @@ def _add_other_members(
     own: NodeState | None = None
 
     def query_members() -> View:
-        nonlocal own
+        nonlocal own, state
+        if client and state.replicaof is not None:
+            # A failover rewrites redis.conf. Read it first, so that it is never newer than the roles.
+            state = replace(state, files={**state.files, **files.read_file_states([spec.conf.path])})
+            state = replace(state, replicaof=configuration.get_replicaof(state.get_text(spec.conf.path)))
         own = topology.read_node_state(client) if client else None
         return topology.query_deployment_state(deployment, state.passwords, spec.sentinel_passwords, own)
 
