@@ -32,7 +32,7 @@ jobs:
       - name: Install micromamba, which provides newer servers
         uses: mamba-org/setup-micromamba@v2
       - run: make setup-test
-      - run: tests/run --all --skip molecule --skip oldest
+      - run: tests/run --all --jobs 3 --skip molecule --skip oldest
 
   # The versions of Ansible and its collections that Ubuntu 24.04 packages.
   oldest-ansible:
