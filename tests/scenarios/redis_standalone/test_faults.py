@@ -59,12 +59,14 @@ def test_stops_a_server_that_fails_to_start_and_reports_its_log(instance, playbo
     assert instance.redis().ping()
 
 
-def test_configuration_is_rolled_back_when_the_restart_fails(instance, playbook):
+def test_configuration_is_rolled_back_when_the_restart_fails(instance, playbook, tmp_path):
     selected = {instance.name: instance}
     write_test_keys(selected)
     unit = instance.run(f"systemctl cat {instance.unit}")
-    change = {"unixsocket": "/var/lib/redis/missing/{{ inventory_hostname }}.sock", "maxclients": 70000}
-    run = playbook.run({"redis_host_config": change}, ["--limit", instance.name], fails=True)
+    change = {"unixsocket": "/var/lib/redis/missing/redis.sock", "maxclients": 70000}
+    overrides = tmp_path / "overrides.json"  # This path is outside the sandbox of the named instances.
+    overrides.write_text(json.dumps({"all": {"hosts": {instance.name: {"redis_host_config": change}}}}))
+    run = playbook.run({}, ["--inventory", str(overrides), "--limit", instance.name], fails=True)
     assert Message("REDIS_CONFIG_ROLLED_BACK", instance.conf) in run.messages and "Unix socket" in run.output
     assert count_keys(selected) == build_expected_counts(selected) and read_config_values(selected, "maxclients") == {
         "10000"
