@@ -26,11 +26,13 @@ def server(all_instances, playbook):
 
 
 @pytest.fixture
-def apply(server, playbook):
+def apply(server, playbook, tmp_path):
     def run(recipe, fails=False):
+        overrides = tmp_path / "overrides.yml"  # Extra variables would give every instance the same socket.
+        overrides.write_text(yaml.safe_dump({"all": {"hosts": {server.name: yaml.safe_load(recipe)}}}))
         # The confirmation allows the switch from one recipe to another.
-        variables = {**yaml.safe_load(recipe), "vault_app_password": PASSWORD, "cistern_confirm": server.name}
-        return playbook.run(variables, ["--limit", server.name], fails=fails)
+        variables = {"vault_app_password": PASSWORD, "cistern_confirm": server.name}
+        return playbook.run(variables, ["--inventory", str(overrides), "--limit", server.name], fails=fails)
 
     return run
 
