@@ -1,5 +1,6 @@
 """The recipes of docs/applications/recipes.md have the effects that the page describes."""
 
+import json
 import shlex
 import subprocess
 
@@ -28,8 +29,8 @@ def server(all_instances, playbook):
 @pytest.fixture
 def apply(server, playbook, tmp_path):
     def run(recipe, fails=False):
-        overrides = tmp_path / "overrides.yml"  # Extra variables would give every instance the same socket.
-        overrides.write_text(yaml.safe_dump({"all": {"hosts": {server.name: yaml.safe_load(recipe)}}}))
+        overrides = tmp_path / "overrides.json"  # Extra variables would give every instance the same socket.
+        overrides.write_text(json.dumps({"all": {"hosts": {server.name: yaml.safe_load(recipe)}}}))
         # The confirmation allows the switch from one recipe to another.
         variables = {"vault_app_password": PASSWORD, "cistern_confirm": server.name}
         return playbook.run(variables, ["--inventory", str(overrides), "--limit", server.name], fails=fails)
