@@ -21,6 +21,8 @@ UNSUPPORTED_COMMANDS = {
         ("systemctl status cistern-etcd", "journalctl --unit cistern-etcd", "curl --silent http://<member>:2381"),
         "this scenario has no etcd",
     ),
+    "systemctl status cistern-redis-proxy": "this scenario has no proxy",
+    "journalctl -u cistern-redis-proxy": "this scenario has no proxy",
     "ping": "ping is not installed on lab hosts",
     "journalctl --dmesg": "containers cannot read the kernel log",
 }
