@@ -21,7 +21,7 @@ HOST = "newest1"
 NEWEST = "ansible-core==2.21.5"
 # The unit tests that depend on ansible-core, and the other packages they need.
 UNIT_TESTS = ("common", "host", "app_env", "redis", "firewall", "doctor")
-TEST_PACKAGES = ("psycopg[binary]", "psycopg2-binary", "pytest", "python-dotenv", "redis==8.2.1")
+TEST_PACKAGES = ("hypothesis", "psycopg[binary]", "psycopg2-binary", "pytest", "python-dotenv", "redis==8.2.1")
 TREE = ["ansible.cfg", "collections", "playbooks", "plugins", "roles", "templates", "molecule/shared"]
 LAB = ["lab/connection.yml", "lab/.state/id_ed25519", "lab/.state/known_hosts"]
 # The pip options to pass on to the host. Values that are local paths are omitted.
