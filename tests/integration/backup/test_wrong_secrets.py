@@ -55,6 +55,8 @@ DEFINED_BY_INVENTORY = {
     "citus_password",
     "citus_users.password",
 }
+# See test_keeps_a_working_login_and_refuses_to_detach_without_a_promotion in ../follow/test_external_primary.py.
+TESTED_ELSEWHERE = ("redis_external_primary.password",)
 # No run installs these.
 ONLY_FOR_RESTORES = ("redis_restore_backup", "citus_restore_backup")
 SECRET_KEYS = ("password", "passphrase", "_key", "secret", "token", "repository", "environment")
@@ -69,7 +71,7 @@ def test_every_secret_variable_has_a_case():
                     found |= {f"{name}.{key}" for key in option.get("options", ()) if key.endswith(SECRET_KEYS)} or {
                         name
                     }
-    assert found == {*BACKUP_CASES, *CA_CASES, *DEFINED_BY_INVENTORY}
+    assert found == {*BACKUP_CASES, *CA_CASES, *DEFINED_BY_INVENTORY, *TESTED_ELSEWHERE}
 
 
 class RedisWithBackups:
