@@ -46,7 +46,7 @@ class Pooler:
         values = {
             "citus_database": "chat",
             "citus_port": self.server.port,
-            "citus_client_networks": list(networks),
+            "client_networks": list(networks),
             "citus_pgbouncer_port": self.port,
             "citus_pgbouncer_pool_mode": self.mode,
             "citus_pgbouncer_pool_size": 1,
