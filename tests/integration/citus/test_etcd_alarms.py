@@ -3,7 +3,6 @@
 import base64
 import contextlib
 import os
-import shutil
 import subprocess
 
 import pytest
@@ -17,9 +16,6 @@ from local_host import LocalNetwork
 from messages import Message
 from waiting import wait_for
 
-pytestmark = pytest.mark.skipif(
-    not all(map(shutil.which, ("etcd", "etcdctl"))), reason="etcd-server and etcd-client are not installed"
-)
 QUOTA_BYTES = 4 << 20
 
 
