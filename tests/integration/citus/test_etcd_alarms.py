@@ -13,6 +13,7 @@ from ansible_collections.cistern.core.plugins.module_utils.etcd.spec import Peer
 from ansible_collections.cistern.core.plugins.module_utils.host.certificate import Certificate
 from certificates import Authority
 from local_host import LocalNetwork
+from local_services import LAB_PROGRAMS, find_program
 from messages import Message
 from waiting import wait_for
 
@@ -48,7 +49,7 @@ class Etcd:
             "key-file": self.tls.key,
             "quota-backend-bytes": QUOTA_BYTES,
         }
-        command = ["etcd", *(f"--{name}={value}" for name, value in options.items())]
+        command = [find_program("etcd"), *(f"--{name}={value}" for name, value in options.items())]
         return subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 
     def post(self, path, body):
@@ -62,7 +63,8 @@ class Etcd:
 
     def run_remedy(self, finding):
         command = finding.remedy.rpartition(": ")[2].replace("/etc/ssl/cistern-etcd", str(self.directory))
-        subprocess.run(["sh", "-c", command], check=True, timeout=120)
+        environment = {**os.environ, "PATH": f"{LAB_PROGRAMS}:{os.environ['PATH']}"}
+        subprocess.run(["sh", "-c", command], env=environment, check=True, timeout=120)
 
 
 @pytest.fixture
