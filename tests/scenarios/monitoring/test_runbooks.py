@@ -1,47 +1,22 @@
 """Every command in the alert runbooks works as written on the host that the alert names."""
 
-import os
 import re
 import shlex
-import subprocess
 
 import instances
 import plays
 import pytest
+from runbooks import HOST_COMMANDS, PLAYBOOKS, RUNBOOKS_BY_COMMAND, run_runbook_command
 
-PAGES = instances.ROOT / "docs/alerts"
 # Commands that cannot run on a lab host, with the reason.
 UNSUPPORTED_COMMANDS = {
     "timedatectl timesync-status": "containers use the host's clock and run no time synchronization service",
     "journalctl --boot -1": "lab hosts have no persistent journal",
-    "sudo -u postgres patronictl": "this scenario has no Patroni",
-    "journalctl --unit 'patroni@": "this scenario has no Patroni",
-    "systemctl status 'patroni@": "this scenario has no Patroni",
-    **dict.fromkeys(
-        ("systemctl status cistern-etcd", "journalctl --unit cistern-etcd", "curl --silent http://<member>:2381"),
-        "this scenario has no etcd",
-    ),
-    "systemctl status cistern-redis-proxy": "this scenario has no proxy",
-    "journalctl -u cistern-redis-proxy": "this scenario has no proxy",
     "ping": "ping is not installed on lab hosts",
     "journalctl --dmesg": "containers cannot read the kernel log",
 }
 # These commands search for symptoms, so they may exit with a nonzero status on a healthy host.
 MAY_FIND_NOTHING = re.compile(r"\bgrep\b|--grep|systemctl status .* 2> /dev/null")
-
-
-def collect_commands():
-    """Return {command: names of the runbooks that contain it} for all indented code lines."""
-    pages_by_command = {}
-    for page in sorted(PAGES.glob("*.md")):
-        for line in re.findall(r"^    (.+)$", page.read_text(encoding="utf-8"), re.MULTILINE):
-            pages_by_command.setdefault(re.sub(r"\s{2,}# .*$", "", line), []).append(page.stem)
-    return pages_by_command
-
-
-RUNBOOKS_BY_COMMAND = collect_commands()
-PLAYBOOKS = [command for command in RUNBOOKS_BY_COMMAND if command.startswith("ansible-playbook ")]
-HOST_COMMANDS = [command for command in RUNBOOKS_BY_COMMAND if command not in PLAYBOOKS]
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -77,26 +52,6 @@ def test_runbook_command_succeeds_on_its_host(hosts, prometheus_host, command):
     done = run_runbook_command(host, command)
     allowed_exit_codes = (0, 1, 3, 4) if MAY_FIND_NOTHING.search(command) else (0,)
     assert done.returncode in allowed_exit_codes and not done.stderr.strip(), f"{page}: {done}"
-
-
-def run_runbook_command(host, command):
-    """Substitute the placeholders of a runbook command and run it with the password in REDISCLI_AUTH.
-
-    This avoids sudo, which would log the password in the journal.
-    """
-    filled = command.replace("ssh <address> ", "").replace("<address>", host.address)
-    filled = filled.replace("<deployment>", "cache").replace("<database>", "chat").replace("<unit>", "redis-server")
-    filled = filled.replace("<pattern of the family>", "user_profile:*")
-    filled = filled.replace("<path of the alert>", "/etc/ssl/cistern-citus/node.crt")
-    assert not re.search(r"<[a-z ]+>", filled), f"unknown placeholder in: {filled}"
-    if filled.startswith("psql"):
-        filled = f"cd /; runuser -u postgres -- {filled}"
-    password = host.vars.get("redis_sentinel_password" if "-p 26379" in filled else "redis_password", "")
-    arguments = ["exec", "--env", "REDISCLI_AUTH", host.vars["lab_container"], "sh", "-c", filled]
-    environment = {**os.environ, "REDISCLI_AUTH": password}
-    return subprocess.run(
-        [instances.ROOT / "lab/podman", *arguments], env=environment, capture_output=True, text=True, check=False
-    )
 
 
 @pytest.mark.parametrize("command", PLAYBOOKS)

@@ -11,6 +11,7 @@ import monitoring
 import pytest
 from inventory import ROOT, read_host_vars
 from messages import Message
+from runbooks import HA_COMMANDS, run_runbook_command
 from waiting import wait_for
 
 PAGE = ROOT / "docs/infrastructure/existing-prometheus.md"
@@ -109,6 +110,13 @@ def test_dashboard_queries_are_valid_and_find_the_targets(server, directory):
         for query in (each["expr"] for panel in panels for each in panel.get("targets", [])):
             results[query] = server.query(re.sub(r"\$\w+", ".*", query.replace("$__rate_interval", "1m")))
     assert len(results[f"min by (job, instance) (up{{{OURS}}})"]) == sum(map(len, TARGETS.values()))
+
+
+@pytest.mark.parametrize("command", HA_COMMANDS)
+def test_runbook_command_shows_its_service(machines, command):
+    done = run_runbook_command(machines["node3" if "proxy" in command else "node1"], command)
+    # journalctl also succeeds for a unit that does not exist.
+    assert done.returncode == 0 and done.stdout.strip() not in ("", "-- No entries --"), done
 
 
 def test_limited_run_restores_all_targets_although_no_host_changes(playbook, directory):
