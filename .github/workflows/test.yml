@@ -77,7 +77,7 @@ jobs:
     name: ${{ matrix.scenario }} on ${{ matrix.suite }}
     needs: list-scenarios
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
