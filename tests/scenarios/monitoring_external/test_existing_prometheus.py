@@ -114,9 +114,14 @@ def test_dashboard_queries_are_valid_and_find_the_targets(server, directory):
 
 @pytest.mark.parametrize("command", HA_COMMANDS)
 def test_runbook_command_shows_its_service(machines, command):
-    done = run_runbook_command(machines["node3" if "proxy" in command else "node1"], command)
+    machine = machines["node3" if "proxy" in command else "node1"]
+    if command.startswith("curl"):
+        machine.run("apt-get install --yes --no-install-recommends curl")
+    done = run_runbook_command(machine, command)
+    # This host has one of the two proxies, and systemctl exits with 4 for the other.
+    assert done.returncode == (4 if re.match("systemctl .*-proxy", command) else 0), done
     # journalctl also succeeds for a unit that does not exist.
-    assert done.returncode == 0 and done.stdout.strip() not in ("", "-- No entries --"), done
+    assert done.stdout.strip() not in ("", "-- No entries --"), done
 
 
 def test_limited_run_restores_all_targets_although_no_host_changes(playbook, directory):
