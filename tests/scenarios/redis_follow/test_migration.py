@@ -1,15 +1,20 @@
 """A live migration from a hand-built server whose certificate is from another CA."""
 
 import shlex
+from pathlib import Path
 
 import external_primary
 import faults
 import instances
+import monitoring
 import pytest
 import redis
+from inventory import read_host_vars
 from issued_certificates import create_authority, issue_certificate
 from sentinel_health import is_healthy
 from waiting import wait_for
+
+FOLLOWER_REPLICAS = "deployment:redis_follower_replicas:count"
 
 
 def enable_tls(machine, client, directory):
@@ -39,9 +44,14 @@ def test_follows_across_a_reboot_and_is_promoted_without_loss(playbook, inventor
     for each in all_instances.values():
         each.vars.update(variables)
     first = all_instances["cache1"]
+    options = ["--diff", "-v", "--inventory", str(Path(inventory).with_name("monitoring.yml"))]
+    prometheus = monitoring.Machine(
+        "cache3", read_host_vars(inventory, "redis", "monitoring", ("monitoring_",))["cache3"]
+    )
+    prometheus.groups["monitoring"] = ["cache3"]
 
     def run(name, **more):
-        result = playbook.run(variables | more, ["--diff", "-v"], name=name)
+        result = playbook.run(variables | more, options, name=name)
         (tmp_path / f"{name}-{result.changed}.log").write_text(result.output)
         assert password not in result.output
         return result
@@ -65,10 +75,15 @@ def test_follows_across_a_reboot_and_is_promoted_without_loss(playbook, inventor
     assert not run("redis", health_strict=True).changed
     assert "REDIS_SOURCE_FOLLOWED" in run("doctor").output
 
+    run("monitoring")
+    wait_for(lambda: prometheus.query(f"{FOLLOWER_REPLICAS} == 2"), 180)
+    wait_for(lambda: not prometheus.query('ALERTS{alertname=~"Redis.*", severity="critical"}'), 120)
+
     with external_primary.MovingWriter(old, connect()) as writer:
         run("redis_promote", cistern_target="cache")
         writer.wait_for_writes("new")
     assert writer.count_lost() == 0
     wait_for(lambda: all(is_healthy(each.sentinel(seconds=10), "cache") for each in all_instances.values()), 60)
     assert not run("redis", health_strict=True).changed
+    wait_for(lambda: prometheus.query(f"deployment:redis_primaries:count == 1 unless {FOLLOWER_REPLICAS}"), 120)
     assert password not in first.run(f"cat {first.conf} /var/log/redis/*.log; journalctl")
