@@ -11,6 +11,7 @@ SLOW_LOADING = {"key-load-delay": 100_000, "loading-process-events-interval-byte
 def test_reports_progress_while_redis_loads_its_data(all_instances, playbook):
     [instance] = all_instances.values()
     keys = {f"slow:{number}": os.urandom(2000) for number in range(KEYS)}
+    instance.redis().flushall()  # The keys of other tests would load slowly too.
     instance.redis().mset(keys)
     config = instance.vars["redis_config"] | SLOW_LOADING | {"tcp-backlog": 600}
     try:
