@@ -374,6 +374,19 @@ def test_failed_promotion_leaves_the_source_writable_and_a_killed_one_resumes(ne
     assert deployment.instances[0].call("INCR", "after") == 2
 
 
+def test_rerun_repeats_the_advice_that_an_interrupted_run_did_not_print(network, source):
+    deployment = follow(network, source, size=2).converge()
+    source.call("CONFIG", "SET", "min-replicas-to-write", 1)
+    _heading, rollback, clients = promote(deployment)["report"]
+    assert promote(deployment)["report"][1:] == [rollback, clients]
+
+    source.call("CONFIG", "SET", "min-replicas-to-write", 0)
+    assert "CONFIG SET" not in str(promote(deployment)["report"])
+    assert source.call("SET", "after", 1)
+    source.service.kill()
+    assert clients in promote(deployment)["report"]
+
+
 def test_restore_is_refused_until_the_promotion_also_without_the_default_user(network, source):
     deployment = follow(network, source, size=2, redis_default_user=False).converge()
     first = deployment.instances[0]

@@ -18,7 +18,7 @@ from .. import connection, health, source, topology
 from ..connection import ErrorReply
 from ..sentinel.conf import version_logs_passwords
 from . import steps
-from .plan import advise, plan_promotion
+from .plan import advise, advise_again, plan_promotion
 from .spec import PromotionResult, PromotionSpec, PromotionState
 from .steps import MIN_REPLICAS, PromotionStep, Servers
 
@@ -30,7 +30,7 @@ def promote(spec: PromotionSpec, check_mode: bool, begin_changes: Callable[[], N
     view = topology.query_deployment_state(replace(spec.deployment, sentinels=[]), [spec.password], [])
     followers = [endpoint for endpoint, each in view.nodes.items() if each.source]
     if not followers and source.is_any_promoted(spec.deployment.nodes, [spec.password]):
-        return PromotionResult(report=[f"{spec.deployment.name} was already promoted. {spec.source} was not changed."])
+        return _report_earlier_promotion(spec, view)
     if len(followers) != 1:
         raise Refused(
             Finding(
@@ -52,6 +52,15 @@ def promote(spec: PromotionSpec, check_mode: bool, begin_changes: Callable[[], N
         _apply(planned, servers, state)
     heading = "After a real run:" if check_mode else f"{spec.deployment.name} is promoted."
     return PromotionResult(changed=True, steps=[*map(str, planned)], report=[heading, *advise(spec, state)])
+
+
+def _report_earlier_promotion(spec: PromotionSpec, view: topology.View) -> PromotionResult:
+    """After Ctrl-C, the host completes the promotion, but the operator never sees its report."""
+    min_replicas = 0
+    with contextlib.suppress(*FAILURES), source.SourceConnection(spec.source) as link:
+        min_replicas = int(link.call("CONFIG", "GET", MIN_REPLICAS)[1])
+    heading = f"{spec.deployment.name} was already promoted."
+    return PromotionResult(report=[heading, *advise_again(spec, view, min_replicas)])
 
 
 def _observe(servers: Servers, view: topology.View) -> PromotionState:

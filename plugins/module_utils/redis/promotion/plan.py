@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from ...host.endpoint import Endpoint
 from ...host.errors import Refused
 from ...host.findings import Finding
-from .. import topology
+from .. import health, topology
 from . import steps
 from .spec import PromotionSpec, PromotionState
 from .steps import PromotionStep
@@ -85,12 +85,8 @@ def _find_newer_replicas(spec: PromotionSpec, state: PromotionState) -> Iterator
 
 def advise(spec: PromotionSpec, state: PromotionState) -> list[str]:
     """Return the state in which the promotion leaves the source, and how to move its clients."""
-    deployment = spec.deployment
     if state.source_min_replicas is not None:
-        old = (
-            f"{spec.source} rejects writes until it restarts or fails over, or until you run CONFIG SET "
-            f"{steps.MIN_REPLICAS} {state.source_min_replicas} there. It still serves reads, with old data."
-        )
+        old = _describe_rejection(spec, state.source_min_replicas)
     elif state.can_pause:
         old = (
             f"{spec.source} stays paused for {steps.LONG_PAUSE_SECONDS // 60} minutes, or until CLIENT UNPAUSE or a "
@@ -98,10 +94,35 @@ def advise(spec: PromotionSpec, state: PromotionState) -> list[str]:
         )
     else:
         old = f"{spec.source} is not paused, and any further write to it is lost. Shut it down."
-    nodes = deployment.sentinels or [node for node in deployment.nodes if node.endpoint == state.follower]
+    return [old, _advise_clients(spec, state.follower)]
+
+
+def advise_again(spec: PromotionSpec, view: topology.View, min_replicas: int) -> list[str]:
+    """Like advise(), after the promotion. `min_replicas` is the source's current value, or 0 if it is unknown."""
+    if min_replicas >= health.MIN_REPLICAS_OFFSET:
+        old = _describe_rejection(spec, min_replicas % health.MIN_REPLICAS_OFFSET)
+    else:
+        old = (
+            f"If {spec.source} still runs, shut it down, because any further write to it is lost. A pause of its "
+            f"writes ends {steps.LONG_PAUSE_SECONDS // 60} minutes after the promotion, or with CLIENT UNPAUSE."
+        )
+    primaries = [endpoint for endpoint, each in view.nodes.items() if each.is_primary]
+    return [old, _advise_clients(spec, primaries[0])] if len(primaries) == 1 else [old]
+
+
+def _describe_rejection(spec: PromotionSpec, previous: int) -> str:
+    return (
+        f"{spec.source} rejects writes until it restarts or fails over, or until you run CONFIG SET "
+        f"{steps.MIN_REPLICAS} {previous} there. It still serves reads, with old data."
+    )
+
+
+def _advise_clients(spec: PromotionSpec, primary: str) -> str:
+    deployment = spec.deployment
+    nodes = deployment.sentinels or [node for node in deployment.nodes if node.endpoint == primary]
     new = ", ".join(str(Endpoint(node.address, node.port)) for node in nodes)
     if deployment.sentinels:
         new = f"the Sentinels {new} (master name {deployment.monitor_name})"
     elif not deployment.traits.linked:
         new = f"{nodes[0].host} port {nodes[0].port}"
-    return [old, f"Point the clients at {new} with this deployment's login, or run cistern.core.app_env."]
+    return f"Point the clients at {new} with this deployment's login, or run cistern.core.app_env."
