@@ -18,6 +18,7 @@ EXAMPLES = r"""
 """
 RETURN = r"""
 order: {description: One host of each machine to reboot., type: list, elements: str, returned: success}
+resumed: {description: The hosts whose Cluster primaries must return., type: list, elements: str, returned: success}
 marked: {description: The hosts that record the run's progress., type: list, elements: str, returned: success}
 locks: {description: The locks to take and their hosts., type: list, elements: dict, returned: success}
 report: {description: The plan as text., type: list, elements: str, returned: success}

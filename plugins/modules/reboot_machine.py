@@ -20,7 +20,7 @@ options:
     description:
       - V(inspect) returns the state, and changes nothing.
       - V(vacate) moves the primaries to other machines.
-      - V(rejoin) follows the reboot.
+      - V(rejoin) follows the reboot, and promotes the former Redis Cluster primaries again.
     type: str
     choices: [inspect, vacate, rejoin]
     required: true
@@ -30,7 +30,6 @@ options:
   force: {description: Whether the machine needs a reboot even without an update., type: bool, default: false}
   confirm: {description: The machines whose risks are accepted., type: list, elements: str, default: []}
   waiting: {description: The hosts whose machines reboot later., type: list, elements: str, default: []}
-  demoted: {description: The Redis Cluster nodes to promote again., type: list, elements: str, default: []}
 """
 EXAMPLES = r"""
 - name: Move the primaries to other machines
@@ -39,7 +38,6 @@ EXAMPLES = r"""
 RETURN = r"""
 state: {description: "The reason for a reboot, the roles and the health problems.", type: dict, returned: success}
 steps: {description: The switchovers., type: list, elements: str, returned: success}
-demoted: {description: The Redis Cluster nodes that were primaries., type: list, elements: str, returned: success}
 """
 
 OPTIONS = RebootSpec

@@ -4,14 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from ..host import fs
 from ..host.errors import Failed
 from ..host.findings import Finding, format_all
 from ..host.interruption import require_active_run
 from ..host.safety import refuse_unconfirmed_risks
 from ..host.steps import require_convergence
 from .observe import wait_for_redundancy
-from .plan import plan_machine
-from .spec import Group, RebootResult, RebootSpec
+from .plan import plan_machine, plan_return
+from .spec import FORMER_PRIMARIES, MachineState, RebootResult, RebootSpec
 from .steps import RebootStep, SwitchOver
 
 
@@ -24,37 +25,42 @@ def run_phase(spec: RebootSpec, begin_changes: Callable[[], None]) -> RebootResu
 
 def _vacate(spec: RebootSpec, begin_changes: Callable[[], None]) -> RebootResult:
     applied: list[SwitchOver] = []
+    state = _require_redundancy(spec)
+    primaries = [each.primary for each in state.groups if each.switches_back and each.primary in spec.machine.hosts]
     # The roles are read again after each switchover, because any primary can fail over meanwhile.
-    while isinstance(step := _plan_next_step(spec), SwitchOver):
+    while isinstance(step := _plan_next_step(spec, state), SwitchOver):
         require_convergence([each for each in applied if each == step])
         begin_changes()
+        if step.group.switches_back:
+            fs.write_text(FORMER_PRIMARIES, "\n".join(primaries))
         step.apply(spec.machine)
         applied.append(step)
+        state = _require_redundancy(spec)
     step.apply(spec.machine)
-    demoted = [each.group.primary for each in applied if each.group.switches_back]
-    return RebootResult(changed=bool(applied), steps=[*map(str, applied)], demoted=demoted)
+    return RebootResult(changed=bool(applied), steps=[*map(str, applied)])
 
 
-def _plan_next_step(spec: RebootSpec) -> RebootStep:
-    steps = plan_machine(spec.machine, _require_redundancy(spec), spec.waiting)
+def _plan_next_step(spec: RebootSpec, state: MachineState) -> RebootStep:
+    steps = plan_machine(spec.machine, state.groups, spec.waiting)
     refuse_unconfirmed_risks(steps, spec.machine, None, spec.confirm)
     require_active_run()
     return steps[0]
 
 
 def _rejoin(spec: RebootSpec, begin_changes: Callable[[], None]) -> RebootResult:
-    shards = [group for group in _require_redundancy(spec) if group.switches_back]
-    steps = [SwitchOver(group=each, successor=host) for each in shards for host in {*each.candidates} & {*spec.demoted}]
+    state = _require_redundancy(spec)
+    steps = plan_return(spec.machine, state)
     for step in steps:
         begin_changes()
         step.apply(spec.machine)
-    return RebootResult(changed=bool(steps), steps=[*map(str, steps)])
+    fs.unlink(FORMER_PRIMARIES, missing_ok=True)
+    return RebootResult(changed=bool(state.former_primaries), steps=[*map(str, steps)])
 
 
-def _require_redundancy(spec: RebootSpec) -> list[Group]:
+def _require_redundancy(spec: RebootSpec) -> MachineState:
     state = wait_for_redundancy(spec)
     if not state.problems:
-        return state.groups
+        return state
     outcome = "was not rebooted, because" if spec.phase == "vacate" else "has rebooted, but"
     raise Failed(
         Finding(

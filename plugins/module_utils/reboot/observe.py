@@ -25,7 +25,7 @@ from ..redis.availability.observe import HealthSpec, query_state
 from ..redis.cluster import gate, risks
 from ..redis.cluster.state import ClusterState, NodeView
 from ..redis.topology import Deployment
-from .spec import MARKER, Boot, CitusNode, Group, Machine, MachineState, RebootSpec
+from .spec import FORMER_PRIMARIES, MARKER, Boot, CitusNode, Group, Machine, MachineState, RebootSpec
 
 REQUIRED_FILE = "/run/reboot-required"
 KERNELS = "/boot/vmlinu[xz]-*"
@@ -70,6 +70,7 @@ def wait_for_redundancy(spec: RebootSpec) -> MachineState:
         boot=boot,
         reason=_find_reason(boot) or ("reboot_force is set" if spec.force and not is_rebooted else ""),
         is_rebooted=is_rebooted,
+        former_primaries=fs.read_text_or_empty(FORMER_PRIMARIES).splitlines(),
         groups=sample.groups,
         problems=list(dict.fromkeys(sample.problems)),
     )

@@ -32,6 +32,26 @@ def plan_machine(machine: Machine, groups: Iterable[Group], waiting: Collection[
     return [*steps, Reboot(groups=afterwards)]
 
 
+def plan_return(machine: Machine, state: MachineState) -> list[SwitchOver]:
+    """Return the switchovers that give a machine its Cluster primaries back, but never more than it had.
+
+    After an interrupted reboot, cistern.core.redis may already have promoted other nodes on the machine.
+    """
+    steps = []
+    for name in sorted({each.deployment for each in state.groups if each.switches_back}):
+        shards = [each for each in state.groups if each.deployment == name]
+        before = sum(host in state.former_primaries for each in shards for host in each.members)
+        away = [each for each in shards if each.primary not in machine.hosts]
+        missing = max(0, before - (len(shards) - len(away)))
+        steps += [
+            SwitchOver(group=each, successor=host)
+            for each in away
+            for host in each.candidates
+            if host in state.former_primaries
+        ][:missing]
+    return steps
+
+
 def plan_run(
     machines: Sequence[Machine],
     states: Mapping[str, MachineState],

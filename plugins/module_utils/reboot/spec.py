@@ -14,6 +14,8 @@ from ..redis.availability.observe import HealthSpec
 
 # Contains the boot during which a run began to reboot this machine. A run that succeeds deletes it.
 MARKER = "/var/lib/cistern-reboot"
+# Lists this machine's Cluster primaries from their first switchover until their return, which a rerun may complete.
+FORMER_PRIMARIES = "/var/lib/cistern-reboot-primaries"
 
 
 @dataclass(frozen=True)
@@ -68,7 +70,6 @@ class RebootSpec:
     force: bool = False
     confirm: list[str] = field(default_factory=list)
     waiting: list[str] = field(default_factory=list)
-    demoted: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True)
@@ -111,6 +112,8 @@ class MachineState:
     reason: str = ""
     # Whether a recent run has rebooted the machine, and then failed or was interrupted.
     is_rebooted: bool = False
+    # The hosts in FORMER_PRIMARIES.
+    former_primaries: list[str] = field(default_factory=list)
     groups: list[Group] = field(default_factory=list)
     # The reasons why its deployments lack full redundancy. `groups` is incomplete unless this is empty.
     problems: list[Finding] = field(default_factory=list)
@@ -121,5 +124,3 @@ class RebootResult:
     state: MachineState | None = None
     changed: bool = False
     steps: list[str] = field(default_factory=list)
-    # The Cluster nodes that the phase rejoin must promote again.
-    demoted: list[str] = field(default_factory=list)

@@ -78,7 +78,6 @@ class Register(str, enum.Enum):
 
     REBOOT_INSPECTED = "__reboot_inspected"
     REBOOT_CHECK = "__reboot_check"
-    REBOOT_VACATED = "__reboot_vacated"
 
 
 # The results of the action observe.

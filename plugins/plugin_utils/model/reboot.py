@@ -15,7 +15,7 @@ from ...module_utils.host.errors import Refused
 from ...module_utils.host.findings import Finding
 from ...module_utils.reboot.observe import read_boot
 from ...module_utils.reboot.plan import plan_run
-from ...module_utils.reboot.spec import CitusNode, Machine, MachineState, Quorum, RebootResult, RebootSpec
+from ...module_utils.reboot.spec import CitusNode, Machine, MachineState, Quorum, RebootSpec
 from ...module_utils.reboot.steps import RebootStep, SwitchOver
 from ...module_utils.redis.availability.observe import HealthSpec
 from ..citus.spec import Member, read_node
@@ -40,6 +40,7 @@ class RebootPlan:
     """The result of the action reboot_check, which documents it."""
 
     order: list[str]
+    resumed: list[str]
     marked: list[str]
     locks: list[LockHost]
     report: list[str]
@@ -141,13 +142,14 @@ class RebootModel(Client):
         spec = RebootSpec(phase=phase, machine=machine, secrets=secrets, force=settings.force)
         if phase == "inspect":
             return spec
+        if phase == "rejoin":
+            return replace(spec, timeout=settings.timeout)
         order = self.results.require(Register.REBOOT_CHECK, RebootPlan).order
         return replace(
             spec,
             timeout=settings.timeout,
             confirm=[*map(str, self.confirmations)],
             waiting=[host for name in order[order.index(self.host) + 1 :] for host in self.machines[name]],
-            demoted=(self.results.get(Register.REBOOT_VACATED, RebootResult) or RebootResult()).demoted,
         )
 
     def validate(self) -> Iterator[Finding]:
@@ -178,12 +180,14 @@ class RebootModel(Client):
             errors += error.args
         if errors:
             raise Refused(*errors)
+        resumed = [name for name, state in states.items() if state.former_primaries]
         return RebootPlan(
             order=[*planned],
+            resumed=resumed,
             marked=[name for name, state in states.items() if name in planned or state.is_rebooted],
-            locks=self._list_locks({host for name in planned for host in self.machines[name]}),
+            locks=self._list_locks({host for name in (*resumed, *planned) for host in self.machines[name]}),
             report=[*self._format_plan(planned, states)],
-            changed=bool(planned and self["ansible_check_mode"]),
+            changed=bool((resumed or planned) and self["ansible_check_mode"]),
         )
 
     def _explain_missing_state(self, machine: Machine) -> Finding:
@@ -206,6 +210,8 @@ class RebootModel(Client):
         self, planned: Mapping[str, Sequence[RebootStep]], states: Mapping[str, MachineState]
     ) -> Iterator[str]:
         labels = {name: " + ".join(hosts) for name, hosts in self.machines.items()}
+        for name in sorted(name for name, state in states.items() if state.former_primaries):
+            yield f"  Return the Cluster primaries to {labels[name]}: an unfinished run has moved them"
         for number, (name, steps) in enumerate(planned.items(), 1):
             yield f"  {number}. Reboot {labels[name]}: {states[name].reason}"
             yield from (f"       first {step.describe()}" for step in steps if isinstance(step, SwitchOver))

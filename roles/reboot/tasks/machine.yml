@@ -8,7 +8,6 @@
   block:
     - name: Move the primaries off {{ __reboot_host }}
       cistern.core.reboot_machine: {phase: vacate}
-      register: __reboot_vacated
 
     - name: Reboot {{ __reboot_host }}
       ansible.builtin.reboot:

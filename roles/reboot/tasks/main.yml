@@ -37,6 +37,14 @@
   delegate_to: "{{ __reboot_lock.host }}"
   run_once: true
 
+- name: Return the Cluster primaries that an unfinished run has moved
+  cistern.core.reboot_machine: {phase: rejoin}
+  when: inventory_hostname in __reboot_check.resumed and not ansible_check_mode
+  throttle: 1
+  any_errors_fatal: true
+  ignore_errors: false
+  ignore_unreachable: false
+
 - name: Reboot one machine at a time
   ansible.builtin.include_tasks: machine.yml
   loop: "{{ [] if ansible_check_mode else __reboot_check.order }}"

@@ -17,6 +17,8 @@ def run_phase(server, phase, **options):
     paths = {
         "observe.MARKER": "marker",
         "steps.MARKER": "marker",
+        "observe.FORMER_PRIMARIES": "primaries",
+        "apply.FORMER_PRIMARIES": "primaries",
         "observe.REQUIRED_FILE": "required",
         "observe.KERNELS": "vmlinuz-*",
     }
@@ -99,11 +101,14 @@ def test_cluster_primary_returns_to_its_machine(network):
     nodes = LocalCluster(network).deployment.instances
     primaries = [node for node in nodes if node.is_primary()]
     node = primaries[0]
-    demoted = run_phase(node, "vacate")["demoted"]
+    run_phase(node, "vacate")
     assert not node.is_primary()
     node.service.stop()
     with raises(ModuleFailed, "REBOOT_NOT_REDUNDANT"):
         run_phase(primaries[1], "vacate", timeout=1)
     node.configure()
-    run_phase(node, "rejoin", demoted=demoted)
+    # An interrupted run passes nothing to the next one.
+    assert run_phase(node, "inspect")["state"]["former_primaries"] == [node.name]
+    run_phase(node, "rejoin")
     assert [each for each in nodes if each.is_primary()] == primaries
+    assert run_phase(node, "inspect")["state"]["former_primaries"] == []
