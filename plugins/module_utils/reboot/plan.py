@@ -63,6 +63,8 @@ def plan_run(
     pending = [each for each in machines if states[each.name].reason]
     # A replica that is down needs a repair, so it must not lead to a request for a confirmation.
     groups = _index(group for state in states.values() if not state.problems for group in state.groups)
+    returns = [step for each in machines for step in plan_return(each, states[each.name])]
+    groups |= _index(map(_predict_roles, returns))
     planned = {}
     unconfirmed = []
     while pending:

@@ -8,9 +8,8 @@ from ansible_collections.cistern.core.plugins.module_utils.reboot.spec import Bo
 from case_files import Cases
 from messages import parse_expected_messages
 
-CASES = Cases(
-    "reboot", "groups", "confirm", "plan", "errors", machines=("hosts", "quorums", "reason", "boot", "problems")
-)
+MACHINE_FIELDS = ("hosts", "quorums", "reason", "boot", "problems", "former_primaries")
+CASES = Cases("reboot", "groups", "confirm", "plan", "errors", machines=MACHINE_FIELDS)
 CONTROLLER = Boot(kernel="controller", pid_namespace="pid:[1]")
 
 

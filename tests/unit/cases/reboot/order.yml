@@ -34,6 +34,11 @@ cluster_primaries_return_before_the_next_machine:
   groups: [{members: [a, b2], switches_back: true}, {members: [b, a2], switches_back: true}]
   plan: {a: [b2], b: [a2]}
 
+cluster_primaries_of_an_unfinished_run_return_before_the_first_machine:
+  machines: {a: {hosts: [a, a2], former_primaries: [a]}, b: {hosts: [b, b2]}}
+  groups: [{members: [b2, a], switches_back: true}, {members: [b, a2], switches_back: true}]
+  plan: {a: [b2], b: [a2]}
+
 machine_with_only_a_vote_needs_no_switchover:
   machines: {a: {quorums: [{name: etcd, voters: [a, b, c], needed: 2}]}}
   plan: {a: []}
