@@ -126,4 +126,6 @@ def validate_against_hosts(spec: DeploymentSpec, observed: Observed, operation: 
                 databases=each.get_integer("databases"),
                 modules=reports[each.name].modules if may_have_modules else reports[each.name].modules or [],
             )
-            yield from source.check_capacity(found, capacity)
+            # The follower reports its own errors once Redis is installed.
+            reported = reports[each.name].errors
+            yield from (error for error in source.check_capacity(found, capacity) if error not in reported)

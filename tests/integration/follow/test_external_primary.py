@@ -214,8 +214,9 @@ def test_refuses_an_unsuitable_source(network, source, command, code):
     deployment = follow(network, source, redis_config={"maxmemory": "20mb", "databases": 2})
     source.call(*command.split())
     for attempt in (deployment.validate, deployment.configure):
-        with raises(ModuleFailed, code):
+        with raises(ModuleFailed, code) as caught:
             attempt()
+        assert str(caught.value).count(code) == 1
     assert not deployment.instances[0].config_file.exists()
 
 
