@@ -1,4 +1,4 @@
-"""The reboot role with local connections and the default ansible.cfg. Check mode or a closed SSH port prevents a reboot."""
+"""The reboot role with the default ansible.cfg. Check mode or a closed SSH port prevents a real reboot."""
 
 import os
 import subprocess
