@@ -24,7 +24,9 @@ def test_forced_run_stops_at_a_machine_that_hangs_and_a_rerun_continues(machines
         machines.run(second, f"touch {HANG_FILE}")
         timeout = f"{{{{ 30 if inventory_hostname == '{second}' else 600 }}}}"
         try:
-            run = playbook.run({**FORCE, "reboot_timeout": timeout}, name="reboot", fails=True)
+            # Without pipelining, which is Ansible's default, the reboot task ends as unreachable instead of failed.
+            variables = {**FORCE, "reboot_timeout": timeout, "ansible_pipelining": False}
+            run = playbook.run(variables, name="reboot", fails=True)
             assert Message("REBOOT_FAILED", second) in run.messages
             run = playbook.run(FORCE, name="reboot", fails=True)
             assert {"HOST_UNREACHABLE", "ETCD_MEMBER_DOWN", "SENTINEL_UNREACHABLE"} <= {*extract_codes(run.output)}
