@@ -100,13 +100,15 @@ def _parse_state(source: Source, text: str, denial: str) -> SourceState:
     info = Info.parse(text)
     if info.is_loading:
         raise ConnectionError("it is loading its data")
-    if denial or info.is_set("cluster_enabled"):
-        reason = f"forbids replication ({format_error(source, denial)})" if denial else "is a Redis Cluster node"
+    is_cluster = info.is_set("cluster_enabled")
+    if denial or is_cluster:
+        reason = "is a Redis Cluster node" if is_cluster else f"forbids replication ({format_error(source, denial)})"
+        start = "Remove" if is_cluster else "Its user needs +psync +replconf. If a hosted service forbids them, remove"
         problem = Finding(
             "REDIS_SOURCE_NOT_REPLICABLE",
             f"the external primary {source} {reason}",
-            "Its user needs +psync +replconf. For a Cluster, or a hosted service without these commands, remove "
-            "redis_external_primary and copy the keys with RedisShake (https://github.com/tair-opensource/RedisShake)",
+            f"{start} redis_external_primary and copy the keys with RedisShake "
+            "(https://github.com/tair-opensource/RedisShake)",
         )
         return SourceState(problem=problem)
     return SourceState(
