@@ -28,6 +28,7 @@ options:
   deployment: {description: "The deployment's C(name), C(mode), C(nodes) and C(sentinels).", type: dict, required: true}
   password: {description: Password of the instances., type: str, required: true}
   source: {required: true}
+  is_local: {description: Whether the server listens only on loopback addresses., type: bool, default: false}
   monitor:
     description: The monitor to add to the Sentinels, in Sentinel mode.
     type: dict

@@ -8,7 +8,7 @@ from typing import TypeVar
 
 from ansible.errors import AnsibleError
 
-from ...module_utils.host.endpoint import convert_to_connect_address
+from ...module_utils.host.endpoint import convert_to_connect_address, is_loopback
 from ...module_utils.host.files import File
 from ...module_utils.host.findings import Finding
 from ...module_utils.redis import acl, topology
@@ -65,6 +65,7 @@ class Promotion:
     deployment: topology.Deployment
     source: Source | None
     monitor: Monitor | None
+    is_local: bool
 
 
 @dataclass(frozen=True)
@@ -270,7 +271,8 @@ def describe_promotion(variables: HostVariables) -> Promotion:
             auth_pass=wanted.auth_pass,
             sentinel_passwords=model.get_sentinel_passwords(model.deployment),
         )
-    return Promotion(deployment=deployment, source=model.external_primary, monitor=monitor)
+    is_local = all(is_loopback(each.removeprefix("-")) for each in model.spec.bind)
+    return Promotion(deployment=deployment, source=model.external_primary, monitor=monitor, is_local=is_local)
 
 
 def has_failed_upgrade(variables: HostVariables) -> bool:

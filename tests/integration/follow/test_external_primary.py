@@ -388,6 +388,16 @@ def test_rerun_repeats_the_advice_that_an_interrupted_run_did_not_print(network,
     assert clients in promote(deployment)["report"]
 
 
+@pytest.mark.parametrize(("others", "is_local"), [([], True), (["-192.0.2.1"], False)])
+def test_advice_names_redis_bind_if_only_local_clients_can_connect(network, source, others, is_local):
+    deployment = follow(network, source)
+    first = deployment.instances[0]
+    first.variables["redis_bind"] = [first.address, *others]
+    deployment.converge()
+    for check in (True, False, False):
+        assert ("redis_bind" in str(promote(deployment, check)["report"])) == is_local
+
+
 def test_restore_is_refused_until_the_promotion_also_without_the_default_user(network, source):
     deployment = follow(network, source, size=2, redis_default_user=False).converge()
     first = deployment.instances[0]

@@ -103,8 +103,9 @@ def advise_again(spec: PromotionSpec, view: topology.View, min_replicas: int) ->
         old = _describe_rejection(spec, min_replicas % health.MIN_REPLICAS_OFFSET)
     else:
         old = (
-            f"If {spec.source} still runs, shut it down, because any further write to it is lost. A pause of its "
-            f"writes ends {steps.LONG_PAUSE_SECONDS // 60} minutes after the promotion, or with CLIENT UNPAUSE."
+            f"{spec.source} may accept writes, which this deployment does not receive. Shut it down, unless you have "
+            f"moved the clients back. If the promotion paused it, the pause ends {steps.LONG_PAUSE_SECONDS // 60} "
+            "minutes after the promotion, or with CLIENT UNPAUSE."
         )
     primaries = [endpoint for endpoint, each in view.nodes.items() if each.is_primary]
     return [old, _advise_clients(spec, primaries[0])] if len(primaries) == 1 else [old]
@@ -125,4 +126,10 @@ def _advise_clients(spec: PromotionSpec, primary: str) -> str:
         new = f"the Sentinels {new} (master name {deployment.monitor_name})"
     elif not deployment.traits.linked:
         new = f"{nodes[0].host} port {nodes[0].port}"
-    return f"Point the clients at {new} with this deployment's login, or run cistern.core.app_env."
+    advice = f"Point the clients at {new} with this deployment's login, or run cistern.core.app_env."
+    if spec.is_local and not deployment.traits.linked:
+        return (
+            f"{advice} The server listens only on loopback. For clients on other machines, add its address to "
+            "redis_bind and run cistern.core.redis."
+        )
+    return advice

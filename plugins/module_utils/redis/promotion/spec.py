@@ -26,6 +26,7 @@ class PromotionSpec:
     source: Source
     password: Secret
     monitor: Monitor | None = None
+    is_local: bool = False
     confirm: list[str] = field(default_factory=list)
 
 

@@ -19,6 +19,7 @@
     deployment: "{{ __redis_promotion.deployment }}"
     source: "{{ __redis_promotion.source }}"
     monitor: "{{ __redis_promotion.monitor or omit }}"
+    is_local: "{{ __redis_promotion.is_local }}"
     password: "{{ redis_password }}"
     confirm: "{{ cistern_confirm | default([]) }}"
   when: inventory_hostname == __redis_switchover.host
