@@ -100,17 +100,14 @@ def _parse_state(source: Source, text: str, denial: str) -> SourceState:
     info = Info.parse(text)
     if info.is_loading:
         raise ConnectionError("it is loading its data")
-    is_cluster = info.is_set("cluster_enabled")
-    if denial or is_cluster:
-        reason = "is a Redis Cluster node" if is_cluster else f"forbids replication ({format_error(source, denial)})"
-        start = "Remove" if is_cluster else "Its user needs +psync +replconf. If a hosted service forbids them, remove"
-        problem = Finding(
-            "REDIS_SOURCE_NOT_REPLICABLE",
-            f"the external primary {source} {reason}",
-            f"{start} redis_external_primary and copy the keys with RedisShake "
-            "(https://github.com/tair-opensource/RedisShake)",
-        )
-        return SourceState(problem=problem)
+    advice = "redis_external_primary and copy the keys with RedisShake (https://github.com/tair-opensource/RedisShake)"
+    if info.is_set("cluster_enabled"):
+        problem = f"the external primary {source} is a Redis Cluster node"
+        return SourceState(problem=Finding("REDIS_SOURCE_NOT_REPLICABLE", problem, f"Remove {advice}"))
+    if denial:
+        problem = f"the external primary {source} forbids replication ({format_error(source, denial)})"
+        remedy = f"Its user needs +psync +replconf. If a hosted service forbids them, remove {advice}"
+        return SourceState(problem=Finding("REDIS_SOURCE_NOT_REPLICABLE", problem, remedy))
     return SourceState(
         flavor=flavors.VALKEY.name if "valkey_version" in info else flavors.REDIS.name,
         version=".".join(str(int(part)) for part in info.version.split(".")[:2]),
