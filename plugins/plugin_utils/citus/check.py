@@ -131,6 +131,7 @@ def _describe_cluster(cluster: Cluster, request: Request) -> CitusCheck:
         coordinator=groups.select_primaries(members, {})[0],
         pgbouncer_ports={node.host: node.pgbouncer.port for node in cluster.nodes if node.pgbouncer},
         names=inventory.list_external_certificate_common_names(cluster.nodes),
+        shared_names=inventory.list_shared_server_names(cluster.nodes),
         etcd_members=cluster.etcd_members,
         claims={} if is_removal else claims.build_claims(cluster.nodes),
     )

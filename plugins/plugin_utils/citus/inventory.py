@@ -13,9 +13,9 @@ from ...module_utils.citus.tables.spec import validate_tables
 from ...module_utils.host.endpoint import convert_to_connect_address, is_loopback, normalize_host_name
 from ...module_utils.host.findings import Finding
 from ..common import certificates, external_certificates, validation
-from ..common.hostvars import DEFAULTS
+from ..common.hostvars import DEFAULTS, Machine
 from ..common.paths import normalize_path
-from . import backup, catalog, high_availability, patroni_config, pgbouncer_config, settings, variables
+from . import backup, catalog, high_availability, patroni_config, pgbouncer_config, proxies, settings, variables
 from .spec import OPTIONS, Cluster, Node
 
 # Variables that must have the same value on all nodes.
@@ -105,6 +105,25 @@ def list_external_certificate_common_names(nodes: Sequence[Node]) -> list[str]:
     return sorted(names) if any(issued) or any(trusted) else []
 
 
+def list_server_names(node: Node) -> list[str]:
+    """Return the addresses and DNS names under which clients verify the node's certificate."""
+    return [node.address, *node.certificate_names, *(proxies.CERTIFICATE_NAMES if node.is_coordinator else ())]
+
+
+def list_shared_server_names(nodes: Sequence[Node]) -> dict[str, list[str]]:
+    """Return {host: the server names of all nodes on its machine}, only for machines with several nodes."""
+    by_machine: dict[Machine, list[Node]] = {}
+    for node in nodes:
+        if node.is_present:
+            by_machine.setdefault(node.machine, []).append(node)
+    return {
+        node.host: [name for each in sharing for name in list_server_names(each)]
+        for sharing in by_machine.values()
+        if len(sharing) > 1
+        for node in sharing
+    }
+
+
 def _validate_topology(cluster: Cluster) -> Iterator[tuple[Finding, list[str]]]:
     nodes = cluster.nodes
     coordinators = [node.host for node in nodes if node.is_coordinator]
@@ -168,6 +187,11 @@ def _find_conflicts(one: Node, other: Node) -> Iterator[Finding]:
     if one.patroni and other.patroni and one.patroni.port == other.patroni.port:
         problem = "two nodes on one machine use the same port"
         yield Finding("CITUS_PORT_DUPLICATE", problem, "Change one", "citus_patroni_port")
+    issued = {external_certificates.read_certificate(node.authority.dir, node.host) for node in (one, other)}
+    if len(issued) > 1 and one.is_present and other.is_present:
+        problem = "two nodes on one machine share one certificate, but their files in issued/ differ"
+        remedy = "Give both hosts a copy of the same certificate and key"
+        yield Finding("CITUS_CERT_NOT_SHARED", problem, remedy, "citus_ca_dir")
     if one.cluster == other.cluster:
         problem = "two nodes on one machine have the same cluster name"
         yield Finding("CITUS_CLUSTER_NAME_DUPLICATE", problem, "Rename one", "citus_cluster")

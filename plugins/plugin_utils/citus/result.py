@@ -45,6 +45,8 @@ class CitusCheck:
     has_proxies: bool = False
     # The common names of externally issued certificates, which every node must accept.
     names: list[str] = field(default_factory=list)
+    # {host: the names that its certificate must contain}, for the nodes that share a machine and thus a certificate.
+    shared_names: dict[str, list[str]] = field(default_factory=dict)
     etcd_members: list[EtcdMember] = field(default_factory=list)
     claims: Mapping[str, Claims] = field(default_factory=dict)
     # The host that runs the final health check, or "" to skip it.

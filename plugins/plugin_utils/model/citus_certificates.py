@@ -6,7 +6,7 @@ import dataclasses
 from dataclasses import dataclass
 
 from ...module_utils.host.certificate import Certificate
-from ..citus import proxies, spec
+from ..citus import inventory, spec
 from ..citus.spec import Node
 from ..common import certificates, external_certificates
 from . import signing
@@ -58,7 +58,7 @@ def describe_node_certificate(model: ClusterModel) -> Certificate:
     external = external_certificates.read_certificate(node.authority.dir, node.host)
     # Unless this node needs a certificate, the register belongs to another service on the host.
     signed = read_signed_certificate(model.results) if needs_certificate(model, node.host) else ""
-    names = [node.address, *node.certificate_names, *(proxies.CERTIFICATE_NAMES if node.is_coordinator else ())]
+    names = model.check.shared_names.get(node.host) or inventory.list_server_names(node)
     tls = describe_certificate(node, spec.TLS_DIR, "node", deduplicate_names(names))
     return dataclasses.replace(tls, issued=bool(external), certificate_content=external or signed)
 
