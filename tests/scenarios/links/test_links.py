@@ -125,6 +125,9 @@ def test_root_follows_no_link_of_a_service_user(playbook, groups, name):
         output, code = run()
         assert hosts.attack("clean") == set(), output
         assert SECRET not in output and "Traceback" not in output, output
+        if group == "citus" and play != "citus_restore":
+            # PostgreSQL exits if a link hides pg_control from a checkpoint. A restore starts the servers itself.
+            hosts.run("systemctl start postgresql@15-citus")
         refused = {path for path in links if code != 0 and repr(path) in output}
         if code != 0 and not refused and len(links) > 1:
             limit = len(links) // 2
