@@ -8,7 +8,7 @@ ENV container=docker
 # Container images forbid packages to start services, with policy-rc.d. Real servers do not.
 RUN apt-get update \
     && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends \
-        systemd systemd-sysv dbus openssh-server sudo python3 python3-apt iproute2 procps logrotate ca-certificates \
+        systemd systemd-sysv dbus openssh-server sudo python3 python3-apt iproute2 procps ca-certificates \
     && rm -f /usr/sbin/policy-rc.d /etc/ssh/ssh_host_*
 
 # The first units would change the kernel or the console of the machine that runs a privileged container. The apt timers take the apt lock at random
