@@ -65,7 +65,8 @@ def find_downgrades(upgrades: Mapping[str, Upgrade]) -> list[str]:
 
 def list_packages(model: ClusterModel) -> Packages:
     node = model.node
-    names = [*node.server_packages, "python3-psycopg2", "python3-cryptography"]
+    # postgresql-common has a logrotate rule, but only recommends logrotate.
+    names = [*node.server_packages, "python3-psycopg2", "python3-cryptography", "logrotate"]
     if model.has_ha:
         # Patroni's etcd3 driver needs python3-etcd, which is only one of the package's alternative dependencies.
         names += ["patroni", "python3-etcd"]

@@ -357,6 +357,11 @@ class RedisHost(Model):
             for path in ("etc/apt/apt.conf.d/60cistern-redis", "etc/needrestart/conf.d/cistern-redis.conf")
         ]
 
+    @property
+    def common_package_names(self) -> list[str]:
+        # The servers' packages have logrotate rules, but do not depend on logrotate.
+        return [f"{self.flavor.name}-tools", "python3-redis", "logrotate"]
+
     def describe_required_packages(self, names: list[str]) -> packages.PackageRequirements:
         return packages.PackageRequirements(names, self.spec.version, self.spec.package_hold)
 
@@ -622,7 +627,7 @@ class RedisInstance(RedisHost):
             self.flavor.sentinel: self.has_sentinel,
             "python3-cryptography": self.has_tls or self.machine.has_tls,
         }
-        return [self.flavor.server, f"{self.flavor.name}-tools", "python3-redis", *filter(optional.get, optional)]
+        return [self.flavor.server, *self.common_package_names, *filter(optional.get, optional)]
 
     def plan_instance_packages(self) -> PackageTasks:
         is_needed = self.machine.is_owner and self.observed.needs_changes["packages"] and not self.is_halted

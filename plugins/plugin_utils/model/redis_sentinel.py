@@ -158,7 +158,7 @@ class Sentinel(RedisHost):
         # From 8.0, the Sentinel of packages.redis.io is a link to redis-server, but lacks the dependency
         # (https://github.com/redis/redis/issues/14023).
         optional += [self.flavor.server] if self.repository else []
-        return [self.flavor.sentinel, f"{self.flavor.name}-tools", "python3-redis", *optional]
+        return [self.flavor.sentinel, *self.common_package_names, *optional]
 
     def plan_sentinel_packages(self) -> PackageTasks:
         tasks = self.plan_package_installation(self.package_names, self.latest)

@@ -1,5 +1,5 @@
 ---
-# Installs the packages in __redis_apt.missing: on a new host, redis-server, redis-tools and python3-redis.
+# Installs the packages in __redis_apt.missing: on a new host, redis-server, redis-tools, python3-redis and logrotate.
 # One instance does so for its machine. After an upgrade, a rolling restart starts the new version.
 
 - name: Install the Redis packages

@@ -287,3 +287,9 @@ def test_first_instance_installs_the_tls_library_for_another_on_its_machine(mach
     other = {"ansible_host": machine, "redis_deployment": "other", "redis_instance": "two", "redis_tls": "required"}
     names = RedisInstance(resolve_checked({"a": {}, "b": other})).package_names
     assert ("python3-cryptography" in names) == is_needed
+
+
+@pytest.mark.parametrize("model", [RedisInstance, Sentinel])
+def test_servers_require_logrotate(model):
+    variables = resolve_checked(replicated("abc", mode="sentinel"), groups={"redis": list("abc")})
+    assert "logrotate" in model(variables).package_names
