@@ -8,6 +8,7 @@ import re
 import access_checks
 import firewall_peers
 import pytest
+from leaks import has_secret
 
 # Before Redis 6.2, Sentinel has no ACL users and rejects AUTH with a user name.
 NO_USERS = "-ERR wrong number of arguments for 'auth'"
@@ -235,8 +236,8 @@ def test_services_have_expected_restart_policies_and_timeouts(machine):
 def test_http_endpoints_expose_no_secrets(machine):
     for url, text in machine.probe_results["pages"].items():
         assert text, url
-        for name, secret in machine.secrets.items():
-            assert secret not in text, (url, name)
+        exposed = [name for name, secret in machine.secrets.items() if has_secret(text, secret)]
+        assert exposed == [], url
 
 
 # -- PostgreSQL's Unix socket

@@ -1,9 +1,8 @@
 """The Citus nodes match the inventory, checked on each node and through the application's connection."""
 
-import base64
-
 import psycopg
 import pytest
+from leaks import LEAK_SOURCES, count_occurrences
 
 # Settings that the role computes, with their expected values.
 COMPUTED = {"ssl": "on", "password_encryption": "scram-sha-256", "wal_level": "logical", "data_checksums": "on"}
@@ -174,12 +173,11 @@ def test_password_is_stored_only_as_a_scram_hash(node):
     assert node.value(
         f"SELECT rolpassword LIKE 'SCRAM-SHA-256$%' AS v FROM pg_authid WHERE rolname = '{node.vars['citus_user']}'"
     )
-    # Not even a private file may contain the password. It is sent in base64 because sudo logs its command line.
-    encoded = base64.b64encode(password.encode()).decode()
-    for place in ("/etc/postgresql", "/var/log/postgresql", "/etc/systemd/system", "/tmp", "/root", "/etc/profile.d"):
-        command = f"echo {encoded} | base64 -d | grep -rFl --file=- {place}"
-        assert node.host.run(command).stdout == ""
-    assert password not in node.run("ps -ewwo args")
+    # Not even a private file may contain the password.
+    places = "/etc/postgresql /var/log/postgresql /etc/systemd/system /tmp /root /etc/profile.d"
+    sources = {**LEAK_SOURCES, "files": f"find {places} -type f -exec cat {{}} +"}
+    leaks = [place for place, command in sources.items() if count_occurrences(node, password, command)]
+    assert leaks == []
 
 
 @pytest.mark.smoke

@@ -1,6 +1,5 @@
 """Each Redis server matches the inventory. These tests change nothing, so they are safe to run against production."""
 
-import base64
 import re
 import shlex
 
@@ -9,6 +8,7 @@ import pytest
 import redis
 import sentinels as suite
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.conf_syntax import parse_size
+from leaks import count_occurrences
 
 # The minimum Redis version of baseline directives. The role omits them on older servers.
 MINIMUM_VERSIONS = {"cluster-ping-interval": (7, 2)}
@@ -203,7 +203,7 @@ def count_log_rotations(run, log):
 
 LEAK_SOURCES = {
     "arguments and environments": "cat /proc/[0-9]*/cmdline /proc/[0-9]*/environ 2>/dev/null | tr '\\0' '\\n'",
-    "the journal": "journalctl --no-pager --quiet",
+    "the journal": "journalctl --all --no-pager --quiet",
     "units": "systemctl cat 'redis*' 'valkey*' --no-pager",
     "logs": "find /var/log -path '*/redis/*.log' -exec cat {} + -o -path '*/valkey/*.log' -exec cat {} +",
     "files that others can read": (
@@ -212,17 +212,13 @@ LEAK_SOURCES = {
 }
 
 
-def list_leaks(run, password):
+def list_leaks(instance, password):
     """Return the LEAK_SOURCES that contain a password."""
-    # Encode the password so that this test does not expose it in the process list.
-    commands = [f"pattern=$(mktemp) && echo {base64.b64encode(password.encode()).decode()} | base64 -d > $pattern"]
-    commands += [f"({each}) | grep --text --count --fixed-strings --file $pattern" for each in LEAK_SOURCES.values()]
-    counts = run("; ".join([*commands, "rm $pattern"])).split()
-    return [place for place, count in zip(LEAK_SOURCES, counts, strict=True) if count != "0"]
+    return [place for place, command in LEAK_SOURCES.items() if count_occurrences(instance, password, command)]
 
 
 def test_redis_password_does_not_leak(instance):
-    leaks = list_leaks(instance.run, instance.vars["redis_password"])
+    leaks = list_leaks(instance, instance.vars["redis_password"])
     assert leaks == []
 
 

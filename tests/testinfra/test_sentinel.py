@@ -149,5 +149,5 @@ def test_logrotate_keeps_twelve_rotated_sentinel_log_files(sentinel):
 def test_sentinel_password_does_not_leak(sentinel):
     if is_anonymous(sentinel):
         pytest.skip("redis_sentinel_anonymous_discovery is set")
-    leaks = list_leaks(sentinel.run, sentinel.vars["redis_sentinel_password"])
+    leaks = list_leaks(sentinel.host, sentinel.vars["redis_sentinel_password"])
     assert leaks == []

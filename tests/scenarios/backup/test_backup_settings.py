@@ -5,6 +5,7 @@ import re
 
 import pytest
 from contents import write_random_keys
+from leaks import has_secret
 from messages import Message
 
 RECORD_COMMAND_LINES = """
@@ -65,7 +66,7 @@ def test_rejects_wrong_repository_password(cache, playbook, tmp_path):
     run = playbook.run(None, [*options, "--diff"], fails=True, name="redis_backup")
     assert Message("BACKUP_WRONG_PASSWORD") in planned.messages and run.changed == 0
     for password in (settings["password"], wrong["password"]):
-        assert password not in planned.output + run.output
+        assert not has_secret(planned.output + run.output, password)
     assert Message("BACKUP_WRONG_PASSWORD") in run.messages
     assert cache.sh(show_timer) == timer_started
     assert cache.run("take")["took"]

@@ -6,6 +6,7 @@ import psycopg
 import pytest
 import states
 from background import Background
+from leaks import has_secret
 from messages import Message
 from states import NEW_PASSWORD
 from waiting import wait_for
@@ -49,7 +50,7 @@ def roles_with_password(nodes):
 
 def assert_no_secrets(run, coordinator):
     for secret in (NEW_PASSWORD, coordinator.vars["citus_password"], "SCRAM-SHA-256$"):
-        assert secret not in run.output
+        assert not has_secret(run.output, secret)
 
 
 def test_unreachable_node_blocks_config_changes_and_password_rotation(playbook, cluster, coordinator, application):

@@ -1,7 +1,5 @@
 """The life cycle of a second worker. Changes that need three nodes run between its join and its removal."""
 
-import base64
-
 import apt_archive
 import citus_archive
 import citus_load
@@ -10,6 +8,7 @@ import psycopg
 import pytest
 import states
 from command_lines import CommandLineRecorder
+from leaks import count_occurrences, has_secret
 from messages import Message
 from states import CLUSTER_NAME, JOINED, NEW_PASSWORD, SPARE
 from waiting import wait_for
@@ -87,16 +86,12 @@ def assert_password_replaced(nodes, old, new):
 
 def assert_not_leaked(passwords, nodes, output, command_lines):
     assert any("systemctl" in line for line in command_lines), "no process of the hosts was sampled"
-    for secret in (*passwords, *(password.replace("\\", "\\\\") for password in passwords), "SCRAM-SHA-256$4096"):
-        assert secret not in output
-        assert not [line for line in command_lines if secret in line]
-    # The patterns are encoded because sudo logs its command line.
-    encoded = base64.b64encode("\n".join(passwords).encode()).decode()
-    search = f"echo {encoded} | base64 -d | grep -rFl --file=- /etc /var/log /run/systemd /tmp /root /home"
+    for secret in (*passwords, "SCRAM-SHA-256$4096"):
+        assert not has_secret(output, secret)
+        assert not has_secret("\n".join(command_lines), secret)
+    search = "find /etc /var/log /run/systemd /tmp /root /home -type f -exec cat {} +; journalctl --no-pager --all"
     for node in nodes:
-        assert node.host.run(search).stdout == ""
-        journal = node.run("journalctl --no-pager --all")
-        assert not [password for password in passwords if password in journal]
+        assert [count_occurrences(node, password, search) for password in passwords] == [0] * len(passwords)
 
 
 def test_no_password_leaks_during_password_changes_and_restarts(playbook, joined, coordinator, workers, spare):

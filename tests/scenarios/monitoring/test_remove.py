@@ -2,6 +2,7 @@
 
 import pytest
 import redis
+from leaks import has_secret
 from messages import Message
 from waiting import wait_for
 
@@ -84,7 +85,7 @@ def test_playbooks_repair_stopped_exporters_and_password_files(playbook, all_ins
     run = playbook.run(name="redis", options=["--diff", "-vvv"])
     assert exposed.run(f"stat --format '%U:%G %a' {PASSWORD_FILE}") == "root:root 600"
     new_password = rotated.run(f"cat {PASSWORD_FILE}")
-    assert new_password != old_password and new_password not in run.output
+    assert new_password != old_password and not has_secret(run.output, new_password)
     for port in (rotated.port, rotated.sentinel_port):
         login = {"host": rotated.address, "port": port, "username": "cistern-exporter"}
         assert redis.Redis(**login, password=new_password).ping()

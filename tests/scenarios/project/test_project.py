@@ -4,6 +4,7 @@ import re
 
 import pytest
 import redis
+from leaks import has_secret
 from messages import Message, extract_messages
 from projects import Project
 from redis.sentinel import Sentinel
@@ -114,4 +115,4 @@ def test_role_fails_if_a_when_condition_skips_a_deployment_member(project):
 
 def test_output_of_the_runs_above_contains_no_password(project):
     log = (project.directory / "ansible.log").read_text()
-    assert "PLAY RECAP" in log and PASSWORD not in log
+    assert "PLAY RECAP" in log and not has_secret(log, PASSWORD)

@@ -1,6 +1,7 @@
 """No secret reaches a log with Ansible's default configuration. The tests depend on each other and run in order.
 
 Every secret starts and ends with a marker that no kind of escaping changes, and the tests search for the markers.
+They also search for each secret in base64 and hexadecimal.
 """
 
 import hashlib
@@ -13,6 +14,7 @@ import apt_archive
 import pytest
 import redis
 import yaml
+from leaks import count_occurrences, list_encodings
 from messages import Message, extract_messages
 from projects import ROOT, Project
 from redis.sentinel import Sentinel
@@ -30,6 +32,8 @@ VAULT = {name: build_secret(name, "") for name in ("redis", "sentinel", "redis2"
 # Redis stores unsalted hashes. The brackets keep the pattern from matching itself in sudo's log.
 HASHES = [re.sub("^.", r"[\g<0>]", hashlib.sha256(secret.encode()).hexdigest()) for secret in VAULT.values()]
 LEAK = "|".join(["Sec[r]et7", "7ter[c]eS", "BEGIN [A-Z ]*PRIV[A]TE KEY", "SCRAM-SHA-256.[0-9]+:", *HASHES])
+ENCODED = [re.escape(form) for secret in VAULT.values() for form in list_encodings(secret) if "Secret7" not in form]
+READABLE = "/etc /run /srv /usr/local /var"
 PLACES = {
     "journal": "journalctl --all --no-pager --output=export",
     # Citus copies the roles to a new worker in its own sessions. docs/concepts/security.md describes this exception.
@@ -37,7 +41,7 @@ PLACES = {
     "arguments": "cat /proc/[0-9]*/cmdline",
     "units": "systemctl show '*'",
     "temporary files": "find /tmp /var/tmp /root /home ~postgres/.ansible* -type f -exec cat {} +",
-    "readable files": f"runuser -u nobody -- grep -rIE -D skip '{LEAK}' /etc /run /srv /usr/local /var",
+    "readable files": f"runuser -u nobody -- grep -rIE -D skip '{LEAK}' {READABLE}",
 }
 REDIS_BACKUP = {
     "repository": "/srv/backup/cache",
@@ -113,7 +117,8 @@ def build_inventory(hosts):
 
 
 def assert_no_leak(text, place="output"):
-    leaks = sorted({text[max(0, found.start() - 100) : found.end() + 30] for found in re.finditer(LEAK, text)})
+    matches = [found for pattern in (LEAK, *ENCODED) for found in re.finditer(pattern, text)]
+    leaks = sorted({text[max(0, found.start() - 100) : found.end() + 30] for found in matches})
     if leaks:
         pytest.fail("\n".join([f"{place}:", *leaks[:10]]), pytrace=False)
 
@@ -214,3 +219,9 @@ def test_hosts_contain_no_secret(hosts, place):
         text = apt_archive.run_with_input(host, f"{PLACES[place]}; true").decode(errors="replace")
         assert text or place == "readable files"
         assert_no_leak(text, name)
+
+
+def test_readable_files_contain_no_encoded_secret(hosts):
+    command = f"runuser -u nobody -- find {READABLE} -type f -size -2M -exec cat {{}} +"
+    for name, host in hosts.items():
+        assert [kind for kind, secret in VAULT.items() if count_occurrences(host, secret, command)] == [], name

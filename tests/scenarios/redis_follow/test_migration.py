@@ -11,6 +11,7 @@ import pytest
 import redis
 from inventory import read_host_vars
 from issued_certificates import create_authority, issue_certificate
+from leaks import has_secret
 from sentinel_health import is_healthy
 from waiting import wait_for
 
@@ -53,7 +54,7 @@ def test_follows_across_a_reboot_and_is_promoted_without_loss(playbook, inventor
     def run(name, **more):
         result = playbook.run(variables | more, options, name=name)
         (tmp_path / f"{name}-{result.changed}.log").write_text(result.output)
-        assert password not in result.output
+        assert not has_secret(result.output, password)
         return result
 
     def connect(**options):
@@ -86,4 +87,4 @@ def test_follows_across_a_reboot_and_is_promoted_without_loss(playbook, inventor
     wait_for(lambda: all(is_healthy(each.sentinel(seconds=10), "cache") for each in all_instances.values()), 60)
     assert not run("redis", health_strict=True).changed
     wait_for(lambda: prometheus.query(f"deployment:redis_primaries:count == 1 unless {FOLLOWER_REPLICAS}"), 120)
-    assert password not in first.run(f"cat {first.conf} /var/log/redis/*.log; journalctl")
+    assert not has_secret(first.run(f"cat {first.conf} /var/log/redis/*.log; journalctl"), password)

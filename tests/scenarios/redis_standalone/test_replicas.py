@@ -8,7 +8,7 @@ import instances
 import pytest
 import redis
 from keys import KEYS, build_expected_counts, count_keys, describe_data_size, write_test_keys
-from leaks import LEAK_SOURCES, count_occurrences
+from leaks import LEAK_SOURCES, count_occurrences, has_secret
 from messages import Message
 from waiting import wait_for
 
@@ -97,7 +97,7 @@ def joined(inventory, playbook):
 def test_user_passwords_do_not_leak(joined):
     for password in (OLD_PASSWORD, NEW_PASSWORD):
         assert all(member.redis(username="cart", password=password).ping() for member in joined.members.values())
-        assert password not in joined.run.output
+        assert not has_secret(joined.run.output, password)
         assert [
             place
             for place, command in LEAK_SOURCES.items()
