@@ -27,7 +27,8 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(ROOT / "tests/support"), str(ROOT / "collections")]
 
-import instances  # noqa: E402 - needs sys.path
+import chat_policy  # noqa: E402 - needs sys.path
+import instances  # noqa: E402
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy  # noqa: E402
 
 INVENTORY = ROOT / "molecule/cache/inventory.yml"
@@ -151,8 +152,8 @@ def measure_rounds(scanner, clients, args):
     return latencies, statistics.median(scan_rates)
 
 
-def build_default_policy():
-    return dataclasses.asdict(cache_policy.resolve_policy("cache", {}))
+def build_policy():
+    return dataclasses.asdict(cache_policy.resolve_policy("cache", chat_policy.VARIABLES))
 
 
 def summarize_microseconds(values, quantile=None):
@@ -208,7 +209,7 @@ def main():
         servers["primary"].redis().flushall(asynchronous=True)
         write_test_keys(clients["primary"], args.keys)
         servers["primary"].redis(socket_timeout=90).execute_command("WAIT", 1, 60000)
-        scanner = Scanner(servers["replica"], build_default_policy(), args.rate)
+        scanner = Scanner(servers["replica"], build_policy(), args.rate)
         scanner.start()
         scan = scanner.end()
         os.sched_setscheduler(0, os.SCHED_RR | os.SCHED_RESET_ON_FORK, os.sched_param(2))

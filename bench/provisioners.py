@@ -19,6 +19,7 @@ LAB = ROOT / "inventories/lab-all"
 STATE = BENCH / ".state"
 INVENTORY = BENCH / "inventory"
 PASSWORD = "throw-away-of-the-bench"
+CACHE_FAMILIES = {"message": {"key": "message:{message_id}", "ttl": 300}}
 SUBNET = "10.213.8"
 RUN_SECONDS = 900
 # Every Ansible run uses the shipped ansible.cfg, but with the default callback.
@@ -272,7 +273,7 @@ class SecuredSentinel(CisternSentinel):
         # Allow this machine to connect to the servers.
         security |= {"cistern_firewall": True, "firewall_allow": [f"{SUBNET}.1"]}
         users = [{"name": "chat", "cache": True, "password": f"{PASSWORD}-of-chat"}]
-        return {**super().settings(maxmemory), **security, "redis_users": users}
+        return {**super().settings(maxmemory), **security, "redis_users": users, "cache_families": CACHE_FAMILIES}
 
 
 class Citus(Cistern):

@@ -53,6 +53,7 @@ def write_inventory(directory, size):
         "redis_password": "{{ vault_password }}-{{ redis_deployment }}",
         "redis_bind": ["127.0.0.1", "{{ ansible_host }}"],
         "redis_config": {"timeout": 300},
+        "cache_families": provisioners.CACHE_FAMILIES,
     }
     (directory / "group_vars").mkdir()
     for path, content in files.items():

@@ -8,7 +8,6 @@ docs/generate.py --check    write nothing; list outdated files and exit with sta
 import sys
 
 from generator.app_env import render_default_keys
-from generator.cache import render_default_policy
 from generator.changelog import render_changelog
 from generator.codes import render_codes
 from generator.dashboards import render_dashboards
@@ -26,7 +25,7 @@ def render_pages():
         "redis.md": render_variables("redis"),
         "redis-directives.md": render_directives(),
         "citus.md": render_variables("citus") + render_settings(),
-        "cache.md": render_variables("cache") + render_default_policy(),
+        "cache.md": render_variables("cache"),
         "app-env.md": render_variables("app_env") + render_default_keys(),
         "reboot.md": render_variables("reboot"),
         "doctor.md": render_variables("doctor") + render_findings(),

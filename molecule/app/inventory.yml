@@ -8,13 +8,17 @@ all:
     redis_password: 'throw-away#1\of$molecule{für}`dich`'
     redis_sentinel_password: 'throw-away#2\of$the{Sentinels}'
   children:
+    # Has the cache policy of the shipped inventories.
+    chat_cache:
+      children:
+        cache:
     redis:
       children:
         cache:
           vars:
             redis_deployment: cache
             redis_mode: sentinel
-            redis_users: [{name: chat, cache: true, rules: +eval +scan, password: 'throw-away#5 of "the" chat'}]
+            redis_users: [{name: chat, cache: true, rules: +eval, password: 'throw-away#5 of "the" chat'}]
             redis_sentinel_config: {down-after-milliseconds: 2000}
           hosts:
             # These two share their machines with the application.

@@ -6,6 +6,10 @@ all:
     lab_suite: bookworm
     redis_password: 'throw-away#1\of$molecule{für}`dich`'
   children:
+    # Has the cache policy of the shipped inventories.
+    chat_cache:
+      children:
+        cache:
     redis:
       children:
         cache:

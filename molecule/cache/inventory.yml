@@ -12,12 +12,19 @@ all:
           vars:
             redis_deployment: cache
             redis_mode: replication
+            cache_events: &events {message_sent: [user1, user2]}
+            cache_families: &families
+              user_profile: {key: 'user_profile:{user_id}', type: string, ttl: 1800}
+              message: {key: 'message:{message_id}', type: string, ttl: 300}
+              unread_count: {key: 'unread_count:{user_id}', type: string, ttl: 300, invalidated_by: {message_sent: ['unread_count:{user2}']}}
           hosts:
             cache1: {ansible_host: 10.213.10.11}
             cache2: {ansible_host: 10.213.10.12}
         media:
           vars:
             redis_deployment: media
+            cache_events: *events
+            cache_families: *families
           hosts:
             media1: {ansible_host: 10.213.10.13, lab_suite: trixie}
         # Not a cache, but shares its machine with one.
@@ -26,7 +33,6 @@ all:
             redis_deployment: sessions
             redis_instance: sessions
             redis_port: 6380
-            cache_families: null
             # The run must create these directories under a restrictive umask.
             redis_data_dir: /srv/data/redis/sessions
             redis_log_file: /srv/log/redis/sessions.log

@@ -41,6 +41,10 @@ all:
     redis:
       hosts:
         app1: {ansible_host: 10.213.44.10, redis_password: throw-away-2-of-the-drill, redis_bind: [127.0.0.1, 10.213.44.10]}
+    # Has the cache policy of the shipped inventories.
+    chat_cache:
+      hosts:
+        app1:
     app:
       vars:
         app_example: true

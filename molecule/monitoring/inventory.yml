@@ -20,8 +20,10 @@ all:
             redis_sentinel_config: {down-after-milliseconds: 1500, failover-timeout: 10000}
             # A local repository on each machine, which causes a warning. The tests start the jobs.
             redis_backup: {repository: /srv/backup/cache, password: throw-away-4-of-molecule, schedule: yearly, verify: yearly}
-            # The tests create this table and its reader.
             cache_families:
+              user_profile: {key: 'user_profile:{user_id}', type: string, ttl: 1800}
+              message: {key: 'message:{message_id}', type: string, ttl: 300}
+              # The tests create this table and its reader.
               country:
                 key: "country:{code}"
                 type: string

@@ -14,6 +14,10 @@ all:
     cistern_firewall: true
     firewall_allow: [10.213.15.1]       # the controller, from which the tests connect
   children:
+    # Has the cache policy of the shipped inventories.
+    chat_cache:
+      children:
+        feed:
     redis:
       children:
         feed:

@@ -20,6 +20,9 @@ all:
             redis_users: [{name: chat, cache: true, password: throw-away-3-of-the-chat}]
             cache_families:
               user_profile:
+                key: user_profile:{user_id}
+                type: string
+                ttl: 1800
                 warm: {file: "{{ inventory_dir }}/user_profiles.jsonl"}
             # Short timeouts keep the failover tests fast.
             redis_sentinel_config: {down-after-milliseconds: 1500, failover-timeout: 10000}

@@ -16,6 +16,11 @@ all:
     cistern_firewall: true
     firewall_allow: [10.213.5.1]        # the controller, from which the tests connect
   children:
+    # Has the cache policy of the shipped inventories.
+    chat_cache:
+      children:
+        cache:
+        sessions:
     redis:
       children:
         cache:

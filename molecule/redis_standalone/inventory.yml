@@ -5,6 +5,10 @@ all:
     lab_subnet: 10.213.6.0/24
     redis_password: throw-away of molecule
   children:
+    # Has the cache policy of the shipped inventories.
+    chat_cache:
+      children:
+        feed:
     redis:
       children:
         cache:

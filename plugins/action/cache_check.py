@@ -21,7 +21,7 @@ class ActionModule(InventoryCheck):
         self._deployments, self._citus = spec.read_caches(self.inventory), spec.read_citus_database(self.inventory)
         if errors := validation.validate_caches(self._deployments, self._citus):
             return errors
-        policies = [(each[0].policy, each[0].instance.mode) for each in self._deployments.values() if each[0].policy]
+        policies = [(each[0].policy, each[0].instance.mode) for each in self._deployments.values()]
         findings = [error for policy, _mode in policies for error in validation.find_missing_data_files(policy)]
         if boolean(self._task.args.get("hash_tags", False)):
             clusters = [policy for policy, mode in policies if mode.has_slots]

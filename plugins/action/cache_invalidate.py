@@ -18,10 +18,10 @@ class ActionModule(ReportingAction):
 
     def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
         check = records.load(CacheCheck, args.pop("check"), ignore_unknown=True)
-        names = {*invalidation.VARIABLES, *invalidation.list_invalidation_arguments(check.policies)}
+        names = {*invalidation.VARIABLES, *invalidation.list_invalidation_arguments(check.caches)}
         evaluate = create_evaluators(self._templar).create(task_vars)
         variables = {name: evaluate(task_vars[name]) for name in names if name in task_vars}
-        request = invalidation.resolve_key_patterns_to_delete(variables, check.policies)
+        request = invalidation.resolve_key_patterns_to_delete(variables, check.caches)
         if request.errors:
             return {"failed": True, "msg": deployments.format_invalid_request("No keys were deleted.", request.errors)}
         instance = check.instances.get(task_vars["inventory_hostname"])

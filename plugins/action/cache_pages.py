@@ -27,7 +27,7 @@ class ActionModule(ReportingAction):
 
     def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
         check = records.load(CacheCheck, args["check"], ignore_unknown=True)
-        deployment = deployments.select_deployment(args["deployment"], check.policies)
+        deployment = deployments.select_reported_deployment(args["deployment"], check.policies)
         if isinstance(deployment, Finding):
             return {"failed": True, "msg": str(deployment)}
         reported = {

@@ -18,7 +18,7 @@ class ActionModule(ReportingAction):
 
     def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
         check = records.load(CacheCheck, args.pop("check"), ignore_unknown=True)
-        deployment = deployments.select_deployment(args.pop("deployment"), check.policies)
+        deployment = deployments.select_reported_deployment(args.pop("deployment"), check.policies)
         errors = [deployment] if isinstance(deployment, Finding) else []
         args.update({name: int(args[name]) for name in ("rate", "sample_seconds")})  # A template may return text.
         errors += deployments.validate_report_limits(args["rate"], args["sample_seconds"])

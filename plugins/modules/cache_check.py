@@ -25,8 +25,8 @@ EXAMPLES = r"""
   run_once: true
 """
 RETURN = r"""
-policies: {description: The policy of each deployment that has one., type: dict, returned: success}
-members: {description: The hosts of each of these deployments., type: dict, returned: success}
+policies: {description: The policy of each deployment. It may be empty., type: dict, returned: success}
+members: {description: The hosts of each deployment., type: dict, returned: success}
 instances:
   description: "For each host, C(deployment), C(addresses), C(port), and in C(node) the endpoint for its peers."
   type: dict

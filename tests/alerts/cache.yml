@@ -91,17 +91,26 @@ tests:
         exp_alerts:
           - exp_labels: {deployment: cache, severity: warning}
             exp_annotations: {values: '<cache><1.1%>'}
-  - name: 'CacheUnknownKeys: ignores exactly 1%, an empty cache, and an application that uses no family'
+  - name: 'CacheUnknownKeys: ignores exactly 1% and an empty cache'
     interval: 1m
     input_series:
-      - {series: 'cistern_cache_unknown_keys{job="node", instance="redis2", deployment="jobs"}', values: '1000x100'}
-      - {series: 'cistern_cache_scan_keys{job="node", instance="redis2", deployment="jobs"}', values: '1000x100'}
       - {series: 'cistern_cache_unknown_keys{job="node", instance="redis2", deployment="cache"}', values: '10x100'}
       - {series: 'cistern_cache_scan_keys{job="node", instance="redis2", deployment="cache"}', values: '1000x100'}
       - {series: 'cistern_cache_unknown_keys{job="node", instance="redis2", deployment="other"}', values: '0x100'}
       - {series: 'cistern_cache_scan_keys{job="node", instance="redis2", deployment="other"}', values: '0x100'}
     alert_rule_test:
       - {eval_time: 60m, alertname: CacheUnknownKeys, exp_alerts: []}
+  - name: 'CacheUnknownKeys: fires if no key matches a family'
+    interval: 1m
+    input_series:
+      - {series: 'cistern_cache_unknown_keys{job="node", instance="redis2", deployment="jobs"}', values: '1000x100'}
+      - {series: 'cistern_cache_scan_keys{job="node", instance="redis2", deployment="jobs"}', values: '1000x100'}
+    alert_rule_test:
+      - eval_time: 31m
+        alertname: CacheUnknownKeys
+        exp_alerts:
+          - exp_labels: {deployment: jobs, severity: warning}
+            exp_annotations: {values: '<jobs><100%>'}
   - name: 'CacheScanStale: fires three hours after the last scan'
     interval: 1m
     input_series:

@@ -89,10 +89,6 @@
   line: 'if series < (8, 0) or threads == 1 or 3 * threads <= clients + 64:'
   mutation: 1 -> 2
   reason: The minimum maxclients is enough for both one and two threads.
-- file: plugins/plugin_utils/cache/data/baseline.yml
-  line: 'jitter: 10'
-  mutation: 10 -> 11
-  reason: The exact jitter is arbitrary. The cache warming tests check that jitter is applied.
 - file: plugins/module_utils/redis/restore/risks.py
   line: >-
     when = " at the requested time" if spec.backup.moment else ""

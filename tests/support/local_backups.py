@@ -17,6 +17,7 @@ import sys
 from pathlib import Path
 from unittest import mock
 
+import chat_policy
 import local_role
 from ansible_collections.cistern.core.plugins.module_utils.backup.main import OPERATIONS
 from ansible_collections.cistern.core.plugins.module_utils.host import records
@@ -153,7 +154,7 @@ class BackupJobs:
 
     def restore(self, backup="latest", check=False, listings=None, **request):
         """Run the redis_restore module. `request` contains role variables such as redis_restore_families."""
-        variables = self.instance.role_variables(**request, redis_restore_to=backup)
+        variables = self.instance.role_variables(**chat_policy.VARIABLES, **request, redis_restore_to=backup)
         [task] = role_files.read_role_file("redis", "tasks/operations/restore_module.yml")
         private = {
             "__redis_restore": records.dump(Backup(variables).build_restore_task_options()),

@@ -9,6 +9,7 @@ report = cache.report()
 import shutil
 from unittest import mock
 
+import chat_policy
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.survey import InstanceResult
 from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Policy
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm.job import sample_data_files
@@ -24,11 +25,11 @@ def _build_connection_args(server):
 
 
 class LocalCache:
-    """A deployment named `cache`. `families` is its cache_families variable."""
+    """A deployment named `cache`. `families` extends the key families of the shipped inventories."""
 
     def __init__(self, servers, families=None):
         self.servers = servers
-        self.policy = policy.resolve_policy("cache", {"cache_families": families or {}})
+        self.policy = policy.resolve_policy("cache", chat_policy.extend({"cache_families": families or {}}))
 
     def invalidate(self, check=False, **variables):
         """Return the result of cache_invalidate for each server. `variables` are those of the playbook."""

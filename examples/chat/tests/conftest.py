@@ -34,6 +34,7 @@ def env(directory, ports):
     hosts = {f"cache{n}": {"ansible_host": f"192.0.2.{n}", "redis_address": f"192.0.2.{n}"} for n in (1, 2, 3)}
     cache = {"redis_deployment": "cache", "redis_mode": "sentinel", "redis_password": PASSWORD}
     cache |= {"redis_port": ports["redis"], "redis_sentinel_port": ports["sentinel"]}
+    cache |= yaml.safe_load((ROOT / "inventories/lab/group_vars/cache/cache.yml").read_text(encoding="utf-8"))
     citus = {
         "citus_password": DATABASE_PASSWORD,
         "citus_port": ports["postgres"],

@@ -261,6 +261,7 @@ def test_app_and_invalidation_playbook_delete_the_same_cache_keys_for_an_event(e
         "user1": (ONE, OTHER, THIRD),
         "user2": (ONE, OTHER, THIRD),
         "message_id": (ONE, OTHER),
+        "part": ("settings", "settings:theme"),
     }
     samples |= {"username": ("a*b", "aab", "ada"), "email": ("a?b@example.org", "aab@example.org", "[a]@example.org")}
     app_policy = Policy(directory / "srv/cache-policy.json", PAGES)

@@ -10,8 +10,8 @@ from ...module_utils.host.findings import Finding
 from ...module_utils.redis import modes
 from . import policy
 
-# The ACL category of each type. A family of type `any` gets all of these instead of @read, because @read includes SCAN,
-# which reveals every key name.
+# The ACL category of each type. A family of type `any` gets all of these instead of @read, which also has commands
+# that ignore key patterns, such as RANDOMKEY.
 TYPES = {
     "string": "@string",
     "hash": "@hash",
@@ -23,6 +23,8 @@ TYPES = {
 # Commands for keys of any type. HEALTH then removes dangerous commands such as SORT and RESTORE, and restores INFO for
 # health checks and ROLE, with which Sentinel clients verify the primary.
 KEYS = "+del +unlink +exists +touch +type +ttl +pttl +expire +expireat +pexpire +pexpireat +persist"
+# For invalidation by pattern. Redis does not filter its reply by ACL, so it returns the names of all keys.
+SCAN = "+scan"
 CONNECTION = "+@connection +@transaction"
 HEALTH = "-@dangerous +info +role"
 WARMING = "+ping +info +role +exists +del +set +hset +rpush +sadd +zadd +pexpire +evalsha +script|load"
@@ -42,10 +44,10 @@ def build_application_rules(declared: object, divided: bool) -> str:
     `declared` is the value of cache_families. The result is "" if there are no cache key families. Pass `divided=True`
     for a Redis Cluster, to also allow the commands that cluster clients need.
     """
-    families = _list_families(declared)
+    families = policy.resolve_families(declared).values()
     family_types = {family.type for family in families}
     types = sorted(f"+{name}" for kind, name in TYPES.items() if family_types & {kind, "any"})
-    rules = [*build_key_rules(families), CONNECTION, KEYS, *types, HEALTH]
+    rules = [*build_key_rules(families), CONNECTION, KEYS, SCAN, *types, HEALTH]
     return " ".join([*rules, *([modes.CLUSTER_CLIENT_RULES] if divided else [])]) if families else ""
 
 
@@ -55,9 +57,5 @@ def build_cache_warming_acl_rules(declared: object, divided: bool) -> str:
     `declared` is the value of cache_families. The result is "" if no cache key family is warmed. Pass `divided=True`
     for a Redis Cluster, to also allow CLUSTER NODES.
     """
-    patterns = build_key_rules(family for family in _list_families(declared) if family.warm)
+    patterns = build_key_rules(family for family in policy.resolve_families(declared).values() if family.warm)
     return " ".join([*patterns, WARMING, *(["+cluster|nodes"] if divided else [])]) if patterns else ""
-
-
-def _list_families(declared: object) -> list[Family]:
-    return [] if declared is None else list(policy.merge_key_families_with_defaults(declared).values())

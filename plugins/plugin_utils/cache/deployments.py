@@ -19,24 +19,27 @@ class WarmingRequest:
     errors: list[Finding] = field(default_factory=list)
 
 
-def select_deployment(name: str, caches: Collection[str]) -> str | Finding:
-    """Return the deployment `name`, or else the only one with cache key families, or the error."""
-    if name in caches:
+def select_deployment(name: str, choices: Collection[str]) -> str | Finding:
+    """Return the deployment `name`, or else the only one of `choices`, or the error."""
+    if name in choices:
         return name
-    known = ", ".join(caches)
+    known = ", ".join(choices)
+    if not choices:
+        remedy = "Declare them in cache_families"
+        return Finding("CACHE_NO_FAMILIES", "no Redis deployment has key families", remedy, "cistern_target")
     if name:
-        problem = f"{name} is not a deployment with key families; use one of {known}"
+        problem = f"cannot use {name}{format_spelling_hint(name, choices)}; use one of {known}"
         return Finding("CACHE_DEPLOYMENT_UNKNOWN", problem, subject="cistern_target")
-    if len(caches) == 1:
+    if len(choices) == 1:
         return known
-    if not caches:
-        return Finding("CACHE_NO_FAMILIES", "no Redis deployment in the inventory has key families (cache_families)")
-    return Finding(
-        "CACHE_DEPLOYMENT_REQUIRED",
-        "several deployments have key families; select one, for example with "
-        f"-e cistern_target={next(iter(caches))} (choices: {known})",
-        subject="cistern_target",
-    )
+    problem = f"is required; select a deployment, for example with -e cistern_target={[*choices][0]} (choices: {known})"
+    return Finding("CACHE_DEPLOYMENT_REQUIRED", problem, subject="cistern_target")
+
+
+def select_reported_deployment(name: str, policies: Mapping[str, Policy]) -> str | Finding:
+    """Like select_deployment(). A report needs no key families, but by default it is about a deployment with some."""
+    caches = [each for each, policy in policies.items() if policy.families]
+    return select_deployment(name, caches if caches and not name else policies)
 
 
 def resolve_cache_warming_request(policies: Mapping[str, Policy], deployment: str, names: str) -> WarmingRequest:

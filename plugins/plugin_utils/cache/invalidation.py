@@ -13,6 +13,7 @@ from ...module_utils.cache.key_patterns import Pattern
 from ...module_utils.cache.policy import Policy
 from ...module_utils.host.findings import Finding
 from ...module_utils.host.formatting import format_spelling_hint
+from .deployments import select_deployment
 
 VARIABLES = ("cistern_target", "cistern_confirm", "cache_event", "cache_family", "cache_flush")
 
@@ -33,24 +34,6 @@ def list_invalidation_arguments(policies: Mapping[str, Policy]) -> set[str]:
     return {name for policy in policies.values() for event in policy.events.values() for name in event}
 
 
-def _select_policy(name: str, policies: Mapping[str, Policy]) -> Policy | Finding:
-    """Return the policy of the deployment `name`, or else the only policy, or the error."""
-    if not name and len(policies) == 1:
-        return next(iter(policies.values()))
-    if name in policies:
-        return policies[name]
-    remedy = f"; specify a deployment with key families ({', '.join(policies) or 'none has key families'})"
-    if name:
-        error = Finding(
-            "CACHE_DEPLOYMENT_UNKNOWN", f"unknown cache {name}{format_spelling_hint(name, policies)}{remedy}"
-        )
-    elif policies:
-        error = Finding("CACHE_DEPLOYMENT_REQUIRED", f"is required{remedy}")
-    else:
-        error = Finding("CACHE_NO_FAMILIES", "no Redis deployment has a cache policy", "Define one in cache_families")
-    return error.about("cistern_target")
-
-
 def resolve_key_patterns_to_delete(variables: Mapping[str, object], policies: Mapping[str, Policy]) -> Request:
     """Determine which Redis keys a cache invalidation must delete.
 
@@ -64,13 +47,14 @@ def resolve_key_patterns_to_delete(variables: Mapping[str, object], policies: Ma
         return Request(errors=[Finding("CACHE_TARGET_AMBIGUOUS", problem)])
     if not selectors:
         problem = (
-            "specify the keys to delete: -e 'cache_event=message_sent user1=7 user2=42', -e cache_family=message, or "
+            "specify the keys to delete: -e 'cache_event=<event> <argument>=<value>', -e cache_family=<family>, or "
             "-e cache_flush=true"
         )
         return Request(errors=[Finding("CACHE_TARGET_MISSING", problem)])
-    policy = _select_policy(str(variables.get("cistern_target") or ""), policies)
-    if isinstance(policy, Finding):
-        return Request(errors=[policy])
+    deployment = select_deployment(str(variables.get("cistern_target") or ""), policies)
+    if isinstance(deployment, Finding):
+        return Request(errors=[deployment])
+    policy = policies[deployment]
     if is_flush:
         return _resolve_flush(policy.deployment, variables.get("cistern_confirm") or [])
     if variables.get("cache_event"):
@@ -97,7 +81,8 @@ def _resolve_family(policy: Policy, name: str) -> Request:
 def _resolve_event(policy: Policy, event: str, variables: Mapping[str, object]) -> Request:
     events = policy.events
     if event not in events:
-        problem = f"unknown event {event}{format_spelling_hint(event, events)}; use one of {', '.join(events)}"
+        remedy = f"use one of {', '.join(events)}" if events else "declare it in cache_events"
+        problem = f"unknown event {event}{format_spelling_hint(event, events)}; {remedy}"
         return Request(errors=[Finding("CACHE_EVENT_UNKNOWN", problem, subject="cache_event")])
     values: dict[str, object] = {}
     errors = []

@@ -1,60 +1,33 @@
-"""Merge the inventory's cache variables with the default policy; see docs/applications/cache.md."""
+"""Read a deployment's cache policy from its variables; see docs/applications/cache.md."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass
-from pathlib import Path
 from typing import get_args
 
 from ...module_utils.cache.policy import Family, KeyType, Policy, Trigger, Warming
 from ..ansible_compat import Unchecked, Variables
-from ..common import role_files
 
-# Variables that override the default policy. They must be identical on all hosts of a deployment.
-LAYERS = ("cache_families", "cache_ttls", "cache_events")
-# {layer: {name: default}}
-BASELINE: Variables = role_files.load_yaml_file(Path(__file__).with_name("data") / "baseline.yml")
-
-
-@dataclass(frozen=True)
-class UncheckedPolicy:
-    """The variables in LAYERS merged with the defaults, before their validation."""
-
-    families: dict[str, Variables]
-    ttls: Variables
-    events: Variables
-
-
-def merge_with_defaults(values: Variables) -> UncheckedPolicy:
-    """`values` has the variables in LAYERS. Null removes an entry."""
-    families, ttls, events = ({**BASELINE[name], **as_mapping(values.get(name))} for name in LAYERS)
-    merged: dict[str, Variables] = {}
-    for name, declared in _drop_nulls(families).items():
-        own = {**BASELINE["cache_families"].get(name, {}), **declared} if isinstance(declared, dict) else {}
-        if isinstance(rules := own.get("invalidated_by"), dict):
-            # Removing an event also removes its invalidation rules.
-            own["invalidated_by"] = {event: rules[event] for event in rules if events.get(event, ()) is not None}
-        merged[name] = own
-    return UncheckedPolicy(merged, _drop_nulls(ttls), _drop_nulls(events))
+# The variables of the policy. They must be identical on all hosts of a deployment.
+POLICY_VARIABLES = ("cache_families", "cache_ttls", "cache_events")
 
 
 def resolve_policy(deployment: str, values: Variables) -> Policy:
-    """Return a deployment's cache policy. `values` has the variables in LAYERS.
+    """Return a deployment's cache policy. `values` has the variables in POLICY_VARIABLES.
 
     Other roles use the policy without validating it, so an invalid setting is replaced by an empty value.
     """
-    merged = merge_with_defaults(values)
-    ttls = {str(name): _as_integer(seconds) for name, seconds in merged.ttls.items()}
+    families, declared_ttls, events = (as_mapping(values.get(name)) for name in POLICY_VARIABLES)
+    ttls = {str(name): _as_integer(seconds) for name, seconds in declared_ttls.items()}
     return Policy(
         deployment=deployment,
-        families={str(name): _load_family(family, ttls) for name, family in merged.families.items()},
+        families={str(name): _load_family(as_mapping(family), ttls) for name, family in families.items()},
         ttls=ttls,
-        events={str(name): _as_strings(arguments) for name, arguments in merged.events.items()},
+        events={str(name): _as_strings(arguments) for name, arguments in events.items()},
     )
 
 
-def merge_key_families_with_defaults(declared: object) -> dict[str, Family]:
-    """Return the key families for a value of cache_families."""
+def resolve_families(declared: object) -> dict[str, Family]:
+    """Return the key families for a value of cache_families. A TTL that is given by name is 0."""
     return resolve_policy("", {"cache_families": declared}).families
 
 
@@ -96,7 +69,3 @@ def _as_strings(value: object) -> list[str]:
 
 def _as_integer(value: object) -> int:
     return int(value) if isinstance(value, int) else 0
-
-
-def _drop_nulls(values: Variables) -> Variables:
-    return {name: value for name, value in values.items() if value is not None}

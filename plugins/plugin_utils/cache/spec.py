@@ -12,7 +12,7 @@ from ..citus.spec import read_node
 from ..common.hostvars import HostVariables, Inventory
 from ..common.validation import Declared
 from ..redis.spec import Instance
-from .policy import LAYERS, resolve_policy
+from .policy import POLICY_VARIABLES, resolve_policy
 
 # libpq's default.
 POSTGRESQL_PORT = "5432"
@@ -60,12 +60,17 @@ class Location:
 class CacheCheck:
     """The result of the action cache_check. It covers all hosts, regardless of --limit, and contains no secret."""
 
-    # By deployment. Both omit the deployments that are not caches.
+    # By deployment.
     policies: Mapping[str, Policy] = field(default_factory=dict)
     members: Mapping[str, list[str]] = field(default_factory=dict)
     # By host.
     instances: Mapping[str, Location] = field(default_factory=dict)
     databases: Mapping[str, SourceDatabase] = field(default_factory=dict)
+
+    @property
+    def caches(self) -> dict[str, Policy]:
+        """The policies that have key families."""
+        return {name: policy for name, policy in self.policies.items() if policy.families}
 
     def list_nodes(self, deployment: str) -> list[Node]:
         return [self.instances[host].node for host in self.members[deployment]]
@@ -79,17 +84,15 @@ class CacheSpec:
 
     @cached_property
     def declared(self) -> Declared:
-        return self.instance.variables.inventory.read(self.instance.name, "cache", ("cache_",), LAYERS)
+        return self.instance.variables.inventory.read(self.instance.name, "cache", ("cache_",), POLICY_VARIABLES)
 
     @cached_property
     def settings(self) -> Settings:
         return self.instance.variables.load(Settings, "cache")
 
     @cached_property
-    def policy(self) -> Policy | None:
-        """None if the deployment is not a cache, which `cache_families: null` declares."""
-        values = self.declared.values
-        return None if values.get("cache_families", {}) is None else resolve_policy(self.instance.deployment, values)
+    def policy(self) -> Policy:
+        return resolve_policy(self.instance.deployment, self.declared.values)
 
     @property
     def location(self) -> Location:
@@ -137,7 +140,7 @@ def resolve_source_database(declared: Mapping[object, object], citus: SourceData
 
 
 def build_check(deployments: Mapping[str, list[CacheSpec]], citus: SourceDatabase | None) -> CacheCheck:
-    policies = {name: first.policy for name, (first, *_unused) in deployments.items() if first.policy}
+    policies = {name: first.policy for name, (first, *_unused) in deployments.items()}
     return CacheCheck(
         policies=policies,
         members={name: [each.instance.name for each in deployments[name]] for name in policies},

@@ -6,7 +6,6 @@ import itertools
 import os
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import replace
 from typing import get_args
 
 from ...module_utils.cache.key_patterns import WILDCARD, Pattern, find_key_matching_both_patterns
@@ -18,7 +17,7 @@ from ..app_env import dotenv
 from ..common import role_files, validation
 from ..common.validation import Declared
 from . import warming
-from .policy import LAYERS, UncheckedPolicy, as_mapping, merge_with_defaults
+from .policy import POLICY_VARIABLES, as_mapping
 from .spec import CacheSpec, SourceDatabase
 
 TYPES = get_args(KeyType)
@@ -39,53 +38,43 @@ def validate_caches(deployments: Mapping[str, Sequence[CacheSpec]], citus: Sourc
     """Return each error once, with the affected hosts."""
     options, errors = role_files.load_role_argument_spec("cache"), []
     for cache in itertools.chain(*deployments.values()):
-        # Null is valid here, and means that the deployment is not a cache.
-        values = {
-            name: each for name, each in cache.declared.values.items() if (name, each) != ("cache_families", None)
-        }
-        found = validation.validate_variables(
-            replace(cache.declared, values=values), options, home="group_vars/<deployment>/cache.yml"
-        )
+        found = validation.validate_variables(cache.declared, options, home="group_vars/<group>/cache.yml")
         errors += [(error, cache.instance.name) for error in found]
     for name, members in deployments.items():
-        shared, own = list(_find_differences(name, members)), []
-        if members[0].policy:
-            merged = merge_with_defaults(members[0].declared.values)
-            shared += validate_policy(members[0].declared, merged)
-            own = [
-                (error, cache.instance.name)
-                for cache in members
-                for error in (*warming.validate_limits(cache), *warming.validate_source_database(cache, merged, citus))
-            ]
+        shared = [*_find_differences(name, members), *validate_policy(members[0].declared)]
+        own = [
+            (error, cache.instance.name)
+            for cache in members
+            for error in (*warming.validate_limits(cache), *warming.validate_source_database(cache, citus))
+        ]
         errors += [*((error, cache.instance.name) for error in shared for cache in members), *own]
     return validation.merge_by_host(errors)
 
 
 def _find_differences(deployment: str, members: Sequence[CacheSpec]) -> Iterator[Finding]:
-    for name in LAYERS:
+    for name in POLICY_VARIABLES:
         if any(each.declared.values.get(name) != members[0].declared.values.get(name) for each in members):
             problem = f"differs between the hosts of {deployment}; set it once, in the deployment's group_vars"
             yield Finding("VAR_DIFFERS_BETWEEN_HOSTS", problem, subject=name)
 
 
-def validate_policy(declared: Declared, policy: UncheckedPolicy) -> Iterator[Finding]:
+def validate_policy(declared: Declared) -> Iterator[Finding]:
     """Yield the errors in a cache policy, each with the file and line of its variable."""
 
     def locate(variable: str, name: str) -> str:
         return declared.locate((variable, name), f"{name} in {variable}")
 
-    for name, value in policy.ttls.items():
+    families, ttls, events = (as_mapping(declared.values.get(name)) for name in POLICY_VARIABLES)
+    for name, value in ttls.items():
         if error := dotenv.validate_variable_name(name) or _validate_positive_seconds(value):
             yield error.about(locate("cache_ttls", name))
-    for name, arguments in policy.events.items():
+    for name, arguments in events.items():
         if error := _validate_event(name, arguments):
             yield error.about(locate("cache_events", name))
     patterns: dict[str, Pattern] = {}
-    for name in policy.families:
-        own = as_mapping(declared.values.get("cache_families")).get(name)
-        yield from (
-            each.about(locate("cache_families", name)) for each in _validate_family(name, own, policy, patterns)
-        )
+    for name, family in families.items():
+        for error in _validate_family(name, family, ttls, events, patterns):
+            yield error.about(locate("cache_families", name))
     for (name, one), (other_name, other) in itertools.combinations(patterns.items(), 2):
         if (key := find_key_matching_both_patterns(one, other)) is not None:
             yield Finding(
@@ -113,18 +102,17 @@ def _validate_positive_seconds(value: object) -> Finding | None:
 
 
 def _validate_family(
-    name: str, own: object, policy: UncheckedPolicy, patterns: dict[str, Pattern]
+    name: str, family: object, ttls: Variables, events: Variables, patterns: dict[str, Pattern]
 ) -> Iterator[Finding]:
-    """`own` is the family's entry in cache_families. If its key pattern is valid, it is added to `patterns`."""
-    if own is not None and not isinstance(own, dict):
-        yield Finding("VAR_WRONG_TYPE", f"must be a mapping with {', '.join(KEYS)}, or null")
+    """If the family's key pattern is valid, it is added to `patterns`."""
+    if not isinstance(family, dict):
+        yield Finding("VAR_WRONG_TYPE", f"must be a mapping with {', '.join(KEYS)}")
         return
     if not re.fullmatch(NAME, str(name)):
         yield Finding("CACHE_FAMILY_NAME_INVALID", "the name must consist of lowercase letters, digits and underscores")
-    for key in own or {}:
+    for key in family:
         if key not in KEYS:
             yield Finding("VAR_UNKNOWN_KEY", f"has the unknown key {key!r}{format_spelling_hint(key, KEYS)}")
-    family = policy.families[name]
     kind, jitter = family.get("type", Family.type), family.get("jitter", Family.jitter)
     if isinstance(parsed := _parse_key_pattern(family.get("key")), Pattern):
         patterns[name] = parsed
@@ -132,16 +120,17 @@ def _validate_family(
         yield parsed
     if kind not in TYPES:
         yield Finding("VAR_INVALID_CHOICE", f"`type` must be {KEYS['type']}, not {kind!r}")
-    yield from _validate_ttl(family.get("ttl"), policy.ttls)
+    yield from _validate_ttl(family.get("ttl"), ttls)
     if isinstance(jitter, bool) or not isinstance(jitter, int) or not 0 <= jitter <= MAX_JITTER:
         yield Finding("VAR_OUT_OF_RANGE", f"`jitter` must be {KEYS['jitter']}, not {jitter!r}")
-    yield from _validate_invalidation_rules(family.get("invalidated_by", {}), policy.events, patterns.get(name))
+    yield from _validate_invalidation_rules(family.get("invalidated_by", {}), events, patterns.get(name))
     yield from warming.validate_warming(family.get("warm"), kind, patterns.get(name))
 
 
 def _validate_ttl(ttl: object, ttls: Variables) -> Iterator[Finding]:
     if ttl is None:
-        yield Finding("CACHE_TTL_MISSING", f"`ttl` is required; specify {KEYS['ttl']} ({', '.join(map(str, ttls))})")
+        names = f" ({', '.join(map(str, ttls))})" if ttls else ""
+        yield Finding("CACHE_TTL_MISSING", f"`ttl` is required; specify {KEYS['ttl']}{names}")
     elif isinstance(ttl, str):
         if ttl not in ttls:
             hint = format_spelling_hint(ttl, ttls)
@@ -176,10 +165,10 @@ def _validate_invalidation_rules(rules: object, events: Variables, key: Pattern 
         if event not in events:
             problem = f"unknown event {event}{format_spelling_hint(event, events)}"
             yield Finding("CACHE_EVENT_UNKNOWN", problem, subject="invalidated_by")
-        elif texts is not None and not (isinstance(texts, list) and all(isinstance(each, str) for each in texts)):
+        elif not (isinstance(texts, list) and all(isinstance(each, str) for each in texts)):
             yield Finding("VAR_WRONG_TYPE", "must be a list of patterns", subject=f"invalidated_by {event}")
         elif not _validate_event(event, events[event]):
-            for text in texts or ():
+            for text in texts:
                 if error := _validate_invalidation_pattern(text, events[event], key):
                     yield error.about(f"invalidated_by {event}: {text}")
 

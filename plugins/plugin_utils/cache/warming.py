@@ -13,7 +13,6 @@ from ...module_utils.cache.warm.sources import parse_sql_parameters
 from ...module_utils.host.findings import Finding
 from ...module_utils.host.formatting import format_spelling_hint
 from ..ansible_compat import Variables
-from .policy import UncheckedPolicy, as_mapping
 from .spec import CacheSpec, SourceDatabase, resolve_source_database
 
 KEYS = {
@@ -142,14 +141,12 @@ def validate_limits(cache: CacheSpec) -> Iterator[Finding]:
         yield Finding("CACHE_INTERVAL_INVALID", problem, subject=locate("cache_metrics_interval"))
 
 
-def validate_source_database(
-    cache: CacheSpec, policy: UncheckedPolicy, citus: SourceDatabase | None
-) -> Iterator[Finding]:
+def validate_source_database(cache: CacheSpec, citus: SourceDatabase | None) -> Iterator[Finding]:
     """Yield the errors in a host's settings for the cache warming database (cache_warm_database and its password).
 
     The settings are checked only if a cache key family is warmed by an SQL query.
     """
-    queried = [name for name, family in policy.families.items() if "sql" in as_mapping(family.get("warm"))]
+    queried = [name for name, warm in cache.policy.warming.items() if warm.sql]
     if not queried:
         return
     database = resolve_source_database(cache.settings.warm_database, citus)

@@ -359,7 +359,7 @@ class Operations(Cache):
 
     def list_lock_hosts_for_cache_flush(self) -> list[LockHost]:
         """Return the hosts that store the deployment lock for a full cache flush, or [] for any other invalidation."""
-        deployment = deployments.select_deployment(self._target, self.check.policies)
+        deployment = deployments.select_deployment(self._target, self.check.caches)
         return (
             self._list_lock_hosts(deployment) if isinstance(deployment, str) and self.is_enabled("cache_flush") else []
         )

@@ -436,7 +436,7 @@ def build_key_filters(names: str, declared: object) -> KeyFilters:
 
     In `names`, a family with a leading "-" is excluded. `declared` is the value of cache_families.
     """
-    known, filters = policy.merge_key_families_with_defaults(declared), KeyFilters([], [], [])
+    known, filters = policy.resolve_families(declared), KeyFilters([], [], [])
     for word in filter(None, map(str.strip, names.split(","))):
         name = word.removeprefix("-")
         if name in known:

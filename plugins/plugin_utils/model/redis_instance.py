@@ -528,7 +528,7 @@ class RedisInstance(RedisHost):
 
     @property
     def exports_cache_key_metrics(self) -> bool:
-        return self.is_monitored and self["cache_families"] is not None
+        return self.is_monitored and self.spec.has_cache_families
 
     @property
     def users(self) -> list[acl.User]:

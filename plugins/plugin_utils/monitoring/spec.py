@@ -224,8 +224,7 @@ def read_spec(inventory: Inventory) -> Spec:
         families=[
             ExpectedFamily(name, family, each.ttl)
             for name in sorted(redis.deployments)
-            if (policy := CacheSpec(redis.deployments[name].first).policy)
-            for family, each in policy.families.items()
+            for family, each in CacheSpec(redis.deployments[name].first).policy.families.items()
         ],
         etcd={each.name: str(Endpoint(each.address, each.metrics_port)) for each in cluster.etcd_members},
         proxies=list(_list_proxies(inventory)),

@@ -343,7 +343,7 @@ class Instance(Host):
     @cached_property
     def has_cache_families(self) -> bool:
         declared = self.variables.inventory.read(self.name, "cache", ("cache_families",))
-        return declared.values.get("cache_families", {}) is not None
+        return bool(declared.values.get("cache_families"))
 
     @property
     def has_valid_deployment(self) -> bool:

@@ -93,8 +93,8 @@ def _validate_login_and_access(instance: Instance, user: User, entry: Variables)
         problem = f"has the channel pattern {invalid[0]!r}"
         return Finding("ACL_CHANNEL_INVALID", problem, "Use ? in place of each space or quote")
     if user.cache and not instance.has_cache_families:
-        problem = "has `cache: true`, but the deployment has `cache_families: null`"
-        return Finding("ACL_CACHE_DISABLED", problem, "Set `rules` instead")
+        problem = "has `cache: true`, but the deployment has no cache_families"
+        return Finding("ACL_CACHE_DISABLED", problem, "Declare its key families, or set `rules` instead")
     if login := next((rule for rule in user.rules.split() if _PASSWORD_RULE.fullmatch(rule)), ""):
         # Mask the password or hash that follows the prefix.
         problem = f"has the rule {re.sub('(?<=[><#!]).*', '...', login)}, which changes passwords"

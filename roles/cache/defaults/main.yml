@@ -1,5 +1,5 @@
 ---
-# Documented in meta/argument_specs.yml. The default policy is in plugins/plugin_utils/cache/data/baseline.yml.
+# Documented in meta/argument_specs.yml.
 cache_families: {}
 cache_ttls: {}
 cache_events: {}

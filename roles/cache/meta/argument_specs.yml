@@ -6,11 +6,10 @@ argument_specs:
     description:
       - A key family is a set of keys with a common pattern and TTL. Declare a deployment's families in its C(group_vars). They determine
         the C(CACHE_*) variables in the application's C(.env), invalidation, warming, the cache report and the cache alerts.
-      - Set C(cache_families) to null for a deployment that is not a cache, such as a session store.
     options:
       cache_families:
         description:
-          - Key families by name. They override the ten default families setting by setting. Set a family to null to remove it.
+          - Key families by name. Each requires C(key) and C(ttl). Deleting a family removes its jobs and access rules, and leaves its keys.
           - C(key) is a pattern whose placeholders match any text without a colon. C(type) is the Redis data type. C(ttl) is a number of
             seconds or a name in O(cache_ttls). C(jitter) is the maximum percentage by which warming shortens the TTL. C(invalidated_by)
             maps events to the key patterns that they delete.
@@ -19,11 +18,11 @@ argument_specs:
         type: dict
         default: {}
       cache_ttls:
-        description: TTLs in seconds, by their variable names in the application's C(.env). They override or extend the four defaults.
+        description: TTLs in seconds, by their variable names in the application's C(.env).
         type: dict
         default: {}
       cache_events:
-        description: Invalidation events, each with the list of its arguments. They override or extend the six default events.
+        description: Invalidation events, each with the list of its arguments.
         type: dict
         default: {}
       cache_warm_database:

@@ -2,6 +2,7 @@
 
 import contextlib
 
+import chat_policy
 import pytest
 import redis
 from local_deployment import Deployment
@@ -106,6 +107,7 @@ def test_channels_allow_only_the_listed_patterns(network, access):
     if read_series(server) < (6, 2):
         pytest.skip("this server has no channel rules")
     deployment.variables["redis_users"] = [{**USER, **access, "channels": ["chat:*"]}]
+    deployment.variables |= chat_policy.VARIABLES
     server.configure()
     assert_delivers(server.client(**LOGIN), "chat:*", "chat:1")
     assert is_denied(server, "PUBLISH", "news", "hi") and is_denied(server, "SUBSCRIBE", "news")

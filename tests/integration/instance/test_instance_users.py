@@ -2,6 +2,7 @@
 
 import hashlib
 
+import chat_policy
 import pytest
 import redis
 from local_host import ModuleFailed
@@ -43,12 +44,27 @@ def test_acl_user_is_limited_to_its_rules_on_primary_and_replicas(deployment):
 
 
 def test_cache_acl_user_can_access_only_the_declared_key_families(instance):
+    instance.variables |= chat_policy.VARIABLES
     declare_users(instance, CHAT)
     chat = log_in(instance, CHAT)
     assert chat.set("user_profile:7", "Ada", ex=60) and chat.mget("user_profile:7", "message:1") == ["Ada", None]
     assert chat.pipeline().incr("unread_count:7").expire("unread_count:7", 60).delete("unread_count:7").execute()
     assert "keyspace_hits" in chat.info("stats")
-    assert_denied(chat, "SET cart:1 x", "SCAN 0", "KEYS *", "FLUSHDB", "EVAL return 0", "DBSIZE")
+    assert_denied(chat, "SET cart:1 x", "KEYS *", "FLUSHDB", "EVAL return 0", "DBSIZE")
+
+
+def test_cache_acl_user_can_invalidate_by_pattern_unless_its_rules_deny_scan(instance):
+    instance.variables |= chat_policy.VARIABLES
+    declare_users(instance, CHAT)
+    chat = log_in(instance, CHAT)
+    instance.call("MSET", "user:42:settings", "x", "user:42:a:b", "x", "user:421:settings", "x", "cart:1", "x")
+    assert chat.unlink(*chat.scan_iter("user:42:*")) == 2
+    # The documented limit: SCAN ignores key patterns.
+    assert sorted(chat.scan_iter()) == ["cart:1", "user:421:settings"]
+    assert_denied(chat, "GET cart:1", "UNLINK cart:1")
+    declare_users(instance, {**CHAT, "rules": "-scan"})
+    assert_denied(chat, "SCAN 0")
+    assert chat.get("user:421:settings") == "x"
 
 
 def test_reverts_manual_changes_to_a_declared_acl_user(instance):

@@ -7,6 +7,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+import chat_policy
 import dotenv
 import pytest
 import yaml
@@ -37,6 +38,7 @@ def groups(directory, **own):
         "redis_deployment": "cache",
         "redis_password": "it's a $ecret {{ '{{' }}",
         "redis_bind": ["127.0.0.1", "10.0.0.1"],
+        **chat_policy.VARIABLES,
     }
     return {
         "app": {"hosts": {"app1": {**account, **own}}},

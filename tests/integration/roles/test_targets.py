@@ -23,7 +23,7 @@ REDIS = {
     "redis": {
         "hosts": describe_hosts("cache", 9, 1, redis_deployment="cache")
         | describe_hosts("feed", 10, 1, redis_deployment="feed"),
-        "vars": {"redis_password": PASSWORD},
+        "vars": {"redis_password": PASSWORD, "cache_families": {"message": {"key": "message:{id}", "ttl": 60}}},
     }
 }
 NODES = {

@@ -3,6 +3,7 @@
 import json
 from concurrent.futures import ThreadPoolExecutor
 
+import chat_policy
 import instances
 import pytest
 import redis
@@ -43,7 +44,7 @@ def variables(all_instances, tmp_path_factory):
     path = tmp_path_factory.mktemp("warm") / "messages.jsonl"
     path.write_text("".join(json.dumps({"message_id": number, "value": "x"}) + "\n" for number in range(ROWS)))
     usernames = "SELECT username, user_id AS value FROM users"
-    yield {
+    settings = {
         "cache_warm_database": {"host": database.address, "name": "postgres", "user": "cache_reader"},
         "cache_warm_password": READER_PASSWORD,
         "cache_families": {
@@ -53,6 +54,7 @@ def variables(all_instances, tmp_path_factory):
             "message": {"ttl": 3600, "warm": {"file": str(path), "after": ["failover"]}},
         },
     }
+    yield chat_policy.extend(settings)
     database.run("pg_ctlcluster $(ls /etc/postgresql) main stop")
 
 
@@ -73,7 +75,8 @@ def installed_services(playbook, all_instances, variables, tmp_path_factory):
     yield
     hosts = all_instances["cache1"], all_instances["cache2"]
     hosts[0].run(f"touch {DATA_DIRECTORY}/obsolete.jsonl")
-    manual_only = {"message": {"warm": {"file": variables["cache_families"]["message"]["warm"]["file"]}}}
+    message = variables["cache_families"]["message"]
+    manual_only = {"message": {**message, "invalidated_by": {}, "warm": {"file": message["warm"]["file"]}}}
     playbook.run(options=[*LIMIT, *as_group_variables({"cache_families": manual_only})], name="cache")
     for host in hosts:
         assert host.run(LIST_INSTALLED) == f"{DATA_DIRECTORY}/message.jsonl"

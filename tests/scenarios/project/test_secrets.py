@@ -55,6 +55,7 @@ CITUS_BACKUP = {
     "password": "{{ vault.cipher }}",
     "options": {"compress-type": "lz4"},
 } | dict.fromkeys(("full", "differential", "restore_point", "verify"), "yearly")
+WARMING = {"sql": "SELECT 1 AS user_id, 'a' AS value", "every": "1h"}
 
 
 def build_inventory(hosts):
@@ -69,7 +70,7 @@ def build_inventory(hosts):
         "redis_tls": "both",
         "redis_ca_passphrase": "{{ vault.ca }}",
         "redis_backup": REDIS_BACKUP,
-        "cache_families": {"user_profile": {"warm": {"sql": "SELECT 1 AS user_id, 'a' AS value", "every": "1h"}}},
+        "cache_families": {"user": {"key": "user:{user_id}", "type": "string", "ttl": 7200, "warm": WARMING}},
         "cache_warm_database": {"user": "reporting"},
         "cache_warm_password": "{{ vault.user }}",
         **yaml.safe_load((ROOT / "lab/citus.yml").read_text()),

@@ -1,4 +1,4 @@
-"""Cache invalidation requests. The cases in cases/cache/events use the baseline key families.
+"""Cache invalidation requests. The cases in cases/cache/events use the key families of the shipped inventories.
 
 `says` has the variables of the run. Each of `targets` is a line with the family, the pattern and its values. `errors`
 are message codes with their values.
@@ -9,6 +9,7 @@ import fnmatch
 import importlib
 from unittest import mock
 
+import chat_policy
 import pytest
 from ansible.template import Templar
 from ansible_collections.cistern.core.plugins.module_utils.cache import invalidate
@@ -24,7 +25,7 @@ from local_role import resolve_host_variables
 from messages import Message, extract_messages, parse_expected_messages
 
 CASES = Cases("cache/events", "says", "deployments", "targets", "flush", "errors")
-POLICY = cache_policy.resolve_policy("cache", {})
+POLICY = cache_policy.resolve_policy("cache", chat_policy.VARIABLES)
 
 
 @CASES.each

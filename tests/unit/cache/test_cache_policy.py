@@ -1,12 +1,13 @@
 """Validation of key families, and the cache role's model. The cases are in cases/cache/policy.
 
-`says` has the variables of a deployment, or `hosts` has them for each host. `errors` are message codes with their
-values, in order. `cluster` is the inventory's Citus cluster.
+`says` has the variables of a deployment, or `hosts` has them for each host. They extend the policy of the shipped
+inventories. `errors` are message codes with their values, in order. `cluster` is the inventory's Citus cluster.
 """
 
 import dataclasses
 from pathlib import Path
 
+import chat_policy
 import citus_specs
 import local_role
 import pytest
@@ -28,7 +29,8 @@ CASES = Cases("cache/policy", "says", "hosts", "origins", "cluster", "families",
 
 def check(case):
     """Return the policy and the errors."""
-    inventory = redis_specs.build_inventory(case.get("hosts") or {"a": case.get("says", {})})
+    hosts = case.get("hosts") or {"a": case.get("says", {})}
+    inventory = redis_specs.build_inventory({name: chat_policy.extend(own) for name, own in hosts.items()})
     deployments = spec.read_caches(inventory)
     origins = {tuple(key.split(" ")): place for key, place in case.get("origins", {}).items()}
     for cache in deployments["cache"]:
@@ -48,12 +50,12 @@ def test_cache_policy_validation_reports_the_expected_errors(case_name):
         assert records.load(Family, {**vars(found), **family}) == found
 
 
-def test_default_cache_key_families_match_the_redis_setup_guide():
+def test_shipped_key_families_match_the_redis_setup_guide():
     policy, errors = check({})
     assert errors == []
     families = policy.families
-    assert len(families) == 10
     guide = {
+        "user:{user_id}:{part}",
         "user_profile:{user_id}",
         "user_username:{username}",
         "user_email:{email}",
@@ -75,8 +77,17 @@ def test_default_cache_key_families_match_the_redis_setup_guide():
     assert {family.ttl for family in families.values()} == set(policy.ttls.values())
 
 
-def test_deployment_without_key_families_has_no_cache_policy():
-    assert check({"says": {"cache_families": None}}) == (None, [])
+@pytest.mark.parametrize("inventory", ["dev", "staging", "lab", "lab-all"])
+def test_shipped_inventories_share_one_policy(inventory):
+    assert (ROOT / "inventories" / inventory / "group_vars/cache/cache.yml").resolve() == chat_policy.PATH
+
+
+@pytest.mark.parametrize("ttls", [{}, {"CACHE_TTL": 60}])
+def test_deployment_has_only_the_policy_that_it_declares(ttls):
+    deployments = spec.read_caches(redis_specs.build_inventory({"a": {"cache_ttls": ttls}}))
+    found = spec.build_check(deployments, None)
+    assert validation.validate_caches(deployments, None) == []
+    assert (found.policies, found.caches) == ({"cache": Policy("cache", ttls=ttls)}, {})
 
 
 CITUS = SourceDatabase("db1", "6432", "chat", sslmode="verify-full", sslrootcert="/srv/ca.crt")

@@ -775,7 +775,7 @@ def test_warming_requires_a_deployment_name_if_there_are_several_deployments():
 
 def test_warming_acl_user_can_write_only_the_keys_of_the_families_it_warms():
     rules = acl_rules.build_cache_warming_acl_rules(
-        {"user_profile": {"warm": {"sql": "x"}}, "message": {"warm": None}}, False
+        {"a": {"key": "user_profile:{id}", "warm": {"sql": "x"}}, "b": {"key": "message:{id}"}}, False
     )
     assert rules.split()[0] == "~user_profile:*" and "message" not in rules and "+set" in rules and "+@" not in rules
     assert (

@@ -2,6 +2,7 @@
 
 import dataclasses
 
+import chat_policy
 import pytest
 import redis_specs
 from ansible.errors import AnsibleError
@@ -86,14 +87,16 @@ def test_acl_users_for_local_services_exist_only_if_the_service_is_enabled():
 
     groups = {"redis": ["a"], "monitoring": ["a"]}
     assert list_users({}) == list_users({}, groups) == []
-    assert list_users({"cistern_monitoring": True}, groups) == ["cistern-exporter", "cistern-report"]
+    assert list_users({"cistern_monitoring": True}, groups) == ["cistern-exporter"]
+    cache = {"cistern_monitoring": True, "cache_families": {"a": {"key": "a", "ttl": 1}}}
+    assert list_users(cache, groups) == ["cistern-exporter", "cistern-report"]
     assert list_users({"redis_backup": {"repository": "/srv/backup", "password": "x"}}) == ["cistern-backup"]
 
 
 @pytest.mark.parametrize(("cache", "expected"), [(True, True), ("yes", True), (False, False), ("no", False)])
 def test_cache_option_of_an_acl_user_accepts_boolean_strings(cache, expected):
     users = [{"name": "chat", "password": "x", "cache": cache, "rules": "+ping"}]
-    [user] = RedisInstance(resolve_checked({"a": {"redis_users": users}})).users
+    [user] = RedisInstance(resolve_checked({"a": {"redis_users": users, **chat_policy.VARIABLES}})).users
     assert (user.rules != "+ping") == expected
 
 

@@ -4,6 +4,7 @@ import re
 import signal
 from dataclasses import replace
 
+import chat_policy
 import fake_module
 import pytest
 import redis
@@ -229,7 +230,7 @@ def test_termination_signal_during_a_restore_raises_an_exception(module, number)
 
 # -- Filters and the backup list
 
-DECLARED = {"pictures": {"key": "pictures:{user_id}.{size}", "ttl": 60}, "online_users": None}
+DECLARED = {"pictures": {"key": "pictures:{user_id}.{size}", "ttl": 60}, **chat_policy.VARIABLES["cache_families"]}
 
 
 @pytest.mark.parametrize(
@@ -241,7 +242,7 @@ DECLARED = {"pictures": {"key": "pictures:{user_id}.{size}", "ttl": 60}, "online
         ("-user_online", [], ["user_online:[^:]+"]),
         (" unread_count ,-user_online, ", ["unread_count:[^:]+"], ["user_online:[^:]+"]),
         ("user_online,unread_count", ["user_online:[^:]+", "unread_count:[^:]+"], []),
-        # A family from the inventory; the dot in its key is escaped.
+        # The dot in the key is escaped.
         ("pictures", [r"pictures:[^:]+\.[^:]+"], []),
     ],
 )
@@ -255,8 +256,6 @@ def test_key_family_names_are_converted_to_include_and_exclude_patterns(names, o
         ("user_onlin", ["user_onlin", "user_online"]),
         ("-user_onlin", ["user_onlin", "user_online"]),
         ("zzzz", ["zzzz"]),
-        # The inventory removes this family.
-        ("online_users", ["online_users"]),
         ("user_profile:*", ["user_profile:*", "user_profile"]),
         ("-", []),
     ],

@@ -5,7 +5,7 @@ import fnmatch
 import pytest
 import redis_specs
 from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Policy
-from ansible_collections.cistern.core.plugins.plugin_utils.cache.policy import merge_key_families_with_defaults
+from ansible_collections.cistern.core.plugins.plugin_utils.cache.policy import resolve_families
 from ansible_collections.cistern.core.plugins.plugin_utils.cache.spec import CacheCheck
 from ansible_collections.cistern.core.plugins.plugin_utils.common.rendering import FileTemplate
 from ansible_collections.cistern.core.plugins.plugin_utils.model import cache, redis, redis_uninstall
@@ -73,7 +73,7 @@ def list_installed_files(site, host):
     services.check = CacheCheck(members={model.deployment_name: []})
     warm = {"file": "/srv/users.jsonl", "every": "1h", "after": ["restart"]}
     families = {"user": {"key": "user:<id>", "type": "hash", "ttl": 60, "warm": warm}}
-    services.policy = Policy(model.deployment_name, merge_key_families_with_defaults(families))
+    services.policy = Policy(model.deployment_name, resolve_families(families))
     files = [*model.files, *model.describe_systemd_units().files, *services.describe_systemd_units().files]
     files += Sentinel(variables).files if model.has_sentinel else []
     paths = [file.path for file in files if not file.absent and has_content(file)]

@@ -51,8 +51,7 @@ groups:
             $labels.family) }}{{ .Value }} s{{ end }}. The application sets a different TTL or has an outdated .env file.
           runbook_url: https://github.com/cistern/core/blob/main/docs/alerts/CacheKeysTtlTooLong.md
       - alert: CacheUnknownKeys
-        # If no key matches, the application does not use the default policy.
-        expr: (deployment:cache_keys_unknown:ratio < 1) > on () group_left () cistern:threshold:cache_unknown_ratio
+        expr: deployment:cache_keys_unknown:ratio > on () group_left () cistern:threshold:cache_unknown_ratio
         for: 30m
         labels: {severity: warning}
         annotations:

@@ -54,7 +54,7 @@ rejects_missing_event_argument:
 
 rejects_request_without_target:
   says: {}
-  errors: [[CACHE_TARGET_MISSING, cache_event=message_sent user1=7 user2=42, cache_family=message, cache_flush=true]]
+  errors: [[CACHE_TARGET_MISSING, cache_event=, cache_family=, cache_flush=true]]
 
 rejects_unknown_deployment:
   says: {cache_family: message, cistern_target: feed}
@@ -76,7 +76,14 @@ requires_deployment_name_when_several_exist:
 
 skips_families_with_empty_arguments:
   says: {cache_event: user_updated, user_id: 7, username: '', email: ''}
-  targets: ['user_profile user_profile:{user_id} user_id=7']
+  targets:
+    - user_data user:{user_id}:* user_id=7
+    - user_profile user_profile:{user_id} user_id=7
+    - conversation conversation:{user_id}:* user_id=7
+    - conversation conversation:*:{user_id}:messages:* user_id=7
+    - user_messages user_messages:{user_id}:* user_id=7
+    - conversation_partners conversation_partners:{user_id} user_id=7
+    - unread_count unread_count:{user_id} user_id=7
 
 skips_patterns_with_empty_arguments:
   says: {cache_event: message_deleted, message_id: 5, user1: '', user2: ''}

@@ -6,29 +6,23 @@ accepts_ttl_of_one_second:
   says: {cache_ttls: {CACHE_USER_TTL: 1}}
   families: {user_profile: {ttl: 1}}
 
-adds_and_removes_events:
+accepts_own_event:
   says:
-    cache_events: {room_closed: [room_id], user_deleted: null}
+    cache_events: {room_closed: [room_id]}
     cache_families: {room: {key: 'room:{room_id}:{part}', ttl: 60, invalidated_by: {room_closed: ['room:{room_id}:*']}}}
   families:
-    room: {key: 'room:{room_id}:{part}'}
-    unread_count:
-      invalidated_by:
-        message_sent: ['unread_count:{user2}']
-        message_deleted: ['unread_count:{user2}']
-        messages_read: ['unread_count:{user_id}']
+    room: {key: 'room:{room_id}:{part}', invalidated_by: {room_closed: ['room:{room_id}:*']}}
 
 fills_in_defaults_of_minimal_family:
   says: {cache_families: {pages: {key: 'pages:{id}', ttl: 60}}}
   families: {pages: {key: 'pages:{id}', ttl: 60, description: '', type: any, jitter: 0, invalidated_by: {}, warm: null}}
 
-null_removes_baseline_family:
-  says: {cache_families: {user_online: null, presence: {key: 'user_online:{user_id}', ttl: 30}}}
-  families: {presence: {ttl: 30}}
-
-overrides_one_field_of_baseline_family:
-  says: {cache_families: {message: {ttl: 120}}}
-  families: {message: {key: 'message:{message_id}', ttl: 120}}
+rejects_empty_entries:
+  says: {cache_ttls: {CACHE_NEWS_TTL: null}, cache_events: {gone: null}, cache_families: {news: null}}
+  errors:
+    - [VAR_WRONG_TYPE, CACHE_NEWS_TTL, cache_ttls]
+    - [CACHE_EVENT_INVALID, gone, cache_events]
+    - [VAR_WRONG_TYPE, news, cache_families]
 
 rejects_family_that_is_not_a_mapping:
   says: {cache_families: {message: messages, News: {key: 'news:{id}', ttl: 60}}}
@@ -79,7 +73,7 @@ rejects_invalidation_rules_of_wrong_type:
   says:
     cache_families:
       message: {invalidated_by: [user_updated]}
-      unread_count: {invalidated_by: {user_updated: 'unread_count:{user_id}', user_deleted: [7], message_sent: null}}
+      unread_count: {invalidated_by: {user_updated: 'unread_count:{user_id}', user_deleted: [7]}}
   errors:
     - [VAR_WRONG_TYPE, message, cache_families, invalidated_by]
     - [VAR_WRONG_TYPE, unread_count, cache_families, invalidated_by, user_updated]

@@ -1,5 +1,5 @@
 ---
-# The default cache policy, from the guide. The variables of the same names override its entries.
+# The cache policy of the chat application in the Redis setup guide. The other inventories link to this file.
 
 # TTLs in seconds, by their names in the application's .env file.
 cache_ttls:
@@ -19,6 +19,15 @@ cache_events:
   messages_read: [user_id]
 
 cache_families:
+  user_data:
+    description: Other data of a user, such as user:42:settings
+    key: user:{user_id}:{part}
+    type: any
+    ttl: CACHE_USER_TTL
+    jitter: 10
+    invalidated_by:
+      user_updated: ['user:{user_id}:*']
+      user_deleted: ['user:{user_id}:*']
   user_profile:
     description: User profile data
     key: user_profile:{user_id}
@@ -65,6 +74,7 @@ cache_families:
       message_sent: ['conversation:{user1}:{user2}:*', 'conversation:{user2}:{user1}:*']
       message_updated: ['conversation:{user1}:{user2}:*', 'conversation:{user2}:{user1}:*']
       message_deleted: ['conversation:{user1}:{user2}:*', 'conversation:{user2}:{user1}:*']
+      user_updated: ['conversation:{user_id}:*', 'conversation:*:{user_id}:messages:*']
       user_deleted: ['conversation:{user_id}:*', 'conversation:*:{user_id}:messages:*']
   user_messages:
     description: Messages of a user, by page
@@ -76,6 +86,7 @@ cache_families:
       message_sent: ['user_messages:{user1}:*', 'user_messages:{user2}:*']
       message_updated: ['user_messages:{user1}:*', 'user_messages:{user2}:*']
       message_deleted: ['user_messages:{user1}:*', 'user_messages:{user2}:*']
+      user_updated: ['user_messages:{user_id}:*']
       user_deleted: ['user_messages:{user_id}:*']
   conversation_partners:
     description: Conversation partners of a user
@@ -85,6 +96,7 @@ cache_families:
     jitter: 10
     invalidated_by:
       message_sent: ['conversation_partners:{user1}', 'conversation_partners:{user2}']
+      user_updated: ['conversation_partners:{user_id}']
       user_deleted: ['conversation_partners:{user_id}']
   unread_count:
     description: Unread messages of a user
@@ -96,6 +108,7 @@ cache_families:
       message_sent: ['unread_count:{user2}']
       message_deleted: ['unread_count:{user2}']
       messages_read: ['unread_count:{user_id}']
+      user_updated: ['unread_count:{user_id}']
       user_deleted: ['unread_count:{user_id}']
   online_users:
     description: Users who are online

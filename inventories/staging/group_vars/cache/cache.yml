@@ -1,0 +1,1 @@
+../../../production/group_vars/cache/cache.yml

@@ -1,0 +1,1 @@
+../../../inventories/production/group_vars/cache/cache.yml
