@@ -46,7 +46,6 @@ build_ignore:
   - mkdocs.yml
   - molecule
   - pki
-  - playbooks/app.yml
   - pyproject.toml
   - reports
   - requirements.in

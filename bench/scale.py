@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Validate generated inventories of 100 and 1,000 hosts with playbooks/redis_validate.yml, which contacts no host.
+"""Validate generated inventories of 100 and 1,000 hosts with playbooks/validate.yml, which contacts no host.
 
 Exits with an error if the larger one takes over 12 times the CPU time of the smaller one, or over 1 GB of memory.
 Wall time is reported but not limited, because it depends on the load of the machine.
@@ -64,7 +64,7 @@ def measure_validation(size):
     """Print the cost of validating `size` hosts. Return (CPU seconds, peak memory in MB)."""
     with tempfile.TemporaryDirectory(prefix="cistern-scale-") as directory, tempfile.TemporaryFile("w+") as log:
         write_inventory(Path(directory), size)
-        command = [Path(sys.executable).with_name("ansible-playbook"), "-i", directory, "playbooks/redis_validate.yml"]
+        command = [Path(sys.executable).with_name("ansible-playbook"), "-i", directory, "playbooks/validate.yml"]
         started = time.monotonic()
         process = subprocess.Popen(
             command,

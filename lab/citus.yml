@@ -1,4 +1,6 @@
-# Versions for the Citus nodes of the lab and the scenarios, whose group_vars link to this file.
+# The Citus nodes of the lab and the scenarios, whose group_vars link to this file.
+citus_database: chat
+citus_user: chat_app
 citus_version: "{{ lookup('env', 'CITUS_TEST_VERSION') or '13.2' }}"
 postgresql_version: "15"
 # Only Debian 12 ships PostgreSQL 15.

@@ -8,7 +8,7 @@
 # Tags: app_env.
 
 - name: Check the inventory groups
-  ansible.builtin.import_playbook: preflight.yml
+  ansible.builtin.import_playbook: plays/preflight.yml
   vars: {__cistern_groups: [redis, citus]}
 
 - name: Check that the inventory has application hosts

@@ -12,7 +12,7 @@
 # Tags: cache, cache_invalidate. Validation runs with every tag.
 
 - name: Check the inventory groups
-  ansible.builtin.import_playbook: preflight.yml
+  ansible.builtin.import_playbook: plays/preflight.yml
   vars: {__cistern_groups: [redis]}
 
 - name: Invalidate the cache

@@ -8,7 +8,7 @@
 # Tags: citus, citus_install, citus_configure, citus_topology, citus_tables, citus_backup, citus_proxy. Validation runs with every tag.
 
 - name: Check the inventory groups
-  ansible.builtin.import_playbook: preflight.yml
+  ansible.builtin.import_playbook: plays/preflight.yml
   vars: {__cistern_groups: [citus]}
 
 - name: Provision Citus

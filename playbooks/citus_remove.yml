@@ -8,7 +8,7 @@
 # Tags: citus, citus_remove. Validation runs with every tag.
 
 - name: Check the inventory groups
-  ansible.builtin.import_playbook: preflight.yml
+  ansible.builtin.import_playbook: plays/preflight.yml
   vars: {__cistern_groups: [citus]}
 
 - name: Remove Citus nodes

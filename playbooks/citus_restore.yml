@@ -11,7 +11,7 @@
 # Tags: citus, citus_restore, citus_install, citus_configure, citus_topology, citus_tables, citus_backup. Validation runs with every tag.
 
 - name: Check the inventory groups
-  ansible.builtin.import_playbook: preflight.yml
+  ansible.builtin.import_playbook: plays/preflight.yml
   vars: {__cistern_groups: [citus]}
 
 - name: Restore Citus

@@ -8,7 +8,7 @@
 # Tags: those of app_env.yml and citus.yml, such as citus, citus_rotate. Validation runs with every tag.
 
 - name: Check the inventory groups
-  ansible.builtin.import_playbook: preflight.yml
+  ansible.builtin.import_playbook: plays/preflight.yml
   vars: {__cistern_groups: [citus]}
 
 - name: Check that the run includes all hosts affected by the password rotation

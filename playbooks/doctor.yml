@@ -10,7 +10,7 @@
 # Tags: doctor.
 
 - name: Check the inventory groups
-  ansible.builtin.import_playbook: preflight.yml
+  ansible.builtin.import_playbook: plays/preflight.yml
   vars: {__cistern_groups: [redis, citus]}
 
 - name: Check the health of all hosts

@@ -7,7 +7,7 @@
 # Variables: docs/reference/monitoring.md. Page: docs/infrastructure/monitoring.md. Tags: monitoring. The checks run with every tag.
 
 - name: Check the inventory groups
-  ansible.builtin.import_playbook: preflight.yml
+  ansible.builtin.import_playbook: plays/preflight.yml
   vars: {__cistern_groups: [redis, citus, monitoring]}
 
 - name: Provision monitoring

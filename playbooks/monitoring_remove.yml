@@ -9,7 +9,7 @@
 # Tags: monitoring. Validation runs with every tag.
 
 - name: Check the inventory groups
-  ansible.builtin.import_playbook: preflight.yml
+  ansible.builtin.import_playbook: plays/preflight.yml
   vars: {__cistern_groups: [redis, citus, monitoring]}
 
 - name: Remove monitoring

@@ -11,7 +11,7 @@
 # Tags: reboot.
 
 - name: Check the inventory groups
-  ansible.builtin.import_playbook: preflight.yml
+  ansible.builtin.import_playbook: plays/preflight.yml
   vars: {__cistern_groups: [redis, citus]}
 
 - name: Reboot the machines

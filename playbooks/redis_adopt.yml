@@ -10,7 +10,7 @@
 # Tags: redis, redis_adopt. Validation runs with every tag.
 
 - name: Check that the inventory has hosts
-  ansible.builtin.import_playbook: preflight.yml
+  ansible.builtin.import_playbook: plays/preflight.yml
   vars: {__cistern_groups: [all]}
 
 - name: Adopt existing Redis servers

@@ -1,24 +1,23 @@
 ---
-# Installs the timers that take and verify the backups defined in redis_backup. redis.yml also installs them, and must have run
-# first, because it creates their user.
+# Backs up every deployment that has redis_backup now. redis.yml installs the timers for scheduled backups, and must have run first.
 #
 #   ansible-playbook -i inventories/<environment> cistern.core.redis_backup
-#   ... -e cistern_target=<deployment>   also takes a backup now
+#   ... -e cistern_target=<deployment>   backs up only this deployment
 #   ... --check                          prints the steps and changes nothing
 #
 # Variables: docs/reference/redis.md. Page: docs/recovery/redis-backup.md.
 # Tags: redis, redis_backup. Validation runs with every tag.
 
 - name: Check the inventory groups
-  ansible.builtin.import_playbook: preflight.yml
+  ansible.builtin.import_playbook: plays/preflight.yml
   vars: {__cistern_groups: [redis]}
 
-- name: Configure the Redis backups
+- name: Back up Redis
   hosts: redis
   become: true
   gather_facts: false
   tasks:
-    - name: Configure the backup jobs and take a backup if requested
+    - name: Take the backups
       ansible.builtin.import_role: {name: cistern.core.redis, tasks_from: backup, rolespec_validate: false}
 
     - name: Report health problems and the run summary

@@ -8,7 +8,7 @@
 # Tags: redis_proxy.
 
 - name: Check the inventory groups
-  ansible.builtin.import_playbook: preflight.yml
+  ansible.builtin.import_playbook: plays/preflight.yml
   vars: {__cistern_groups: [app]}
 
 - name: Provision the Redis proxies

@@ -8,7 +8,7 @@
 # Tags: redis, redis_restart. Validation runs with every tag.
 
 - name: Check the inventory groups
-  ansible.builtin.import_playbook: preflight.yml
+  ansible.builtin.import_playbook: plays/preflight.yml
   vars: {__cistern_groups: [redis]}
 
 - name: Restart Redis
@@ -19,5 +19,5 @@
     - name: Restart the deployment
       ansible.builtin.import_role:
         name: cistern.core.redis
-        tasks_from: rolling_restart
+        tasks_from: restart
         rolespec_validate: false

@@ -9,7 +9,7 @@
 # Tags: redis, redis_restore, redis_restore_test. Validation runs with every tag.
 
 - name: Check the inventory groups
-  ansible.builtin.import_playbook: preflight.yml
+  ansible.builtin.import_playbook: plays/preflight.yml
   vars: {__cistern_groups: [redis]}
 
 - name: Test a Redis restore
@@ -20,5 +20,5 @@
     - name: Restore the newest backup into the test deployment
       ansible.builtin.import_role:
         name: cistern.core.redis
-        tasks_from: drill
+        tasks_from: restore_test
         rolespec_validate: false

@@ -9,7 +9,7 @@
 # Tags: those of app_env.yml and redis.yml, such as redis, redis_rotate. Validation runs with every tag.
 
 - name: Check the inventory groups
-  ansible.builtin.import_playbook: preflight.yml
+  ansible.builtin.import_playbook: plays/preflight.yml
   vars: {__cistern_groups: [redis]}
 
 - name: Check that the run includes all hosts affected by the password rotation

@@ -8,7 +8,7 @@
 # Tags: redis, redis_install, redis_configure, redis_sentinel, redis_backup. Validation runs with every tag.
 
 - name: Check the inventory groups
-  ansible.builtin.import_playbook: preflight.yml
+  ansible.builtin.import_playbook: plays/preflight.yml
   vars: {__cistern_groups: [redis]}
 
 - name: Upgrade Redis

@@ -11,7 +11,7 @@
 # Validation runs with every tag.
 
 - name: Check the inventory groups
-  ansible.builtin.import_playbook: preflight.yml
+  ansible.builtin.import_playbook: plays/preflight.yml
   vars: {__cistern_groups: [redis, citus]}
 
 - name: Provision Redis, Citus, the firewall and monitoring

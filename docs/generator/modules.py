@@ -6,9 +6,8 @@ from generator.sources import ROOT, load_yaml, read_constants, read_documentatio
 
 INTRODUCTION = """# cistern.core modules
 
-Modules marked *Internal* are only for Cistern's own roles and playbooks. Your tasks can call
-[citus_table](#citus_table) and [systemd_units](#systemd_units), as the example application does. The options and
-results of all modules may change in any release, so pin the collection's version if you call one.
+Your tasks can call these modules, as the example application does. Their options and results may change in any
+release, so pin the collection's version. The collection's other modules are only for its own roles and playbooks.
 """
 
 
@@ -17,6 +16,8 @@ def render_modules():
     for path in sorted((ROOT / "plugins/modules").glob("*.py")):
         found = read_constants(path)
         spec, returned = read_documentation(path), yaml.safe_load(found["RETURN"])
+        if "B(Internal.)" in str(spec["description"]):
+            continue
         text += _render_plugin(spec["module"], spec, found["EXAMPLES"])
         rows = [(f"`{name}`", value["type"], convert_markup(value["description"])) for name, value in returned.items()]
         if rows:

@@ -2,4 +2,4 @@
   ansible.builtin.import_playbook: ../../playbooks/site.yml
 
 - name: Deploy the example application
-  ansible.builtin.import_playbook: ../../playbooks/app.yml
+  ansible.builtin.import_playbook: ../../examples/app.yml

@@ -39,7 +39,7 @@ all:
         citus_worker:
           vars: {citus_group: 1}
           hosts:
-            worker2: {ansible_host: 10.213.75.12, citus_cluster: worker, citus_port: 5433, citus_patroni_port: 8009}
+            worker2: {ansible_host: 10.213.75.12, citus_instance: worker, citus_port: 5433, citus_patroni_port: 8009}
             node3:
     citus_etcd:
       hosts:

@@ -115,13 +115,13 @@ def test_site_playbook_can_be_imported(installed):
 
 
 def test_valid_inventory_passes_validation(installed):
-    output = installed.play("- import_playbook: cistern.core.redis_validate\n")
+    output = installed.play("- import_playbook: cistern.core.validate\n")
     assert re.search(r"ok=[1-9]\d* +changed=0 +unreachable=0 +failed=0", output)
 
 
 def test_validation_reports_misspelled_variable(installed):
     with pytest.raises(AssertionError, match=r"\[VAR_UNKNOWN\].*redis_prot.*redis_port"):
-        installed.play("- import_playbook: cistern.core.redis_validate\n", "-e", "redis_prot=1")
+        installed.play("- import_playbook: cistern.core.validate\n", "-e", "redis_prot=1")
 
 
 @pytest.mark.parametrize("role", sorted(path.parents[1].name for path in ROOT.glob("roles/*/tasks/main.yml")))

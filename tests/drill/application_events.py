@@ -85,7 +85,7 @@ class Platform(SentinelDeployment):
 
 @event("app-switchover", "planned Redis switchover", lost=0, gap=NO_GAP)
 def switchover(platform):
-    platform.run_operation("redis_failover")
+    platform.run_operation("redis_switchover")
     platform.wait_for_status("ok")
     return platform.describe_cache_outage()
 

@@ -91,7 +91,7 @@ def reshard(cluster):
             pipeline.set(key, "x" * 100)
         pipeline.execute()
     first = cluster.owners()
-    cluster.run_operation("redis_rebalance", redis_rebalance_by="keys")
+    cluster.run_operation("redis_rebalance", redis_rebalance_strategy="keys")
     second = cluster.owners()
     client = cluster.load.client(timeout=5)
     for begin in range(0, len(keys), 500):
@@ -119,7 +119,7 @@ event("cluster-rolling-restart", "rolling restart of all nodes", lost=0, gap=NO_
 @event("cluster-failover", "planned failover of each shard", lost=0, gap=NO_GAP)
 def fail_over(cluster):
     for [replica, *_others] in cluster.primaries().values():
-        cluster.run_operation("redis_failover", redis_failover_to=replica.name)
+        cluster.run_operation("redis_switchover", redis_switchover_to=replica.name)
         assert replica.role() == "master", f"{replica} was not promoted"
 
 
@@ -243,9 +243,9 @@ def failover_killed(cluster):
         lambda old, _new: lambda: old.role() == "slave",
     )
     for kill_point, (old, [new, *_others]) in zip(kill_points, cluster.primaries().items(), strict=False):
-        cluster.kill_operation(kill_point(old, new), "redis_failover", redis_failover_to=new.name)
+        cluster.kill_operation(kill_point(old, new), "redis_switchover", redis_switchover_to=new.name)
         cluster.load.wait_steady()
         cluster.wait_until_healthy()
-        cluster.run_operation("redis_failover", redis_failover_to=new.name)
+        cluster.run_operation("redis_switchover", redis_switchover_to=new.name)
         assert new.role() == "master", f"the next run did not promote {new}"
     return "killed after CLUSTER FAILOVER, after the promotion, and after the old primary became a replica"

@@ -111,7 +111,7 @@ def migrate(cache):
     cache.kill_run(lambda: any(cache.nodes[name].role() for name in cache.new))
     cache.run()
     cache.wait_until_healthy()
-    cache.run_operation("redis_failover", redis_failover_to=cache.new[0])
+    cache.run_operation("redis_switchover", redis_switchover_to=cache.new[0])
     cache.wait_until_healthy()
     cache.run({"cistern_target": ",".join(cache.old)}, "redis_remove")
     cache.set_members(cache.new)

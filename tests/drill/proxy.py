@@ -105,7 +105,7 @@ def run_events(proxied, playbook):
     def run(name, **variables):
         return lambda: playbook.run({"cistern_target": "cache", **variables}, name=name)
 
-    yield measure(proxied, "Planned switchover", run("redis_failover"), 3)
+    yield measure(proxied, "Planned switchover", run("redis_switchover"), 3)
     yield measure(proxied, "Rolling restart", run("redis_restart"), 3)
     for title, fault in (
         ("Primary's machine killed", faults.power_off),

@@ -27,7 +27,7 @@ HEAD = (
 
 
 def switch_over(machines):
-    Playbook(INVENTORY).run({"cistern_target": "cache"}, name="redis_failover")
+    Playbook(INVENTORY).run({"cistern_target": "cache"}, name="redis_switchover")
     for primary in machines.citus.wait_until_redundant().values():
         Playbook(INVENTORY).run({"cistern_target": primary.name}, name="citus_switchover")
 

@@ -30,11 +30,11 @@ def live_change(cache):
 @event("switchover", "planned switchover, to the best replica and back", lost=0, gap=SWITCHOVER)
 def switchover(cache):
     first = cache.primary()
-    cache.run_operation("redis_failover")
+    cache.run_operation("redis_switchover")
     second = cache.primary()
     assert second is not first, f"{first} is still the primary"
     cache.wait_until_healthy()
-    cache.run_operation("redis_failover", redis_failover_to=first.name)
+    cache.run_operation("redis_switchover", redis_switchover_to=first.name)
     assert cache.primary() is first, f"{first} was not promoted"
 
 
@@ -172,11 +172,11 @@ def switchover_killed(cache):
         is_paused = watch_write_pause(cache)
         promoted = [node.role for node in replicas]
         reached = is_paused if not notes else lambda roles=promoted: any(role() == "master" for role in roles)
-        cache.kill_operation(reached, "redis_failover")
+        cache.kill_operation(reached, "redis_switchover")
         recover(cache)
         notes.append(f"killed after {kill_point}: primary {'unchanged' if cache.primary() is old else 'changed'}")
     old = cache.primary()
-    cache.run_operation("redis_failover")
+    cache.run_operation("redis_switchover")
     assert cache.primary() is not old, "the next run did not complete a switchover"
     return "; ".join(notes)
 

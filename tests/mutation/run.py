@@ -54,7 +54,7 @@ SAFETY_TESTS = [
     "test_safety.py",
     "_risks.py",
     "test_redis_restore_shards.py",
-    *(f"test_redis_{name}.py" for name in ("data_sets", "start_guard", "plan", "removal", "failover", "restore")),
+    *(f"test_redis_{name}.py" for name in ("data_sets", "start_guard", "plan", "removal", "switchover", "restore")),
     *(f"test_citus_{name}.py" for name in ("data_safety", "lost_data", "node", "patroni", "rebalance", "restore_plan")),
 ]
 # Of these files, which also change hosts, only the methods find_risks() are mutated.

@@ -14,7 +14,7 @@ STORE = "http://127.0.0.1:5000"
 
 class Backups:
     def __init__(self, node):
-        self.node, cluster = node, node.vars["citus_cluster"]
+        self.node, cluster = node, node.vars["citus_instance"]
         self.unit, self.state = f"cistern-citus-backup-{cluster}", f"{STATE}/{cluster}"
 
     def run(self, operation, fails=False):

@@ -49,7 +49,7 @@ def is_standby(node):
 
 
 def get_patroni_config_path(node):
-    return f"/etc/patroni/{node.vars['postgresql_version']}-{node.vars['citus_cluster']}.yml"
+    return f"/etc/patroni/{node.vars['postgresql_version']}-{node.vars['citus_instance']}.yml"
 
 
 def run_patronictl(node, arguments):

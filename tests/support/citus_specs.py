@@ -9,7 +9,8 @@ from ansible_collections.cistern.core.plugins.plugin_utils.citus.observation imp
 from ansible_collections.cistern.core.plugins.plugin_utils.citus.result import CitusCheck
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus import SPECS
 
-VARIABLES = {"citus_password": "long enough for all", "citus_client_networks": ["192.0.2.0/24"]}
+NAMES = {"citus_database": "chat", "citus_user": "chat_app"}
+VARIABLES = {**NAMES, "citus_password": "long enough for all", "citus_client_networks": ["192.0.2.0/24"]}
 
 
 def build_inventory(hosts, coordinators=None, etcd=(), registers=None, **common):

@@ -115,7 +115,7 @@ class Lab:
         self.cluster.clear_faults()
         primary = self.cluster.wait_until_redundant()[COORDINATORS]
         if wait_for(self._find_redundant_redis_primary, TIMEOUT_SECONDS).name != primary.name:
-            run_playbook("redis_failover", "-e", f"cistern_target=jobs redis_failover_to={primary.name}")
+            run_playbook("redis_switchover", "-e", f"cistern_target=jobs redis_switchover_to={primary.name}")
             wait_for(self._find_redundant_redis_primary, TIMEOUT_SECONDS)
         return primary
 
@@ -247,7 +247,7 @@ def _read_outcomes(host: ApplicationHost, since: dict[str, float]) -> list[Outco
 
 
 def switch_over(lab: Lab, primary: nodes.Node, standby: nodes.Node) -> None:
-    run_playbook("redis_failover", "-e", f"cistern_target=jobs redis_failover_to={standby.name}")
+    run_playbook("redis_switchover", "-e", f"cistern_target=jobs redis_switchover_to={standby.name}")
     run_playbook("citus_switchover", "-e", f"cistern_target={primary.name}")
 
 

@@ -42,8 +42,8 @@ class LocalCluster(ClusterView):
         self.configure(cluster=cluster)
 
     def switch_over(self, replica, **options):
-        """Run redis_failover."""
+        """Run redis_switchover."""
         deployment = records.dump(self.deployment.describe().for_module())
         arguments = {"deployment": deployment, "to": replica.name, "password": PASSWORD, **options}
         with mock.patch("signal.signal"):  # Keep pytest's signal handlers.
-            return replica.host.run("redis_failover", arguments)
+            return replica.host.run("redis_switchover", arguments)

@@ -74,7 +74,7 @@ class SentinelDeployment(Deployment):
             "sentinel_passwords": self.sentinels[0].passwords if self.sentinels else [],
         }
 
-    def switch_over(self, target=None, check=False):
-        """Run redis_failover and return its result. Without a target, Sentinel chooses the replica."""
+    def switch_over(self, target=None, check=False, **options):
+        """Run redis_switchover and return its result. Without a target, Sentinel chooses the replica."""
         with mock.patch("signal.signal"):  # The module would replace pytest's signal handlers.
-            return self.instances[0].host.run("redis_failover", self.switchover_arguments(target), check)
+            return self.instances[0].host.run("redis_switchover", self.switchover_arguments(target) | options, check)

@@ -45,8 +45,8 @@ class Node:
         self.has_ha = boolean(host_vars["citus_ha"])
         self.group = int(host_vars.get("citus_group") or 0) if self.has_ha else None
         service = "patroni" if self.has_ha else "postgresql"
-        self.unit = f"{service}@{host_vars['postgresql_version']}-{host_vars['citus_cluster']}.service"
-        self.directory = f"/etc/postgresql/{host_vars['postgresql_version']}/{host_vars['citus_cluster']}"
+        self.unit = f"{service}@{host_vars['postgresql_version']}-{host_vars['citus_instance']}.service"
+        self.directory = f"/etc/postgresql/{host_vars['postgresql_version']}/{host_vars['citus_instance']}"
 
     def __repr__(self):
         return self.name
@@ -108,7 +108,7 @@ class Node:
         """Return the end of PostgreSQL's log."""
         if self.has_ha:
             return self.run(f"journalctl --no-pager --output cat --lines {lines} --unit {self.unit}")
-        name = f"postgresql-{self.vars['postgresql_version']}-{self.vars['citus_cluster']}.log"
+        name = f"postgresql-{self.vars['postgresql_version']}-{self.vars['citus_instance']}.log"
         return self.run(f"tail -n {lines} /var/log/postgresql/{name}")
 
     def started(self):

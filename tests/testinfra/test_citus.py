@@ -48,7 +48,7 @@ def test_postgresql_runs_on_declared_addresses_and_starts_at_boot(node):
 
 def test_package_install_created_no_default_postgresql_cluster(node):
     clusters = [line.split()[1] for line in node.run("pg_lsclusters --no-header").splitlines()]
-    assert clusters == [node.vars["citus_cluster"]]
+    assert clusters == [node.vars["citus_instance"]]
 
 
 @pytest.mark.smoke
@@ -74,7 +74,7 @@ def test_postgresql_settings_match_the_documented_cis_benchmark_values(node):
 
 
 def test_server_files_have_expected_owners_and_modes(node):
-    version, cluster = node.vars["postgresql_version"], node.vars["citus_cluster"]
+    version, cluster = node.vars["postgresql_version"], node.vars["citus_instance"]
     modes = {
         f"/usr/share/postgresql/{version}/extension": "root 755",
         f"/usr/lib/postgresql/{version}/lib": "root 755",
@@ -110,7 +110,7 @@ def test_packages_have_the_declared_version_and_apt_hold_state(node):
     assert {name for name in held if name.startswith("postgresql-")} == wanted
     # Evaluate the file as needrestart does.
     perl_script = "our %nrconf; do $ARGV[0]; print grep { $ARGV[1] =~ /$_/ } keys %{$nrconf{override_rc}}"
-    file = f"/etc/needrestart/conf.d/cistern-citus-{node.vars['citus_cluster']}.conf"
+    file = f"/etc/needrestart/conf.d/cistern-citus-{node.vars['citus_instance']}.conf"
     assert bool(node.run(f"perl -e '{perl_script}' {file} {node.unit}")) == node.vars["citus_package_hold"]
     library = node.value("SELECT citus_version() AS v")
     assert library.startswith(f"Citus {node.vars['citus_version']}")

@@ -8,7 +8,7 @@ TIMERS = {"full": "full", "differential": "differential", "restore_point": "poin
 
 
 def get_unit_name(node):
-    return f"cistern-citus-backup-{node.vars['citus_cluster']}"
+    return f"cistern-citus-backup-{node.vars['citus_instance']}"
 
 
 @pytest.mark.only_if(lambda node: node.vars["citus_backup"])

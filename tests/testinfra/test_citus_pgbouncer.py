@@ -25,7 +25,7 @@ def connect(node, **overrides):
 
 
 def test_cistern_pgbouncer_unit_is_enabled_and_the_packaged_unit_is_disabled(node):
-    own, default = f"cistern-pgbouncer-{node.vars['citus_cluster']}.service", "pgbouncer.service"
+    own, default = f"cistern-pgbouncer-{node.vars['citus_instance']}.service", "pgbouncer.service"
     assert node.host.run(f"systemctl is-active {own} {default}").stdout.split() == ["active", "inactive"]
     assert node.host.run(f"systemctl is-enabled {own}").succeeded
     assert node.host.run(f"systemctl is-enabled {default}").failed

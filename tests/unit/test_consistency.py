@@ -32,7 +32,7 @@ CONVENTIONAL_DEFAULTS = {"citus_node_state"}
 OPTIONS = {role: role_files.load_role_argument_spec(role.name) for role in ROLES}
 # The wording that an argument spec uses for a variable from outside the role.
 WORDS = {"inventory_dir": "inventory(?:_dir)?"}
-PLAYBOOKS = sorted(path for path in ROOT.glob("playbooks/*.yml") if path.stem != "preflight")
+PLAYBOOKS = sorted(ROOT.glob("playbooks/*.yml"))
 DOCUMENTED = sorted(path.stem for path in ROOT.glob("plugins/modules/*.py"))
 # The others only document an action.
 MODULES = [name for name in DOCUMENTED if "AnsibleModule(" in (ROOT / f"plugins/modules/{name}.py").read_text("utf-8")]
@@ -337,22 +337,20 @@ def tags_below(data, directory):
 
 
 # Playbooks that others import at their start or end.
-WRAPPER_PLAYBOOKS = ("firewall.yml", "health.yml", "preflight.yml")
+WRAPPER_PLAYBOOKS = ("firewall.yml", "health.yml")
 
 
 @pytest.mark.parametrize("path", PLAYBOOKS, ids=relative_path)
 def test_playbook_header_shows_its_command_and_tags(path):
     header = header_of(path)
-    # The example application is not part of the built collection.
-    name = relative_path(path) if path.stem == "app" else f"cistern.core.{path.stem}"
-    assert f"ansible-playbook -i inventories/<environment> {name}" in header
+    assert f"ansible-playbook -i inventories/<environment> cistern.core.{path.stem}" in header
     header_tags = re.search(r"Tags: (?:those of ([\w. ]+), such as )?([\w, ]+)\.(?:\s|$)", header.replace(",\n#", ","))
     assert header_tags, "the header lists no tags"
     tags = set(tags_below(load(path), path.parent))
     imported = re.findall(r"import_playbook: (\S+)", path.read_text(encoding="utf-8"))
     for part in (path.parent / name for name in imported if name.startswith("plays/")):
         tags |= set(tags_below(load(part), part.parent))
-    imported = [name for name in imported if not re.search("^plays/|_validate", name) and name not in WRAPPER_PLAYBOOKS]
+    imported = [name for name in imported if not name.startswith("plays/") and name not in WRAPPER_PLAYBOOKS]
     assert (header_tags[1] or "").split(" and ") == (imported or [""])
     # A header need not list these tags.
     unnamed = {"always", "never", *(name.removesuffix(".yml") for name in WRAPPER_PLAYBOOKS)} - {path.stem}

@@ -163,7 +163,7 @@ class Restic:
                 raise NotReachable(
                     Finding(
                         "BACKUP_BUCKET_MISSING",
-                        f"the bucket does not exist; create it, then run cistern.core.redis_backup ({detail})",
+                        f"the bucket does not exist; create it, then run cistern.core.redis ({detail})",
                     )
                 ) from error
             raise NotReachable(

@@ -74,7 +74,7 @@ class BackupJobRunner:
     `unit` is the template unit's name before the @, `state` is the state directory, and `playbook` installs the jobs.
     """
 
-    def __init__(self, unit: str, state: str, playbook: str = "redis_backup") -> None:
+    def __init__(self, unit: str, state: str, playbook: str = "redis") -> None:
         self._unit, self.state, self._playbook = unit, state, playbook
         # The job's user can write the results, so root takes no path from them.
         self.downloads = os.path.join(state, "restore")

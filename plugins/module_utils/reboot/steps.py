@@ -111,8 +111,8 @@ def _describe_outage(group: Group, others: Sequence[str], machine: str) -> Risk:
             "REBOOT_STOPS_PRIMARY",
             f"While {machine} reboots, {group.name} accepts no writes. Without Sentinel, its clients might not follow "
             "a switchover.",
-            f"Reboot the replicas with --limit, run cistern.core.redis_failover -e cistern_target={group.deployment}, "
-            "move the clients, and rerun.",
+            "Reboot the replicas with --limit, run cistern.core.redis_switchover "
+            f"-e cistern_target={group.deployment}, move the clients, and rerun.",
             machine,
         )
     return Risk(

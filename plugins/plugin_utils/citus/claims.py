@@ -35,7 +35,7 @@ def _build_node_claims(node: Node, neighbors: Sequence[Node], peers: set[str]) -
         ports=[PortClaim(locate(variable), variable, port, addresses) for variable, port, addresses in ports],
         directories=[DirectoryClaim(locate("citus_data_dir"), "citus_data_dir", node.data_dir)],
         # With Patroni, postgresql@ is masked.
-        units=[] if node.has_ha else [UnitClaim(locate("citus_cluster"), node.unit, "/usr/bin/pg_ctlcluster")],
+        units=[] if node.has_ha else [UnitClaim(locate("citus_instance"), node.unit, "/usr/bin/pg_ctlcluster")],
         binds=binds,
         clusters=[f"{each.postgresql_version}/{each.cluster}" for each in neighbors],
         names=sorted({*peers, *list_bound_host_names(binds)}),

@@ -193,8 +193,8 @@ def _find_conflicts(one: Node, other: Node) -> Iterator[Finding]:
         remedy = "Give both hosts a copy of the same certificate and key"
         yield Finding("CITUS_CERT_NOT_SHARED", problem, remedy, "citus_ca_dir")
     if one.cluster == other.cluster:
-        problem = "two nodes on one machine have the same cluster name"
-        yield Finding("CITUS_CLUSTER_NAME_DUPLICATE", problem, "Rename one", "citus_cluster")
+        problem = "two nodes on one machine have the same name"
+        yield Finding("CITUS_INSTANCE_DUPLICATE", problem, "Rename one", "citus_instance")
     elif normalize_path(one.data_dir) == normalize_path(other.data_dir):
         problem = "two nodes on one machine use the same directory"
         yield Finding(

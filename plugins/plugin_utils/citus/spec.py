@@ -181,7 +181,8 @@ class Node(Member):
     authority: Authority = field(repr=False)
     certificate_names: list[str]
     certificate_days: int
-    rotate_certificates: bool
+    # The database whose nodes get new certificates in this run, or "".
+    rotate_certificates: str
     # Each is None if it is disabled. Only coordinators run PgBouncer.
     patroni: Patroni | None
     pgbouncer: PgBouncer | None
@@ -385,7 +386,7 @@ def read_node(variables: HostVariables) -> Node:
         package=format_package_name(get("citus_package"), postgresql, citus),
         package_hold=get("citus_package_hold"),
         apt_repositories={name: get(name) for name in ("postgresql_apt_repository", "citus_apt_repository")},
-        cluster=get("citus_cluster"),
+        cluster=get("citus_instance"),
         bind=get("citus_bind"),
         data_dir=get("citus_data_dir"),
         writable_paths=get("citus_writable_paths"),
@@ -409,7 +410,7 @@ def read_node(variables: HostVariables) -> Node:
         authority=Authority(*(get(f"citus_ca_{name}") for name in ("dir", "certificate", "key", "passphrase"))),
         certificate_names=get("citus_certificate_names"),
         certificate_days=get("citus_certificate_days"),
-        rotate_certificates=bool(get("citus_rotate_certificates")),
+        rotate_certificates=str(get("citus_rotate_certificates") or ""),
         patroni=patroni if has_ha else None,
         pgbouncer=pgbouncer if is_coordinator and get("citus_pgbouncer") else None,
         backup=load_backup(variables.get_valid("citus_backup", OPTIONS["citus_backup"])),

@@ -16,7 +16,7 @@ NAME = r"[a-z_][a-z0-9_]{0,62}"
 PATTERNS = (
     ("postgresql_version", r"\d\d", 'a major version such as "17", in quotes'),
     ("citus_version", r"\d+\.\d+(\.\d+)?", 'a version such as "13.2" or "13.2.1", in quotes'),
-    ("citus_cluster", r"[a-z0-9][a-z0-9_]*", "lowercase letters, digits and underscores"),
+    ("citus_instance", r"[a-z0-9][a-z0-9_]*", "lowercase letters, digits and underscores"),
     ("citus_database", NAME, "lowercase letters, digits and underscores"),
     ("citus_locale", r"(C|[a-z]{2,3}_[A-Z]{2})\.UTF-8(@[a-z]+)?", "a UTF-8 locale such as en_US.UTF-8"),
     ("citus_user", NAME, "lowercase letters, digits and underscores"),
@@ -59,6 +59,10 @@ def validate_variables(node: Node) -> Iterator[Finding]:
     yield from validate_certificate_names(node.declared, "citus_certificate_names")
     for problem in filter(None, map(validate_network, node.declared.values.get("citus_client_networks") or [])):
         yield problem.about(node.declared.locate("citus_client_networks"))
+    if node.rotate_certificates not in ("", node.database):
+        problem = f"{node.rotate_certificates} is not the database of the Citus cluster"
+        remedy = f"Rerun with -e citus_rotate_certificates={node.database}"
+        yield Finding("TLS_ROTATION_TARGET_UNKNOWN", problem, remedy, "citus_rotate_certificates")
     yield from _validate_writable_paths(node)
     for rule in node.declared.values.get("citus_hba") or []:
         for problem in _validate_hba_rule(rule) if isinstance(rule, dict) else ():
@@ -76,7 +80,7 @@ def _validate_string_variables(node: Node) -> Iterator[Finding]:
             yield Finding("VAR_INVALID_FORMAT", f"must be {expected}, not '{value}'", subject=locate(name))
     if node.cluster == "main":
         problem = "main is the Debian package's default cluster, which Cistern does not manage"
-        yield Finding("CITUS_NAME_RESERVED", problem, "Choose another name", locate("citus_cluster"))
+        yield Finding("CITUS_NAME_RESERVED", problem, "Choose another name", locate("citus_instance"))
     reserved = {
         "citus_user": node.user in RESERVED_USERS or node.user.startswith("pg_"),
         "citus_database": node.database in RESERVED_DATABASES,

@@ -154,7 +154,7 @@ class BackupModel:
         if not re.match(r"[A-Za-z0-9._-]{0,63}$", str(variables.get("citus_backup_restore_point") or "")):
             problem = "must have at most 63 letters, digits, dots, hyphens and underscores"
             return Finding("BACKUP_POINT_NAME_INVALID", problem, subject="citus_backup_restore_point")
-        if variables.get("cistern_target") != self.node.database:
+        if (variables.get("cistern_target") or self.node.database) != self.node.database:
             problem = f"must be the cluster's database, {self.node.database}"
             return Finding("BACKUP_TARGET_INVALID", problem, subject="cistern_target")
         return None

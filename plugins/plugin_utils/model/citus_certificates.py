@@ -44,7 +44,7 @@ def describe_certificate(node: Node, directory: str, name: str, names: list[str]
         ca_content=authority + certificates.read_trusted_cas(node.authority.dir),
         authority=authority,
         names=names,
-        rotate=node.rotate_certificates,
+        rotate=node.rotate_certificates == node.database,
         days_left=spec.RENEWAL_DAYS,
     )
 

@@ -23,6 +23,7 @@ from ..common.hostvars import HostVariables
 from ..common.locking import LockHost, list_lock_hosts
 from ..common.results import Register
 from ..redis import settings, spec, upgrade
+from ..redis.target_checks import find_target_deployment
 from . import firewall
 from .redis_backup import Backup
 from .redis_instance import Outcome, RedisHost, RedisInstance
@@ -175,9 +176,13 @@ def list_required_deployment_locks(variables: HostVariables) -> list[LockHost]:
 
 
 def describe_reach(variables: HostVariables) -> Reach:
-    """Return the hosts that the operation on cistern_target uses. After the attempt, also check that enough respond."""
+    """Return the hosts that an operation uses. After the attempt, also check that enough of them respond.
+
+    The deployments are those in __redis_targets, or else in cistern_target.
+    """
     model, requires_all = RedisHost(variables), variables.get("__redis_requires_all_hosts", False)
-    names = {name.strip() for name in str(variables.get("cistern_target", "")).split(",")}
+    given = variables.get("__redis_targets") or str(variables.get("cistern_target", "")).split(",")
+    names = {name.strip() for name in given}
     targets = {
         name: each
         for name, each in model.check.members.items()
@@ -186,8 +191,6 @@ def describe_reach(variables: HostVariables) -> Reach:
     # A removal updates all Sentinels.
     hosts = [host for each in targets.values() for host in (*each.instances, *each.sentinels)]
     hosts = list(dict.fromkeys([*hosts, *(model.check.sentinels if model.check.leaving.instances else ())]))
-    if targets and variables.get("__redis_changes_other_deployments"):
-        hosts = [*variables["ansible_play_hosts_all"]]
     down = [host for host in hosts if model.results.is_unreachable(Register.REDIS_REACHED, host)]
     if requires_all and down:
         return Reach(hosts, str(_refuse_unreachable(down, "this operation must change all servers together")))
@@ -245,12 +248,12 @@ def needs_verification(variables: HostVariables) -> bool:
 
 
 def describe_switchover(variables: HostVariables) -> Switchover:
-    """This function does not validate the request. The redis_failover action plugin does."""
+    """This function does not validate the request. The redis_switchover action plugin does."""
     host = RedisHost(variables)
-    deployment = host.deployments.get(str(variables.get("cistern_target", "")))
+    deployment = find_target_deployment(str(variables.get("cistern_target", "")), host.deployments)
     if not deployment:
         return Switchover(host.host, "", [])
-    candidate = variables.get("redis_failover_to")
+    candidate = variables.get("redis_switchover_to")
     reachable = [name for name in deployment.instance_hosts if not host.is_unreachable(name)]
     name = str(candidate) if candidate in reachable else reachable[0]
     return Switchover(name, spec.Instance(host.inventory[name]).password, host.get_sentinel_passwords(deployment))
@@ -402,10 +405,11 @@ SPECS: dict[str, Callable[[HostVariables], object]] = {
     "backup_units": _bind(Backup, Backup.describe_units_to_install),
     "backup_probe": _bind(Backup, Backup.describe_probe),
     "backup_errors": _bind(Backup, Backup.validate_backup_request),
+    "backup_targets": _bind(Backup, Backup.select_deployments_to_back_up),
     "backup_listing": _bind(Backup, Backup.format_backup_list),
     "restore": _bind(Backup, Backup.build_restore_task_options),
     "restore_errors": _bind(Backup, Backup.validate_restore_request),
-    "drill_errors": _bind(Backup, Backup.validate_restore_test_request),
+    "restore_test_errors": _bind(Backup, Backup.validate_restore_test_request),
     "switchover": describe_switchover,
     "promotion": describe_promotion,
     "upgrade_failed": has_failed_upgrade,

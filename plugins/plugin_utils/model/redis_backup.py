@@ -302,18 +302,22 @@ class Backup(RedisInstance):
         members = self.check.members.items()
         return [name for name, each in members if any(self._get_instance(host).backup for host in each.instances)]
 
+    def select_deployments_to_back_up(self) -> list[str]:
+        """Return the deployment in cistern_target, or else all deployments that have backups and a host in the play."""
+        playing, members = {*self.variables["ansible_play_hosts_all"]}, self.check.members
+        if self._target:
+            return [name for name in self.deployments_with_backups if name == self._target]
+        return [name for name in self.deployments_with_backups if not playing.isdisjoint(members[name].instances)]
+
     def validate_backup_request(self) -> list[str]:
-        """Return an error unless cistern_target names a Redis deployment that has backups configured."""
-        choices = self.deployments_with_backups
-        if not choices:
-            problem = "No deployment has redis_backup; set it in the deployment's group_vars"
-            return [str(Finding("BACKUP_NOT_CONFIGURED", problem))]
-        problem = f"'{self._target}' is not a deployment with redis_backup; use {' or '.join(choices)}"
-        return (
-            []
-            if self._target in choices
-            else [str(Finding("BACKUP_TARGET_INVALID", problem, subject="cistern_target"))]
-        )
+        """Return an error if the request selects no Redis deployment that has backups configured."""
+        if self.select_deployments_to_back_up():
+            return []
+        if self._target and (choices := self.deployments_with_backups):
+            problem = f"'{self._target}' is not a deployment with redis_backup; use {' or '.join(choices)}"
+            return [str(Finding("BACKUP_TARGET_INVALID", problem, subject="cistern_target"))]
+        problem = "No deployment in this run has redis_backup; set it in the deployment's group_vars"
+        return [str(Finding("BACKUP_NOT_CONFIGURED", problem))]
 
     def validate_restore_request(self) -> list[str]:
         """Return the errors in a restore request: in cistern_target and in the redis_restore_* variables."""
@@ -326,7 +330,7 @@ class Backup(RedisInstance):
             yield Finding(
                 "BACKUP_NOT_CONFIGURED",
                 f"{self._target} has no redis_backup setting",
-                "Set it and run cistern.core.redis_backup, which installs the programs that a restore needs",
+                "Set it and run cistern.core.redis, which installs the programs that a restore needs",
                 "cistern_target",
             )
         if external:

@@ -720,7 +720,7 @@ class RedisInstance(RedisHost):
             configures=is_active and differs,
             settles=(has_restarts or has_changes) if self.mode.linked else has_restarts and self.host in pending,
             forms_cluster=is_active and self.mode.has_slots and self.is_leader,
-            # The failed member may be the primary, and a timeout would prevent the revert in tasks/restart.yml.
+            # The failed member may be the primary, and a timeout would prevent the revert in tasks/rolling_restart.yml.
             waits_for_sync=is_active and self.mode.replicated and (own.changed or awaits_replicas),
             raises_min_replicas=is_active and own.awaits_replicas,
             # An instance whose restart is postponed may still listen on its previous address.

@@ -19,7 +19,7 @@ from .tls import Observed
 # These variables must be equal on all hosts of a deployment. Instance has an attribute for each.
 DEPLOYMENT_VARIABLES = (
     *("redis_mode", "redis_password", "redis_initial_primary", "redis_sentinel_quorum", "redis_sentinel_config"),
-    *("redis_cluster_replicas", "redis_cluster_rebalance", "redis_users", "redis_users_policy"),
+    *("redis_cluster_replicas", "redis_auto_rebalance", "redis_users", "redis_users_policy"),
     *("redis_tls", "redis_tls_clients", "redis_ca_dir", "redis_default_user", "redis_sentinel_master_name"),
     *("redis_ca_certificate", "redis_ca_key", "redis_external_primary"),
 )

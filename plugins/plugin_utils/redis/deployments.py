@@ -136,7 +136,7 @@ def _describe(spec: DeploymentSpec, level: str, clients: str) -> Deployment:
             described,
             cluster_nodes=list(map(_describe_cluster_node, spec.instances, nodes)),
             replicas=spec.first.cluster_replicas,
-            rebalance=spec.first.cluster_rebalance,
+            rebalance=spec.first.auto_rebalance,
         )
     if level == tls.OFF:
         return described

@@ -135,7 +135,7 @@ class _Rollout:
             yield Finding(
                 "SENTINEL_PRIMARY_NOT_IN_INVENTORY",
                 f"the Sentinels report that the primary of {monitor} is {min(elected)}, which is not in the inventory",
-                "If you changed the primary's address or port, undo that change, run cistern.core.redis_failover -e "
+                "If you changed the primary's address or port, undo that change, run cistern.core.redis_switchover -e "
                 f"cistern_target={self.name}, and repeat the change once the host is a replica. If the Sentinels use "
                 "this master name for unrelated Redis servers, set another redis_sentinel_master_name. If those "
                 f"servers no longer exist, run `SENTINEL REMOVE {monitor}` on every Sentinel.",
@@ -170,7 +170,7 @@ class _Rollout:
                     "REDIS_ADDRESS_CHANGE_NEEDS_RESTART",
                     f"this Redis version must restart to change the address or port of {host}",
                     "Change the address or port of only one replica per run, while no other restart is pending. If "
-                    "the host is the primary, first make it a replica with cistern.core.redis_failover "
+                    "the host is the primary, first make it a replica with cistern.core.redis_switchover "
                     f"-e cistern_target={self.name}.",
                 )
 

@@ -295,7 +295,7 @@ class Instance(Host):
     sentinel_quorum = _variable("redis_sentinel_quorum", int)
     sentinel_config = _variable("redis_sentinel_config", _parse_directives)
     cluster_replicas = _variable("redis_cluster_replicas", int)
-    cluster_rebalance = _variable("redis_cluster_rebalance", bool)
+    auto_rebalance = _variable("redis_auto_rebalance", bool)
     ca_dir = _variable("redis_ca_dir", str)
     ca_certificate = _variable("redis_ca_certificate", str)
     ca_key = _variable("redis_ca_key", str)

@@ -6,8 +6,13 @@ from collections.abc import Collection, Iterator, Mapping
 
 from ...module_utils.host.findings import Finding
 from ..common.affected_hosts import select_affected_hosts
-from .deployments import Deployments, Removal, list_sentinels, select_linked
+from .deployments import Deployment, Deployments, Removal, list_sentinels, select_linked
 from .spec import DeploymentSpec
+
+
+def find_target_deployment(value: str, deployments: Deployments) -> Deployment | None:
+    """Return the deployment that has the name `value`, or else a host of that name."""
+    return deployments.get(value) or next((each for each in deployments.values() if value in each.instance_hosts), None)
 
 
 def validate_target_deployment(
@@ -34,7 +39,7 @@ def validate_target_deployment(
 def validate_promotion(spec: DeploymentSpec, playing: Collection[str]) -> Iterator[Finding]:
     if not spec.first.external_primary:
         problem = f"{spec.name} has no redis_external_primary"
-        remedy = f"To promote a replica, run cistern.core.redis_failover -e cistern_target={spec.name}"
+        remedy = f"To promote a replica, run cistern.core.redis_switchover -e cistern_target={spec.name}"
         yield Finding("PROMOTION_NOT_FOLLOWING", problem, remedy)
     if missing := [host for host in spec.hosts if host not in playing]:
         problem = f"This run would promote {spec.name}, but excludes its hosts {', '.join(missing)}"

@@ -11,11 +11,11 @@ citus_apt_repository: {}
 citus_package_hold: true
 
 # Node
-citus_cluster: citus
+citus_instance: citus
 citus_address: "{{ ansible_host | default(inventory_hostname) }}"
 citus_port: 5432
 citus_bind: "{{ [citus_address] if citus_ha | bool else ['127.0.0.1', citus_address] }}"
-citus_data_dir: "/var/lib/postgresql/{{ postgresql_version }}/{{ citus_cluster }}"
+citus_data_dir: "/var/lib/postgresql/{{ postgresql_version }}/{{ citus_instance }}"
 citus_writable_paths: []
 citus_postgres_uid: 543
 citus_node_state: present
@@ -29,9 +29,9 @@ citus_patroni_port: 8008
 citus_patroni_config: {}
 
 # Database and client access
-citus_database: chat
+citus_database: app
 citus_locale: C.UTF-8
-citus_user: chat_app
+citus_user: app
 citus_client_networks: []
 citus_max_client_connections: 100
 citus_hba: []

@@ -64,8 +64,8 @@ argument_specs:
             C(needrestart) from restarting a node after a library upgrade.
         type: bool
         default: true
-      citus_cluster:
-        description: Name of the PostgreSQL database cluster, as shown by C(pg_lsclusters). It cannot be C(main), the package's default cluster.
+      citus_instance:
+        description: Name of the PostgreSQL instance on its machine, as shown by C(pg_lsclusters). It cannot be C(main), the package's default.
         type: str
         default: citus
       citus_address:
@@ -84,7 +84,7 @@ argument_specs:
       citus_data_dir:
         description: PostgreSQL data directory.
         type: path
-        default: /var/lib/postgresql/<postgresql_version>/<citus_cluster>
+        default: /var/lib/postgresql/<postgresql_version>/<citus_instance>
       citus_postgres_uid:
         description:
           - UID and GID of the system user C(postgres), if it does not exist yet. A backup repository on NFS needs the same UID on all nodes.
@@ -145,7 +145,7 @@ argument_specs:
       citus_database:
         description: Name of the application's database.
         type: str
-        default: chat
+        default: app
       citus_locale:
         description:
           - Locale of O(citus_database), which determines how text is sorted and classified (C(LC_COLLATE) and C(LC_CTYPE)). It cannot be changed
@@ -157,7 +157,7 @@ argument_specs:
       citus_user:
         description: The application's database user (PostgreSQL login role). It owns the database.
         type: str
-        default: chat_app
+        default: app
       citus_password:
         description: Password of the application's database user. It needs at least 16 characters of any kind. Keep it in Ansible Vault.
         type: str
@@ -364,16 +364,16 @@ argument_specs:
         description: Validity of a node's certificate in days. A run renews it within 30 days of its expiry.
         type: int
         default: 397
-  backup_now:
+  backup:
     short_description: Take a backup now
     description:
       - Backs up the nodes one at a time, then creates a restore point.
       - Used by C(cistern.core.citus_backup).
     options:
       cistern_target:
-        description: Name of the cluster's database.
+        description: Name of the cluster's database. It is optional, because an inventory has one cluster.
         type: str
-        required: true
+        default: ''
       citus_backup_full:
         description: Whether to take full backups instead of differential ones.
         type: bool
@@ -511,6 +511,6 @@ argument_specs:
       - Used by C(cistern.core.citus). Set the variable for a single run only.
     options:
       citus_rotate_certificates:
-        description: Whether to replace each node's key and certificate in this run, even if they are still valid.
-        type: bool
-        default: false
+        description: The database whose nodes get new keys and certificates in this run, even if the current ones are valid.
+        type: str
+        default: ''

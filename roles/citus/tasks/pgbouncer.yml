@@ -44,7 +44,7 @@
     host: "{{ citus_address }}"
     port: "{{ citus_pgbouncer_port }}"
     timeout: 30
-    msg: "[CITUS_PGBOUNCER_NOT_LISTENING] PgBouncer is not listening. Run journalctl -u cistern-pgbouncer-{{ citus_cluster }} on {{ inventory_hostname }}."
+    msg: "[CITUS_PGBOUNCER_NOT_LISTENING] PgBouncer is not listening. Run journalctl -u cistern-pgbouncer-{{ citus_instance }} on {{ inventory_hostname }}."
   when:
     - citus_pgbouncer | bool
     - __citus_node.is_present and __citus_node.is_coordinator and not ansible_check_mode

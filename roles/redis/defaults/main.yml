@@ -66,7 +66,7 @@ redis_sentinel_reconfig_script: ''
 
 # -- Redis Cluster
 redis_cluster_replicas: 1
-redis_cluster_rebalance: true
+redis_auto_rebalance: true
 redis_cluster_replaces: ''
 redis_zone: ''
 

@@ -373,7 +373,7 @@ argument_specs:
           - Number of replicas per primary in a cluster. It determines the number of primaries; six hosts with V(1) give three.
         type: int
         default: 1
-      redis_cluster_rebalance:
+      redis_auto_rebalance:
         description:
           - Whether a run automatically moves slots to new primaries and away from surplus ones. The cluster stays available meanwhile.
         type: bool
@@ -474,7 +474,7 @@ argument_specs:
     description:
       - Installs the packages that the variables of the main entry point select, and leaves their services disabled. It needs no password.
     options: {}
-  rolling_restart:
+  restart:
     short_description: Perform a rolling restart of a deployment
     description:
       - Restarts the replicas one at a time, each only while all others are in sync. Then performs a switchover and restarts the
@@ -496,13 +496,13 @@ argument_specs:
         type: str
         required: true
   backup:
-    short_description: Configure backups, or take one now
+    short_description: Take a backup now
     description:
-      - Installs the jobs that take and verify the backups defined in C(redis_backup), and optionally takes a backup now.
+      - Applies C(redis_backup) to the backup jobs, and takes a backup.
       - Used by C(cistern.core.redis_backup).
     options:
       cistern_target:
-        description: The deployment to back up now. If it is not set, no backup is taken.
+        description: The deployment to back up. By default, every deployment that has C(redis_backup).
         type: str
         default: ''
   restore:
@@ -544,7 +544,7 @@ argument_specs:
         description: The deployment whose servers get new keys and certificates in this run, even if the current ones are valid.
         type: str
         default: ''
-  drill:
+  restore_test:
     short_description: Test a restore and measure the recovery time
     description:
       - Restores the newest backup of a deployment into a scratch deployment.
@@ -558,18 +558,18 @@ argument_specs:
         description: The deployment whose newest backup is restored.
         type: str
         required: true
-  failover:
+  switchover:
     short_description: Perform a planned switchover
     description:
       - Makes a replica the primary without losing an acknowledged write.
-      - Used by C(cistern.core.redis_failover).
+      - Used by C(cistern.core.redis_switchover).
     options:
       cistern_target:
-        description: The deployment to switch over.
+        description: The deployment to switch over, or the host that must stop being a primary. Nothing changes if that host is a replica.
         type: str
         required: true
-      redis_failover_to:
-        description: The inventory host to promote. Empty selects the best replica. Required for a cluster.
+      redis_switchover_to:
+        description: The inventory host to promote. Empty selects the best replica. Required if C(cistern_target) names a cluster.
         type: str
         default: ''
   promote:
@@ -628,7 +628,7 @@ argument_specs:
         description: The cluster deployment to rebalance.
         type: str
         required: true
-      redis_rebalance_by:
+      redis_rebalance_strategy:
         description: The quantity to balance across the primaries.
         type: str
         choices: [slots, keys, memory]

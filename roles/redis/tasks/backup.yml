@@ -1,4 +1,4 @@
 ---
 # An entry point. On ansible-core 2.16, tasks_from cannot name a file in a subdirectory.
-- name: Configure backups, or take one now
+- name: Take a backup now
   ansible.builtin.import_tasks: operations/backup.yml

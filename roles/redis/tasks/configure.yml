@@ -1,7 +1,7 @@
 ---
 # Writes redis.conf and the systemd drop-ins; ../README.md lists all files.
 # Unlike `template` with a handler, the module applies settings with CONFIG SET and rolls back a configuration that fails.
-# It starts a stopped server. A running server that needs a restart gets it in restart.yml.
+# It starts a stopped server. A running server that needs a restart gets it in rolling_restart.yml.
 
 - name: Render redis.conf.j2 and apply it to the server
   cistern.core.redis_config:

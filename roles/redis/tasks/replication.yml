@@ -21,7 +21,7 @@
   when: __redis_rollout.raises_min_replicas
 
 - name: Restart the instances that have a pending restart
-  ansible.builtin.import_tasks: restart.yml
+  ansible.builtin.import_tasks: rolling_restart.yml
 
 # Open connections would hide a wrong password or address.
 - name: Verify that new connections are accepted

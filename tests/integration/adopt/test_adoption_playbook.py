@@ -82,7 +82,7 @@ def test_writes_a_valid_inventory_with_encrypted_secrets_and_never_replaces_it(a
     want = f"{{{{ lookup('file', '{tmp_path}/expected.json') | from_json }}}}"
     checks = [{"hosts": "old1", "vars": {"want": want}, "tasks": [{"assert": {"that": conditions}}]}]
     (tmp_path / "checks.json").write_text(json.dumps(checks))
-    play = plays.Play(["playbooks/redis_validate.yml", f"{tmp_path}/checks.json", "-i", f"{tmp_path}/new", *vault])
+    play = plays.Play(["playbooks/validate.yml", f"{tmp_path}/checks.json", "-i", f"{tmp_path}/new", *vault])
     output = play.communicate(300)[0]
     assert play.returncode == 0, output
 
@@ -136,5 +136,5 @@ def test_redis_client_cannot_run_a_command_on_the_controller(
     server.call("CONFIG SET", directive, value)
     output = adopt(*vault, "--limit", "old1", old1=inspect(network, server.host))[1]
     assert (tmp_path / "new/hosts.yml").exists(), output
-    output = plays.Play(["playbooks/redis_validate.yml", "-i", f"{tmp_path}/new", *vault]).communicate(300)[0]
+    output = plays.Play(["playbooks/validate.yml", "-i", f"{tmp_path}/new", *vault]).communicate(300)[0]
     assert "Validate the Redis variables" in output and not (tmp_path / "marker").exists(), output

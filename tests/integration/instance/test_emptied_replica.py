@@ -34,7 +34,7 @@ def start_pair_with_emptied_replica(network, mode):
 def switch_over(replica, deployment, check=False):
     arguments = {"deployment": deployment, "to": replica.name, "password": PASSWORD}
     with mock.patch("signal.signal"):  # Keep pytest's signal handlers.
-        return replica.host.run("redis_failover", arguments, check)
+        return replica.host.run("redis_switchover", arguments, check)
 
 
 @pytest.mark.parametrize("mode", ["replication", "cluster"])

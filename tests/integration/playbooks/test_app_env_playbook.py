@@ -17,13 +17,13 @@ ROOT = Path(__file__).resolve().parents[3]
 URL = "redis://default:it%27s%20a%20%24ecret%20%7B%7B@10.0.0.1:6379/0"
 
 
-def play(directory, groups, *options, name="app_env"):
+def play(directory, groups, *options, name="playbooks/app_env"):
     """Run the playbook on this machine, with an inventory of these groups."""
     (directory / "hosts.yml").write_text(yaml.safe_dump({"all": {"children": groups}}), encoding="utf-8")
     command = [Path(sys.executable).with_name("ansible-playbook"), "-i", directory / "hosts.yml", "-c", "local"]
     command += ["-e", f"ansible_python_interpreter={sys.executable} ansible_become=false", *options]
     environment = {**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "ANSIBLE_NOCOLOR": "1"}
-    command.append(ROOT / "playbooks" / f"{name}.yml")
+    command.append(ROOT / f"{name}.yml")
     process = subprocess.run(command, cwd=ROOT, env=environment, capture_output=True, text=True, check=False)
     return process.returncode, process.stdout + process.stderr
 
@@ -84,7 +84,7 @@ def test_app_env_playbook_fails_if_an_inventory_group_is_missing(group, error, t
 def test_example_playbook_rejects_invalid_input_before_connecting(variables, errors, tmp_path):
     # An attempt to connect would be counted as unreachable.
     inventory = groups(tmp_path, ansible_connection="ssh", ansible_host="app.invalid", **variables)
-    code, output = play(tmp_path, inventory, name="app")
+    code, output = play(tmp_path, inventory, name="examples/app")
     assert code != 0 and errors <= set(extract_codes(output)), output
     assert not re.search(r"(changed|unreachable)=[1-9]", output)
 

@@ -40,7 +40,7 @@ def play(directory, groups, playbook):
 
 
 def find_errors(directory, groups):
-    """Return {host: errors} from the validation in playbooks/app.yml."""
+    """Return {host: errors} from the validation in examples/app.yml."""
     role = {"name": str(ROOT / "examples/roles/app_example"), "tasks_from": "validate", "rolespec_validate": False}
     rescue = {"ansible.builtin.debug": {"msg": "<{{ inventory_hostname }}>{{ ansible_failed_result.msg }}<end>"}}
     task = {"block": [{"ansible.builtin.import_role": role, "when": "app_example | bool"}], "rescue": [rescue]}
@@ -109,5 +109,5 @@ def test_app_playbook_leaves_out_hosts_that_do_not_enable_the_example(tmp_path):
     hosts = {"other": {"ansible_host": "127.0.9.2"}, "app1": {**VALID, **unreachable}}
     redis = {"hosts": {"cache1": {"redis_password": "long-enough-for-the-check", "redis_bind": ["cache1"]}}}
     citus = {"hosts": {"db1": {"citus_password": "long-enough-for-the-check"}}}
-    output = play(tmp_path, {"redis": redis, "citus": citus, "app": {"hosts": hosts}}, "playbooks/app.yml")
+    output = play(tmp_path, {"redis": redis, "citus": citus, "app": {"hosts": hosts}}, "examples/app.yml")
     assert "[app1]: UNREACHABLE" in output and "[other]: FAILED" not in output, output

@@ -61,16 +61,28 @@ def test_playbooks_pass_the_syntax_check(play, environment):
 
 
 @pytest.mark.parametrize("environment", ENVIRONMENTS)
-@pytest.mark.parametrize("playbook", ["redis_validate.yml", "citus_validate.yml", "monitoring_validate.yml"])
-def test_example_inventory_passes_validation(play, environment, playbook):
-    if environment in ("dev", "lab") and playbook == "monitoring_validate.yml":
-        pytest.skip(f"{environment} has no monitoring")
-    done = play(environment, f"playbooks/{playbook}")
+def test_example_inventory_passes_validation(play, environment):
+    done = play(environment, "playbooks/validate.yml")
     assert done.returncode == 0, done.stdout + done.stderr
     # The lab keeps its backups in a local directory.
-    expected = ["BACKUP_REPOSITORY_LOCAL"] if (environment, playbook) == ("lab-all", "redis_validate.yml") else []
-    assert "ok=1" in done.stdout and re.findall(r"WARNING\W+(\w+)", done.stdout + done.stderr) == expected
+    expected = ["BACKUP_REPOSITORY_LOCAL"] if environment == "lab-all" else []
+    assert re.findall(r"WARNING\W+(\w+)", done.stdout + done.stderr) == expected
     assert not done.contacted
+    assert re.search(r"deployment cache\b", done.stdout) and re.search(r"database chat\b", done.stdout)
+
+
+def test_validation_reports_the_errors_of_redis_and_citus_together(play):
+    done = play("dev", "playbooks/validate.yml", "-e", "redis_prot=1 citus_prot=1")
+    for name in ("redis_prot", "citus_prot"):
+        assert Message("VAR_UNKNOWN", name) in extract_messages(done.stdout)
+    assert done.returncode != 0
+
+
+@pytest.mark.parametrize("name", ["app_env_pth", "firewall_alow", "cache_familes"])
+def test_validation_covers_the_variables_of_the_other_roles(play, name):
+    done = play("production", "playbooks/validate.yml", "-e", f"{name}=1")
+    assert done.returncode != 0 and not done.contacted
+    assert re.search(rf"\[VAR_UNKNOWN\] {name}", done.stdout), done.stdout
 
 
 @pytest.mark.parametrize("environment", [each for each in ENVIRONMENTS if not each.startswith("lab")])
@@ -106,7 +118,7 @@ INVALID = {
 @pytest.mark.parametrize(
     ("environment", "playbook", "role"),
     [
-        *((name, f"{role}_validate.yml", role) for name in ENVIRONMENTS for role in INVALID),
+        *((name, "validate.yml", role) for name in ENVIRONMENTS for role in INVALID),
         *(("dev", "site.yml", role) for role in INVALID),
     ],
 )
@@ -118,7 +130,7 @@ def test_rejects_invalid_inventory_before_a_host_is_contacted(play, environment,
 
 
 def test_offline_validation_warns_about_a_setting_that_only_the_server_can_verify(play):
-    done = play("production", "playbooks/redis_validate.yml", "-e", json.dumps({"redis_config": {"key-load-delay": 1}}))
+    done = play("production", "playbooks/validate.yml", "-e", json.dumps({"redis_config": {"key-load-delay": 1}}))
     assert done.returncode == 0 and Message("REDIS_DIRECTIVE_UNKNOWN", "key-load-delay") in extract_messages(
         done.stderr
     )
@@ -136,7 +148,7 @@ def test_fake_ssh_used_by_the_tests_detects_that_a_host_is_contacted(play):
 
 
 def test_invalid_monitoring_variable_is_rejected_without_contacting_a_host(play):
-    done = play("staging", "playbooks/monitoring_validate.yml", "-e", "monitoring_node_exporter_port=high")
+    done = play("staging", "playbooks/validate.yml", "-e", "monitoring_node_exporter_port=high")
     messages = extract_messages(done.stdout)
     assert Message("VAR_WRONG_TYPE", "monitoring_node_exporter_port") in messages and not done.contacted
     assert Message("INVENTORY_INVALID", 1) in messages

@@ -21,7 +21,7 @@ def test_monitoring_remove_rejects_target_that_is_not_a_host(tmp_path, target):
     assert "changed=0" in run.stdout and "unreachable=0" in run.stdout
 
 
-@pytest.mark.parametrize("playbook", ["monitoring", "monitoring_validate", "monitoring_remove"])
+@pytest.mark.parametrize("playbook", ["monitoring", "monitoring_remove"])
 def test_monitoring_playbooks_fail_unless_cistern_monitoring_is_set(tmp_path, playbook):
     inventory = tmp_path / "hosts.yml"
     inventory.write_text("monitoring: {hosts: {watch1: {ansible_host: 192.0.2.1}}}\n")

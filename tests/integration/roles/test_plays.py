@@ -87,14 +87,14 @@ def test_role_validation_accepts_the_implicit_localhost(run):
     run({"hosts": "localhost", "vars": {"redis_password": PASSWORD, "redis_tls": "required"}, "tasks": [VALIDATE]})
 
 
-@pytest.mark.parametrize("playbook", ["site", "redis", "redis_validate", "citus", "doctor"])
+@pytest.mark.parametrize("playbook", ["site", "redis", "validate", "citus", "doctor"])
 def test_playbook_fails_if_its_inventory_group_is_missing(run, playbook):
     assert "[INVENTORY_GROUP_MISSING]" in run(playbook, fails=True)
 
 
 def test_playbook_gathers_the_facts_that_variables_use(run):
     variables = {"redis_password": PASSWORD, "redis_config": {"maxmemory": "{{ ansible_memtotal_mb // 4 }}mb"}}
-    run("redis_validate", groups={"redis": {"hosts": {"h1": {"ansible_connection": "local"}}, "vars": variables}})
+    run("validate", groups={"redis": {"hosts": {"h1": {"ansible_connection": "local"}}, "vars": variables}})
 
 
 def fail_citus_configuration_on_h1(run, *later_tasks, needs_revert):

@@ -105,7 +105,7 @@ def test_accepts_options_for_one_run_and_stored_options_that_are_off(run, tmp_pa
 STORED = {"inventory/group_vars/all.yml": "cistern_confirm: cache\ncistern_firewall: true\ncistern_monitoring: true\n"}
 
 
-@pytest.mark.parametrize("name", sorted({path.stem for path in ROOT.glob("playbooks/*.yml")} - {"preflight"}))
+@pytest.mark.parametrize("name", sorted(path.stem for path in ROOT.glob("playbooks/*.yml")))
 def test_every_playbook_rejects_cistern_confirm_in_the_inventory(run, name):
     assert_refused(run(f"playbooks/{name}.yml", STORED), ["cistern_confirm"])
 

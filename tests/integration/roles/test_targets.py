@@ -71,7 +71,7 @@ def test_provisioning_playbook_rejects_the_cistern_target_variable(run, playbook
 @pytest.mark.parametrize(
     ("playbook", "code"),
     [
-        *((f"redis_{name}", "REDIS_TARGET_UNKNOWN") for name in ("failover", "promote", "rebalance", "remove")),
+        *((f"redis_{name}", "REDIS_TARGET_UNKNOWN") for name in ("switchover", "promote", "rebalance", "remove")),
         *((f"redis_{name}", "REDIS_TARGET_UNKNOWN") for name in ("restart", "restore", "rotate", "upgrade")),
         *((f"citus_{name}", "CITUS_TARGET_REQUIRED") for name in ("rebalance", "rotate", "upgrade")),
         *((f"cache_{name}", "CACHE_DEPLOYMENT_UNKNOWN") for name in ("invalidate", "report")),
@@ -124,7 +124,7 @@ def test_cache_flush_contacts_only_the_hosts_of_the_target_deployment(run):
 
 
 def test_redis_restore_test_playbook_takes_its_backup_from_the_configured_source_deployment(run):
-    task = import_role("redis", "drill", cistern_target="feed", redis_restore_test_source="cache")
+    task = import_role("redis", "restore_test", cistern_target="feed", redis_restore_test_source="cache")
     scratch = {"redis_restore_test": {"hosts": {"feed1": {}}}}
     output = run([{"hosts": "redis", "gather_facts": False, "tasks": [task]}], REDIS | scratch)
     assert "[RESTORE_SOURCE_INVALID] redis_restore_source: cache" in output, output
@@ -132,7 +132,7 @@ def test_redis_restore_test_playbook_takes_its_backup_from_the_configured_source
 
 def test_target_variable_of_one_import_role_task_does_not_leak_into_other_tasks(run):
     validate = {"import_role": {"name": "cistern.core.redis", "tasks_from": "validate", "rolespec_validate": False}}
-    tasks = [validate, import_role("redis", "rolling_restart", cistern_target="cache")]
+    tasks = [validate, import_role("redis", "restart", cistern_target="cache")]
     assert_accepted(run([{"hosts": "redis", "gather_facts": False, "tasks": tasks}], REDIS))
 
 

@@ -98,7 +98,7 @@ def test_errors_in_numbers_have_a_location(run, tmp_path):
 @pytest.mark.skipif(HAS_DATA_TAGGING, reason="the setting has no effect from ansible-core 2.19")
 def test_refuses_to_run_if_the_results_of_lookups_are_templates(tmp_path):
     (tmp_path / "ansible.cfg").write_text(f"[defaults]\nallow_unsafe_lookups=true\ncollections_path={ROOT}/collections")
-    command = ["ansible-playbook", "-i", "h1,", "cistern.core.redis_validate"]
+    command = ["ansible-playbook", "-i", "h1,", "cistern.core.validate"]
     environment = {**os.environ, "ANSIBLE_CONFIG": f"{tmp_path}/ansible.cfg"}
     done = subprocess.run(command, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True)
     assert done.returncode and "[ANSIBLE_SETTING_UNSAFE]" in done.stdout

@@ -39,7 +39,7 @@ def uninstall(tmp_path):
             "become": False,
         }
         preflight, removal, *_rest = yaml.safe_load((ROOT / "playbooks/redis_remove.yml").read_text())
-        preflight["ansible.builtin.import_playbook"] = f"{ROOT}/playbooks/preflight.yml"
+        preflight["ansible.builtin.import_playbook"] = f"{ROOT}/playbooks/plays/preflight.yml"
         playbook = [preflight, {**removal, "tasks": [{"block": removal["tasks"], "always": [save]}]}]
         (tmp_path / "play.json").write_text(json.dumps(playbook))
         (tmp_path / "hosts.json").write_text(json.dumps(INVENTORY))

@@ -81,7 +81,7 @@ def switch_over(target):
     deployment = records.dump(target.deployment.describe().for_module())
     arguments = {"deployment": deployment, "to": target.name, "password": target.password}
     with mock.patch("signal.signal"):  # Keep pytest's signal handlers.
-        return target.host.run("redis_failover", arguments)
+        return target.host.run("redis_switchover", arguments)
 
 
 @contextlib.contextmanager

@@ -190,7 +190,7 @@ def test_reverts_manual_changes_to_the_client_login(cache, rule):
 def test_switchover_with_only_the_client_login_changes_nothing(cache):
     primary, arguments = cache.primary, {**cache.switchover_arguments(), "sentinel_passwords": [CLIENTS]}
     with pytest.raises(ModuleFailed, match="cistern-admin"):
-        primary.host.run("redis_failover", arguments, True)
+        primary.host.run("redis_switchover", arguments, True)
     assert cache.primary is primary
 
 

@@ -23,7 +23,7 @@ import json, signal, sys
 from local_host import run_module
 from {PLUGINS}.module_utils.redis.switchover.run import Run
 setattr(Run, sys.argv[1], lambda *_: signal.raise_signal(signal.SIGKILL))
-run_module("redis_failover", json.load(sys.stdin))
+run_module("redis_switchover", json.load(sys.stdin))
 """
 
 
@@ -58,6 +58,14 @@ def test_switchover_loses_no_acknowledged_writes(cache, has_target):
 
 def test_switchover_to_the_current_primary_changes_nothing(cache):
     assert not cache.switch_over(cache.primary)["changed"]
+
+
+def test_switchover_of_a_host_demotes_it_only_if_it_is_the_primary(cache):
+    primary = cache.primary
+    assert not cache.switch_over(cache.replicas[0], demote=cache.replicas[1].name)["changed"]
+    assert cache.switch_over(demote=primary.name)["changed"]
+    assert cache.primary is not primary
+    assert not cache.switch_over(demote=primary.name)["changed"]
 
 
 def test_switchover_in_check_mode_only_reports_its_steps(cache):

@@ -18,7 +18,7 @@ LIGHT_LOAD = {"pairs": 2, "pause": 0.3, "health_interval": 0.25}
 def test_app_stays_available_during_switchover(urls, playbook):
     with Chatting(urls, **LIGHT_LOAD) as chat:
         chat.wait_for_reads()
-        playbook.run({"cistern_target": "cache"}, name="redis_failover")
+        playbook.run({"cistern_target": "cache"}, name="redis_switchover")
         wait_for(lambda: chat.status() == {"ok"}, TIMEOUT_SECONDS)
         chat.wait_for_reads()
     assert chat.seconds_in_status("down") == 0

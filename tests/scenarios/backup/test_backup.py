@@ -28,9 +28,9 @@ def monitored(playbook, tmp_path_factory):
     groups = {"all": {"vars": {"cistern_monitoring": True}}, "monitoring": {"hosts": {"store1": None}}}
     path.write_text(json.dumps(groups))
     options = ["--inventory", str(path), "--limit", "cache1"]
-    playbook.run(options=options, name="redis_backup")
+    playbook.run(options=[*options, "--tags", "redis_backup"], name="redis")
     yield options
-    playbook.run(options=["--limit", "cache1"], name="redis_backup")
+    playbook.run(options=["--limit", "cache1", "--tags", "redis_backup"], name="redis")
 
 
 def read_metrics(units, *names):
@@ -41,7 +41,7 @@ def read_metrics(units, *names):
 def test_backup_playbook_creates_one_snapshot_and_updates_metrics(cache, playbook, monitored):
     write_random_keys(cache.instance.redis(), 3000)
     snapshots = set(cache.snapshots())
-    run = playbook.run({"cistern_target": "cache"}, monitored, name="redis_backup")
+    run = playbook.run(None, monitored, name="redis_backup")
     assert run.steps("cache1") == [Message("BACKUP_CREATE", 3000, "cache1")]
     assert run.changed == 1
     assert len(set(cache.snapshots()) - snapshots) == 1

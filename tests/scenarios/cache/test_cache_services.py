@@ -190,6 +190,6 @@ def test_redis_restart_triggers_cache_warming_only_for_the_configured_key_famili
 
 def test_switchover_triggers_cache_warming_on_the_new_primary(cache, playbook):
     _primary, replica = cache
-    playbook.run({"cistern_target": "cache", "redis_failover_to": replica.name}, name="redis_failover")
+    playbook.run({"cistern_target": "cache", "redis_switchover_to": replica.name}, name="redis_switchover")
     wait_for_keys(replica, "user_username", USERS)
     wait_for_keys(replica, "message", ROWS)

@@ -92,7 +92,7 @@ def test_operation_on_the_standalone_instance_passes_its_health_check(project):
     (project.directory / "templates/own.j2").write_text("{% include 'etc/redis/redis.conf.j2' %}\nhz 25\n")
     play = build_queue_play()
     [role] = play.pop("roles")
-    restart = {"name": role["role"], "tasks_from": "rolling_restart"}
+    restart = {"name": role["role"], "tasks_from": "restart"}
     project.run([{**play, "tasks": [{"import_role": restart, "vars": role["vars"]}]}], "-e", "cistern_target=queue")
     assert connect(ADDRESSES[2], 6380).info("server")["run_id"] != before
 

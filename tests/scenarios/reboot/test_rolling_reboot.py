@@ -45,7 +45,7 @@ def test_forced_run_stops_at_a_machine_that_hangs_and_a_rerun_continues(machines
 
 
 def test_limit_selects_a_whole_machine_and_the_lock_survives_its_reboot(machines, playbook):
-    playbook.run({"cistern_target": "cache", "redis_failover_to": "node2"}, name="redis_failover")
+    playbook.run({"cistern_target": "cache", "redis_switchover_to": "node2"}, name="redis_switchover")
     boots = machines.read_boots()
     for name in ("node1", "node2"):
         machines.run(name, "touch /run/reboot-required")

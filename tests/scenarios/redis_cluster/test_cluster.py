@@ -28,7 +28,7 @@ def test_runtime_config_change_and_switchover_lose_no_writes(playbook, cluster):
         load.wait_steady()
         playbook.run({"redis_config": {"hz": 20}})
         assert server_info(cluster, "configured_hz") == {20}
-        run = playbook.run({"cistern_target": "feed", "redis_failover_to": replica.name}, name="redis_failover")
+        run = playbook.run({"cistern_target": "feed", "redis_switchover_to": replica.name}, name="redis_switchover")
         assert run.changed == 1 and replica in cluster.primaries()
         playbook.run()
         load.wait_steady()

@@ -64,7 +64,7 @@ def test_switchover_loses_no_writes(playbook, load, primary):
     before = primary()
     with load:
         load.wait_steady()
-        playbook.run({"cistern_target": "cache"}, name="redis_failover")
+        playbook.run({"cistern_target": "cache"}, name="redis_switchover")
         load.wait_steady()
     assert load.verify() == []
     assert primary() is not before

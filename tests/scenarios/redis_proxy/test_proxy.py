@@ -69,7 +69,7 @@ def test_server_with_another_name_is_rejected_and_the_doctor_reports_it(playbook
 
 
 def test_switchover_without_sentinel_moves_the_connections(playbook, proxied):
-    playbook.run({"cistern_target": "queue", "redis_failover_to": "queue2"}, name="redis_failover")
+    playbook.run({"cistern_target": "queue", "redis_switchover_to": "queue2"}, name="redis_switchover")
     wait_for(lambda: proxied.find_server(QUEUE_PORT) is proxied.servers["queue2"], 30)
 
 

@@ -43,7 +43,7 @@ def test_switchover_loses_no_writes(playbook, cache, load):
     target = cache["redis2" if find_primary(cache).name == "redis3" else "redis3"]
     with load:
         load.wait_steady()
-        run = playbook.run({"cistern_target": "cache", "redis_failover_to": target.name}, name="redis_failover")
+        run = playbook.run({"cistern_target": "cache", "redis_switchover_to": target.name}, name="redis_switchover")
         load.wait_steady()
     assert load.verify() == []
     assert run.changed == 1
@@ -279,7 +279,7 @@ def test_broken_deployment_does_not_block_changes_to_another_deployment(playbook
             assert Message("REDIS_SET_CONFIG", "slowlog-log-slower-than", 4321) in run.steps(name)
         assert read_pids(cache) == pids and find_primary(cache) is primary
         assert [read_monitors(sentinel)[monitor]["parallel-syncs"] for monitor in MONITORS] == ["1", "7"]
-        assert playbook.run({"cistern_target": "cache"}, name="redis_failover").changed == 1
+        assert playbook.run({"cistern_target": "cache"}, name="redis_switchover").changed == 1
     finally:
         for instance in sessions.values():
             instance.run(f"systemctl unmask --runtime {instance.unit}; systemctl start {instance.unit}")

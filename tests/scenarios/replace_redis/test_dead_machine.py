@@ -16,12 +16,27 @@ BACKUP = {"repository": "/srv/backup", "password": "throw-away-3-of-molecule"}
 UNREACHABLE = "HOST_UNREACHABLE"
 # (playbook, variables, whether it completes, a code in its output). The third machine is dead.
 OPERATIONS = [
-    ("redis_failover", {"cistern_target": "cache", "redis_failover_to": "cache2"}, True, UNREACHABLE),
-    ("redis_failover", {"cistern_target": "cache"}, True, UNREACHABLE),
-    ("redis_failover", {"cistern_target": "queue", "redis_failover_to": "queue2"}, True, UNREACHABLE),
-    ("redis_failover", {"cistern_target": "cache", "redis_failover_to": "cache3"}, False, "REDIS_REPLICA_UNREACHABLE"),
-    ("redis_failover", {"cistern_target": "queue", "redis_failover_to": "queue3"}, False, "REDIS_REPLICA_UNREACHABLE"),
-    ("redis_failover", {"cistern_target": "feed", "redis_failover_to": "feed3a"}, False, "CLUSTER_NODE_UNREACHABLE"),
+    ("redis_switchover", {"cistern_target": "cache", "redis_switchover_to": "cache2"}, True, UNREACHABLE),
+    ("redis_switchover", {"cistern_target": "cache"}, True, UNREACHABLE),
+    ("redis_switchover", {"cistern_target": "queue", "redis_switchover_to": "queue2"}, True, UNREACHABLE),
+    (
+        "redis_switchover",
+        {"cistern_target": "cache", "redis_switchover_to": "cache3"},
+        False,
+        "REDIS_REPLICA_UNREACHABLE",
+    ),
+    (
+        "redis_switchover",
+        {"cistern_target": "queue", "redis_switchover_to": "queue3"},
+        False,
+        "REDIS_REPLICA_UNREACHABLE",
+    ),
+    (
+        "redis_switchover",
+        {"cistern_target": "feed", "redis_switchover_to": "feed3a"},
+        False,
+        "CLUSTER_NODE_UNREACHABLE",
+    ),
     ("redis_backup", {"cistern_target": "cache"}, True, UNREACHABLE),
     ("redis_restore", {"cistern_target": "cache"}, True, UNREACHABLE),
     (
@@ -100,13 +115,13 @@ def test_operation_completes_or_is_refused_before_any_change(playbook, all_insta
     run = playbook.run(variables, fails=not completes, name=name)
     assert f"[{code}" in run.output, run.output
     assert completes or not run.changed, run.output
-    if completes and "redis_failover_to" in variables:
-        assert all_instances[variables["redis_failover_to"]].role() == "master"
+    if completes and "redis_switchover_to" in variables:
+        assert all_instances[variables["redis_switchover_to"]].role() == "master"
 
 
 def test_cluster_switches_over_with_other_nodes_down(playbook, all_instances):
     [replica] = [each for each in select(all_instances, "feed").values() if each.role() == "slave"]
-    playbook.run({"cistern_target": "feed", "redis_failover_to": replica.name}, name="redis_failover")
+    playbook.run({"cistern_target": "feed", "redis_switchover_to": replica.name}, name="redis_switchover")
     assert replica.role() == "master"
 
 
@@ -126,13 +141,13 @@ def test_machine_is_replaced_at_the_same_address(playbook, all_instances):
 
 def test_dead_primaries_are_removed(playbook, all_instances):
     for name in ("cache", "queue"):
-        playbook.run({"cistern_target": name, "redis_failover_to": f"{name}3"}, name="redis_failover")
+        playbook.run({"cistern_target": name, "redis_switchover_to": f"{name}3"}, name="redis_switchover")
     power_off_third_machine(all_instances)
     run = playbook.run({"cistern_target": "queue3"}, fails=True, name="redis_remove")
     assert "[REDIS_REMOVAL_IS_PRIMARY]" in run.output and not run.changed
-    run = playbook.run({"cistern_target": "queue"}, fails=True, name="redis_failover")
+    run = playbook.run({"cistern_target": "queue"}, fails=True, name="redis_switchover")
     assert "[REDIS_PRIMARY_UNREACHABLE]" in run.output and not run.changed
-    playbook.run({"cistern_target": "queue", "cistern_confirm": "queue3"}, name="redis_failover")
+    playbook.run({"cistern_target": "queue", "cistern_confirm": "queue3"}, name="redis_switchover")
     run = playbook.run({"cistern_target": "cache3,queue3"}, name="redis_remove")
     assert "[REDIS_REMOVED_WHILE_UNREACHABLE]" in run.output
     sentinel = all_instances["cache1"].sentinel_admin()

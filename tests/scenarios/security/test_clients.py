@@ -39,5 +39,5 @@ def test_cache_and_failover_playbooks_use_the_host_client_certificate(all_instan
     assert json.loads((tmp_path / "feed.json").read_text(encoding="utf-8"))["total"]["keys"] == 9
     playbook.run(name="cache_invalidate", options=["-e", "cache_family=message"])
     assert primary.redis().dbsize() == 0
-    playbook.run({"cistern_target": "feed"}, name="redis_failover")
+    playbook.run({"cistern_target": "feed"}, name="redis_switchover")
     assert instances.list_primaries(all_instances) != [primary]

@@ -18,7 +18,12 @@ def resolve(host, configured=None, absent=(), unmanaged=(), **play):
         citus_specs.build_member(name, group == 0, group, "absent" if name in absent else "present", f"{name}.net")
         for name, group in GROUPS.items()
     ]
-    usual = {"citus_ha": True, "citus_password": "application password", "citus_ca_dir": "/nonexistent"}
+    usual = {
+        **citus_specs.NAMES,
+        "citus_ha": True,
+        "citus_password": "application password",
+        "citus_ca_dir": "/nonexistent",
+    }
     hosts = {name: {"citus_address": f"{name}.net", "citus_group": group} for name, group in GROUPS.items()} | ETCD
     groups, registers = {"citus": [*GROUPS], "citus_coordinator": ["c1", "c2"], "citus_etcd": [*ETCD]}, {}
     etcd = [spec.read_etcd_member(local_role.resolve_host_variables("citus", name, ETCD)) for name in ETCD]

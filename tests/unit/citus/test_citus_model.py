@@ -34,7 +34,7 @@ def resolve(host="db1", registers=None, **play):
     """Return a host's variables. `registers` is {host: {name: result}}, in addition to the results of the checks."""
     checks = {"__citus_check": CHECK, "__citus_validated": CHECK}
     results = {name: {**checks, **(registers or {}).get(name, {})} for name in HOSTS}
-    play = {"citus_password": "application password", "citus_ca_dir": "/nonexistent", **play}
+    play = {**citus_specs.NAMES, "citus_password": "application password", "citus_ca_dir": "/nonexistent", **play}
     return local_role.resolve_host_variables(
         "citus", host, {name: {} for name in HOSTS}, {"citus": HOSTS[:3]}, results, **play
     )

@@ -13,7 +13,7 @@ HOSTS = {
     "db1": {"ansible_host": "192.0.2.1"},
     "db2": {
         "ansible_host": "192.0.2.1",
-        "citus_cluster": "worker",
+        "citus_instance": "worker",
         "citus_port": 5433,
         "citus_certificate_names": ["db1", "worker.example.org"],
     },

@@ -101,7 +101,7 @@ def test_suggested_playbooks_tags_and_variables_exist():
     commands = "\n".join(each.remedy for case_name in CASES.names for each in evaluate_case(case_name, "fires")[0])
     assert all((ROOT / f"playbooks/{name}.yml").exists() for name in re.findall(r"cistern\.core\.(\w+)", commands))
     assert all(re.search(rf"tags:.*\b{tag}\b", tasks) for tag in re.findall(r"--tags (\w+)", commands))
-    assert set(re.findall(r" -e (\w+)=", commands)) <= known - {"cistern_confirm", "redis_failover_force"}
+    assert set(re.findall(r" -e (\w+)=", commands)) <= known - {"cistern_confirm"}
 
 
 def test_suggested_fix_commands_quote_names_and_use_the_right_server_address():

@@ -41,7 +41,7 @@ def test_doctor_takes_its_sentinel_connection_options_from_the_sentinel_variable
 
 def test_citus_paths_follow_the_version_and_cluster_name():
     found = describe_probe(
-        "citus", postgresql_version="17", citus_cluster="main", citus_bind=["10.0.0.1"], citus_port=5433
+        "citus", postgresql_version="17", citus_instance="main", citus_bind=["10.0.0.1"], citus_port=5433
     )
     assert found.citus == CitusServer(
         unit="postgresql@17-main.service",

@@ -206,7 +206,7 @@ def test_lists_the_ports_paths_and_units_that_citus_nodes_need():
                     "says": {
                         **variables,
                         "citus_address": "10.0.0.2",
-                        "citus_cluster": "b",
+                        "citus_instance": "b",
                         "citus_data_dir": "/srv/b",
                     },
                 },

@@ -67,7 +67,7 @@ def test_removal_skips_daemon_reload_if_no_unit_file_is_removed():
 
 
 def test_refuses_to_remove_the_primary_unless_its_whole_deployment_is_removed():
-    with raises(Refused, "REDIS_REMOVAL_IS_PRIMARY", "cistern.core.redis_failover", "cistern_target=cache"):
+    with raises(Refused, "REDIS_REMOVAL_IS_PRIMARY", "cistern.core.redis_switchover", "cistern_target=cache"):
         steps({"deployment": DEPLOYMENT}, decision=decision("192.0.2.1 6379"))
 
 

@@ -260,7 +260,7 @@ def test_backup_job_is_rerun_if_its_result_belongs_to_another_request(unit, monk
 
 def test_error_for_missing_backup_setup_names_the_playbook_to_run(tmp_path, unit):
     programs = BackupJobRunner("cistern-redis-backup-redis", str(tmp_path / "none"))
-    with raises(Refused, "BACKUP_NOT_INSTALLED", "/none", "cistern.core.redis_backup"):
+    with raises(Refused, "BACKUP_NOT_INSTALLED", "/none", "cistern.core.redis"):
         programs.run_backup_operation("list", JobResult, LIST)
     assert unit.started == [] and not (tmp_path / "none").exists()
 

@@ -5,10 +5,10 @@ argument_specs:
     description:
       - Runs C(examples/chat) on each host in the group C(app), as the owner of the .env file. The C(app_env) role writes that file, so its
         variables also apply.
-      - C(playbooks/app.yml) applies this role. Provision Redis and Citus first.
+      - C(examples/app.yml) applies this role. Provision Redis and Citus first.
     options:
       app_example:
-        description: Whether the hosts in the group C(app) run the example. If false, C(playbooks/app.yml) changes no host.
+        description: Whether the hosts in the group C(app) run the example. If false, C(examples/app.yml) changes no host.
         type: bool
         default: false
       app_example_port:

@@ -5,6 +5,8 @@ postgresql_version: "17"
 citus_version: "13.4"
 # Patroni promotes the synchronous standby of a group whose primary fails.
 citus_ha: true
+citus_database: chat
+citus_user: chat_app
 citus_password: "{{ vault_citus_password }}"
 citus_client_networks: [198.51.100.0/24]
 citus_tables:

@@ -1,4 +1,6 @@
 ---
+citus_database: chat
+citus_user: chat_app
 # As in production, smaller.
 citus_password: "{{ vault_citus_password }}"
 citus_client_networks: [192.0.2.0/24]

@@ -31,7 +31,7 @@ def main(job: Job) -> JobResult:
                     "BACKUP_REPOSITORY_LOST",
                     f"repository {repository} and its backups have disappeared. Recover the repository",
                     f"To start with an empty repository instead, delete {job.path('facts.json')} on each host of the "
-                    "deployment and run cistern.core.redis_backup",
+                    "deployment and run cistern.core.redis",
                 )
             )
         job.update_state(lambda state: replace(state, repository=repository))
@@ -59,7 +59,7 @@ def _wait_for_repository_creation(job: Job) -> bool:
         raise BackupFailed(
             Finding(
                 "BACKUP_REPOSITORY_NOT_INITIALIZED",
-                f"repository {repository} does not exist; run cistern.core.redis_backup on {first} to create it",
+                f"repository {repository} does not exist; run cistern.core.redis on {first} to create it",
             )
         )
     return False

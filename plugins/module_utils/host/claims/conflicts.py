@@ -115,7 +115,7 @@ def _find_postgres_cluster_port_conflicts(claims: Claims, usage: Usage) -> Itera
                 yield Finding(
                     "HOST_POSTGRESQL_VERSION_MISMATCH",
                     f"{text}; Cistern does not migrate a cluster to PostgreSQL {wanted_versions[0]}",
-                    f"Set postgresql_version to '{version}' to keep using that cluster, or change citus_cluster and "
+                    f"Set postgresql_version to '{version}' to keep using that cluster, or change citus_instance and "
                     f"{claim.variable} to create a separate one",
                     "postgresql_version",
                 )

@@ -152,27 +152,32 @@ def promote_replica(nodes: Nodes, replica: str, primary: str, mode: Mode = "") -
 def fail_over_to_best_replica(deployment: Deployment, passwords: Sequence[str]) -> None:
     """Fail over from the local primary (`deployment.me`) to its most up-to-date replica. Raises Failed."""
     nodes = Nodes(deployment.nodes, passwords)
-    views = nodes.query_all_nodes().reachable
     me = deployment.me or ""
+    promote_replica(nodes, select_replica(nodes.query_all_nodes(), me, nodes.hosts), me)
+
+
+def select_replica(state: ClusterState, primary: str, hosts: Mapping[str, str]) -> str:
+    """Return the endpoint of the most up-to-date replica that can replace a reachable primary. Raises Failed."""
+    views = state.reachable
     replicas = [
         endpoint
         for endpoint, view in views.items()
-        if view.myself.primary_id == views[me].id
+        if view.myself.primary_id == views[primary].id
         and view.link_up
         and not view.syncing
-        and not risks.lacks_keys_of_primary(view, views[me])
-        and not risks.would_exceed_maxmemory_if_promoted(view, views[me])
+        and not risks.lacks_keys_of_primary(view, views[primary])
+        and not risks.would_exceed_maxmemory_if_promoted(view, views[primary])
     ]
     if not replicas:
         raise Failed(
             Finding(
                 "CLUSTER_NO_FAILOVER_CANDIDATE",
-                f"cannot fail over: {nodes.hosts[me]} has no synchronized replica that "
+                f"cannot fail over: {hosts[primary]} has no synchronized replica that "
                 "has its keys and enough maxmemory for them",
                 "Check INFO replication, DBSIZE and maxmemory on its replicas",
             )
         )
-    promote_replica(nodes, max(replicas, key=lambda endpoint: views[endpoint].offset), me)
+    return max(replicas, key=lambda endpoint: views[endpoint].offset)
 
 
 def _read_role(nodes: Nodes, endpoint: str) -> str:

@@ -71,8 +71,8 @@ def refuse_if_lost_primary_awaits_failover(spec: ClusterSpec, now: Topology) -> 
                     f"{host} is no longer available, but still owns {slots} of {spec.name}. Its replica "
                     f"{hosts.get(successor, _format_endpoint(successor))} takes over after cluster-node-timeout; "
                     "rerun the playbook once it has. If the replica does not take over, promote it with "
-                    f"cistern.core.redis_failover -e cistern_target={spec.name} "
-                    f"-e redis_failover_to={hosts.get(successor, '<host>')}, and confirm as that run instructs",
+                    f"cistern.core.redis_switchover -e cistern_target={spec.name} "
+                    f"-e redis_switchover_to={hosts.get(successor, '<host>')}, and confirm as that run instructs",
                 )
             )
 

@@ -55,7 +55,7 @@ def refuse_removal_of_lost_instances(
             remedy = (
                 "Rerun when the Sentinels have promoted a replica. If they do not, run cistern.core.doctor."
                 if deployment.traits.has_sentinels
-                else f"Promote a replica first: run cistern.core.redis_failover -e cistern_target={deployment.name}"
+                else f"Promote a replica first: run cistern.core.redis_switchover -e cistern_target={deployment.name}"
             )
             problem = f"{node.host} is down, but is still the primary of {deployment.name}. Nothing was removed"
             raise Refused(Finding("REDIS_REMOVAL_IS_PRIMARY", problem, remedy))
@@ -72,7 +72,7 @@ def _refuse_primary(deployment: Deployment, state: RemovalState) -> None:
             Finding(
                 "REDIS_REMOVAL_IS_PRIMARY",
                 f"This instance is the primary of {name}",
-                f"Switch over first: run cistern.core.redis_failover -e cistern_target={name}",
+                f"Switch over first: run cistern.core.redis_switchover -e cistern_target={name}",
             )
         )
     if state.slots is None and state.is_running:

@@ -54,8 +54,8 @@ def _find_risk_of_removing_last_copy(spec: RemovalSpec, deployment: Deployment, 
             "REDIS_REMOVAL_PRIMARY_LEAVES",
             f"{spec.host or spec.unit} is a replica of {upstream}, which is being removed too or is not a member of "
             f"{deployment.name}.",
-            "Switch over to a remaining member first: run cistern.core.redis_failover "
-            f"-e cistern_target={deployment.name} -e redis_failover_to=<host>.",
+            "Switch over to a remaining member first: run cistern.core.redis_switchover "
+            f"-e cistern_target={deployment.name} -e redis_switchover_to=<host>.",
             spec.host or deployment.name,
         )
     else:

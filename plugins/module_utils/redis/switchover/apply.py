@@ -53,14 +53,14 @@ def switch_over(spec: SwitchoverSpec, check_mode: bool, begin_changes: Callable[
     if spec.to and spec.to not in endpoints:
         raise Refused(explain_unknown_target(deployment, spec.to))
     servers = Servers(deployment, [spec.password], spec.sentinel_passwords)
-    state, steps = wait_until_ready_and_plan(servers, endpoints.get(spec.to), spec.confirm)
+    state, steps = wait_until_ready_and_plan(servers, endpoints.get(spec.to), spec.confirm, endpoints.get(spec.demote))
     if check_mode or not steps:
         return SwitchoverResult(bool(steps), [str(step) for step in steps], deployment.hosts[state.primary])
     begin_changes()
     applied: list[str] = []
     try:
         primary = apply_steps(servers, steps, state, applied.append)
-        target = endpoints.get(spec.to, primary)
+        target = primary if spec.demote else endpoints.get(spec.to, primary)
         if state.primary not in state.down:
             require_convergence(plan_switchover(deployment, target, servers.query_state_after_pending_failover()))
     except (Failed, Refused, RuntimeError) as error:
@@ -85,13 +85,19 @@ def switch_over_to_replica(
 
 
 def wait_until_ready_and_plan(
-    servers: Servers, target: str | None, confirm: Sequence[str] = ()
+    servers: Servers, target: str | None, confirm: Sequence[str] = (), demote: str | None = None
 ) -> tuple[SwitchoverState, list[SwitchoverStep]]:
-    """Return the deployment's state and the switchover steps, after waiting for a Sentinel to be ready."""
+    """Return the deployment's state and the switchover steps, after waiting for a Sentinel to be ready.
+
+    If the endpoint `demote` is not the primary, the primary stays.
+    """
     for _elapsed in wait.poll(DISCOVERY_TIMEOUT_SECONDS, 0.5):
         state = servers.query_state_after_pending_failover()
+        stays = demote and state.primary in servers.deployment.hosts.keys() - {demote}
         try:
-            return state, plan_and_check_data_safety(servers.deployment, target, state, confirm)
+            return state, plan_and_check_data_safety(
+                servers.deployment, state.primary if stays else target, state, confirm
+            )
         except SentinelsNotReady as error:
             refusal = error
     raise refusal

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 
 from ...host import safety
-from ...host.errors import Failed
+from ...host.errors import Failed, Refused
 from ...host.findings import Finding, format_all
 from ..cluster import failover, gate
 from ..cluster.observe import Nodes
+from ..cluster.state import ClusterState
 from .apply import Incomplete
 from .spec import SwitchoverResult, SwitchoverSpec
 
@@ -22,8 +23,8 @@ FORCED = Finding(
 def switch_over_shard(spec: SwitchoverSpec, check_mode: bool, begin_changes: Callable[[], None]) -> SwitchoverResult:
     """Raises Refused, Failed and connection.ERRORS."""
     nodes = Nodes(spec.deployment.nodes, [spec.password])
-    replica = next(endpoint for endpoint, host in nodes.hosts.items() if host == spec.to)
     state = nodes.query_all_nodes()
+    replica = _select_new_primary(spec, state, nodes.hosts)
     primary = failover.find_primary(state, replica, nodes.hosts)
     steps = failover.plan_takeover(state, replica, primary, nodes.hosts, spec.deployment.name)
     is_forced = bool(safety.refuse_unconfirmed_risks(steps, None, state, spec.confirm))
@@ -38,5 +39,32 @@ def switch_over_shard(spec: SwitchoverSpec, check_mode: bool, begin_changes: Cal
     machines = {endpoint: spec.machines.get(host, host) for endpoint, host in nodes.hosts.items()}
     notes = failover.warn_if_primaries_share_machine(state, machines, replica, primary) if primary else []
     return SwitchoverResult(
-        bool(steps), [str(step) for step in steps], spec.to, format_all([*notes, FORCED] if is_forced else notes)
+        bool(steps),
+        [str(step) for step in steps],
+        nodes.hosts[replica],
+        format_all([*notes, FORCED] if is_forced else notes),
     )
+
+
+def _select_new_primary(spec: SwitchoverSpec, state: ClusterState, hosts: Mapping[str, str]) -> str:
+    """Return the endpoint that must be a primary afterwards. It may already be one. Raises Refused and Failed."""
+    endpoints = {host: endpoint for endpoint, host in hosts.items()}
+    if not spec.demote:
+        return endpoints[spec.to]
+    old = state.nodes[endpoints[spec.demote]]
+    by_id = {view.id: endpoint for endpoint, view in state.reachable.items()}
+    if not old.reachable or old.myself.primary_id not in {"", None, *by_id}:
+        problem = f"the primary of the shard of {spec.demote} is unknown or unreachable"
+        remedy = f"Rerun with -e cistern_target={spec.deployment.name} -e redis_switchover_to=<replica>"
+        raise Refused(Finding("CLUSTER_NODE_UNREACHABLE", problem, remedy))
+    if old.myself.primary_id:
+        return by_id[old.myself.primary_id]
+    if not spec.to:
+        return failover.select_replica(state, endpoints[spec.demote], hosts)
+    new = state.nodes[endpoints[spec.to]]
+    if new.reachable and new.myself.primary_id != old.id:
+        problem = f"{spec.to} is not a replica of {spec.demote}"
+        raise Refused(
+            Finding("SWITCHOVER_UNKNOWN_TARGET", problem, "Omit redis_switchover_to to promote its best replica")
+        )
+    return endpoints[spec.to]

@@ -19,12 +19,14 @@ REPLICAS, LAG, PING = "min-replicas-to-write", "min-replicas-max-lag", "repl-pin
 
 @dataclass(frozen=True)
 class SwitchoverSpec:
-    """The options of the redis_failover module."""
+    """The options of the redis_switchover module."""
 
     deployment: Annotated[Deployment, OPAQUE]
     password: Secret
     # The host to promote, or "" for the best replica.
     to: str = ""
+    # The host that must stop being a primary, or "" for the current primary. Nothing changes if it is a replica.
+    demote: str = ""
     confirm: list[str] = field(default_factory=list)
     sentinel_passwords: list[Secret] = field(default_factory=list)
     # The machine of each cluster node, by host.

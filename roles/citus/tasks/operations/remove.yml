@@ -48,7 +48,7 @@
             systemctl daemon-reload
           - sh
           - "{{ postgresql_version }}"
-          - "{{ citus_cluster }}"
+          - "{{ citus_instance }}"
           - "{{ citus_data_dir }}"
         chdir: /
         removes: "{{ citus_data_dir }}"

@@ -20,7 +20,7 @@
     cluster: "{{ __redis_server.cluster }}"
     confirm: "{{ cistern_confirm | default([]) }}"
     password: "{{ redis_password }}"
-    balance: "{{ redis_rebalance_by | default('slots') }}"
+    balance: "{{ redis_rebalance_strategy | default('slots') }}"
     stop: "{{ redis_rebalance_stop | default(false) }}"
   register: __redis_rebalanced
   when:

@@ -36,7 +36,7 @@ __redis_backup: "{{ lookup('cistern.core.spec', 'redis.backup') }}"
 __redis_backup_units: "{{ lookup('cistern.core.spec', 'redis.backup_units') }}"
 # The options of redis_restore, and the conditions of operations/restore.yml
 __redis_restore: "{{ lookup('cistern.core.spec', 'redis.restore') }}"
-# The host that runs redis_failover, and its passwords
+# The host that runs redis_switchover, and its passwords
 __redis_switchover: "{{ lookup('cistern.core.spec', 'redis.switchover') }}"
 # The options of redis_promote
 __redis_promotion: "{{ lookup('cistern.core.spec', 'redis.promotion') }}"

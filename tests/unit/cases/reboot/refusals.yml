@@ -20,7 +20,7 @@ no_replica_may_be_promoted:
 plain_replication_is_not_switched_over:
   machines: {a: {}, b: {}}
   groups: [{members: [a, b], has_discovery: false}]
-  errors: [[REBOOT_STOPS_PRIMARY, cistern.core.redis_failover, cistern_confirm=a]]
+  errors: [[REBOOT_STOPS_PRIMARY, cistern.core.redis_switchover, cistern_confirm=a]]
 
 only_replica_is_needed_for_writes_before_and_after_the_switchover:
   machines: {a: {}, b: {}}

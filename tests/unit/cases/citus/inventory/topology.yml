@@ -15,7 +15,7 @@ detects_duplicate_hostname_despite_case_and_trailing_dot:
 non_numeric_coordinator_port_causes_no_port_conflict:
   hosts:
     c: {machine: m, says: {citus_port: many}}
-    w: {machine: m, says: {citus_port: 1, citus_cluster: w}}
+    w: {machine: m, says: {citus_port: 1, citus_instance: w}}
   errors:
     - [VAR_WRONG_TYPE, citus_port, many, '[c]']
   warnings:
@@ -24,7 +24,7 @@ non_numeric_coordinator_port_causes_no_port_conflict:
 non_numeric_worker_port_causes_no_port_conflict:
   hosts:
     c: {machine: m, says: {citus_port: 1}}
-    w: {machine: m, says: {citus_port: many, citus_cluster: w}}
+    w: {machine: m, says: {citus_port: many, citus_instance: w}}
   errors:
     - [VAR_WRONG_TYPE, citus_port, many, '[w]']
   warnings:
@@ -40,7 +40,7 @@ rejects_data_directory_shared_by_two_nodes:
     c: {machine: 10.0.0.1, says: {citus_address: 10.0.0.1}}
     w:
       machine: 10.0.0.1
-      says: {citus_address: 10.0.0.2, citus_port: 5433, citus_cluster: two, citus_data_dir: /var/lib/postgresql/17/x/../citus/}
+      says: {citus_address: 10.0.0.2, citus_port: 5433, citus_instance: two, citus_data_dir: /var/lib/postgresql/17/x/../citus/}
   errors:
     - [CITUS_DATA_DIR_DUPLICATE, citus_data_dir]
   warnings:
@@ -59,7 +59,7 @@ rejects_duplicate_cluster_name_on_one_machine:
     c: {machine: m, says: {citus_data_dir: /srv/c}}
     w: {machine: m, says: {citus_port: 5433, citus_data_dir: /srv/w}}
   errors:
-    - [CITUS_CLUSTER_NAME_DUPLICATE, citus_cluster]
+    - [CITUS_INSTANCE_DUPLICATE, citus_instance]
   warnings:
     - CITUS_NODES_SHARE_MACHINE
 
@@ -77,7 +77,7 @@ rejects_same_port_on_two_addresses_of_one_machine:
   # Both nodes would use the same Unix socket.
   hosts:
     c: {machine: 10.0.0.1, says: {citus_data_dir: /data}}
-    w: {machine: 10.0.0.1, says: {citus_address: 10.0.0.2, citus_cluster: second, citus_data_dir: /data}}
+    w: {machine: 10.0.0.1, says: {citus_address: 10.0.0.2, citus_instance: second, citus_data_dir: /data}}
   errors:
     - [CITUS_PORT_DUPLICATE, citus_port, 5432]
     - [CITUS_DATA_DIR_DUPLICATE, citus_data_dir]
@@ -94,7 +94,7 @@ rejects_two_hosts_describing_same_node:
   hosts: {c: {machine: 10.0.0.1}, w: {machine: 10.0.0.1, says: {citus_port: '5432'}}}
   errors:
     - [CITUS_ENDPOINT_DUPLICATE, citus_port, 10.0.0.1, 5432]
-    - [CITUS_CLUSTER_NAME_DUPLICATE, citus_cluster]
+    - [CITUS_INSTANCE_DUPLICATE, citus_instance]
   warnings:
     - CITUS_NODES_SHARE_MACHINE
 
@@ -116,6 +116,6 @@ warns_of_two_nodes_on_one_machine:
   hosts:
     c: {machine: 10.0.0.1}
     w1: {machine: 10.0.0.2}
-    w2: {machine: 10.0.0.2, says: {citus_port: 5433, citus_cluster: second}}
+    w2: {machine: 10.0.0.2, says: {citus_port: 5433, citus_instance: second}}
   warnings:
     - [CITUS_NODES_SHARE_MACHINE, '[w1, w2]']

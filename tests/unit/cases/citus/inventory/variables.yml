@@ -40,9 +40,9 @@ mismatch_error_names_only_the_node_that_differs:
 
 rejects_hyphen_in_cluster_name:
   # The unit is postgresql@17-NAME, and pg_lsclusters splits the name at the hyphen.
-  hosts: {c: {says: {citus_cluster: my-cluster}}}
+  hosts: {c: {says: {citus_instance: my-cluster}}}
   errors:
-    - [VAR_INVALID_FORMAT, citus_cluster, my-cluster, '[c]']
+    - [VAR_INVALID_FORMAT, citus_instance, my-cluster, '[c]']
 
 rejects_invalid_choices:
   common: {citus_restart_policy: never, postgresql_package_source: apt, citus_node_state: gone}
@@ -88,7 +88,7 @@ rejects_invalid_tables:
 rejects_malformed_variables:
   hosts:
     c:
-      says: {postgresql_version: '17.1', citus_version: '13', citus_cluster: main, citus_database: my-db, citus_user: 1st,
+      says: {postgresql_version: '17.1', citus_version: '13', citus_instance: main, citus_database: my-db, citus_user: 1st,
              citus_address: 10.0.0.1/24, citus_data_dir: data}
   errors:
     - [VAR_INVALID_FORMAT, postgresql_version, '17.1', '[c]']
@@ -97,7 +97,7 @@ rejects_malformed_variables:
     - [VAR_INVALID_FORMAT, citus_user, 1st, '[c]']
     - [VAR_INVALID_FORMAT, citus_address, 10.0.0.1/24, '[c]']
     - [VAR_INVALID_FORMAT, citus_data_dir, data, '[c]']
-    - [CITUS_NAME_RESERVED, citus_cluster, '[c]']
+    - [CITUS_NAME_RESERVED, citus_instance, '[c]']
 
 rejects_numbers_below_minimum_and_empty_bind:
   hosts:

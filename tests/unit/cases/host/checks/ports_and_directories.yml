@@ -13,7 +13,7 @@ accepts_port_and_directory_of_managed_instance:
         listeners: [{process: {unit: redis-server.service}}]
         servers: [{unit: redis-server.service, directory: /var/lib/redis}]
 
-accepts_port_of_managed_citus_cluster:
+accepts_port_of_managed_citus_instance:
   citus:
     a:
       says: {citus_address: 10.0.0.1, postgresql_version: '15'}
@@ -79,7 +79,7 @@ rejects_citus_cluster_of_other_major_version:
   citus:
     a: {says: {citus_address: 10.0.0.1, postgresql_version: '16'}, found: {clusters: [{name: 15/citus, directory: /srv}]}}
   errors:
-    - [HOST_POSTGRESQL_VERSION_MISMATCH, postgresql_version, 5432, a, 15/citus, /srv, 16, 15, citus_cluster, citus_port]
+    - [HOST_POSTGRESQL_VERSION_MISMATCH, postgresql_version, 5432, a, 15/citus, /srv, 16, 15, citus_instance, citus_port]
 
 rejects_citus_port_of_cluster_enabled_at_boot:
   citus:

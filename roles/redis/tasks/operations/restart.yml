@@ -17,7 +17,7 @@
     __redis_lock_targets: ["{{ cistern_target }}"]
 
 - name: Restart the instances of the deployment
-  ansible.builtin.import_tasks: ../restart.yml
+  ansible.builtin.import_tasks: ../rolling_restart.yml
   vars:
     __redis_forces_restart: true
   tags: [redis, redis_restart]

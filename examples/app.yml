@@ -1,14 +1,14 @@
 ---
 # Deploys the example chat application to the group `app`, one host at a time.
 #
-#   ansible-playbook -i inventories/<environment> playbooks/app.yml
+#   ansible-playbook -i inventories/<environment> examples/app.yml
 #
 # Requires `app_example: true`. Run site.yml first.
 # The role is in examples/, so this playbook needs a Cistern checkout. Page: docs/applications/example.md.
 # Tags: app.
 
 - name: Check the inventory groups
-  ansible.builtin.import_playbook: preflight.yml
+  ansible.builtin.import_playbook: ../playbooks/plays/preflight.yml
   vars: {__cistern_groups: [redis, citus]}
 
 - name: Check that the inventory has application hosts
@@ -31,9 +31,9 @@
   any_errors_fatal: true
   tags: [app]
   tasks:
-    - name: Validate the example application's variables  # noqa: role-name[path] - the role is not in the collection
+    - name: Validate the example application's variables
       ansible.builtin.import_role:
-        name: ../examples/roles/app_example
+        name: app_example
         tasks_from: validate
         rolespec_validate: false
       when: app_example | default(false) | bool
@@ -52,7 +52,7 @@
       ansible.builtin.meta: end_host
       when: not app_example | default(false) | bool
 
-    - name: Apply the example application role  # noqa: role-name[path] - the role is not in the collection
+    - name: Apply the example application role
       ansible.builtin.import_role:
-        name: ../examples/roles/app_example
+        name: app_example
         rolespec_validate: false

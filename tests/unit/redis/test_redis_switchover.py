@@ -9,7 +9,7 @@ import re
 from unittest import mock
 
 import pytest
-from ansible_collections.cistern.core.plugins.action.redis_failover import ActionModule
+from ansible_collections.cistern.core.plugins.action.redis_switchover import ActionModule
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed, Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover import apply, run, steps
@@ -144,10 +144,12 @@ def test_switchover_reports_how_long_writes_were_paused():
     [
         ("cache", "", []),
         ("cache", "redis2", []),
+        ("redis1", "", []),
+        ("redis1", "redis1", [["SWITCHOVER_UNKNOWN_TARGET", "redis_switchover_to", "redis2, redis3"]]),
         ("", "", [["VAR_MISSING", "cistern_target"]]),
         ("cash", "", [["REDIS_TARGET_UNKNOWN", "cistern_target", "cash"]]),
         ("single", "", [["REDIS_TARGET_UNKNOWN", "cistern_target", "single"]]),
-        ("cache", "redis9", [["SWITCHOVER_UNKNOWN_TARGET", "redis_failover_to", "redis9", "redis1, redis2, redis3"]]),
+        ("cache", "redis9", [["SWITCHOVER_UNKNOWN_TARGET", "redis_switchover_to", "redis9", "redis1, redis2, redis3"]]),
     ],
 )
 def test_rejects_invalid_switchover_request_before_contacting_hosts(name, to, errors):

@@ -12,7 +12,7 @@ from ..module_utils.redis.switchover.shard import switch_over_shard
 from ..module_utils.redis.switchover.spec import SwitchoverSpec
 
 DOCUMENTATION = r"""
-module: redis_failover
+module: redis_switchover
 short_description: Switch a Redis deployment over to another primary without losing writes
 description:
   - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
@@ -36,6 +36,7 @@ options:
     required: true
   machines: {description: "The machine of each cluster node, by host.", type: dict, default: {}}
   to: {description: The inventory host to promote. Empty selects the best replica., type: str, default: ''}
+  demote: {description: The inventory host that must stop being a primary. Empty selects any., type: str, default: ''}
   password: {description: Password of the instances., type: str, required: true}
   sentinel_passwords:
     description: Passwords to try on the Sentinels, first for C(cistern-admin) and then for C(default).
@@ -45,7 +46,7 @@ options:
 """
 EXAMPLES = r"""
 - name: Make redis2 primary
-  cistern.core.redis_failover:
+  cistern.core.redis_switchover:
     deployment: "{{ __redis_check.deployments.cache }}"
     to: redis2
     password: "{{ redis_password }}"

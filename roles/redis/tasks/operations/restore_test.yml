@@ -11,7 +11,7 @@
     that: __redis_errors == []
     fail_msg: "{{ __redis_errors | join('; ') }}. No host was touched."
     quiet: true
-  vars: {__redis_errors: "{{ lookup('cistern.core.spec', 'redis.drill_errors') }}"}
+  vars: {__redis_errors: "{{ lookup('cistern.core.spec', 'redis.restore_test_errors') }}"}
   run_once: true
   tags: [always]
 

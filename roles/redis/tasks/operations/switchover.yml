@@ -1,9 +1,9 @@
 ---
-# The tasks of cistern.core.redis_failover. One host performs the switchover. An invalid request fails before any change.
+# The tasks of cistern.core.redis_switchover. One host performs the switchover. An invalid request fails before any change.
 
 - name: Validate the variables
   ansible.builtin.import_tasks: ../validate.yml
-  vars: {__cistern_operation: redis_failover}
+  vars: {__cistern_operation: redis_switchover}
 
 - name: Skip unreachable hosts
   ansible.builtin.import_tasks: reach.yml
@@ -14,10 +14,10 @@
     __redis_lock_targets: ["{{ cistern_target | default('') }}"]
 
 - name: Switch over to a replica
-  cistern.core.redis_failover:
+  cistern.core.redis_switchover:
     deployments: "{{ __redis_check.deployments }}"
     deployment: "{{ cistern_target | default('') }}"
-    to: "{{ redis_failover_to | default('') }}"
+    to: "{{ redis_switchover_to | default('') }}"
     confirm: "{{ cistern_confirm | default([]) }}"
     password: "{{ __redis_switchover.password }}"
     sentinel_passwords: "{{ __redis_switchover.sentinel_passwords }}"
@@ -29,6 +29,4 @@
   ansible.builtin.import_tasks: health.yml
   vars:
     __redis_has_changes: "{{ __redis_switched is changed }}"
-    __redis_verifies: >-
-      {{ inventory_hostname in __redis_check.instances and redis_deployment == cistern_target
-         and (inventory_hostname == redis_failover_to if redis_failover_to | default('') else lookup('cistern.core.spec', 'redis.server').is_leader) }}
+    __redis_verifies: "{{ inventory_hostname == __redis_switchover.host }}"
