@@ -15,8 +15,8 @@ NODE = "citus-node"
 class Authority:
     """A certificate authority, either loaded from a directory or newly generated."""
 
-    def __init__(self, key, certificate):
-        self.key, self.certificate = key, certificate
+    def __init__(self, key, certificate, parent=None):
+        self.key, self.certificate, self.parent = key, certificate, parent
 
     @classmethod
     def from_directory(cls, directory, passphrase):
@@ -35,6 +35,15 @@ class Authority:
         """Return a new CA that no host trusts. By default it has the same name as the Citus role's CA."""
         key, name = ec.generate_private_key(ec.SECP256R1()), _make_name(called)
         return cls(key, _make_builder(name, name, key.public_key(), -HOUR, HOUR, True).sign(key, hashes.SHA256()))
+
+    def create_intermediate(self, called):
+        key = ec.generate_private_key(ec.SECP256R1())
+        builder = _make_builder(_make_name(called), self.certificate.subject, key.public_key(), -HOUR, HOUR, True)
+        return Authority(key, builder.sign(self.key, hashes.SHA256()), self)
+
+    def chain(self):
+        """Return this CA's certificate and those of its issuers, as in ca.crt."""
+        return self.pem() + (self.parent.chain() if self.parent else "")
 
     def pem(self):
         return self.certificate.public_bytes(serialization.Encoding.PEM).decode("ascii")

@@ -39,7 +39,7 @@ def _plan_start_or_restart(spec: EtcdSpec, state: EtcdState, differing: Collecti
         yield Start("prepare")
     elif state.unit.replaced:
         yield Restart("restart", f"{state.unit.replaced} was replaced by an upgrade")
-    elif changed := [*filter(is_outdated, (UNIT_FILE, spec.tls.ca))]:
+    elif changed := [*filter(is_outdated, (UNIT_FILE, spec.tls.peer_ca))]:
         yield Restart("restart", f"{' and '.join(changed)} changed")
 
 

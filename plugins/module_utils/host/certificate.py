@@ -59,6 +59,19 @@ class Certificate(Pair):
     issued: bool = False
     # The client certificate that the machine's services use for mTLS.
     client: Pair | None = None
+    # Path and PEM text of the CAs that may issue the certificates of clients and peers. Empty if all in `ca` may.
+    client_ca: str = ""
+    client_ca_content: str = ""
+
+    @property
+    def peer_ca(self) -> str:
+        """The path of the CA file with which the server verifies its clients and peers."""
+        return self.client_ca or self.ca
+
+    @property
+    def bundles(self) -> dict[str, str]:
+        """The CA files, as {path: content}."""
+        return {self.ca: self.ca_content, **({self.client_ca: self.client_ca_content} if self.client_ca else {})}
 
 
 @dataclass(frozen=True)
@@ -73,7 +86,7 @@ def observe_certificate(tls: Certificate | None) -> CertificateState:
     """Check the certificates and the CA bundle on disk, without connecting to the server."""
     if not tls:
         return CertificateState()
-    is_current = _read_text_or_none(tls.ca) == tls.ca_content
+    is_current = all(_read_text_or_none(path) == content for path, content in tls.bundles.items())
     return CertificateState(is_current, find_renewal_reason(tls), find_client_certificate_renewal_reason(tls))
 
 
@@ -244,7 +257,7 @@ def have_tls_files_changed_since(tls: Certificate | None, since: float) -> bool:
 
     This happens if a run was killed before the reload, or if two instances share a CA bundle.
     """
-    return tls is not None and files.is_any_modified_after([tls.ca, tls.certificate, tls.key], since)
+    return tls is not None and files.is_any_modified_after([*tls.bundles, tls.certificate, tls.key], since)
 
 
 def _read_text_or_none(path: str) -> str | None:

@@ -17,6 +17,7 @@ from ...module_utils.host.packages import Package
 from ..ansible_compat import Variables
 from ..common import certificates
 from ..common.check import find_hosts_that_skipped_role, list_excluded_hosts, require_removal_confirmation, require_tags
+from ..common.client_cas import check_redis_and_citus_use_separate_cas
 from ..common.hostvars import HostVariables
 from ..common.results import Register
 from ..common.validation import merge_by_host, name_hosts
@@ -95,6 +96,7 @@ def _validate_inventory(cluster: Cluster, variables: HostVariables, request: Req
     if request.operation == "citus_remove" and cluster.nodes and request.target == cluster.database:
         yield from require_removal_confirmation(variables, cluster.database, "citus_remove_data")
     yield from proxies.validate_proxies(variables.inventory, cluster)
+    yield from check_redis_and_citus_use_separate_cas(variables.inventory, bool(request.operation))
     yield from etcd.validate_members(cluster.etcd_members, variables.inventory)
 
 

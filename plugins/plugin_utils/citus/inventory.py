@@ -12,7 +12,7 @@ from collections.abc import Iterator, Sequence
 from ...module_utils.citus.tables.spec import validate_tables
 from ...module_utils.host.endpoint import convert_to_connect_address, is_loopback, normalize_host_name
 from ...module_utils.host.findings import Finding
-from ..common import certificates, external_certificates, validation
+from ..common import certificates, client_cas, external_certificates, validation
 from ..common.hostvars import DEFAULTS, Machine
 from ..common.paths import normalize_path
 from . import backup, catalog, high_availability, patroni_config, pgbouncer_config, proxies, settings, variables
@@ -210,6 +210,7 @@ def _find_warnings(nodes: Sequence[Node]) -> Iterator[tuple[Finding, list[str]]]
     warnings: list[Finding] = []
     for directory in dict.fromkeys(node.authority.dir for node in nodes):
         warnings += certificates.find_ca_warnings(directory, "citus_ca_dir", nodes[0].authority.certificate)
+        warnings += client_cas.find_parent_cas(nodes[0].authority, "citus_ca_dir")
         warnings += external_certificates.find_unused_certificates(directory, [node.host for node in nodes], "citus")
     if not any(node.client_networks for node in nodes):
         problem = "is empty, so no application can connect over the network"

@@ -153,7 +153,7 @@ def read_signing_ca(directory: str, certificate: str = "") -> str:
 
 def read_trusted_cas(directory: str) -> str:
     """Return the PEM certificates in the CA directory's trusted/ subdirectory as one string, in file name order."""
-    return "".join(map(read_text_file, _list_trusted_ca_files(directory)))
+    return "".join(map(read_text_file, list_trusted_ca_files(directory)))
 
 
 def find_ca_errors(
@@ -182,7 +182,7 @@ def find_ca_errors(
             f"Rename it to {path.stem}.crt",
             subject=variable,
         )
-    existing = [path for path in [own, *_list_trusted_ca_files(directory)] if path.exists()]
+    existing = [path for path in [own, *list_trusted_ca_files(directory)] if path.exists()]
     corrupt = [path for path in existing if not is_valid_pem_file(path)]
     for path in corrupt:
         yield Finding(
@@ -203,10 +203,7 @@ def find_ca_errors(
         if error := _check_ca_variables(variable.removesuffix("_dir"), certificate, key, passphrase, own, files):
             yield error
     elif own not in corrupt and own.exists():
-        error = _check_ca_can_sign(
-            read_text_file(own), "".join(read_text_file(path) for path in existing if path not in corrupt)
-        )
-        if error:
+        if error := _check_ca_can_sign(read_text_file(own)):
             yield _prefix(f"{variable}: {own}", error)
         name = variable.replace("_dir", "_passphrase")
         if key_file.exists() and (error := _check_key_file(own, key_file, str(passphrase), name)):
@@ -246,9 +243,7 @@ def _check_ca_variables(
             "Otherwise remove that file or unset this variable",
             subject=name,
         )
-    # Hosts receive the variable instead of ca.crt, so ca.crt cannot complete the chain.
-    trusted = [certificate, *(text for path, text in files.items() if path != own)]
-    if error := _check_ca_can_sign(certificate, "\n".join(trusted)):
+    if error := _check_ca_can_sign(certificate):
         return error.about(name)
     return _check_ca_key_variable(prefix, first, key, passphrase) if key else None
 
@@ -398,8 +393,22 @@ def _is_pem(text: str) -> bool:
     return True
 
 
-def _list_trusted_ca_files(directory: str) -> list[pathlib.Path]:
+def list_trusted_ca_files(directory: str) -> list[pathlib.Path]:
     return sorted(pathlib.Path(directory).glob("trusted/*.crt"))
+
+
+def list_issued_certificate_files(directory: str) -> list[pathlib.Path]:
+    return sorted(pathlib.Path(directory).glob("issued/*.crt"))
+
+
+def is_issued_by(one: x509.Certificate, authority: x509.Certificate) -> bool:
+    from cryptography.exceptions import InvalidSignature
+
+    try:
+        one.verify_directly_issued_by(authority)
+    except (ValueError, TypeError, InvalidSignature):
+        return False
+    return True
 
 
 def _decode_ca_certificates(text: str) -> list[_DecodedCA]:
@@ -428,10 +437,11 @@ def _decode_signing_ca(text: str) -> _DecodedCA | None:
     return next(iter(_decode_ca_certificates(first + end)), None)
 
 
-def _check_ca_can_sign(own: str, trusted: str) -> Finding | None:
+def _check_ca_can_sign(own: str) -> Finding | None:
     """Return why clients would reject certificates signed by this CA.
 
-    `own` is the CA certificate and `trusted` contains its chain, both as PEM.
+    `own` is the CA certificate and its chain, as PEM. A root in trusted/ does not complete the chain, because the
+    servers would accept all of its certificates from clients.
     """
     authority = _decode_signing_ca(own)
     if not authority:
@@ -448,7 +458,7 @@ def _check_ca_can_sign(own: str, trusted: str) -> Finding | None:
             "TLS_CA_NOT_YET_VALID", f"is not valid before {_format_date(not_before)}", "Use a CA that is valid now"
         )
     # Clients follow the chain up to a self-signed root.
-    by_subject = {each.subject: each for each in _decode_ca_certificates(trusted)}
+    by_subject = {each.subject: each for each in _decode_ca_certificates(own)}
     while authority.issuer != authority.subject:
         name = authority.issuer
         authority = by_subject.pop(name, None)

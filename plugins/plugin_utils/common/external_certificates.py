@@ -14,7 +14,7 @@ from collections.abc import Collection, Iterator, Sequence
 from typing import TYPE_CHECKING
 
 from ...module_utils.host.findings import Finding, Severity
-from . import certificates
+from . import certificates, client_cas
 
 if TYPE_CHECKING:
     from cryptography import x509
@@ -77,9 +77,7 @@ def find_certificate_errors(
         )
         return
     source = f"{role}_ca_certificate" if ca.certificate else pathlib.Path(directory, "ca.crt")
-    for error in _check_certificate(
-        certificates.read_signing_ca(directory, ca.certificate), source, paths, address, role, is_shown
-    ):
+    for error in _check_certificate(ca, source, paths, address, role, is_shown):
         yield dataclasses.replace(error, problem=f"{paths[0]} {error.problem}", subject=f"{role}_ca_dir")
 
 
@@ -88,7 +86,7 @@ def find_unused_certificates(directory: str, hosts: Collection[str], role: str) 
 
     There is no warning if all `hosts` already have a certificate.
     """
-    names = {path.stem for path in pathlib.Path(directory, DIRECTORY).glob("*.crt")}
+    names = {path.stem for path in certificates.list_issued_certificate_files(directory)}
     unmatched, without = sorted(names - {*hosts}), [host for host in hosts if host not in names]
     if unmatched and without:
         yield (
@@ -108,13 +106,14 @@ def _build_host_file_path(directory: str, host: str, kind: str) -> pathlib.Path:
 
 
 def _check_certificate(
-    authorities: str, source: object, pair: Sequence[pathlib.Path], address: str, role: str, is_shown: bool
+    ca: certificates.Authority, source: object, pair: Sequence[pathlib.Path], address: str, role: str, is_shown: bool
 ) -> Iterator[Finding]:
     # The import takes 30 ms, so do it only if there are external certificates.
     from cryptography import x509
     from cryptography.hazmat.primitives import serialization
 
     path, key_path = pair
+    authorities = certificates.read_signing_ca(ca.dir, ca.certificate)
     if not authorities:
         yield Finding("TLS_CA_MISSING", "has no CA certificate", f"Put the certificate of its CA in {source}")
         return
@@ -152,14 +151,7 @@ def _check_certificate(
         yield Finding("TLS_CERT_NOT_YET_VALID", f"is not valid before {start:%Y-%m-%d}", "Use a valid one")
     if end < datetime.datetime.now(datetime.timezone.utc):
         yield Finding("TLS_CERT_EXPIRED", f"expired on {end:%Y-%m-%d}", "Renew it")
-    if not _is_trusted_chain([leaf, *intermediates], trusted):
-        yield (
-            Finding(
-                "TLS_CERT_UNTRUSTED",
-                f"does not chain to {source}",
-                "Append the intermediate certificates, or provide the correct CA",
-            )
-        )
+    yield from _check_chain([leaf, *intermediates], trusted, ca, source)
     if not _is_certificate_valid_for_address(leaf, address):
         yield (
             Finding(
@@ -186,6 +178,22 @@ def _check_certificate(
         )
 
 
+def _check_chain(
+    chain: list[x509.Certificate], trusted: list[x509.Certificate], ca: certificates.Authority, source: object
+) -> Iterator[Finding]:
+    from cryptography import x509
+
+    if not _is_trusted_chain(chain, trusted):
+        remedy = "Append the intermediate certificates, or provide the correct CA"
+        yield Finding("TLS_CERT_UNTRUSTED", f"does not chain to {source}", remedy)
+    elif not _is_trusted_chain(chain, [*map(x509.load_der_x509_certificate, client_cas.list_client_cas(ca))]):
+        yield Finding(
+            "TLS_CERT_UNTRUSTED",
+            f"does not chain to the first certificate in {source}, so the other servers would reject it",
+            f"Put its CA first. If the hosts have different CAs, copy the others to {ca.dir}/trusted, one in each file",
+        )
+
+
 def _get_validity(certificate: x509.Certificate) -> tuple[datetime.datetime, datetime.datetime]:
     if hasattr(certificate, "not_valid_before_utc"):
         return certificate.not_valid_before_utc, certificate.not_valid_after_utc
@@ -197,21 +205,11 @@ def _get_validity(certificate: x509.Certificate) -> tuple[datetime.datetime, dat
 def _is_trusted_chain(chain: list[x509.Certificate], trusted: list[x509.Certificate]) -> bool:
     """Whether the first certificate in `chain` is signed by a trusted CA, directly or through the rest of `chain`."""
     for number, one in enumerate(chain):
-        if any(_is_issued_by(one, authority) for authority in trusted):
+        if any(certificates.is_issued_by(one, authority) for authority in trusted):
             return True
-        if not any(_is_issued_by(one, issuer) for issuer in chain[number + 1 : number + 2]):
+        if not any(certificates.is_issued_by(one, issuer) for issuer in chain[number + 1 : number + 2]):
             return False
     return False
-
-
-def _is_issued_by(one: x509.Certificate, authority: x509.Certificate) -> bool:
-    from cryptography.exceptions import InvalidSignature
-
-    try:
-        one.verify_directly_issued_by(authority)
-    except (ValueError, TypeError, InvalidSignature):
-        return False
-    return True
 
 
 def _is_certificate_valid_for_address(own: x509.Certificate, address: str) -> bool:

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from ...module_utils.host.certificate import Certificate
 from ..citus import inventory, spec
 from ..citus.spec import Node
-from ..common import certificates, external_certificates
+from ..common import certificates, client_cas, external_certificates
 from . import signing
 from .citus_cluster import ClusterModel
 from .signing import NamedAuthority, SigningRequest, deduplicate_names, read_signed_certificate
@@ -34,9 +34,12 @@ def name_authority(node: Node) -> NamedAuthority:
     return signing.name_authority(node.authority, "CA of the Citus nodes")
 
 
-def describe_certificate(node: Node, directory: str, name: str, names: list[str]) -> Certificate:
+def describe_certificate(
+    node: Node, directory: str, name: str, names: list[str], is_for_openssl: bool = True
+) -> Certificate:
     """Return the files `name`.crt and `name`.key in a directory on the host, with the CA settings of `node`."""
     authority = certificates.read_signing_ca(node.authority.dir, node.authority.certificate)
+    client_ca = client_cas.format_client_cas(node.authority, is_for_openssl)
     return Certificate(
         ca=f"{directory}/ca.crt",
         certificate=f"{directory}/{name}.crt",
@@ -46,6 +49,8 @@ def describe_certificate(node: Node, directory: str, name: str, names: list[str]
         names=names,
         rotate=node.rotate_certificates == node.database,
         days_left=spec.RENEWAL_DAYS,
+        client_ca=client_ca and f"{directory}/{client_cas.FILE}",
+        client_ca_content=client_ca,
     )
 
 

@@ -117,7 +117,7 @@ class ServerModel(ClusterModel):
             name if name == spec.COMMON_NAME else '"' + name.replace('"', '""') + '"' for name in self.common_names
         ]
         return [
-            build_file_spec(spec.CA_FILE, content=self.tls.ca_content),
+            *(build_file_spec(path, content=content) for path, content in self.tls.bundles.items()),
             self.start_file,
             self.describe_hba_file(),
             self._describe_config_file(
@@ -189,6 +189,7 @@ class ServerModel(ClusterModel):
             "bin_dir": node.bin_dir,
             "socket_dir": spec.SOCKET_DIR,
             "tls": Certificate(self.tls.certificate, self.tls.key, self.tls.ca),
+            "client_ca": self.tls.peer_ca,
             "etcd_endpoints": patroni.etcd_endpoints or [member.client_endpoint for member in self.check.etcd_members],
             "endpoint": str(Endpoint(node.address, node.port)),
             "api_endpoint": str(Endpoint(node.address, patroni.port)),

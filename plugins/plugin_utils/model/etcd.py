@@ -69,7 +69,9 @@ class EtcdModel(Model):
 
     @cached_property
     def tls(self) -> Certificate:
-        return citus_certificates.describe_certificate(self.first_node, TLS_DIR, "member", [self.own.address])
+        return citus_certificates.describe_certificate(
+            self.first_node, TLS_DIR, "member", [self.own.address], is_for_openssl=False
+        )
 
     def describe_member(self) -> EtcdSpec:
         """Return the member's settings that follow from the inventory alone, without inspecting the host."""
@@ -82,6 +84,7 @@ class EtcdModel(Model):
             "member": own.peer,
             "listen": f"[{bind}]" if ":" in bind else bind,
             "tls": Certificate(tls.certificate, tls.key, tls.ca),
+            "client_ca": tls.peer_ca,
             "common_name": COMMON_NAME,
             "data_dir": DATA_DIR,
             "first_start_file": FIRST_START_FILE,
@@ -92,7 +95,7 @@ class EtcdModel(Model):
             bind=bind,
             ports=[own.client_port, own.peer_port, *filter(None, [metrics_port])],
             files=[
-                build_file_spec(tls.ca, content=tls.ca_content),
+                *(build_file_spec(path, content=content) for path, content in tls.bundles.items()),
                 build_file_spec(UNIT_FILE, template="etc/systemd/system/cistern-etcd.service.j2", vars=values),
                 build_file_spec("/etc/needrestart/conf.d/cistern-etcd.conf", content=NEEDRESTART),
             ],

@@ -514,11 +514,11 @@ class RedisInstance(RedisHost):
 
     @property
     def follower_files(self) -> list[File]:
-        if not (external := self.spec.external_primary) or not external.ca_certificate:
+        if not (external := self.spec.external_primary) or not external.ca_certificate or not self.certificate:
             return []
         from ..redis import following
 
-        return [following.describe_ca_bundle(self.spec, external, self.tls_files[0].content or "")]
+        return [following.describe_ca_bundle(self.spec, external, self.certificate.bundles[self.certificate.peer_ca])]
 
     # Users
 

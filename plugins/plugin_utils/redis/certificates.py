@@ -5,7 +5,7 @@ from __future__ import annotations
 from ...module_utils.host.certificate import Certificate, Pair
 from ...module_utils.host.files import File
 from ...module_utils.redis import tls
-from ..common import certificates, external_certificates
+from ..common import certificates, client_cas, external_certificates
 from ..common.certificates import Authority
 from .deployments import Deployment, Deployments
 
@@ -35,6 +35,7 @@ def describe_server_certificate(
     directory = f"{tls.DIRECTORY}/{deployment}"
     external = external_certificates.read_certificate(authority.dir, host)
     signing_ca = certificates.read_signing_ca(authority.dir, authority.certificate)
+    client_ca = client_cas.format_client_cas(authority)
     return Certificate(
         ca=get_ca_path(deployment),
         certificate=f"{directory}/{server}.crt",
@@ -47,6 +48,8 @@ def describe_server_certificate(
         certificate_content=external or signed,
         issued=bool(external),
         client=None if clients == "no" else get_client_certificate_paths(deployment),
+        client_ca=client_ca and f"{directory}/{client_cas.FILE}",
+        client_ca_content=client_ca,
     )
 
 
@@ -54,7 +57,7 @@ def build_tls_file_directives(certificate: Certificate) -> dict[str, str]:
     return {
         "tls-cert-file": certificate.certificate,
         "tls-key-file": certificate.key,
-        "tls-ca-cert-file": certificate.ca,
+        "tls-ca-cert-file": certificate.peer_ca,
     }
 
 
@@ -85,14 +88,20 @@ def find_client_certificate(host: str, deployments: Deployments) -> str:
 def list_ca_bundle_and_tls_endpoint_files(
     deployment: Deployment, authority: Authority, at_start: bool = False
 ) -> list[File]:
-    """Return two world-readable files: a deployment's CA bundle and its list of TLS endpoints.
+    """Return world-readable files: a deployment's CA bundles and its list of TLS endpoints.
 
     `at_start` is true if the service reads the CAs only at startup, so that a change requires a restart.
     """
     signing_ca = certificates.read_signing_ca(authority.dir, authority.certificate)
     bundle = signing_ca + certificates.read_trusted_cas(authority.dir)
     endpoints = HEADER.format(deployment.name) + "".join(f"{each}\n" for each in deployment.tls_endpoints)
+    directory, bundles = f"{tls.DIRECTORY}/{deployment.name}", {tls.CA_FILE: bundle}
+    if client_ca := client_cas.format_client_cas(authority):
+        bundles[client_cas.FILE] = client_ca
     return [
-        File(get_ca_path(deployment.name), "root", "root", "0644", bundle, needs_restart=at_start),
-        File(f"{tls.DIRECTORY}/{deployment.name}/{tls.ENDPOINTS}", "root", "root", "0644", endpoints),
+        *(
+            File(f"{directory}/{name}", "root", "root", "0644", content, needs_restart=at_start)
+            for name, content in bundles.items()
+        ),
+        File(f"{directory}/{tls.ENDPOINTS}", "root", "root", "0644", endpoints),
     ]

@@ -13,6 +13,7 @@ from ...module_utils.host.findings import Finding
 from ...module_utils.redis import modes
 from ...module_utils.redis.inspection.spec import RedisObservation
 from ..common.check import require_tags
+from ..common.client_cas import check_redis_and_citus_use_separate_cas
 from ..common.hostvars import Inventory
 from ..common.results import Register
 from ..common.validation import Unverified
@@ -100,6 +101,7 @@ class Check:
         yield from deployment_checks.find_unresolved_names(self._declared)
         yield from self._validate_operation()
         yield from proxies.validate_proxies(self.inventory, self._declared)
+        yield from check_redis_and_citus_use_separate_cas(self.inventory, bool(self.request.operation))
         if user_checks.removes_users(self._declared):
             yield from user_checks.find_removed_application_users(self._declared, self._applications)
         if self.request.applications:

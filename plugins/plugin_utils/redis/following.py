@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import base64
 import re
 import ssl
 from collections.abc import Iterator
@@ -11,6 +10,7 @@ from ...module_utils.host.files import File
 from ...module_utils.host.findings import Finding
 from ...module_utils.redis import source, tls, topology
 from ...module_utils.redis.source_spec import SECRET_PREFIX, Source
+from ..common.client_cas import SERVERS_ONLY, format_certificates, parse_certificates
 from .conf_syntax import quote_argument
 from .deployments import Deployment
 from .instance_checks import HIGHEST_PORT, get_redis_version
@@ -18,8 +18,6 @@ from .spec import REQUIRED, DeploymentSpec, ExternalPrimary, Instance
 from .tls import Observed, get_instance_report
 
 VARIABLE = "redis_external_primary"
-# The trust settings that `openssl x509 -addtrust serverAuth -addreject clientAuth` appends to a certificate.
-SERVERS_ONLY = bytes.fromhex("3018 300a 0608 2b06010505070301 a00a 0608 2b06010505070302")
 
 
 def describe_source(instance: Instance, external: ExternalPrimary, has_tls: bool) -> Source:
@@ -40,7 +38,7 @@ def describe_source(instance: Instance, external: ExternalPrimary, has_tls: bool
         user=external.user,
         secret=SECRET_PREFIX + external.password,
         conf_lines="".join(f"{name} {quote_argument(value)}\n" for name, value in directives.items()),
-        ca="".join(map(ssl.DER_cert_to_PEM_cert, _parse_certificates(external.ca_certificate))),
+        ca=format_certificates(parse_certificates(external.ca_certificate)),
         certificate=f"{own}.crt",
         key=f"{own}.key",
     )
@@ -50,15 +48,10 @@ def _get_bundle_path(instance: Instance) -> str:
     return f"{tls.DIRECTORY}/{instance.deployment}/follower-ca.pem"
 
 
-def _parse_certificates(text: str) -> list[bytes]:
-    return [*map(base64.b64decode, re.findall("-----BEGIN CERTIFICATE-----([^-]+)-----END", text))]
-
-
 def describe_ca_bundle(instance: Instance, external: ExternalPrimary, own: str) -> File:
     """Return the deployment's CAs (`own`) plus the source's. Redis verifies its clients with the same file."""
-    foreign = [each for each in _parse_certificates(external.ca_certificate) if each not in _parse_certificates(own)]
-    added = "".join(ssl.DER_cert_to_PEM_cert(each + SERVERS_ONLY) for each in foreign)
-    text = own + added.replace(" CERTIFICATE-", " TRUSTED CERTIFICATE-")
+    foreign = [each for each in parse_certificates(external.ca_certificate) if each not in parse_certificates(own)]
+    text = own + format_certificates(foreign, SERVERS_ONLY)
     return File(path=_get_bundle_path(instance), owner="root", group="root", mode="0644", content=text)
 
 
@@ -91,7 +84,7 @@ def _validate(instance: Instance, external: ExternalPrimary, deployment: Deploym
         problem = "uses TLS, for which Redis needs a certificate of its own"
         yield Finding("REDIS_SOURCE_UNSUPPORTED", problem, "Set redis_tls: required")
     try:
-        certificates = b"".join(_parse_certificates(external.ca_certificate))
+        certificates = b"".join(parse_certificates(external.ca_certificate))
         ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_verify_locations(cadata=certificates)
     except (ValueError, ssl.SSLError):
         remedy = "To read a file, use the lookup ansible.builtin.file"

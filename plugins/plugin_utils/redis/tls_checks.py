@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from ...module_utils.host import versions
 from ...module_utils.host.findings import Finding, Severity
-from ..common import certificates, external_certificates
+from ..common import certificates, client_cas, external_certificates
 from ..common.certificates import Authority
 from ..common.validation import validate_certificate_names
 from . import tls
@@ -186,6 +186,7 @@ def find_certificate_warnings(holders: Sequence[CertificateHolder]) -> Iterator[
     for (directory, certificate), hosts in by_authority.items():
         for warning in [
             *certificates.find_ca_warnings(directory, "redis_ca_dir", certificate),
+            *client_cas.find_parent_cas(Authority(directory, certificate), "redis_ca_dir"),
             *external_certificates.find_unused_certificates(directory, hosts, "redis"),
         ]:
             yield affect(warning.as_warning(), hosts)

@@ -41,8 +41,8 @@ def describe_failure(error: Exception, spec: ServerSpec) -> Finding:
 
 
 def _list_trust_files(server: Server) -> list[files.File]:
-    """Return the files that authenticate other nodes: the CA bundle and, once the cluster exists, pg_ident.conf."""
-    paths = [server.spec.tls.ca, *([f"{server.spec.config_dir}/pg_ident.conf"] if server.state.exists else [])]
+    """Return the files that authenticate other nodes: the CA bundles and, once the cluster exists, pg_ident.conf."""
+    paths = [*server.spec.tls.bundles, *([f"{server.spec.config_dir}/pg_ident.conf"] if server.state.exists else [])]
     return [file for file in server.spec.files if file.path in paths]
 
 

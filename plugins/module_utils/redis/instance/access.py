@@ -34,7 +34,7 @@ def plan_steps_before_tls_change(
     planned: list[InstanceStep] = []
     if spec.certificate and running.get("tls-port", "0") != "0" and not {*steps.CERTIFICATES} & {*drift}:
         changed = [file.path for file in spec.files if files.list_differences(file, state.files.get(file.path))]
-        bundles = {spec.certificate.ca, running.get("tls-ca-cert-file")}
+        bundles = {spec.certificate.peer_ca, running.get("tls-ca-cert-file")}
         if state.certificate_renewal or state.has_unloaded_certificates or not bundles.isdisjoint(changed):
             planned.append(steps.ReloadCertificates())
     if "tls-replication" in drift and spec.deployment and spec.deployment.sentinels:
