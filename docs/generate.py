@@ -7,7 +7,6 @@ docs/generate.py --check    write nothing; list outdated files and exit with sta
 
 import sys
 
-from generator.app_env import render_default_keys
 from generator.changelog import render_changelog
 from generator.codes import render_codes
 from generator.dashboards import render_dashboards
@@ -26,7 +25,7 @@ def render_pages():
         "redis-directives.md": render_directives(),
         "citus.md": render_variables("citus") + render_settings(),
         "cache.md": render_variables("cache"),
-        "app-env.md": render_variables("app_env") + render_default_keys(),
+        "app-env.md": render_variables("app_env"),
         "reboot.md": render_variables("reboot"),
         "doctor.md": render_variables("doctor") + render_findings(),
         "monitoring.md": render_variables("monitoring"),

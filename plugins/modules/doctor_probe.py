@@ -62,6 +62,8 @@ options:
       path: {description: Path of the file., type: path, required: true}
       values: {description: The expected keys and values that are not secret., type: dict, required: true}
       secrets: {description: The expected keys and values that contain passwords., type: dict, required: true}
+      ignored: {description: The keys that Cistern does not write on this host., type: list, elements: str, default: []}
+      omitted: {description: The generated keys that the operator has omitted., type: list, elements: str, default: []}
   proxy: {description: The Redis and Citus proxies; see M(cistern.core.proxy_health)., type: dict}
   citus:
     description: The host's Citus node.

@@ -1,9 +1,9 @@
 #!/usr/bin/python
 """Manage several files and directories in one module call."""
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
-from ..module_utils.host import files, packages
+from ..module_utils.host import files
 from ..module_utils.host.files import File
 from ..module_utils.host.findings import Finding
 from ..module_utils.host.module import AnsibleModule, run_main
@@ -17,8 +17,6 @@ description:
 author: Cistern (@cistern)
 version_added: 1.0.0
 extends_documentation_fragment: [cistern.core.file]
-options:
-  libraries: {description: "Python libraries to look for, as import name and APT package.", type: dict, default: {}}
 """
 EXAMPLES = r"""
 - name: Write two files
@@ -28,7 +26,6 @@ EXAMPLES = r"""
       - {template: etc/b.conf.j2, path: /etc/b.conf, owner: root, group: root, mode: '0600', secret: true}
 """
 RETURN = r"""
-missing_packages: {description: The packages of O(libraries) that APT should install., type: list, returned: success}
 written: {description: "Paths that were written or removed, or would be in check mode.", type: list, returned: always}
 """
 
@@ -36,7 +33,6 @@ written: {description: "Paths that were written or removed, or would be in check
 @dataclass(frozen=True)
 class Options:
     files: list[File]
-    libraries: dict[str, str] = field(default_factory=dict)
 
 
 OPTIONS = Options
@@ -59,7 +55,6 @@ def main() -> None:
         module.fail_json(Finding("FILE_WRITE_FAILED", f"{file.path} cannot be written: {error}"))
     module.exit_json(
         changed=bool(changed),
-        missing_packages=packages.find_missing_library_packages(module.options.libraries),
         written=[file.path for file in changed],
         diff=[files.build_file_diff(file, have[file.path]) for file in changed if file.secret_content is None],
     )

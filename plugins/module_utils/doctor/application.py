@@ -11,8 +11,9 @@ from collections.abc import Callable, Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from typing import Literal
-from urllib.parse import unquote, urlsplit
+from urllib.parse import parse_qsl, unquote, urlsplit
 
+from ..app_env.spec import SPELLINGS
 from ..citus.password.spec import derive_role_names
 from ..host import fs
 from ..host.claims import processes
@@ -29,6 +30,10 @@ except ImportError:
 
 # Only these values are reported. The others may be secret, so only a mismatch is reported.
 SHOWN = ("REDIS_SENTINELS", "REDIS_SENTINEL_MASTER", "REDIS_REPLICAS", "REDIS_CLUSTER_NODES")
+# Without one of these keys, only REDIS_URL has a complete login.
+LOGIN_PARTS = {f"REDIS_{name}" for name in ("USERNAME", "PASSWORD", "TLS_CERT", "TLS_KEY")}
+SENTINEL_PARTS = {"REDIS_SENTINELS", "REDIS_SENTINEL_MASTER", "REDIS_SENTINEL_PASSWORD"}
+NOBODY = 65534
 
 
 @dataclass(frozen=True)
@@ -71,14 +76,15 @@ class AppState:
 def check_env_file_and_connections(env: EnvFile) -> AppState:
     """Compare an application's .env file with its expected values, and test its connections."""
     try:
-        with fs.open(env.path, encoding="utf-8") as file:
+        with fs.open(env.path, encoding="utf-8", errors="replace") as file:
             stat, text = os.fstat(file.fileno()), file.read()
-    except (OSError, UnicodeDecodeError) as error:
-        return AppState(exists=False, error=getattr(error, "strerror", None) or "the file is not valid UTF-8")
+    except OSError as error:
+        return AppState(exists=False, error=error.strerror or "")
     mode = f"{stat.st_mode & 0o7777:04o}"
     if dotenv is None:
         return AppState(exists=True, mode=mode, missing_package="python3-dotenv")
     values, invalid_lines = parse_env_file(text)
+    values = {name: value for name, value in values.items() if name not in env.ignored}
     expected = {**env.values, **env.secrets}
     state = AppState(
         exists=True,
@@ -93,26 +99,46 @@ def check_env_file_and_connections(env: EnvFile) -> AppState:
         shown={name: values[name] for name in SHOWN if name in values},
         url=_strip_credentials(values.get("REDIS_URL", "")),
     )
-    if os.geteuid() != 0 or stat.st_uid == 0:
+    if {*env.omitted} & (LOGIN_PARTS | SENTINEL_PARTS):
+        values = _reduce_to_urls(values)
+    if os.geteuid() != 0 or (stat.st_uid == 0 and not stat.st_mode & 0o022):
         return _probe_servers(state, values)
-    # The file's owner chooses the addresses, key files and libpq options, so connect with that user's permissions.
+    # A user who can write the file chooses the addresses, key files and libpq options, so do not connect as root.
     with contextlib.suppress(LibraryMissing):
         import_redis()
-    probed = processes.run_as_user((stat.st_uid, stat.st_gid), lambda: [_probe_servers(state, values)], AppState)
+    user = (stat.st_uid or NOBODY, stat.st_gid)
+    probed = processes.run_as_user(user, lambda: [_probe_servers(state, values)], AppState)
     return probed[0] if probed else dataclasses.replace(state, has_invalid_address=True)
 
 
 def parse_env_file(text: str) -> tuple[dict[str, str], list[int]]:
     """Return the variables of a .env file, and the numbers of the lines that are not assignments. Executes nothing."""
-    values = {key: value for key, value in dotenv.dotenv_values(stream=io.StringIO(text)).items() if value is not None}
     if not hasattr(dotenv, "parser"):
-        # Version 0.9.1 (Debian 11) reports no errors and does not decode the two escapes that the app_env role writes.
-        invalid = [number for number, line in enumerate(text.split("\n"), 1) if re.fullmatch(r"\s*[^#=\s][^=]*", line)]
-        return {key: re.sub(r'\\(["\\])', r"\1", value) for key, value in values.items()}, invalid
+        return _parse_with_oldest_dotenv(text)
+    values = {key: value for key, value in dotenv.dotenv_values(stream=io.StringIO(text)).items() if value is not None}
     bindings = dotenv.parser.parse_stream(io.StringIO(text))
     statements = [each.original for each in bindings if each.error or (each.key and each.value is None)]
     # A statement includes the blank lines before it.
     return values, [line + source.removesuffix(source.lstrip()).count("\n") for source, line in statements]
+
+
+def _parse_with_oldest_dotenv(text: str) -> tuple[dict[str, str], list[int]]:
+    """Version 0.9.1 (Debian 11) reports no errors, and decodes neither the escapes nor the defaults in a value."""
+    invalid = [number for number, line in enumerate(text.split("\n"), 1) if re.fullmatch(r"\s*[^#=\s][^=]*", line)]
+    for number, (character, spelling) in enumerate(SPELLINGS.items()):
+        text = f"CISTERN_{number}='{character}'\n" + text.replace(spelling, f"${{CISTERN_{number}}}")
+    values = dotenv.dotenv_values(stream=io.StringIO(text))
+    return {key: re.sub(r'\\(["\\])', r"\1", value) for key, value in values.items() if value is not None}, invalid
+
+
+def _reduce_to_urls(values: Mapping[str, str]) -> dict[str, str]:
+    """Return the values for an application that connects with its URLs alone. A Sentinel URL is not sufficient."""
+    found = {name: value for name, value in values.items() if not name.startswith("REDIS_")}
+    if (url := values.get("REDIS_URL", "")).startswith(("redis:", "rediss:")):
+        query = dict(parse_qsl(url.partition("?")[2]))
+        files = {"REDIS_TLS_CERT": "ssl_certfile", "REDIS_TLS_KEY": "ssl_keyfile"}
+        found |= {"REDIS_URL": url, **{name: query[option] for name, option in files.items() if option in query}}
+    return found
 
 
 def _probe_servers(state: AppState, values: Mapping[str, str]) -> AppState:

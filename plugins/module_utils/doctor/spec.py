@@ -49,6 +49,10 @@ class EnvFile:
     path: FilePath
     values: dict[str, str]
     secrets: Annotated[dict[str, str], NO_LOG]
+    # The keys that Cistern does not write on this host. The operator's values may refer to any server.
+    ignored: list[str] = field(default_factory=list)
+    # The generated keys that the operator has set to null.
+    omitted: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True)

@@ -5,12 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 
+from ...module_utils.app_env.spec import SPELLINGS, UNSET
 from ...module_utils.host.findings import Finding
 from ..common.validation import describe_type
 
-# A shell expands these characters in double quotes, and python-dotenv has no escape for them, so they are inserted
-# through single-quoted helper variables. The empty helper separates a trailing backslash from the closing quote.
-HELPERS = {"$": "CISTERN_DOLLAR", "`": "CISTERN_TICK", "": "CISTERN_END"}
 # Variables that are read-only in the shell, or that the shell overwrites.
 SHELL_VARIABLES = re.compile(
     r"_|UID|EUID|PPID|GROUPS|SHELLOPTS|BASH(OPTS|PID|_.*)?|LINENO|OPTIND|RANDOM|SRANDOM|SECONDS|EPOCH(SECONDS|REALTIME)"
@@ -20,18 +18,8 @@ PLAIN = re.compile(r"[A-Za-z0-9_.:/@%+,=-]+")
 
 
 def format_lines(values: Mapping[str, object]) -> list[str]:
-    """Convert {key: value} to the KEY=value lines of an .env file.
-
-    Some characters, such as $, are hard to quote. The first lines define them as variables, such as CISTERN_DOLLAR='$',
-    and the values refer to those variables.
-    """
-    quoted = {key: quote_value(format_value(value)) for key, value in values.items()}
-    used = [
-        char
-        for char in HELPERS
-        if any(_format_character_as_variable_reference(char) in text for text in quoted.values())
-    ]
-    return [f"{HELPERS[char]}='{char}'" for char in used] + [f"{key}={text}" for key, text in quoted.items()]
+    """Convert {key: value} to the KEY=value lines of an .env file."""
+    return [f"{key}={quote_value(format_value(value))}" for key, value in values.items()]
 
 
 def quote_value(text: str) -> str:
@@ -43,18 +31,12 @@ def quote_value(text: str) -> str:
         return f"'{text}'"
     out = "".join(_escape_character(char) for char in text)
     # python-dotenv 1.2.2 and older misread a trailing \\" as an escaped quote.
-    end = _format_character_as_variable_reference("") if text.endswith("\\") else ""
+    end = SPELLINGS[""] if text.endswith("\\") else ""
     return f'"{out}{end}"'
 
 
 def _escape_character(char: str) -> str:
-    if char in HELPERS:
-        return _format_character_as_variable_reference(char)
-    return "\\" + char if char in '"\\' else char
-
-
-def _format_character_as_variable_reference(char: str) -> str:
-    return f"${{{HELPERS[char]}}}"
+    return SPELLINGS.get(char) or ("\\" + char if char in '"\\' else char)
 
 
 def format_value(value: object) -> str:
@@ -96,7 +78,7 @@ def validate_variable_name(key: object) -> Finding | None:
         return Finding(
             "APP_ENV_NAME_INVALID", "is not a valid name; use letters, digits and _, and do not start with a digit"
         )
-    if key in HELPERS.values():
+    if key == UNSET:
         return Finding("APP_ENV_NAME_RESERVED", "is reserved for quoting in the .env file; use another name")
     if SHELL_VARIABLES.fullmatch(key):
         return Finding(

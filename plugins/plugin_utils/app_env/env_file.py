@@ -6,12 +6,12 @@ import contextlib
 import json
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from pathlib import Path
 
+from ...module_utils.app_env.spec import MARKER
 from ...module_utils.cache.policy import Policy
 from ...module_utils.host import records
 from ...module_utils.host.findings import Finding
-from ..common import role_files, validation
+from ..common import validation
 from ..common.hostvars import HostVariables, Inventory, Machine
 from ..common.paths import normalize_path
 from ..common.yaml_literals import find_unintended_yaml_conversions
@@ -20,8 +20,7 @@ from . import database, dotenv, spec
 from .redis_values import RedisValues, build_redis_values
 from .spec import InvalidVariables, Services, Settings
 
-BASELINE: Mapping[str, object] = role_files.load_yaml_file(Path(__file__).with_name("data") / "baseline.yml")
-# Keys that app_env must not set, each with the remedy for its error message.
+# The keys that Cistern can generate, apart from the cache TTLs, each with the way to change its value.
 _DEPLOYMENT_KEYS = ("URL", "REPLICAS", "SENTINELS", "SENTINEL_MASTER", "CLUSTER_NODES", "TLS_CA", "TLS_CERT", "TLS_KEY")
 COMPUTED = {
     **dict.fromkeys([f"REDIS_{name}" for name in _DEPLOYMENT_KEYS], "set app_env_deployment"),
@@ -31,9 +30,11 @@ COMPUTED = {
     "REDIS_PASSWORD": "set the deployment's redis_password",
     "REDIS_SENTINEL_PASSWORD": "set the deployment's redis_sentinel_password",
 }
+# The generated keys that contain a password.
+LOGINS = ("REDIS_URL", "REDIS_PASSWORD", "REDIS_SENTINEL_PASSWORD", "DATABASE_URL")
 # The fields of a key family that the application needs. Cache warming settings are omitted.
 _EXPORTED_FIELDS = ("description", "key", "type", "ttl", "jitter", "invalidated_by")
-_POLICY_HEADER = "Written by Cistern. To change it, edit cache_families and run cistern.core.app_env."
+_POLICY_HEADER = f"{MARKER}. To change it, edit cache_families and run cistern.core.app_env."
 
 
 @dataclass(frozen=True)
@@ -49,6 +50,8 @@ class EnvFile:
     settings: Settings
     # {key: string, number or boolean}
     values: dict[str, object] = field(repr=False)
+    # The generated values, including those that app_env omits.
+    generated: dict[str, object] = field(repr=False)
     # Comments for the operator.
     notes: list[str]
     # The path for the Citus CA certificate, or "" if the application does not verify the database server.
@@ -57,15 +60,17 @@ class EnvFile:
     # The Redis deployment, if the application connects to it with TLS.
     tls_deployment: Deployment | None
 
+    @property
+    def omitted(self) -> list[str]:
+        return [key for key in self.generated if key not in self.values]
 
-def find_env_variable_errors(
-    hosts: Sequence[str], inventory: Inventory, services: Services, baseline: Mapping[str, object] = BASELINE
-) -> list[Finding]:
+
+def find_env_variable_errors(hosts: Sequence[str], inventory: Inventory, services: Services) -> list[Finding]:
     """Validate the .env variables of all application hosts, and return each error once, with the affected hosts."""
     found = []
     for host in hosts:
         try:
-            build_env_file(inventory[host], services, baseline)
+            build_env_file(inventory[host], services)
         except InvalidVariables as error:
             found += [(each, host) for each in error.args]
     for (machine, path), names in _group_hosts_by_env_file(hosts, inventory).items():
@@ -89,31 +94,45 @@ def _group_hosts_by_env_file(hosts: Sequence[str], inventory: Inventory) -> dict
     return hosts_by_file
 
 
-def build_env_file(variables: HostVariables, services: Services, baseline: Mapping[str, object] = BASELINE) -> EnvFile:
-    """Return an application host's .env file. Raises InvalidVariables with a Finding for each invalid variable.
-
-    `baseline` has the default keys and values.
-    """
+def build_env_file(variables: HostVariables, services: Services) -> EnvFile:
+    """Return Cistern's part of a host's .env file. Raises InvalidVariables with a Finding for each invalid variable."""
     settings, errors = spec.read_settings(variables), list(spec.validate_settings(variables))
     deployments, cluster = services.deployments, services.citus
     policy = services.policies.get(settings.deployment or (next(iter(deployments)) if len(deployments) == 1 else ""))
-    redis, values = RedisValues(), dict[str, object]()
+    redis, generated = RedisValues(), dict[str, object]()
+    declared: Mapping[str, object] = {}
+    broken: dict[str, Finding] = {}
+    with _collect_errors(errors):
+        declared, broken = spec.read_entries(variables)
+    omitted = {key for key, value in declared.items() if value is None}
     with _collect_errors(errors):
         redis = build_redis_values(variables, settings, deployments) if deployments else redis
-        values |= redis.values
-    with _collect_errors(errors):
-        if cluster:
+        generated |= redis.values
+    if cluster:
+        # An application without the key need not be able to connect.
+        generated["DATABASE_URL"] = ""
+    if cluster and "DATABASE_URL" not in omitted:
+        with _collect_errors(errors):
             role = services.database_role or cluster.role
-            values["DATABASE_URL"] = database.build_database_url(variables, settings, cluster, role)
-    with _collect_errors(errors):
-        values |= _merge_entries(variables, baseline, policy.ttls if policy else {})
-    if errors:
-        raise InvalidVariables(*errors)
+            generated["DATABASE_URL"] = database.build_database_url(variables, settings, cluster, role)
+    generated |= policy.ttls if policy else {}
     policy_file = _export_policy(settings, policy) if policy and policy.families else None
     if policy_file:
-        values["CACHE_POLICY"] = policy_file.path
-    ca = database.get_ca_path(settings) if cluster else ""
-    return EnvFile(settings, values, redis.notes, ca, policy_file, redis.tls_deployment)
+        generated["CACHE_POLICY"] = policy_file.path
+    for key, value in declared.items():
+        if error := broken.get(key) or _validate_entry(key, value, generated):
+            errors.append(error.about(spec.locate(f"{key} in app_env", value, key)))
+    if errors:
+        raise InvalidVariables(*errors)
+    return EnvFile(
+        settings=settings,
+        values={key: value for key, value in {**generated, **declared}.items() if key not in omitted},
+        generated=generated,
+        notes=redis.notes,
+        ca=database.get_ca_path(settings) if cluster and "DATABASE_URL" not in omitted else "",
+        policy=None if "CACHE_POLICY" in omitted else policy_file,
+        tls_deployment=redis.tls_deployment,
+    )
 
 
 @contextlib.contextmanager
@@ -124,25 +143,13 @@ def _collect_errors(errors: list[Finding]) -> Iterator[None]:
         errors += error.args
 
 
-def _merge_entries(variables: HostVariables, baseline: Mapping[str, object], ttls: dict[str, int]) -> dict[str, object]:
-    """Return the defaults, overridden by app_env, plus the cache TTLs. null removes a key."""
-    declared, broken = spec.read_entries(variables)
-    computed, errors = {**COMPUTED, **dict.fromkeys(ttls, "set the deployment's cache_ttls")}, []
-    for key, value in declared.items():
-        if error := broken.get(key) or _validate_entry(key, value, computed):
-            errors.append(error.about(spec.locate(f"{key} in app_env", value, key)))
-    if errors:
-        raise InvalidVariables(*errors)
-    return {**{key: value for key, value in {**baseline, **declared}.items() if value is not None}, **ttls}
-
-
-def _validate_entry(key: str, value: object, computed: Mapping[str, str]) -> Finding | None:
-    if key in computed:
-        return Finding(
-            "APP_ENV_KEY_COMPUTED", f"this key is generated by Cistern and cannot be set here; {computed[key]}"
-        )
+def _validate_entry(key: str, value: object, generated: Mapping[str, object]) -> Finding | None:
     if (error := dotenv.validate_variable_name(key)) or value is None:
         return error
+    if key in generated:
+        remedy = COMPUTED.get(key, "set the deployment's cache_ttls")
+        problem = f"Cistern generates this key; {remedy}. To keep your own line in the file, set the key to null"
+        return Finding("APP_ENV_KEY_COMPUTED", problem)
     return next(find_unintended_yaml_conversions(value), None) or dotenv.validate_value(value)
 
 

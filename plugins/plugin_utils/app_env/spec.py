@@ -23,8 +23,8 @@ OPTIONS = role_files.load_role_argument_spec("app_env")
 # {variable: (pattern, description)}
 FORMATS = {
     "app_env_path": (r"(/[^/\0\n]+)+", f"the absolute path of a file, such as {DEFAULTS['app_env_path']}"),
-    "app_env_owner": (r"[A-Za-z_][\w.-]*", "the name of a user on the host"),
-    "app_env_group": (r"[A-Za-z_][\w.-]*", "the name of a group on the host"),
+    "app_env_owner": (r"([A-Za-z_][\w.-]*)?", "the name of a user on the host"),
+    "app_env_group": (r"([A-Za-z_][\w.-]*)?", "the name of a group on the host"),
 }
 
 

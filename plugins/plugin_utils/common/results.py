@@ -72,6 +72,7 @@ class Register(str, enum.Enum):
 
     APP_ENV_LOGIN = "__app_env_login"
     APP_ENV_PRESENT = "__app_env_present"
+    APP_ENV_WRITTEN = "__app_env_written"
     APP_ENV_RESTARTED = "__app_env_restarted"
 
     DOCTOR_PROBE = "__doctor_probe_result"

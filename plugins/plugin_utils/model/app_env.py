@@ -6,6 +6,7 @@ import functools
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
+from ...module_utils.app_env.spec import MARKER, EnvSpec
 from ...module_utils.citus.password.spec import PasswordResult
 from ...module_utils.host import records
 from ...module_utils.host.files import File
@@ -23,11 +24,13 @@ from ..redis import certificates
 from ..redis.deployments import Deployment, Deployments
 from ..redis.result import CheckResult
 from ..redis.spec import Host, Instance
-from .base import Model, build_file_spec
+from .base import Model
 from .signing import SigningRequest
 
 CERTIFICATE_DAYS = 397
 LONGEST_COMMON_NAME = 64
+# Readers of a PEM file skip the text before the first certificate (RFC 7468, section 2).
+CA_HEADER = f"# {MARKER} from citus_ca_dir. To update it, run cistern.core.app_env.\n"
 
 
 @dataclass(frozen=True)
@@ -127,27 +130,36 @@ class Application(Client):
         authorities += [self.coordinator.authority] if self.env.ca and self.coordinator else []
         return [f"{ca.dir}/ca.crt" for ca in authorities if not read_signing_ca(ca.dir, ca.certificate)]
 
-    def build_file_specs(self) -> list[File]:
-        """Return the file specifications for the .env file (listed first), the CA certificates and the cache policy."""
+    def describe_env_file(self) -> EnvSpec:
+        """Return the options of the module env_file."""
         env = self.env
-        describe = functools.partial(build_file_spec, owner=env.settings.owner, group=env.settings.group)
-        text = {"notes": env.notes, "lines": dotenv.format_lines(env.values)}
-        files: list[File] = [describe(env.settings.path, "0600", template="app.env.j2", vars=text, secret=True)]
+        files = []
         if env.ca and self.coordinator:
             ca = self.coordinator.authority
-            files.append(describe(env.ca, content=read_signing_ca(ca.dir, ca.certificate) + read_trusted_cas(ca.dir)))
+            bundle = read_signing_ca(ca.dir, ca.certificate) + read_trusted_cas(ca.dir)
+            files.append(File(env.ca, "", "", "0644", CA_HEADER + bundle))
         if env.policy:
             # Other users have no need to read the key names.
-            files.append(describe(env.policy.path, "0640", content=env.policy.content))
-        if deployment := env.tls_deployment:
-            files += certificates.list_ca_bundle_and_tls_endpoint_files(
-                deployment, self.get_redis_authority(deployment)
-            )
-        return files
+            files.append(File(env.policy.path, "", "", "0640", env.policy.content))
+        return EnvSpec(
+            path=env.settings.path,
+            assignments="\n".join(dotenv.format_lines(env.values)),
+            files=files + self.list_redis_ca_files(),
+            owner=env.settings.owner,
+            group=env.settings.group,
+            notes=env.notes,
+            omitted=[key for key in env.omitted if key in env_file.LOGINS],
+            has_client_key="REDIS_TLS_KEY" in env.generated,
+        )
+
+    def list_redis_ca_files(self) -> list[File]:
+        if not (deployment := self.env.tls_deployment):
+            return []
+        return certificates.list_ca_bundle_and_tls_endpoint_files(deployment, self.get_redis_authority(deployment))
 
     def describe_client_certificate(self) -> ClientCertificate | None:
         """Return the application's Redis client certificate, or None if Redis requires none."""
-        values, settings, deployment = self.env.values, self.env.settings, self.env.tls_deployment
+        values, settings, deployment = self.env.generated, self.env.settings, self.env.tls_deployment
         if not deployment or "REDIS_TLS_KEY" not in values:
             return None
         authority = self.get_redis_authority(deployment)
@@ -155,7 +167,7 @@ class Application(Client):
             server=SigningRequest(
                 key=str(values["REDIS_TLS_KEY"]),
                 certificate=str(values["REDIS_TLS_CERT"]),
-                owner=settings.owner,
+                owner=settings.owner or "root",
                 names=[],
                 # Redis can authenticate a user by the common name.
                 common_name=(settings.redis_user or f"application of {self.host}")[:LONGEST_COMMON_NAME],
@@ -175,6 +187,7 @@ SPECS: dict[str, Callable[[HostVariables], object]] = {
     "coordinators": lambda variables: Client(variables).list_coordinators_to_query(),
     "database_role": lambda variables: Client(variables).reported_database_role,
     "database_password": lambda variables: Application(variables).database_password,
-    "files": lambda variables: Application(variables).build_file_specs(),
+    "file": lambda variables: Application(variables).describe_env_file(),
+    "redis_ca_files": lambda variables: Application(variables).list_redis_ca_files(),
     "certificate": lambda variables: Application(variables).describe_client_certificate() or {},
 }

@@ -26,8 +26,6 @@ from .app_env import Client
 from .citus_proxy import CitusProxy
 from .redis_proxy import RedisProxy
 
-SECRET_KEYS = ("PASSWORD", "_URL")
-
 
 class Doctor(Client):
     def describe_probe(self) -> ProbeSpec:
@@ -124,12 +122,18 @@ class Doctor(Client):
     def _describe_env_file(self) -> EnvFile:
         """Return the connection settings of the .env file, or only its path if the host's variables are invalid."""
         try:
-            file = env_file.build_env_file(self.variables, Services(self.deployments, self.cluster), {})
+            file = env_file.build_env_file(self.variables, Services(self.deployments, self.cluster))
         except (InvalidVariables, AnsibleError):
             return EnvFile(self["app_env_path"], {}, {})
-        values = {name: dotenv.format_value(value) for name, value in file.values.items() if name in env_file.COMPUTED}
-        secrets = {name: value for name, value in values.items() if name.endswith(SECRET_KEYS)}
-        return EnvFile(file.settings.path, {name: values[name] for name in values if name not in secrets}, secrets)
+        managed = [name for name in env_file.COMPUTED if name in file.generated and name in file.values]
+        values = {name: dotenv.format_value(file.values[name]) for name in managed}
+        return EnvFile(
+            path=file.settings.path,
+            values={name: value for name, value in values.items() if name not in env_file.LOGINS},
+            secrets={name: value for name, value in values.items() if name in env_file.LOGINS},
+            ignored=[name for name in env_file.COMPUTED if name not in managed],
+            omitted=file.omitted,
+        )
 
     def _describe_citus_node(self, node: spec.Node) -> CitusServer:
         patroni = None

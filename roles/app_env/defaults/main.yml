@@ -7,8 +7,8 @@ app_env_deployment: ''
 app_env_primary: ''
 app_env_redis_user: ''
 app_env_path: /srv/app/.env
-app_env_owner: root
-app_env_group: root
+app_env_owner: ''
+app_env_group: ''
 app_env_restart: ''
 app_env_database_sslmode: verify-full
 app_env_doctor_libraries: true

@@ -5,12 +5,13 @@ argument_specs:
     short_description: Write the application's .env file
     description:
       - Writes the Redis and Citus addresses, the passwords and the application's settings to an .env file on each host in the group C(app).
+        The other lines of an existing file are kept.
       - C(cistern.core.app_env) applies this role. Provision Redis and Citus first.
     options:
       app_env:
         description:
-          - Additional keys and values for the file. They override the default keys, and null removes a key. Generated keys, such as
-            C(REDIS_URL), cannot be set.
+          - Additional keys and values for the file. A key that Cistern generates for this host, such as C(REDIS_URL), cannot be set.
+          - With the value null, Cistern omits a key, even a generated one, and keeps your own line for it.
         type: dict
         default: {}
       app_env_deployment:
@@ -29,17 +30,17 @@ argument_specs:
         type: str
         default: ''
       app_env_path:
-        description: Absolute path of the file. Its directory is created if necessary.
+        description: Absolute path of the file. Its directory is created if necessary. After a change, the former file stays as it is.
         type: str
         default: /srv/app/.env
       app_env_owner:
-        description: Owner of the file. The user must exist on the host.
+        description: Owner of the file. The user must exist on the host. If empty, an existing file keeps its owner, and a new file belongs to root.
         type: str
-        default: root
+        default: ''
       app_env_group:
-        description: Group of the file. The group must exist on the host.
+        description: Group of the file. The group must exist on the host. If empty, an existing file keeps its group, and a new file has the group root.
         type: str
-        default: root
+        default: ''
       app_env_restart:
         description:
           - A systemd unit to restart, such as V(chat.service), or a command to run when the file changes. The command runs as root, without

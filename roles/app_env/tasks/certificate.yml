@@ -13,7 +13,7 @@
 
 - name: Install the CA certificates
   cistern.core.managed_files:
-    files: "{{ __app_env_files[1:] }}"
+    files: "{{ lookup('cistern.core.spec', 'app_env.redis_ca_files') }}"
   when: __app_env_certificate.renewal_reason != ''
 
 - name: Install the packages for key generation

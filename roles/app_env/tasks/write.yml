@@ -34,8 +34,8 @@
 - name: Read the database role from the existing .env file if PostgreSQL did not respond
   ansible.builtin.command:
     # The application's user may have replaced the file with a link or a pipe.
-    argv: [runuser, -u, "{{ __app_env_files[0].owner }}", --,
-           grep, --quiet, --devices=skip, "^DATABASE_URL=.*//{{ __citus_check.roles[1] }}:", "{{ __app_env_files[0].path }}"]
+    argv: [runuser, -u, "{{ __app_env_file.owner or 'root' }}", --,
+           grep, -E, --quiet, --devices=skip, '^\s*(export\s+)?DATABASE_URL=.*//{{ __citus_check.roles[1] }}:', "{{ __app_env_file.path }}"]
   register: __app_env_present
   changed_when: false
   # A missing file means the first role.
@@ -50,11 +50,25 @@
       tags: [app_env]
   when: __app_env_client != {}
 
-- name: Write the .env file
-  cistern.core.managed_files:
-    files: "{{ __app_env_files }}"
+- name: Update the .env file
+  cistern.core.env_file:
+    path: "{{ __app_env_file.path }}"
+    assignments: "{{ __app_env_file.assignments }}"
+    files: "{{ __app_env_file.files }}"
+    owner: "{{ __app_env_file.owner }}"
+    group: "{{ __app_env_file.group }}"
+    notes: "{{ __app_env_file.notes }}"
+    omitted: "{{ __app_env_file.omitted }}"
+    has_client_key: "{{ __app_env_file.has_client_key }}"
     libraries: "{{ {'dotenv': 'python3-dotenv', 'redis': 'python3-redis'} | combine({'psycopg2': 'python3-psycopg2'} if __app_env_services.citus else {}) }}"
   register: __app_env_written
+
+- name: Warn about logins that the rotation cannot update
+  ansible.builtin.debug:
+    msg: >-
+      [APP_ENV_LOGIN_NOT_ROTATED] You set {{ __app_env_written.own_logins | join(', ') }} in {{ __app_env_file.path }} yourself.
+      If a line has the old password, update it and restart the application before the grace period ends.
+  when: __app_env_written.own_logins != [] and __cistern_operation | default('') in ['redis_rotate', 'citus_rotate']
 
 - name: Restart the application
   ansible.builtin.command:

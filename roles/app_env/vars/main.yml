@@ -3,5 +3,5 @@
 __app_env_services: "{{ lookup('cistern.core.spec', 'app_env.services') }}"
 __app_env_errors: "{{ lookup('cistern.core.spec', 'app_env.errors') }}"
 __app_env_missing_authorities: "{{ lookup('cistern.core.spec', 'app_env.missing_authorities') }}"
-__app_env_files: "{{ lookup('cistern.core.spec', 'app_env.files') }}"
+__app_env_file: "{{ lookup('cistern.core.spec', 'app_env.file') }}"
 __app_env_client: "{{ lookup('cistern.core.spec', 'app_env.certificate') }}"

@@ -12,6 +12,7 @@ import dotenv
 import pytest
 import yaml
 from messages import Message, extract_codes, extract_messages
+from pydantic_settings import BaseSettings
 
 ROOT = Path(__file__).resolve().parents[3]
 URL = "redis://default:it%27s%20a%20%24ecret%20%7B%7B@10.0.0.1:6379/0"
@@ -62,6 +63,36 @@ def test_app_env_playbook_is_idempotent_and_prints_no_secrets(tmp_path):
     assert found["REDIS_URL"] == URL and found["CACHE_DEFAULT_TTL"] == "3600"
     code, output = play(tmp_path, wanted, "--diff")
     assert code == 0 and "changed=0" in output, output
+
+
+class GuideSettings(BaseSettings):
+    """The setup guide's nine keys. By default, pydantic-settings rejects a file with any other key."""
+
+    redis_url: str
+    redis_password: str
+    redis_max_connections: int
+    redis_retry_on_timeout: bool
+    cache_enabled: bool
+    cache_default_ttl: int
+    cache_user_ttl: int
+    cache_message_ttl: int
+    cache_conversation_ttl: int
+
+
+def test_app_env_playbook_updates_the_env_file_of_the_setup_guide(tmp_path):
+    own = "\n# Cache settings\nREDIS_MAX_CONNECTIONS=7\nREDIS_RETRY_ON_TIMEOUT=true\nCACHE_ENABLED=false\n"
+    own += "CACHE_DEFAULT_TTL=11\nCACHE_USER_TTL=12\nCACHE_MESSAGE_TTL=13\nCACHE_CONVERSATION_TTL=14"
+    before, path = f"REDIS_URL=redis://localhost:6379/0\nREDIS_PASSWORD=old-password\n{own}", tmp_path / ".env"
+    path.touch(0o600)
+    path.write_text(before)
+    omitted = dict.fromkeys(["CACHE_POLICY", *re.findall(r"\w+_TTL", own)])
+    inventory = groups(tmp_path, app_env_path=str(path), app_env=omitted)
+    code, output = play(tmp_path, inventory, "--diff", "-vvv")
+    assert code == 0 and "APP_ENV_REPLACED" in extract_codes(output) and "+REDIS_PASSWORD=" in output, output
+    assert "old-password" not in output and "ecret {{" not in output
+    assert path.read_text().endswith(own) and path.with_name(".env.before-cistern").read_text() == before
+    settings = GuideSettings(_env_file=path)
+    assert (settings.redis_url, settings.redis_password, settings.cache_user_ttl) == (URL, "it's a $ecret {{", 12)
 
 
 @pytest.mark.parametrize(("group", "error"), [("app", "APP_GROUP_EMPTY"), ("redis", "INVENTORY_GROUP_MISSING")])

@@ -175,7 +175,8 @@ def test_stopping_cache_warming_signals_no_other_process(tmp_path):
     assert bystander.returncode == 0
 
 
-def test_doctor_connects_with_the_permissions_of_the_user_who_can_write_the_env_file(instance):
+@pytest.mark.parametrize("owner", [ATTACKER.pw_uid, 0], ids=["owner", "group"])
+def test_doctor_connects_with_the_permissions_of_the_user_who_can_write_the_env_file(instance, owner):
     """Otherwise that user could have root send a password from root's files to a server of their choice."""
     passwords, env = instance.host.path("/pgpass"), instance.host.path("/.env")
     passwords.write_text(f"*:*:*:*:{SECRET}\n")
@@ -185,7 +186,8 @@ def test_doctor_connects_with_the_permissions_of_the_user_who_can_write_the_env_
         f"REDIS_URL=redis://:{quote(PASSWORD, safe='')}@{instance.address}:{instance.port}\n"
         f"DATABASE_URL=postgresql://chat@{instance.address}:{instance.port}/chat?passfile={passwords}&sslmode=disable\n"
     )
-    os.chown(env, ATTACKER.pw_uid, ATTACKER.pw_gid)
+    os.chown(env, owner, ATTACKER.pw_gid)
+    env.chmod(0o660)
     found = application.check_env_file_and_connections(EnvFile(str(env), {}, {}))
     assert [each.login for each in found.redis.values()] == ["accepted"] and found.database.connects
     assert passwords.stat().st_atime == 1

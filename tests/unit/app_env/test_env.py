@@ -6,6 +6,7 @@ import os
 import shutil
 import subprocess
 import sys
+from pathlib import Path
 from urllib.parse import urlsplit
 
 import dotenv
@@ -13,6 +14,7 @@ import local_role
 import psycopg
 import pytest
 import redis
+import yaml
 from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Family, Policy, Warming
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.findings import format_all
@@ -26,7 +28,6 @@ from issued_certificates import create_authority, issue_certificate
 from messages import Message, extract_codes, raises
 
 LOGIN = "default:it%27s%20sixteen%20letters@"
-BASELINE = {"CACHE_ENABLED": True, "CACHE_DEFAULT_TTL": 3600}
 
 # Quoting
 
@@ -69,6 +70,7 @@ def test_env_file_values_are_read_back_unchanged_by_every_parser(reader, tmp_pat
 @pytest.mark.parametrize("value", ["'", "'\\", "'$", "'`", "${A}"])
 def test_env_values_with_quotes_or_shell_characters_are_read_back_unchanged(reader, value, tmp_path):
     assert read_back(reader, {"ONE": value}, tmp_path) == {"ONE": value}
+    assert list(dotenv.dotenv_values(tmp_path / ".env")) == ["ONE"], "pydantic-settings rejects further keys"
 
 
 # Plausible but wrong quoting methods, and the readers that misread them.
@@ -116,7 +118,7 @@ def test_env_values_are_quoted_only_when_necessary():
 
 def test_env_file_separates_trailing_backslash_from_closing_quote():
     """python-dotenv 1.2.2 misreads it as an escaped quote, even if the installed version does not."""
-    assert env.format_lines({"A": "'\\"}) == ["CISTERN_END=''", 'A="\'\\\\${CISTERN_END}"']
+    assert env.format_lines({"A": "'\\"}) == ['A="\'\\\\${CISTERN_UNSET:-}"']
 
 
 @pytest.mark.parametrize("value", ["a\nb", "a\rb", "a\0b", "\n", ["a"], {"a": 1}, None, "\udc80"])
@@ -133,7 +135,7 @@ def test_accepts_valid_env_variable_names(key):
 
 
 @pytest.mark.parametrize(
-    "key", ["", "1A", "A-B", "A B", "Ä", "A\n", 1, None, "_", "UID", "PPID", "BASH_VERSINFO", "CISTERN_END"]
+    "key", ["", "1A", "A-B", "A B", "Ä", "A\n", 1, None, "_", "UID", "PPID", "BASH_VERSINFO", "CISTERN_UNSET"]
 )
 def test_rejects_invalid_env_variable_names(key):
     assert env.validate_variable_name(key)
@@ -166,7 +168,7 @@ def inventory(mode="standalone", **own):
         for node in nodes
     }
     hostvars["app1"] = {"ansible_host": "10.0.0.9", **own}
-    return "app1", hostvars, {"cache": deployment}, BASELINE
+    return "app1", hostvars, {"cache": deployment}
 
 
 def load_services(deployments, cluster, policies):
@@ -174,16 +176,14 @@ def load_services(deployments, cluster, policies):
     return Services(records.load(dict[str, Deployment], deployments), citus, policies or {})
 
 
-def build(host, hosts, deployments, baseline, cluster=None, policies=None):
+def build(host, hosts, deployments, cluster=None, policies=None):
     variables = local_role.resolve_host_variables("app_env", host, hosts)
-    return env_file.build_env_file(variables, load_services(deployments, cluster, policies), baseline)
+    return env_file.build_env_file(variables, load_services(deployments, cluster, policies))
 
 
-def find_errors(names, hosts, deployments, baseline, policies=None):
+def find_errors(names, hosts, deployments, policies=None):
     found = local_role.resolve_host_variables("app_env", names[0], hosts).inventory
-    return format_all(
-        env_file.find_env_variable_errors(names, found, load_services(deployments, None, policies), baseline)
-    )
+    return format_all(env_file.find_env_variable_errors(names, found, load_services(deployments, None, policies)))
 
 
 def values(*arguments):
@@ -201,8 +201,8 @@ def collect_errors(arguments):
 def test_standalone_redis_url_points_to_the_server():
     file = build(*inventory())
     url, password = f"redis://{LOGIN}10.0.0.1:6379/0", "it's sixteen letters"
-    assert file.values == {"REDIS_URL": url, "REDIS_PASSWORD": password, **BASELINE}
-    assert (file.settings.path, file.settings.owner, file.settings.group) == ("/srv/app/.env", "root", "root")
+    assert file.values == {"REDIS_URL": url, "REDIS_PASSWORD": password}
+    assert (file.settings.path, file.settings.owner, file.settings.group) == ("/srv/app/.env", "", "")
     assert (file.notes, file.ca, file.policy, file.tls_deployment) == ([], "", None, None)
 
 
@@ -223,7 +223,6 @@ def test_env_file_lists_all_sentinels_in_sentinel_mode():
         "REDIS_SENTINELS": ends,
         "REDIS_SENTINEL_MASTER": "cache",
         "REDIS_SENTINEL_PASSWORD": "it's sixteen letters",
-        **BASELINE,
     }
     arguments[1]["redis1"]["redis_sentinel_password"] = "another one"
     assert values(*arguments)["REDIS_SENTINEL_PASSWORD"] == "another one"
@@ -232,7 +231,7 @@ def test_env_file_lists_all_sentinels_in_sentinel_mode():
 def test_sentinel_password_in_the_env_file_comes_from_the_first_sentinel_host():
     """The order is its redis_sentinel_password, its redis_password, then the deployment's redis_password."""
     arguments = inventory("sentinel")
-    _host, hostvars, deployments, _baseline = arguments
+    _host, hostvars, deployments = arguments
     deployments["cache"]["sentinels"][0] = {"host": "watch1", "address": "10.0.0.8", "port": 26379}
     hostvars["watch1"] = {}
     hostvars["redis1"]["redis_password"] = "of the first"
@@ -256,7 +255,7 @@ def test_env_file_has_no_sentinel_password_with_anonymous_discovery():
 )
 def test_env_file_of_an_acl_user_never_contains_the_password_of_another_deployment(secret, code):
     arguments = inventory("sentinel", app_env_redis_user="cart", app_env_deployment="cache")
-    _host, hostvars, deployments, _baseline = arguments
+    _host, hostvars, deployments = arguments
     hostvars["redis1"]["redis_users"] = [{"name": "cart", "password": "of the cart"}]
     hostvars["redis1"]["redis_sentinel_password"] = "of the Sentinels"
     deployments["sessions"], hostvars["other"] = (
@@ -269,10 +268,12 @@ def test_env_file_of_an_acl_user_never_contains_the_password_of_another_deployme
 def test_env_file_lists_all_nodes_in_cluster_mode():
     arguments = inventory("cluster")
     ends = "10.0.0.1:6379,10.0.0.2:6379,10.0.0.3:6379"
-    assert values(*arguments) == {"REDIS_CLUSTER_NODES": ends, "REDIS_PASSWORD": "it's sixteen letters", **BASELINE}
+    assert values(*arguments) == {"REDIS_CLUSTER_NODES": ends, "REDIS_PASSWORD": "it's sixteen letters"}
     assert "cart:{7}:items" in " ".join(build(*arguments).notes)
     assert collect_errors(inventory("cluster", app_env_primary="redis1")) == [Message("APP_PRIMARY_NOT_APPLICABLE")]
-    assert collect_errors(inventory(app_env={"REDIS_CLUSTER_NODES": ends})) == [Message("APP_ENV_KEY_COMPUTED")]
+    assert collect_errors(inventory("cluster", app_env={"REDIS_CLUSTER_NODES": ends})) == [
+        Message("APP_ENV_KEY_COMPUTED")
+    ]
 
 
 def test_env_file_contains_the_credentials_of_the_application_acl_user():
@@ -304,7 +305,7 @@ def test_redis_py_needs_only_the_url(password):
 
 def test_env_file_has_no_password_for_a_certificate_authenticated_user():
     arguments = inventory(app_env_redis_user="cart")
-    host, hostvars, deployments, _baseline = arguments
+    host, hostvars, deployments = arguments
     hostvars["redis1"]["redis_users"] = [{"name": "cart", "rules": "+get"}]
     assert collect_errors(arguments) == [Message("APP_REDIS_USER_NO_CREDENTIALS", "cart")]
     deployments["cache"].update(name="cache", tls="linked", clients="yes")
@@ -334,11 +335,15 @@ def test_redis_bound_to_loopback_is_accepted_only_for_an_app_on_the_same_machine
     assert values(*arguments)["REDIS_URL"] in (f"redis://{LOGIN}127.0.0.1:6379/0", f"redis://{LOGIN}[::1]:6379/0")
 
 
-def test_inventory_can_override_add_and_remove_env_file_entries():
-    own = {"CACHE_ENABLED": False, "CACHE_DEFAULT_TTL": None, "MORE": "x"}
-    found = values(*inventory(app_env=own))
-    assert list(found)[2:] == ["CACHE_ENABLED", "MORE"] and found["CACHE_ENABLED"] is False
-    assert BASELINE == {"CACHE_ENABLED": True, "CACHE_DEFAULT_TTL": 3600}
+def test_inventory_can_add_keys_and_omit_generated_keys():
+    file = build(*inventory(app_env={"REDIS_PASSWORD": None, "UNKNOWN": None, "MORE": False}))
+    assert list(file.values) == ["REDIS_URL", "MORE"] and file.values["MORE"] is False
+    assert file.omitted == ["REDIS_PASSWORD"]
+
+
+@pytest.mark.parametrize("key", ["DATABASE_URL", "CACHE_POLICY", "CACHE_USER_TTL", "REDIS_SENTINELS", "REDIS_TLS_CA"])
+def test_key_that_is_not_generated_for_this_inventory_is_the_operators(key):
+    assert values(*inventory(app_env={key: "mine"}))[key] == "mine"
 
 
 POLICIES = {"cache": Policy("cache", ttls={"CACHE_USER_TTL": 900, "CACHE_NEWS_TTL": 60})}
@@ -365,7 +370,9 @@ def test_cache_key_families_are_exported_to_a_json_file_for_the_application():
     content = json.loads(file.policy.content)
     assert (content["deployment"], content["events"]) == ("cache", {"a": ["id"]})
     assert content["families"] == {"news": family}, "cache warming settings must not be exported"
-    [error] = collect_errors(inventory(app_env={"CACHE_POLICY": "x"}))
+    assert build(*inventory(app_env={"CACHE_POLICY": None}), policies={"cache": policy}).policy is None
+    host, *others = inventory(app_env={"CACHE_POLICY": "x"})
+    [error] = find_errors([host], *others, policies={"cache": policy})
     assert error == Message("APP_ENV_KEY_COMPUTED", "CACHE_POLICY", "app_env", "cache_families")
 
 
@@ -373,7 +380,7 @@ def test_cache_key_families_are_exported_to_a_json_file_for_the_application():
     "own, expected",
     [
         ({"app_env": {"REDIS_URL": "x"}}, Message("APP_ENV_KEY_COMPUTED", "REDIS_URL", "app_env_deployment")),
-        ({"app_env": {"REDIS_PASSWORD": None}}, Message("APP_ENV_KEY_COMPUTED", "REDIS_PASSWORD", "redis_password")),
+        ({"app_env": {"REDIS_PASSWORD": "x"}}, Message("APP_ENV_KEY_COMPUTED", "REDIS_PASSWORD", "redis_password")),
         ({"app_env": {"A-B": 1}}, Message("APP_ENV_NAME_INVALID", "A-B", "app_env")),
         ({"app_env": {"A": "secret\n"}}, Message("VAR_LINE_BREAK", "A", "app_env")),
         ({"app_env": {"A": [1]}}, Message("VAR_WRONG_TYPE", "A", "app_env")),
@@ -385,7 +392,7 @@ def test_cache_key_families_are_exported_to_a_json_file_for_the_application():
         ({"app_env_path": ".env"}, Message("VAR_INVALID_FORMAT", "app_env_path", "/srv/app/.env")),
         ({"app_env_path": "/srv/"}, Message("VAR_INVALID_FORMAT", "app_env_path")),
         ({"app_env_owner": 1000}, Message("VAR_INVALID_FORMAT", "app_env_owner")),
-        ({"app_env_group": ""}, Message("VAR_INVALID_FORMAT", "app_env_group")),
+        ({"app_env_group": "a b"}, Message("VAR_INVALID_FORMAT", "app_env_group")),
         ({"app_env_pth": "/a"}, Message("VAR_UNKNOWN", ["app_env_pth", "app_env_path"])),
     ],
 )
@@ -395,7 +402,7 @@ def test_invalid_app_env_variable_gives_exactly_one_error(own, expected):
 
 
 def test_all_app_env_errors_are_reported_together():
-    own = {"app_env": {"REDIS_URL": "x", "A-B": 1}, "app_env_deployment": "x", "app_env_path": "x", "app_env_user": "x"}
+    own = {"app_env": {"A": [], "A-B": 1}, "app_env_deployment": "x", "app_env_path": "x", "app_env_user": "x"}
     assert len(collect_errors(inventory(**own))) == 5
 
 
@@ -481,9 +488,9 @@ CLUSTER = {
     ],
 )
 def test_env_file_contains_the_citus_database_url(mode, options, ca):
-    host, hostvars, deployments, baseline = inventory(**({"app_env_database_sslmode": mode} if mode else {}))
+    host, hostvars, deployments = inventory(**({"app_env_database_sslmode": mode} if mode else {}))
     hostvars["db1"] = {"citus_password": "it's: sixteen/@ lett?rs #"}
-    file = build(host, hostvars, deployments, baseline, CLUSTER)
+    file = build(host, hostvars, deployments, CLUSTER)
     secret = "it%27s%3A%20sixteen%2F%40%20lett%3Frs%20%23"
     assert file.values["DATABASE_URL"] == f"postgresql://chat_app:{secret}@10.0.0.9:5432/chat{options}"
     assert file.ca == ca and file.values["REDIS_URL"]
@@ -491,7 +498,7 @@ def test_env_file_contains_the_citus_database_url(mode, options, ca):
 
 
 def test_database_url_lists_the_coordinator_and_its_standbys_except_those_being_removed():
-    host, hostvars, deployments, baseline = inventory()
+    host, hostvars, deployments = inventory()
     hostvars |= {f"db{number}": {"citus_password": "sixteen letters."} for number in range(1, 5)}
     member = {**COORDINATOR, "is_coordinator": True, "state": "present"}
     nodes = [
@@ -500,7 +507,7 @@ def test_database_url_lists_the_coordinator_and_its_standbys_except_those_being_
         {**member, "host": "db3", "state": "absent"},
         {**member, "host": "db4", "is_coordinator": False},
     ]
-    file = build(host, hostvars, deployments, baseline, {**CLUSTER, "ha": True, "nodes": nodes})
+    file = build(host, hostvars, deployments, {**CLUSTER, "ha": True, "nodes": nodes})
     options = psycopg.conninfo.conninfo_to_dict(file.values["DATABASE_URL"])
     assert (options["host"], options["port"]) == ("10.0.0.9,2001:db8::2", "5432,5433")
     assert options["target_session_attrs"] == "read-write" and "tcp_user_timeout" not in options
@@ -510,7 +517,7 @@ def test_database_url_lists_the_coordinator_and_its_standbys_except_those_being_
 
 def build_proxied_database_url(certificate_names="", directory=None, **application):
     """Return the DATABASE_URL of a host with a proxy. With `certificate_names`, the CA is external."""
-    host, hostvars, deployments, baseline = inventory()
+    host, hostvars, deployments = inventory()
     hostvars[host] |= {"citus_proxy_port": "5433", **application}
     hostvars["db1"] = {"citus_password": "sixteen letters.", "citus_ca_dir": str(directory or "/nonexistent")}
     if certificate_names:
@@ -518,7 +525,7 @@ def build_proxied_database_url(certificate_names="", directory=None, **applicati
         create_authority(directory, "ca")
         issue_certificate(directory, "ca", certificate_names, "db1")
     nodes = [{**COORDINATOR, "is_coordinator": True, "state": "present"}]
-    return build(host, hostvars, deployments, baseline, {**CLUSTER, "ha": True, "nodes": nodes}).values["DATABASE_URL"]
+    return build(host, hostvars, deployments, {**CLUSTER, "ha": True, "nodes": nodes}).values["DATABASE_URL"]
 
 
 def test_database_url_has_only_the_local_proxy_and_verifies_the_certificate():
@@ -535,22 +542,22 @@ def test_rejects_an_external_certificate_that_clients_of_the_proxy_could_not_ver
 
 
 def test_env_file_has_only_the_database_url_without_redis():
-    host, hostvars, _deployments, baseline = inventory()
+    host, hostvars, _deployments = inventory()
     hostvars["db1"] = {"citus_password": "sixteen letters."}
-    values = build(host, hostvars, {}, baseline, CLUSTER).values
+    values = build(host, hostvars, {}, CLUSTER).values
     assert "REDIS_URL" not in values and values["DATABASE_URL"].startswith("postgresql://chat_app:")
 
 
 def test_rejects_application_on_a_citus_machine():
     """PostgreSQL would fail with `connection requires a valid client certificate`."""
-    host, hostvars, deployments, baseline = inventory()
+    host, hostvars, deployments = inventory()
     hostvars["db1"] = {"citus_password": "sixteen letters.", "ansible_host": hostvars[host]["ansible_host"]}
     with raises(env_file.InvalidVariables, "APP_ON_DATABASE_HOST", "ansible_host", ["app1", "db1"]):
-        build(host, hostvars, deployments, baseline, CLUSTER)
+        build(host, hostvars, deployments, CLUSTER)
 
 
 def test_rejects_sslmode_that_allows_plain_text():
-    host, hostvars, deployments, baseline = inventory(app_env_database_sslmode="prefer")
+    host, hostvars, deployments = inventory(app_env_database_sslmode="prefer")
     with raises(
         env_file.InvalidVariables,
         "VAR_INVALID_CHOICE",
@@ -559,18 +566,28 @@ def test_rejects_sslmode_that_allows_plain_text():
         "verify-ca",
         "verify-full",
     ):
-        build(host, hostvars, deployments, baseline, CLUSTER)
+        build(host, hostvars, deployments, CLUSTER)
 
 
-def test_env_file_enables_redis_retry_on_timeout_by_default():
-    """After a failover, the first attempt times out and the retry reaches the new primary."""
-    baseline = env_file.BASELINE
-    assert baseline["REDIS_RETRY_ON_TIMEOUT"] is True and baseline["CACHE_ENABLED"] is True
+def test_application_that_omits_the_database_url_needs_no_ca_and_may_share_a_citus_machine():
+    host, hostvars, deployments = inventory(app_env={"DATABASE_URL": None})
+    hostvars["db1"] = {"citus_password": "sixteen letters.", "ansible_host": hostvars[host]["ansible_host"]}
+    file = build(host, hostvars, deployments, CLUSTER)
+    assert (file.omitted, file.ca) == (["DATABASE_URL"], "")
 
 
-def test_default_env_file_settings_match_the_redis_setup_guide():
-    baseline = {"REDIS_MAX_CONNECTIONS": 20, "REDIS_RETRY_ON_TIMEOUT": True, "CACHE_ENABLED": True}
-    assert baseline == env_file.BASELINE
+@pytest.mark.parametrize("environment", ["dev", "lab", "lab-all", "staging", "production"])
+def test_shipped_inventories_have_the_settings_of_the_redis_setup_guide(environment):
+    [path] = (Path(__file__).parents[3] / f"inventories/{environment}/group_vars/app").glob("app*.yml")
+    own = yaml.safe_load(path.read_text(encoding="utf-8"))["app_env"]
+    assert own["REDIS_MAX_CONNECTIONS"] == (50 if environment == "production" else 20)
+    assert own["REDIS_RETRY_ON_TIMEOUT"] is True and own["CACHE_ENABLED"] is True
+
+
+def test_restart_does_not_end_the_grace_period_if_the_operator_maintains_a_login():
+    registers = {"a": {"__app_env_restarted": {"rc": 0}, "__app_env_written": {"own_logins": ["REDIS_URL"]}}}
+    variables = local_role.resolve_host_variables("", "a", {"a": {}}, {"app": ["a"]}, registers)
+    assert delivery.check_env_files_are_deployed(variables.inventory) == delivery.Delivery([], restarted=False)
 
 
 @pytest.mark.parametrize(

@@ -87,6 +87,14 @@ def test_doctor_checks_only_the_connection_settings_in_the_application_env_file(
     assert set(found.secrets) == {"REDIS_URL", "REDIS_PASSWORD", "REDIS_SENTINEL_PASSWORD", "DATABASE_URL"}
 
 
+def test_doctor_ignores_env_keys_that_are_omitted_or_the_operators():
+    want, _evidence = make_healthy_deployment()
+    want["hosts"]["watch1"]["app_env"] = {"DATABASE_URL": None, "REDIS_CLUSTER_NODES": "mine"}
+    found = build_model(want, "watch1").describe_probe().app
+    assert {"DATABASE_URL", "REDIS_CLUSTER_NODES"} <= {*found.ignored} - {*found.values, *found.secrets}
+    assert found.omitted == ["DATABASE_URL"]
+
+
 @pytest.mark.parametrize(("host_vars", "path"), [({}, "/srv/app/.env"), ({"app_env_path": "/opt/.env"}, "/opt/.env")])
 def test_doctor_skips_comparing_env_file_values_if_the_app_variables_are_invalid(host_vars, path):
     assert describe_probe("app", "redis", app_env_deployment="unknown", **host_vars).app == EnvFile(path, {}, {})

@@ -100,6 +100,20 @@ def test_doctor_requires_a_redis_host_only_if_the_env_file_has_a_redis_url(tmp_p
     assert result.kind == kind
 
 
+def test_doctor_does_not_connect_with_the_operators_own_values(tmp_path):
+    (tmp_path / ".env").write_bytes(b"# \xfc\nDATABASE_URL=sqlite:///db\nREDIS_URL=unix:///redis.sock\n")
+    env_file = EnvFile(tmp_path / ".env", {}, {}, ignored=["DATABASE_URL", "REDIS_URL"])
+    result = doctor_app.check_env_file_and_connections(env_file)
+    assert (result.exists, result.kind, result.database) == (True, "", None)
+
+
+@pytest.mark.parametrize(("scheme", "kind"), [("redis", "server"), ("redis+sentinel", "")])
+def test_doctor_connects_only_with_a_complete_url_if_a_part_of_the_login_is_omitted(tmp_path, scheme, kind):
+    (tmp_path / ".env").write_text(f"REDIS_URL={scheme}://a:b@127.0.0.1:1/0\nREDIS_SENTINELS=127.0.0.1:1\n")
+    env_file = EnvFile(tmp_path / ".env", {}, {}, omitted=["REDIS_PASSWORD"])
+    assert doctor_app.check_env_file_and_connections(env_file).kind == kind
+
+
 # -- replies
 
 

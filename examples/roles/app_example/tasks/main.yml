@@ -83,7 +83,7 @@
     units:
       - {name: chat.socket, files: [/etc/systemd/system/chat.socket]}
       - name: chat.service
-        files: "{{ ['/etc/systemd/system/chat.service', __app_example_release ~ '/venv/pyvenv.cfg'] + __app_env_files | map(attribute='path') }}"
+        files: "{{ ['/etc/systemd/system/chat.service', __app_example_release ~ '/venv/pyvenv.cfg', app_env_path] + __app_example_env_files }}"
         ready: http://127.0.0.1:{{ app_example_port }}/health
   register: __app_example_run
 

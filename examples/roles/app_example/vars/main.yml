@@ -46,3 +46,5 @@ __app_example_libraries: |
   }
   venv/bin/python -m compileall -q app
   ln -s "$(venv/bin/python -c 'import os; print(os.path.dirname(os.__file__))')" venv/complete
+# The CA certificates and the cache policy that the .env file refers to.
+__app_example_env_files: "{{ __app_env_file.files | map(attribute='path') | list }}"

@@ -1,8 +1,10 @@
 ---
-# The application's .env, written by cistern.core.app_env. app_env overrides the role's default entries.
+# The application's .env, written by cistern.core.app_env.
 app_env_deployment: cache
 app_env_redis_user: chat
 app_env_owner: chat
 app_env_group: chat
 app_env:
   REDIS_MAX_CONNECTIONS: 50
+  REDIS_RETRY_ON_TIMEOUT: true
+  CACHE_ENABLED: true

@@ -4,3 +4,7 @@ app_env_deployment: cache
 app_env_redis_user: chat
 app_env_owner: chat
 app_env_group: chat
+app_env:
+  REDIS_MAX_CONNECTIONS: 20
+  REDIS_RETRY_ON_TIMEOUT: true
+  CACHE_ENABLED: true

@@ -45,7 +45,9 @@ def _check_env_file(case: Diagnosis, host: str, state: AppState) -> Iterator[Doc
         return
     if state.invalid_lines or state.has_invalid_address:
         evidence = {"lines": join_names(map(str, state.invalid_lines))}
-        yield case.make_finding("ENV_UNREADABLE", host, f"{path} has invalid lines or addresses.", evidence, fix)
+        # The playbook does not change the operator's lines.
+        repair = f"editor +{state.invalid_lines[0]} {quote_shell_argument(path)}" if state.invalid_lines else fix
+        yield case.make_finding("ENV_UNREADABLE", host, f"{path} has invalid lines or addresses.", evidence, repair)
     if state.missing:
         evidence = {"keys": join_names(state.missing)}
         yield case.make_finding("ENV_INCOMPLETE", host, f"{path} lacks required keys.", evidence, fix)

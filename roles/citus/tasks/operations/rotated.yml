@@ -20,7 +20,7 @@
       ansible.builtin.debug:
         msg: >-
           [CITUS_ROTATION_GRACE_PERIOD] The old password is accepted for {{ __citus_rotation_plan.seconds }} s more,
-          {{ 'as set by citus_rotate_grace_seconds' if __citus_rotation_plan.is_timed else 'since not every application was restarted by app_env_restart' }}.
+          {{ 'as set by citus_rotate_grace_seconds' if __citus_rotation_plan.is_timed else 'since not every application was restarted with the new one' }}.
       run_once: true
       when: not __citus_rotation_plan.ends_early
       tags: [citus, citus_rotate]

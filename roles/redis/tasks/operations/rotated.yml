@@ -18,7 +18,7 @@
   ansible.builtin.debug:
     msg: >-
       [REDIS_ROTATION_GRACE_PERIOD] The old passwords are accepted for another {{ __redis_rotation.grace_seconds }} s,
-      {{ 'as set by redis_rotate_grace_seconds' if __redis_rotation.is_timed else 'because app_env_restart did not restart every application' }}.
+      {{ 'as set by redis_rotate_grace_seconds' if __redis_rotation.is_timed else 'because not every application was restarted with the new ones' }}.
   run_once: true
   when:
     - __redis_rotation_has_clients

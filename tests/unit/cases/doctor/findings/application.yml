@@ -709,7 +709,7 @@ env-unreadable:
     finding:
       message: [/srv/app/.env]
       evidence: [[3, 9]]
-      fix: ansible-playbook -i inventories/staging cistern.core.app_env --limit watch1
+      fix: editor +3 /srv/app/.env
   quiet:
     have:
       watch1:

@@ -1,0 +1,133 @@
+"""Decide how an .env file and the files next to it change. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import shlex
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+
+from ..host import files
+from ..host.errors import Refused
+from ..host.files import Diff, File, FileState
+from ..host.findings import Finding
+from . import edit
+from .spec import MARKER, EnvSpec, EnvState
+
+
+@dataclass(frozen=True)
+class Plan:
+    # The .env file comes last, because it refers to the others.
+    writes: list[File]
+    # {path: content} of the files to copy first, because text that Cistern did not write is replaced.
+    originals: dict[str, str] = field(repr=False)
+    steps: list[Finding]
+    warnings: list[Finding]
+    diff: list[Diff]
+    # The keys in EnvSpec.omitted that the operator sets in the file.
+    own_logins: list[str]
+
+
+def plan_changes(spec: EnvSpec, state: EnvState) -> Plan:
+    """Raises Refused."""
+    have = state.files[state.path]
+    try:
+        change = edit.update((have and have.text) or "", spec.assignments, spec.notes)
+    except edit.InvalidLine as error:
+        problem = f"line {error} of {spec.path} is not a comment or KEY=value, or has unbalanced quotes"
+        raise Refused(Finding("APP_ENV_UNPARSABLE", problem, "Correct that line. The file was not changed")) from None
+    env = File(
+        path=state.path,
+        owner=spec.owner or (have.owner if have else "root"),
+        group=spec.group or (have.group if have else "root"),
+        mode=f"{int(have.mode, 8) & 0o770:04o}" if have else "0600",
+        secret_content=change.text,
+    )
+    if have:
+        _require_safe_access(spec, state, have, change)
+    others = [
+        dataclasses.replace(file, owner=file.owner or env.owner, group=file.group or env.group) for file in spec.files
+    ]
+    others = [file for file in others if files.list_differences(file, state.files[file.path])]
+    originals = {file.path: text for file in others if (text := _find_foreign_text(file, state.files[file.path]))}
+    steps = [Finding.step("APP_ENV_WRITE", f"write {file.path}") for file in others]
+    diff = [files.build_file_diff(file, None if file.path in originals else state.files[file.path]) for file in others]
+    warnings = [
+        Finding("APP_ENV_REPLACED", f"Cistern did not write {path}, and replaces it. Copy: {state.copies[path]}")
+        for path in originals
+    ]
+    if have and change.replaced:
+        originals[env.path] = have.text or ""
+    differences = files.list_differences(env, have)
+    if differences:
+        steps += _describe_update(env, differences, change)
+        diff.append(_build_diff(env, have, change))
+    return Plan(
+        writes=others + [env] * bool(differences),
+        originals=originals,
+        steps=steps,
+        warnings=[each.as_warning() for each in (*warnings, *_list_warnings(env, state, change))],
+        diff=diff,
+        own_logins=[key for key in spec.omitted if key in change.kept],
+    )
+
+
+def _require_safe_access(spec: EnvSpec, state: EnvState, have: FileState, change: edit.Edit) -> None:
+    """Raise Refused if the application would lose access, or would gain access to another user's secrets."""
+    if not spec.owner and not spec.group and have.owner == have.group == "root" and int(have.mode, 8) & 0o004:
+        problem = (
+            f"{spec.path} belongs to root and all users can read it (mode {have.mode}). Passwords must not be "
+            "world-readable, but the application may depend on that access"
+        )
+        remedy = "Set app_env_owner to the user that reads the file, even if that is root"
+        raise Refused(Finding("APP_ENV_OWNER_REQUIRED", problem, remedy))
+    if not spec.owner and spec.has_client_key and have.owner != "root":
+        problem = f"{spec.path} belongs to {have.owner}, who could not read a TLS client key that belongs to root"
+        raise Refused(Finding("APP_ENV_OWNER_REQUIRED", problem, "Set app_env_owner to the application's user"))
+    if state.may_be_planted and change.kept:
+        problem = (
+            f"{spec.path} has keys that {spec.owner} cannot read yet, and is in a directory where that user can rename "
+            "any file to this name"
+        )
+        remedy = f"If the file is meant for that user, run `chown {shlex.quote(spec.owner)} {shlex.quote(state.path)}`"
+        raise Refused(Finding("APP_ENV_FILE_FOREIGN", problem, remedy))
+
+
+def _find_foreign_text(want: File, have: FileState | None) -> str:
+    """Return the content that writing a file next to the .env file would destroy, unless Cistern wrote it."""
+    text = (have and have.text) or ""
+    # Files with an owner of their own are in Cistern's directories.
+    return text if MARKER in (want.text or "") and MARKER not in text else ""
+
+
+def _describe_update(env: File, differences: list[str], change: edit.Edit) -> list[Finding]:
+    keys = {"add": change.added, "change": change.changed, "remove": change.removed}
+    actions = [f"{verb} {', '.join(names)}" for verb, names in keys.items() if names]
+    if {*differences} - {"content"}:
+        actions.append(f"set the owner {env.owner}:{env.group} and the mode {env.mode}")
+    return [Finding.step("APP_ENV_UPDATE", f"{env.path}: {each}") for each in actions or ["update the comments"]]
+
+
+def _list_warnings(env: File, state: EnvState, change: edit.Edit) -> Iterator[Finding]:
+    have = state.files[env.path]
+    if change.replaced:
+        problem = (
+            f"Cistern replaces your value of {', '.join(change.replaced)} in {env.path}. Copy: {state.copies[env.path]}"
+        )
+        yield Finding("APP_ENV_REPLACED", problem, "To keep your own line, set its key to null in app_env")
+    if change.dangling:
+        problem = f"Your lines in {env.path} refer to {', '.join(change.dangling)}, which Cistern no longer sets"
+        yield Finding("APP_ENV_REFERENCE_UNSET", problem, "Update those lines")
+    if have and int(have.mode, 8) & 0o004:
+        problem = (
+            f"{env.path} was world-readable, and is restricted to {env.owner}:{env.group} because it has passwords"
+        )
+        remedy = "If the application runs as another user, set app_env_owner or app_env_group"
+        yield Finding("APP_ENV_ACCESS_RESTRICTED", problem, remedy)
+
+
+def _build_diff(env: File, have: FileState | None, change: edit.Edit) -> Diff:
+    """Return the difference with the names of the keys, but without values or the operator's lines."""
+    before = "".join(f"{key}=(old value)\n" for key in [*change.changed, *change.removed])
+    after = "".join(f"{key}=(new value)\n" for key in [*change.changed, *change.added])
+    return files.build_file_diff(env.with_text(after), have and dataclasses.replace(have, text=before))

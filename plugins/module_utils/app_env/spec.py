@@ -1,0 +1,46 @@
+"""The desired and the observed state of an application's .env file."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+
+from ..host.files import File, FileState
+from ..host.records import FilePath, Secret
+
+# Spellings of "$", "`" and "" in double quotes that python-dotenv and the shell both understand. A shell expands the
+# two characters, and python-dotenv has no escape for them. So they are defaults of a variable that is never set. Only a
+# shell reads the first half of the backtick's spelling, and only python-dotenv reads the second.
+UNSET = "CISTERN_UNSET"
+SPELLINGS = {"$": f"${{{UNSET}:-$}}", "`": f"${{{UNSET}-\\`}}${{{UNSET}+`:-`}}", "": f"${{{UNSET}:-}}"}
+# Every file that Cistern writes next to the .env file contains this text.
+MARKER = "Written by Cistern"
+
+
+@dataclass(frozen=True)
+class EnvSpec:
+    path: FilePath
+    # KEY=value lines.
+    assignments: Secret = field(repr=False)
+    # The files that the keys refer to. An empty owner or group is that of the .env file.
+    files: list[File]
+    # "" keeps that of an existing file, and is root for a new one.
+    owner: str = ""
+    group: str = ""
+    # Comments for the operator.
+    notes: list[str] = field(default_factory=list)
+    # The generated keys with a password that the operator has set to null.
+    omitted: list[str] = field(default_factory=list)
+    # Whether the application gets a TLS client key, which belongs to `owner` or else to root.
+    has_client_key: bool = False
+
+
+@dataclass(frozen=True)
+class EnvState:
+    # The path of the .env file without links.
+    path: str
+    # By path, including the .env file. None if a file is missing.
+    files: dict[str, FileState | None] = field(repr=False)
+    # {path: an unused path for a copy}
+    copies: dict[str, str]
+    # Whether the future owner cannot read the .env file, but could have renamed another file to its name.
+    may_be_planted: bool

@@ -1,0 +1,84 @@
+#!/usr/bin/python
+"""Update Cistern's keys in an application's .env file."""
+
+from dataclasses import dataclass, field
+
+from ..module_utils.app_env import host, plan
+from ..module_utils.app_env.spec import EnvSpec
+from ..module_utils.host import files, packages
+from ..module_utils.host.errors import Refused
+from ..module_utils.host.findings import Finding, format_all
+from ..module_utils.host.module import AnsibleModule, run_main
+
+DOCUMENTATION = r"""
+module: env_file
+short_description: Update Cistern's keys in an application's .env file
+description:
+  - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
+  - Sets the given keys, removes the other keys that it wrote earlier, and keeps all other lines. Also writes O(files).
+  - Copies a file to C(PATH.before-cistern) before it replaces anything that it did not write.
+author: Cistern (@cistern)
+version_added: 1.0.0
+extends_documentation_fragment: [cistern.core.file]
+options:
+  path: {description: Path of the .env file., type: path, required: true}
+  assignments: {description: The C(KEY=value) lines., type: str, required: true}
+  owner: {description: "The owner. By default, an existing file keeps its owner.", type: str, default: ''}
+  group: {description: "The group. By default, an existing file keeps its group.", type: str, default: ''}
+  notes: {description: Comments for the top of the file., type: list, elements: str, default: []}
+  omitted: {description: Omitted keys that contain a password., type: list, elements: str, default: []}
+  has_client_key: {description: Whether the application has a TLS client key., type: bool, default: false}
+  libraries: {description: "Python libraries to look for, as import name and APT package.", type: dict, default: {}}
+"""
+EXAMPLES = r"""
+- name: Set one key
+  cistern.core.env_file:
+    path: /srv/app/.env
+    assignments: CACHE_ENABLED=true
+    files: []
+"""
+RETURN = r"""
+missing_packages: {description: The packages of O(libraries) that APT should install., type: list, returned: success}
+own_logins: {description: The keys of O(omitted) that the operator sets in the file., type: list, returned: success}
+steps: {description: "The changes that were made, or would be in check mode.", type: list, returned: success}
+"""
+
+
+@dataclass(frozen=True)
+class Options(EnvSpec):
+    libraries: dict[str, str] = field(default_factory=dict)
+
+
+OPTIONS = Options
+
+
+def main() -> None:
+    module = AnsibleModule(OPTIONS, supports_check_mode=True)
+    spec = module.options
+    try:
+        state = host.observe(spec)
+        changes = plan.plan_changes(spec, state)
+        for file in changes.writes:
+            if text := files.explain_inaccessible_parent(file.path, file.owner):
+                remedy = "Grant access (chmod o+x), or choose another path."
+                raise Refused(Finding("FILE_DIRECTORY_INACCESSIBLE", f"Nothing was written: {text}", remedy))
+        if changes.writes and not module.check_mode:
+            module.begin_changes()
+            host.apply(changes, state)
+    except Refused as error:
+        module.fail_json(error)
+    except (OSError, KeyError) as error:
+        module.fail_json(Finding("FILE_WRITE_FAILED", f"{spec.path} cannot be updated: {error}"))
+    for warning in format_all(changes.warnings):
+        module.warn(warning)
+    module.exit_json(
+        changed=bool(changes.writes),
+        steps=format_all(changes.steps),
+        diff=changes.diff,
+        own_logins=changes.own_logins,
+        missing_packages=packages.find_missing_library_packages(spec.libraries),
+    )
+
+
+if __name__ == "__main__":
+    run_main(main)
