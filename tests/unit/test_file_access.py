@@ -30,6 +30,8 @@ ALLOWED = {
 # Methods of AnsibleModule that follow links.
 MODULE_METHODS = {"atomic_move", "backup_local", "preserved_copy", "set_fs_attributes_if_different", "digest_from_file"}
 EXCEPTIONS = {
+    # These act on descriptors that the layer has opened.
+    "module_utils/app_env/host.py": ["os.getxattr", "os.path.samestat", "os.setxattr"],
     # It cannot import the file layer, and instead refuses a directory that another user could change.
     "modules/deployment_lock.py": [
         "os.lstat",
