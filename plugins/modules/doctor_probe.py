@@ -64,6 +64,7 @@ options:
       secrets: {description: The expected keys and values that contain passwords., type: dict, required: true}
       ignored: {description: The keys that Cistern does not write on this host., type: list, elements: str, default: []}
       omitted: {description: The generated keys that the operator has omitted., type: list, elements: str, default: []}
+      database_variable: {description: The key of the database URL to test., type: str, default: DATABASE_URL}
   proxy: {description: The Redis and Citus proxies; see M(cistern.core.proxy_health)., type: dict}
   citus:
     description: The host's Citus node.

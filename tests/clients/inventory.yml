@@ -51,6 +51,7 @@ all:
         app_env_redis_user: app
         app_env_owner: ops
         app_env_group: ops
+        app_env_database_urls: {DATABASE_URL: libpq, ASYNCPG_URL: asyncpg, SQLALCHEMY_URL: sqlalchemy_asyncpg}
         redis_proxy_listeners: [{deployment: jobs}]
         citus_proxy_port: 5432
       hosts:

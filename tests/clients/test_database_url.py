@@ -16,9 +16,9 @@ ROWS, ROW = 30_000, "x" * 1000
 PAUSE_SECONDS = 45
 
 
-def test_drivers_based_on_libpq_accept_the_multi_host_url(lab):
+def test_all_drivers_except_node_pg_accept_the_multi_host_url(lab):
     accepted = {name for name, is_accepted in lab.try_multi_host_url().items() if is_accepted}
-    assert accepted == {"django", "sqlalchemy", "pg-dump"}
+    assert accepted == {"django", "sqlalchemy", "sqlalchemy-asyncpg", "asyncpg", "pg-dump"}
 
 
 def run_script(host, script):

@@ -60,6 +60,8 @@ CLIENTS = (
     Client("node-redis", "node-redis", REDIS, "node_modules/redis", ("node use_node_redis.js",)),
     Client("django", "Django", CITUS, "django", ("python use_django.py",)),
     Client("sqlalchemy", "SQLAlchemy", CITUS, "sqlalchemy", ("python use_sqlalchemy.py",)),
+    Client("sqlalchemy-asyncpg", "SQLAlchemy with asyncpg", CITUS, "sqlalchemy", ("python use_sqlalchemy_asyncpg.py",)),
+    Client("asyncpg", "asyncpg", CITUS, "asyncpg", ("python use_asyncpg.py",)),
     Client("node-pg", "node-pg", CITUS, "node_modules/pg", ("node use_node_pg.js",)),
     Client("pg-dump", "`pg_dump`", CITUS, "postgresql-client", ("sh use_pg_dump.sh",)),
 )

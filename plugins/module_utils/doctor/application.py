@@ -99,15 +99,16 @@ def check_env_file_and_connections(env: EnvFile) -> AppState:
         shown={name: values[name] for name in SHOWN if name in values},
         url=_strip_credentials(values.get("REDIS_URL", "")),
     )
+    database_url = values.get(env.database_variable)
     if {*env.omitted} & (LOGIN_PARTS | SENTINEL_PARTS):
-        values = _reduce_to_urls(values)
+        values = _reduce_to_redis_url(values)
     if os.geteuid() != 0 or (stat.st_uid == 0 and not stat.st_mode & 0o022):
-        return _probe_servers(state, values)
+        return _probe_servers(state, values, database_url)
     # A user who can write the file chooses the addresses, key files and libpq options, so do not connect as root.
     with contextlib.suppress(LibraryMissing):
         import_redis()
     user = (stat.st_uid or NOBODY, stat.st_gid)
-    probed = processes.run_as_user(user, lambda: [_probe_servers(state, values)], AppState)
+    probed = processes.run_as_user(user, lambda: [_probe_servers(state, values, database_url)], AppState)
     return probed[0] if probed else dataclasses.replace(state, has_invalid_address=True)
 
 
@@ -131,19 +132,18 @@ def _parse_with_oldest_dotenv(text: str) -> tuple[dict[str, str], list[int]]:
     return {key: re.sub(r'\\(["\\])', r"\1", value) for key, value in values.items() if value is not None}, invalid
 
 
-def _reduce_to_urls(values: Mapping[str, str]) -> dict[str, str]:
-    """Return the values for an application that connects with its URLs alone. A Sentinel URL is not sufficient."""
-    found = {name: value for name, value in values.items() if not name.startswith("REDIS_")}
-    if (url := values.get("REDIS_URL", "")).startswith(("redis:", "rediss:")):
-        query = dict(parse_qsl(url.partition("?")[2]))
-        files = {"REDIS_TLS_CERT": "ssl_certfile", "REDIS_TLS_KEY": "ssl_keyfile"}
-        found |= {"REDIS_URL": url, **{name: query[option] for name, option in files.items() if option in query}}
-    return found
+def _reduce_to_redis_url(values: Mapping[str, str]) -> dict[str, str]:
+    """Return the values for an application that connects with REDIS_URL alone. A Sentinel URL is not sufficient."""
+    if not (url := values.get("REDIS_URL", "")).startswith(("redis:", "rediss:")):
+        return {}
+    query = dict(parse_qsl(url.partition("?")[2]))
+    files = {"REDIS_TLS_CERT": "ssl_certfile", "REDIS_TLS_KEY": "ssl_keyfile"}
+    return {"REDIS_URL": url, **{name: query[option] for name, option in files.items() if option in query}}
 
 
-def _probe_servers(state: AppState, values: Mapping[str, str]) -> AppState:
-    if "DATABASE_URL" in values:
-        state = dataclasses.replace(state, database=_probe_database(values["DATABASE_URL"]))
+def _probe_servers(state: AppState, values: Mapping[str, str], database_url: str | None) -> AppState:
+    if database_url is not None:
+        state = dataclasses.replace(state, database=_probe_database(postgres.convert_to_libpq(database_url)))
     if not {"REDIS_URL", "REDIS_SENTINELS", "REDIS_CLUSTER_NODES"} & {*values}:
         return state
     try:
@@ -167,8 +167,8 @@ def _probe_database(url: str) -> DatabaseAttempt:
 
 
 def _has_expected_value(name: str, value: str, expected: str) -> bool:
-    """DATABASE_URL may name either database role, because password rotation alternates between them."""
-    if value == expected or name != "DATABASE_URL":
+    """A database URL may name either database role, because password rotation alternates between them."""
+    if value == expected or name.startswith("REDIS_"):
         return value == expected
     first, second = derive_role_names(expected.partition("//")[2].partition(":")[0])
     return value == expected.replace(f"//{first}:", f"//{second}:", 1)

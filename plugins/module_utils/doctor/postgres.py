@@ -48,6 +48,14 @@ class DatabaseAttempt:
     missing_package: str = ""
 
 
+def convert_to_libpq(url: str) -> str:
+    """Return a URL with libpq's names for the TLS options that the app_env role writes for SQLAlchemy with asyncpg."""
+    if not url.startswith("postgresql+asyncpg:"):
+        return url
+    url = re.sub(r"(?<=[?&])ssl=", "sslmode=", url)
+    return re.sub(r"(?<=[?&])dsn=([^&]*)", lambda found: unquote(found[1]).partition("?")[2], url)
+
+
 def split_by_host(url: str) -> list[str]:
     """Return a URL for each host that a PostgreSQL URL lists, before its path or in `host` and `port`."""
     parts = re.fullmatch(r"([^/]*//(?:[^@/]*@)?)([^@/?]*)([/?].*)", url)
@@ -56,7 +64,7 @@ def split_by_host(url: str) -> list[str]:
     start, addresses, end = parts.groups()
     path, _mark, query = end.partition("?")
     options = {name: value for name, _sign, value in (each.partition("=") for each in query.split("&"))}
-    hosts = unquote(options.pop("host", "")).split(",")
+    hosts = [host.strip("[]") for host in unquote(options.pop("host", "")).split(",")]
     ports = unquote(options.pop("port", "5432")).split(",")
     if addresses or not all(hosts) or not all(map(str.isdecimal, ports)):
         return [f"{start}{address}{end}" for address in addresses.split(",")]

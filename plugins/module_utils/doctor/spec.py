@@ -53,6 +53,8 @@ class EnvFile:
     ignored: list[str] = field(default_factory=list)
     # The generated keys that the operator has set to null.
     omitted: list[str] = field(default_factory=list)
+    # The key of the database URL to test, or "".
+    database_variable: str = "DATABASE_URL"
 
 
 @dataclass(frozen=True)

@@ -1,7 +1,9 @@
-"""Build the DATABASE_URL that points an application to the Citus coordinator."""
+"""Build the URLs, such as DATABASE_URL, that point an application to the Citus coordinator."""
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from dataclasses import dataclass, field
 from urllib.parse import quote, urlencode
 
 from ...module_utils.host.endpoint import Endpoint
@@ -16,11 +18,74 @@ from .spec import OPTIONS, InvalidVariables, Settings, locate, require_writable
 # libpq tries the members in order. The keepalives close a connection to a dead machine after 20 s. There is no
 # tcp_user_timeout, because it also closes a connection whose server waits for a lock and reads nothing.
 FAILOVER_OPTIONS = {
-    "target_session_attrs": "read-write",
     "connect_timeout": "2",
     "keepalives_idle": "10",
     "keepalives_interval": "2",
     "keepalives_count": "5",
+}
+
+
+@dataclass(frozen=True)
+class Connection:
+    """The parts of a database URL, in any format."""
+
+    # "user:password", percent-encoded.
+    login: str = field(repr=False)
+    endpoints: list[Endpoint]
+    database: str
+    sslmode: str
+    # The path of the CA certificate, or "".
+    ca: str
+    # Whether the client must find the primary among the endpoints.
+    has_failover: bool
+
+    @property
+    def tls_options(self) -> dict[str, str]:
+        return {"sslmode": self.sslmode, **({"sslrootcert": self.ca} if self.ca else {})}
+
+    def format_url(self, scheme: str, options: dict[str, str], hosts: list[str] | None = None) -> str:
+        """`hosts` replaces the addresses in a URL with failover."""
+        if self.has_failover:
+            # General URL parsers, such as SQLAlchemy's and Django's, reject several hosts before the path.
+            options = options | {
+                "host": ",".join(hosts or [each.address for each in self.endpoints]),
+                "port": ",".join(str(each.port) for each in self.endpoints),
+                "target_session_attrs": "read-write",
+            }
+        address = "" if self.has_failover else self.endpoints[0]
+        return f"{scheme}://{self.login}@{address}/{self.database}?{_encode(options)}"
+
+
+def _encode(options: dict[str, str]) -> str:
+    return urlencode(options, safe="/,", quote_via=quote)
+
+
+def _format_libpq_url(connection: Connection) -> str:
+    url = connection.format_url("postgresql", connection.tls_options)
+    return f"{url}&{_encode(FAILOVER_OPTIONS)}" if connection.has_failover else url
+
+
+def _format_asyncpg_url(connection: Connection) -> str:
+    """asyncpg sends unknown options, such as connect_timeout, to the server, and needs IPv6 addresses in brackets."""
+    hosts = [str(each).rpartition(":")[0] for each in connection.endpoints]
+    return connection.format_url("postgresql", connection.tls_options, hosts)
+
+
+def _format_sqlalchemy_asyncpg_url(connection: Connection) -> str:
+    """SQLAlchemy passes each option as a keyword to asyncpg.connect(), which takes a CA's path only within `dsn`.
+
+    PGSSLMODE and PGSSLROOTCERT are no alternative: an application that reads .env without exporting it, as
+    pydantic-settings does, would connect without verification.
+    """
+    ca = {"dsn": f"postgresql://?{_encode({'sslrootcert': connection.ca})}"} if connection.ca else {}
+    return connection.format_url("postgresql+asyncpg", {"ssl": connection.sslmode, **ca})
+
+
+# The values of app_env_database_urls.
+URL_FORMATS: dict[str, Callable[[Connection], str]] = {
+    "libpq": _format_libpq_url,
+    "asyncpg": _format_asyncpg_url,
+    "sqlalchemy_asyncpg": _format_sqlalchemy_asyncpg_url,
 }
 
 
@@ -38,7 +103,7 @@ def get_ca_path(settings: Settings) -> str:
     return f"{settings.directory}/citus-ca.crt" if settings.database_sslmode.startswith("verify") else ""
 
 
-def build_database_url(variables: HostVariables, settings: Settings, cluster: CitusCheck, role: str) -> str:
+def describe_connection(variables: HostVariables, settings: Settings, cluster: CitusCheck, role: str) -> Connection:
     """Raises InvalidVariables."""
     mode, choices, inventory = (
         settings.database_sslmode,
@@ -62,22 +127,20 @@ def build_database_url(variables: HostVariables, settings: Settings, cluster: Ci
     coordinator = read_node(inventory[cluster.coordinator.host])
     label = f"{coordinator.declared.locate('citus_password')} of {coordinator.host}"
     credentials = ":".join(quote(text, safe="") for text in (role, require_writable(coordinator.password, label)))
-    ca = get_ca_path(settings)
-    options = {"sslmode": mode, **({"sslrootcert": ca} if ca else {})}
     members = list_coordinators(cluster)
     endpoints = [Endpoint(node.address, cluster.pgbouncer_ports.get(node.host, node.port)) for node in members]
-    if cluster.ha and (port := proxies.read_proxy(variables).port):
+    proxy_port = proxies.read_proxy(variables).port if cluster.ha else 0
+    if proxy_port:
         _require_loopback_certificates(coordinator.authority.dir, members, mode)
-        address = str(Endpoint(proxies.ADDRESS, port))
-    elif cluster.ha:
-        # General URL parsers, such as SQLAlchemy's and Django's, reject several hosts before the path.
-        address = ""
-        options["host"] = ",".join(each.address for each in endpoints)
-        options["port"] = ",".join(str(each.port) for each in endpoints)
-        options |= FAILOVER_OPTIONS
-    else:
-        address = str(endpoints[0])
-    return f"postgresql://{credentials}@{address}/{cluster.database}?{urlencode(options, safe='/,', quote_via=quote)}"
+        endpoints = [Endpoint(proxies.ADDRESS, proxy_port)]
+    return Connection(
+        login=credentials,
+        endpoints=endpoints,
+        database=cluster.database,
+        sslmode=mode,
+        ca=get_ca_path(settings),
+        has_failover=cluster.ha and not proxy_port,
+    )
 
 
 def _require_loopback_certificates(directory: str, members: list[Member], mode: str) -> None:

@@ -20,18 +20,16 @@ from . import database, dotenv, spec
 from .redis_values import RedisValues, build_redis_values
 from .spec import InvalidVariables, Services, Settings
 
-# The keys that Cistern can generate, apart from the cache TTLs, each with the way to change its value.
+# The keys that Cistern can generate, apart from TTLs and database URLs, each with the way to change its value.
 _DEPLOYMENT_KEYS = ("URL", "REPLICAS", "SENTINELS", "SENTINEL_MASTER", "CLUSTER_NODES", "TLS_CA", "TLS_CERT", "TLS_KEY")
 COMPUTED = {
     **dict.fromkeys([f"REDIS_{name}" for name in _DEPLOYMENT_KEYS], "set app_env_deployment"),
     "CACHE_POLICY": "set the deployment's cache_families",
-    "DATABASE_URL": "set the cluster's citus_database, citus_user and citus_password",
     "REDIS_USERNAME": "set app_env_redis_user",
     "REDIS_PASSWORD": "set the deployment's redis_password",
     "REDIS_SENTINEL_PASSWORD": "set the deployment's redis_sentinel_password",
 }
-# The generated keys that contain a password.
-LOGINS = ("REDIS_URL", "REDIS_PASSWORD", "REDIS_SENTINEL_PASSWORD", "DATABASE_URL")
+_REDIS_LOGINS = ("REDIS_URL", "REDIS_PASSWORD", "REDIS_SENTINEL_PASSWORD")
 # The fields of a key family that the application needs. Cache warming settings are omitted.
 _EXPORTED_FIELDS = ("description", "key", "type", "ttl", "jitter", "invalidated_by")
 _POLICY_HEADER = f"{MARKER}. To change it, edit cache_families and run cistern.core.app_env."
@@ -52,6 +50,8 @@ class EnvFile:
     values: dict[str, object] = field(repr=False)
     # The generated values, including those that app_env omits.
     generated: dict[str, object] = field(repr=False)
+    # The generated keys with a database URL.
+    database_keys: list[str]
     # Comments for the operator.
     notes: list[str]
     # The path for the Citus CA certificate, or "" if the application does not verify the database server.
@@ -59,6 +59,11 @@ class EnvFile:
     policy: PolicyFile | None
     # The Redis deployment, if the application connects to it with TLS.
     tls_deployment: Deployment | None
+
+    @property
+    def logins(self) -> list[str]:
+        """The keys that contain a password if Cistern generates them."""
+        return [*_REDIS_LOGINS, *self.database_keys]
 
     @property
     def omitted(self) -> list[str]:
@@ -108,19 +113,26 @@ def build_env_file(variables: HostVariables, services: Services) -> EnvFile:
     with _collect_errors(errors):
         redis = build_redis_values(variables, settings, deployments) if deployments else redis
         generated |= redis.values
-    if cluster:
-        # An application without the key need not be able to connect.
-        generated["DATABASE_URL"] = ""
-    if cluster and "DATABASE_URL" not in omitted:
+    formats: dict[str, str] = {}
+    with _collect_errors(errors):
+        formats = spec.read_database_urls(variables, database.URL_FORMATS)
+    urls = dict.fromkeys(formats if cluster else (), "")
+    # An application that omits the URLs need not be able to connect.
+    uses_database = bool(urls.keys() - omitted)
+    if cluster and uses_database:
         with _collect_errors(errors):
             role = services.database_role or cluster.role
-            generated["DATABASE_URL"] = database.build_database_url(variables, settings, cluster, role)
+            connection = database.describe_connection(variables, settings, cluster, role)
+            urls = {key: database.URL_FORMATS[name](connection) for key, name in formats.items()}
+    generated |= urls
     generated |= policy.ttls if policy else {}
     policy_file = _export_policy(settings, policy) if policy and policy.families else None
     if policy_file:
         generated["CACHE_POLICY"] = policy_file.path
+    remedies = {key: COMPUTED.get(key, "set the deployment's cache_ttls") for key in generated}
+    remedies |= dict.fromkeys(urls, "set app_env_database_urls, or the cluster's citus_database and citus_user")
     for key, value in declared.items():
-        if error := broken.get(key) or _validate_entry(key, value, generated):
+        if error := broken.get(key) or _validate_entry(key, value, remedies):
             errors.append(error.about(spec.locate(f"{key} in app_env", value, key)))
     if errors:
         raise InvalidVariables(*errors)
@@ -128,8 +140,9 @@ def build_env_file(variables: HostVariables, services: Services) -> EnvFile:
         settings=settings,
         values={key: value for key, value in {**generated, **declared}.items() if key not in omitted},
         generated=generated,
+        database_keys=list(urls),
         notes=redis.notes,
-        ca=database.get_ca_path(settings) if cluster and "DATABASE_URL" not in omitted else "",
+        ca=database.get_ca_path(settings) if uses_database else "",
         policy=None if "CACHE_POLICY" in omitted else policy_file,
         tls_deployment=redis.tls_deployment,
     )
@@ -143,12 +156,12 @@ def _collect_errors(errors: list[Finding]) -> Iterator[None]:
         errors += error.args
 
 
-def _validate_entry(key: str, value: object, generated: Mapping[str, object]) -> Finding | None:
+def _validate_entry(key: str, value: object, remedies: Mapping[str, str]) -> Finding | None:
+    """`remedies` has the way to change the value of each generated key."""
     if (error := dotenv.validate_variable_name(key)) or value is None:
         return error
-    if key in generated:
-        remedy = COMPUTED.get(key, "set the deployment's cache_ttls")
-        problem = f"Cistern generates this key; {remedy}. To keep your own line in the file, set the key to null"
+    if key in remedies:
+        problem = f"Cistern generates this key; {remedies[key]}. To keep your own line in the file, set the key to null"
         return Finding("APP_ENV_KEY_COMPUTED", problem)
     return next(find_unintended_yaml_conversions(value), None) or dotenv.validate_value(value)
 

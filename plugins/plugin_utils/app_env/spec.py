@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import dataclasses
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field
 
 from ansible.errors import AnsibleError
@@ -34,7 +34,7 @@ class InvalidVariables(ValueError):
 
 @dataclass(frozen=True)
 class Settings:
-    """The app_env_* variables that determine the file. The dictionary app_env is read by read_entries()."""
+    """The app_env_* variables that determine the file. The two dictionaries have their own functions."""
 
     deployment: str
     primary: str
@@ -108,6 +108,26 @@ def read_entries(variables: HostVariables) -> tuple[Variables, dict[str, Finding
         except AnsibleError as error:
             values[key], errors[key] = None, describe_template_error(error)
     return values, errors
+
+
+def read_database_urls(variables: HostVariables, formats: Collection[str]) -> dict[str, str]:
+    """Return app_env_database_urls as {key in the file: one of `formats`}. Raises InvalidVariables."""
+    name = "app_env_database_urls"
+    urls, errors = _read_variable(variables, name), []
+    if not isinstance(urls, dict):
+        problem = "must be a mapping of keys and URL formats, such as {DATABASE_URL: libpq}"
+        raise InvalidVariables(Finding("VAR_WRONG_TYPE", problem, subject=locate(name, urls)))
+    for key, value in urls.items():
+        subject = locate(f"{key} in {name}", value, key)
+        if error := dotenv.validate_variable_name(key):
+            errors.append(error.about(subject))
+        elif key.startswith(("REDIS_", "CACHE_")):
+            errors.append(Finding("APP_ENV_NAME_RESERVED", "must not start with REDIS_ or CACHE_", subject=subject))
+        elif not isinstance(value, str) or value not in formats:
+            errors.append(Finding("VAR_INVALID_CHOICE", f"must be {' or '.join(formats)}", subject=subject))
+    if errors:
+        raise InvalidVariables(*errors)
+    return urls
 
 
 def require_writable(secret: str, label: str) -> str:

@@ -148,7 +148,7 @@ class Application(Client):
             owner=env.settings.owner,
             group=env.settings.group,
             notes=env.notes,
-            omitted=[key for key in env.omitted if key in env_file.LOGINS],
+            omitted=[key for key in env.omitted if key in env.logins],
             has_client_key="REDIS_TLS_KEY" in env.generated,
         )
 
@@ -188,6 +188,7 @@ SPECS: dict[str, Callable[[HostVariables], object]] = {
     "database_role": lambda variables: Client(variables).reported_database_role,
     "database_password": lambda variables: Application(variables).database_password,
     "file": lambda variables: Application(variables).describe_env_file(),
+    "database_keys": lambda variables: Application(variables).env.database_keys,
     "redis_ca_files": lambda variables: Application(variables).list_redis_ca_files(),
     "certificate": lambda variables: Application(variables).describe_client_certificate() or {},
 }

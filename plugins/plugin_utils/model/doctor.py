@@ -125,14 +125,16 @@ class Doctor(Client):
             file = env_file.build_env_file(self.variables, Services(self.deployments, self.cluster))
         except (InvalidVariables, AnsibleError):
             return EnvFile(self["app_env_path"], {}, {})
-        managed = [name for name in env_file.COMPUTED if name in file.generated and name in file.values]
+        names = [*env_file.COMPUTED, *file.database_keys]
+        managed = [name for name in names if name in file.generated and name in file.values]
         values = {name: dotenv.format_value(file.values[name]) for name in managed}
         return EnvFile(
             path=file.settings.path,
-            values={name: value for name, value in values.items() if name not in env_file.LOGINS},
-            secrets={name: value for name, value in values.items() if name in env_file.LOGINS},
-            ignored=[name for name in env_file.COMPUTED if name not in managed],
+            values={name: value for name, value in values.items() if name not in file.logins},
+            secrets={name: value for name, value in values.items() if name in file.logins},
+            ignored=[name for name in names if name not in managed],
             omitted=file.omitted,
+            database_variable=next((name for name in file.database_keys if name in managed), ""),
         )
 
     def _describe_citus_node(self, node: spec.Node) -> CitusServer:

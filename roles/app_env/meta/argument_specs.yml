@@ -47,8 +47,14 @@ argument_specs:
             a shell. If empty, the application is not restarted.
         type: str
         default: ''
+      app_env_database_urls:
+        description:
+          - The keys that get the URL of the Citus database, each with its format. V(libpq) is for psql, psycopg, Django and node-pg, V(asyncpg) for
+            asyncpg itself, and V(sqlalchemy_asyncpg) for SQLAlchemy's C(create_async_engine).
+        type: dict
+        default: {DATABASE_URL: libpq}
       app_env_database_sslmode:
-        description: The C(sslmode) in C(DATABASE_URL). With C(require), the server's certificate is not verified and no CA certificate is installed.
+        description: The C(sslmode) in the database URLs. With C(require), the server's certificate is not verified and no CA certificate is installed.
         type: str
         choices: [require, verify-ca, verify-full]
         default: verify-full

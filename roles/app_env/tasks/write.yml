@@ -35,7 +35,7 @@
   ansible.builtin.command:
     # The application's user may have replaced the file with a link or a pipe.
     argv: [runuser, -u, "{{ __app_env_file.owner or 'root' }}", --,
-           grep, -E, --quiet, --devices=skip, '^\s*(export\s+)?DATABASE_URL=.*//{{ __citus_check.roles[1] }}:', "{{ __app_env_file.path }}"]
+           grep, -E, --quiet, --devices=skip, "{{ __app_env_second_role_pattern }}", "{{ __app_env_file.path }}"]
   register: __app_env_present
   changed_when: false
   # A missing file means the first role.

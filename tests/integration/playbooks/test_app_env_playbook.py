@@ -11,6 +11,7 @@ import chat_policy
 import dotenv
 import pytest
 import yaml
+from issued_certificates import create_authority
 from messages import Message, extract_codes, extract_messages
 from pydantic_settings import BaseSettings
 
@@ -93,6 +94,21 @@ def test_app_env_playbook_updates_the_env_file_of_the_setup_guide(tmp_path):
     assert path.read_text().endswith(own) and path.with_name(".env.before-cistern").read_text() == before
     settings = GuideSettings(_env_file=path)
     assert (settings.redis_url, settings.redis_password, settings.cache_user_ttl) == (URL, "it's a $ecret {{", 12)
+
+
+def test_database_role_of_the_existing_file_is_kept_while_postgresql_is_down(tmp_path):
+    create_authority(tmp_path, "ca")
+    (path := tmp_path / ".env").touch(0o600)
+    path.write_text("# DB=postgresql://shop:x@old\nexport DB=postgresql://shop_b:x@old\nDATABASE_URL=sqlite://\n")
+    inventory = groups(tmp_path, app_env_path=str(path), app_env_database_urls={"DB": "sqlalchemy_asyncpg"})
+    node = {"ansible_host": "10.0.0.2", "citus_port": 6999, "citus_client_networks": ["10.0.0.0/24"]}
+    node |= {"citus_user": "shop", "citus_password": "sixteen letters.", "citus_ca_dir": str(tmp_path)}
+    citus = {"children": {"citus_coordinator": {"hosts": {"db1": node}}}}
+    code, output = play(tmp_path, {"app": inventory["app"], "citus": citus})
+    assert code == 0, output
+    found = dotenv.dotenv_values(path)
+    assert found["DB"].startswith("postgresql+asyncpg://shop_b:sixteen") and found["DATABASE_URL"] == "sqlite://"
+    assert path.with_name("citus-ca.crt").read_text().endswith((tmp_path / "ca.crt").read_text())
 
 
 @pytest.mark.parametrize(("group", "error"), [("app", "APP_GROUP_EMPTY"), ("redis", "INVENTORY_GROUP_MISSING")])

@@ -14,7 +14,7 @@ from waiting import wait_for
 
 PASSWORD = "throw-away-of-the-recipes"
 PAGE = doc_pages.text_of(doc_pages.ROOT / "docs/applications/recipes.md")
-CACHE, QUEUE, SOCKET, PHP = (found["text"] for found in doc_pages.FENCED.finditer(PAGE))
+CACHE, QUEUE, SOCKET, PHP, *_CLIENTS = (found["text"] for found in doc_pages.FENCED.finditer(PAGE))
 MEGABYTE = "x" * (1 << 20)
 
 

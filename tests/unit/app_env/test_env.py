@@ -393,6 +393,10 @@ def test_cache_key_families_are_exported_to_a_json_file_for_the_application():
         ({"app_env_path": "/srv/"}, Message("VAR_INVALID_FORMAT", "app_env_path")),
         ({"app_env_owner": 1000}, Message("VAR_INVALID_FORMAT", "app_env_owner")),
         ({"app_env_group": "a b"}, Message("VAR_INVALID_FORMAT", "app_env_group")),
+        ({"app_env_database_urls": "asyncpg"}, Message("VAR_WRONG_TYPE", "app_env_database_urls")),
+        ({"app_env_database_urls": {"DB": "secret"}}, Message("VAR_INVALID_CHOICE", "DB", "sqlalchemy_asyncpg")),
+        ({"app_env_database_urls": {"A-B": "libpq"}}, Message("APP_ENV_NAME_INVALID", "A-B")),
+        ({"app_env_database_urls": {"REDIS_URL": "libpq"}}, Message("APP_ENV_NAME_RESERVED", "REDIS_URL")),
         ({"app_env_pth": "/a"}, Message("VAR_UNKNOWN", ["app_env_pth", "app_env_path"])),
     ],
 )

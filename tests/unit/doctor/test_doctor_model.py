@@ -92,7 +92,14 @@ def test_doctor_ignores_env_keys_that_are_omitted_or_the_operators():
     want["hosts"]["watch1"]["app_env"] = {"DATABASE_URL": None, "REDIS_CLUSTER_NODES": "mine"}
     found = build_model(want, "watch1").describe_probe().app
     assert {"DATABASE_URL", "REDIS_CLUSTER_NODES"} <= {*found.ignored} - {*found.values, *found.secrets}
-    assert found.omitted == ["DATABASE_URL"]
+    assert (found.omitted, found.database_variable) == (["DATABASE_URL"], "")
+
+
+def test_doctor_treats_a_database_url_with_any_name_as_a_secret():
+    want, _evidence = make_healthy_deployment()
+    want["hosts"]["watch1"]["app_env_database_urls"] = {"DB": "asyncpg"}
+    found = build_model(want, "watch1").describe_probe().app
+    assert found.database_variable == "DB" and "DB" in found.secrets.keys() - found.values.keys()
 
 
 @pytest.mark.parametrize(("host_vars", "path"), [({}, "/srv/app/.env"), ({"app_env_path": "/opt/.env"}, "/opt/.env")])
