@@ -77,12 +77,6 @@
             __site_hosts: "{{ lookup('cistern.core.spec', 'site.changing_hosts') }}"
           run_once: true
 
-    # --list-tags does not read included files. On the include itself, --skip-tags with one of these would skip everything.
-    - name: Expose the tags of dynamically included roles to --list-tags
-      ansible.builtin.meta: noop
-      tags: [firewall, redis, redis_install, redis_configure, redis_sentinel, redis_backup, citus, citus_install,
-             citus_configure, citus_topology, citus_tables, citus_backup, cache, cache_install, monitoring]
-
     - name: Apply the roles to the hosts that need changes
       ansible.builtin.include_tasks: tasks/apply_roles.yml
       when: __site_hosts != {}

@@ -1,11 +1,6 @@
 ---
 # Provisions a Citus cluster. Files are included only if the inspection finds something to change.
 
-# --list-tags does not read included files. On the include itself, --skip-tags with one of these would skip everything.
-- name: Expose the tags of dynamically included tasks to --list-tags
-  ansible.builtin.meta: noop
-  tags: [citus_topology, citus_tables, citus_backup, firewall]
-
 - name: Provision the Citus cluster
   # A node that fails or is unreachable stops all nodes.
   any_errors_fatal: true

@@ -1,11 +1,6 @@
 ---
 # The inspection selects the hosts that each later task applies to. ../vars/main/specs.yml describes the __redis_* variables.
 
-# --list-tags does not read included files. On the include itself, --skip-tags redis_sentinel would also skip the restarts.
-- name: List the tag of the Sentinel tasks
-  ansible.builtin.meta: noop
-  tags: [redis_sentinel]
-
 # This comes first because its action loads the role's Python code before Ansible forks the workers of later tasks.
 - name: Validate the variables
   ansible.builtin.import_tasks: validate.yml

@@ -78,9 +78,9 @@ def test_starting_at_a_task_inside_the_role_fails_with_an_explanation(run):
     assert "[ROLE_TASKS_SKIPPED]" in output
 
 
-def test_list_tags_shows_the_documented_role_tags(run):
+def test_list_tags_shows_the_tags_of_the_main_tasks(run):
     output = run({"roles": [ROLE]}, "--list-tags")
-    assert {"redis", "redis_install", "redis_configure", "redis_sentinel"} <= {*re.findall(r"\w+", output)}
+    assert {"redis", "redis_install", "redis_configure"} <= {*re.findall(r"\w+", output)}
 
 
 def test_role_validation_accepts_the_implicit_localhost(run):
