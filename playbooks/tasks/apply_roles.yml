@@ -4,13 +4,13 @@
 - name: Prevent concurrent Cistern runs on the Redis deployments
   ansible.builtin.include_role: {name: cistern.core.redis, tasks_from: lock, rolespec_validate: false}
   vars: {__redis_lock_targets: "{{ __site_hosts.redis }}"}
-  when: "'redis' in __site_hosts"
+  when: "'redis' in __site_hosts and not ansible_check_mode"
   run_once: true
   tags: [always]
 
 - name: Prevent concurrent Cistern runs on the Citus cluster
   ansible.builtin.include_role: {name: cistern.core.citus, tasks_from: lock, rolespec_validate: false}
-  when: "'citus' in __site_hosts"
+  when: "'citus' in __site_hosts and not ansible_check_mode"
   run_once: true
   tags: [always]
 

@@ -25,4 +25,5 @@ class ActionModule(ReportingAction):
         result = {"changed": False, "health": records.dump(decided.findings), "warnings": format_all(decided.warnings)}
         if decided.failures:
             return {**result, "failed": True, "msg": decided.format_failure()}
-        return {**result, "report": summary.format_run_summary(inventory, decided.findings)}
+        closing = ["Dry run: nothing was changed."] if task_vars["ansible_check_mode"] else []
+        return {**result, "report": [*summary.format_run_summary(inventory, decided.findings), *closing]}

@@ -49,7 +49,7 @@ class Run:
 
     def steps(self, name):
         """Return the steps reported for a host, excluding notes."""
-        return re.findall(rf"^  {re.escape(name)}: (?!note: )(.*)$", self.output, re.MULTILINE)
+        return re.findall(rf"^  {re.escape(name)}: (?!note: )(?:would )?(.*)$", self.output, re.MULTILINE)
 
 
 class Playbook:

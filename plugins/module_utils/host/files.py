@@ -190,17 +190,13 @@ def is_unmodified_package_conffile(path: str, text: str) -> bool:
     return f" {path} {digest}" in conffiles
 
 
-def _summarize_code(text: str) -> str:
-    return f"Cistern's Python code, SHA-256 {_hash(text)}\n" if text else ""
-
-
 def build_file_diff(want: File, have: FileState | None, show: Callable[[str], str] = str) -> Diff:
     """Return the difference between two files. `show` must mask any secrets in the content.
 
-    Cistern's own Python code appears as a checksum, because its thousands of lines would hide the configuration.
+    Cistern's own Python code is omitted, because its thousands of lines would hide the configuration.
     """
     if want.path.startswith("/usr/local/lib/cistern") and want.path.endswith(".py"):
-        show = _summarize_code
+        return Diff(want.path, want.path, "", "")
     before = show((have and have.text) or "")
     after = "" if want.absent else show(want.text or "")
     if have and _get_attributes(have) != _get_attributes(want) and not want.absent:

@@ -45,7 +45,11 @@ def format_step(step: str) -> str:
 
 def format_task_result_lines(host: str, result: Variables) -> list[str]:
     """Return the output lines for a module result: its changes, pending restarts, notes and report."""
-    steps = map(format_step, [*result.get("steps", []), *result.get("pending", [])])
+    prefix = "would " if result.get("dry_run") else ""
+    steps = [
+        *(prefix + format_step(each) for each in result.get("steps", [])),
+        *map(format_step, result.get("pending", [])),
+    ]
     notes = [f"note: {note}" for note in result.get("notes", [])]
     lines = [f"  {host}: {line}" for line in [*steps, *notes]]
     return [escape_unprintable(line) for line in [*lines, *result.get("report", [])]]
@@ -90,6 +94,7 @@ class ReportingAction(Action):
             result = super().run(tmp, task_vars)
         if result.get("steps"):  # Ansible prints the whole result of a failed task
             result["steps"] = [*map(format_step, result["steps"])]
+            result["dry_run"] = self._task.check_mode
         if result.get("notes"):
             reported = list_reported_notes(task_vars)
             result["notes"] = [note for note in result["notes"] if note not in reported]

@@ -244,7 +244,8 @@ def needs_verification(variables: HostVariables) -> bool:
     if host.check.proxied and not variables.get("__cistern_updates_proxies") and host.host in host.selected.reached:
         return True
     configured = host.results.get(Register.REDIS_CONFIGURED, Outcome) or Outcome()
-    return host.host in host.selected.active and (bool(host.plan.upgrades) or not configured.available)
+    checks_health = host.host in host.selected.verify and not configured.available
+    return checks_health or (host.host in host.selected.active and bool(host.plan.upgrades))
 
 
 def describe_switchover(variables: HostVariables) -> Switchover:

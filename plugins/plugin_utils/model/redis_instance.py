@@ -715,6 +715,12 @@ class RedisInstance(RedisHost):
             host for host, outcome in self.configured.items() if outcome.awaits_replicas
         )
         has_changes = awaits_replicas or self.deployment_name in {*self.changed_deployments, *self.selected.clusters}
+        if (
+            self["ansible_check_mode"]
+            and not self.mode.has_slots
+            and self.flavor.server not in self.observed.facts.packages
+        ):
+            has_changes = False  # No server exists that could be waited for.
         has_restarts = (self.has_rolling_restart_policy or self.has_failed_start) and bool(pending)
         return Rollout(
             configures=is_active and differs,

@@ -18,7 +18,7 @@ from ..redis import certificates, packages, settings, spec
 from ..redis.conf_syntax import Directives
 from ..redis.deployments import Deployment
 from .base import build_file_spec
-from .redis_instance import DROP_IN_TEMPLATES, IMAGE_PRESET, CertificateTasks, PackageTasks, RedisHost
+from .redis_instance import DROP_IN_TEMPLATES, IMAGE_PRESET, CertificateTasks, PackageTasks, RedisHost, RedisInstance
 from .signing import NamedAuthority
 
 HOOK_DIRECTORY = "/usr/local/lib/cistern"
@@ -163,6 +163,10 @@ class Sentinel(RedisHost):
     def plan_sentinel_packages(self) -> PackageTasks:
         tasks = self.plan_package_installation(self.package_names, self.latest)
         tasks = dataclasses.replace(tasks, is_for_sentinel=True)
+        if self["ansible_check_mode"] and self.host in self.selected.instances:
+            # The instance's task has already reported these packages, but has not installed them.
+            reported = RedisInstance(self.variables).package_names
+            tasks = dataclasses.replace(tasks, missing=[name for name in tasks.missing if name not in reported])
         installed = self.latest.facts.packages.get(self.flavor.sentinel)
         server = self.flavor.server
         if not installed or self.spec.version:

@@ -94,8 +94,11 @@ def test_quickstart_installs_a_password_protected_server(home):
 
 def test_sentinel_tutorial_ends_with_the_second_host_promoted_to_primary(home):
     output = run_shell(read_commands("quickstart-sentinel.md"), home, home)
-    first_run, switchover, second_run = count_changes_per_run(output)
-    assert first_run and switchover and not second_run, output
+    dry_run, first_run, switchover, second_run = count_changes_per_run(output)
+    assert dry_run and first_run and switchover and not second_run, output
+    preview, rest = output.split("PLAY RECAP", 1)
+    assert len(preview.splitlines()) < 390 and "+maxmemory 128mb" in preview, preview
+    assert "nothing was changed" in preview and "nothing was changed" not in rest
 
     options, discovery = (
         {"password": read_password(home, "sentinel-project", name), "protocol": 2, "socket_timeout": 30}

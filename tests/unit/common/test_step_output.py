@@ -4,7 +4,10 @@ from unittest import mock
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.steps import EnableUnit, require_convergence
-from ansible_collections.cistern.core.plugins.plugin_utils.common.action import format_task_result_lines
+from ansible_collections.cistern.core.plugins.plugin_utils.common.action import (
+    ReportingAction,
+    format_task_result_lines,
+)
 from ansible_collections.cistern.core.plugins.plugin_utils.common.polling import PollingAction
 from messages import extract_codes
 
@@ -24,6 +27,17 @@ def test_progress_and_failed_results_contain_no_step_code(monkeypatch):
 
     assert (result["steps"], result["msg"]) == ([STEP.describe()], failure["msg"])
     assert {call.args[0] for call in action._display.display.call_args_list} == {f"  a: {STEP.describe()}"}
+
+
+@pytest.mark.parametrize(("check_mode", "prefix"), [(True, "would "), (False, "")])
+def test_dry_run_words_its_steps_as_a_prediction(monkeypatch, check_mode, prefix):
+    monkeypatch.delenv("CISTERN_STEP_CODES", raising=False)
+    monkeypatch.setattr("gc.freeze", lambda: None)
+    task = mock.Mock(args={}, async_val=0, check_mode=check_mode, no_log=False)
+    action = ReportingAction(task, mock.Mock(), mock.Mock(), mock.Mock(), mock.Mock(), None)
+    action._execute_module = mock.Mock(return_value={"steps": [str(STEP)]})
+    result = action.run(task_vars={"inventory_hostname": "a"})
+    assert format_task_result_lines("a", result) == [f"  a: {prefix}{STEP.describe()}"]
 
 
 def test_pending_steps_are_printed_without_a_code(monkeypatch):

@@ -125,10 +125,9 @@ def test_temporary_file_of_an_atomic_write_is_hidden_and_lacks_the_extension_of_
     assert (tmp_path / "a.prom").stat().st_mtime == 9
 
 
-def test_diff_shows_that_cisterns_own_code_changes_without_printing_it():
+def test_diff_omits_cisterns_own_code():
     owner = {"owner": "root", "group": "root", "mode": "0644"}
     want = files.File("/usr/local/lib/cistern_start_guard/client.py", **owner, content="import new\n" * 100)
     shown = files.build_file_diff(want, files.FileState("file", "import old\n" * 100, **owner))
-    assert shown.before != shown.after and "import" not in shown.before + shown.after
-    assert files.build_file_diff(want, None).before == ""
+    assert shown.before == shown.after == ""
     assert files.build_file_diff(replace(want, path="/etc/redis/notify.py"), None).after == want.content

@@ -297,12 +297,12 @@ def test_sentinel_conf_diff_masks_passwords():
     assert build_diffs([steps.Restart(spec.unit, [])], spec, replace(state, text=updated)) == []
 
 
-def test_initial_sentinel_conf_diff_includes_monitors():
+def test_new_sentinel_reports_its_monitors_as_a_step_without_a_diff():
     spec, state = load(state={"text": None, "files": {CONF: None}, "is_new": True, "running_version": None})
     [step] = [step for step in plan_sentinel_changes(spec, state) if isinstance(step, steps.WriteConfig)]
-    [found] = build_diffs([step], spec, state)
-    assert found.before == "" and "sentinel monitor cache 10.0.0.2 6379 2\n" in found.after
-    assert "secret" not in found.after and "sentinel auth-pass cache (hidden)\n" in found.after
+    assert build_diffs([step], spec, state) == []
+    assert "10.0.0.2 6379" in step.describe() and "secret" not in step.describe()
+    assert "sentinel auth-pass cache (hidden)\n" in conf.mask_secrets(step.build_text(spec, state))
 
 
 def test_sentinel_diff_includes_auxiliary_files_that_are_written_or_removed():

@@ -235,7 +235,10 @@ def _verify_standalone(spec: InstanceSpec, state: InstanceState, result: ConfigR
 
 
 def build_diffs(planned: list[InstanceStep], spec: InstanceSpec, state: InstanceState) -> list[Diff]:
-    """Return the --diff entries for files and runtime settings, with secrets masked."""
+    """Return the --diff entries for files and runtime settings, with secrets masked.
+
+    For a new instance, only the directives of redis.conf are shown. The steps name the other files.
+    """
 
     def format_settings(settings: dict[str, str]) -> str:
         lines = (f"{name} {configuration.format_setting(name, text)}\n" for name, text in settings.items())
@@ -247,12 +250,23 @@ def build_diffs(planned: list[InstanceStep], spec: InstanceSpec, state: Instance
             written[step.path] = spec.conf.with_text(step.build_text(spec, state))
         elif isinstance(step, (steps.WriteFile, steps.RemoveFile)):
             written[step.file.path] = step.file
+    if (conf := written.get(spec.conf.path)) and _has_packaged_config(spec, state):
+        directives = "".join(f"{line}\n" for line in files.strip_comments(conf.text))
+        return [Diff(conf.path, conf.path, "", configuration.mask_secrets(directives))]
     diffs = [files.build_file_diff(new, state.files[path], configuration.mask_secrets) for path, new in written.items()]
     return diffs + [
         Diff("running server", "running server", format_settings(step.before), format_settings(step.after))
         for step in planned
         if isinstance(step, steps.SetConfig)
     ]
+
+
+def _has_packaged_config(spec: InstanceSpec, state: InstanceState) -> bool:
+    """Whether redis.conf is missing, or is the package's unmodified file."""
+    text = state.get_text(spec.conf.path)
+    if not text or configuration.HEADER_MARKER in text:
+        return not text
+    return files.is_unmodified_package_conffile(spec.conf.path, text)
 
 
 def _wait_for_replication(spec: InstanceSpec, check_mode: bool) -> ConfigResult:

@@ -95,13 +95,14 @@ def _converge(spec: SentinelSpec, check_mode: bool, begin_changes: Callable[[], 
 
 
 def build_diffs(planned: list[SentinelStep], spec: SentinelSpec, state: LocalSentinelState) -> list[Diff]:
-    """Return the --diff entries for files and runtime settings, with secrets masked."""
+    """Return the --diff entries for files and runtime settings, with secrets masked.
+
+    A new Sentinel has none, because its steps name the files and the monitored deployments.
+    """
     found = []
-    for step in planned:
+    for step in [] if state.is_new else planned:
         if isinstance(step, (steps.WriteFile, steps.RemoveFile)):
             found.append(files.build_file_diff(step.file, state.files[step.file.path]))
-        elif isinstance(step, steps.WriteConfig):
-            found += _diff_config_file(step.build_text(spec, state), spec, state)
         elif isinstance(step, (steps.EditConfig, steps.Restart)):
             found += _diff_config_file(steps.build_updated_config(state.text or "", spec, state), spec, state)
         elif isinstance(step, (steps.SetMonitor, steps.SetOptions)):
