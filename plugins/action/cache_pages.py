@@ -57,7 +57,7 @@ class ActionModule(ReportingAction):
         return {"changed": False, "report": lines}
 
     def _write_report(self, data: report.Report, base: str, template: str) -> None:
-        os.makedirs(os.path.dirname(base), exist_ok=True)
+        os.makedirs(os.path.dirname(base), 0o700, exist_ok=True)
         write_report(f"{base}.json", report.format_json(data))
         page = report_html.render_page(data, self._loader.get_real_file(self._find_needle("templates", template)))
         write_report(f"{base}.html", page)

@@ -32,7 +32,7 @@ class ActionModule(ReportingAction):
         try:
             for path, text in () if self._task.check_mode else changes.items():
                 path.parent.mkdir(parents=True, exist_ok=True)
-                write_report(str(path), text)
+                write_report(str(path), text, 0o644)
         except OSError as error:
             remedy = "Make the directory writable, or choose another one"
             finding = Finding("MONITORING_DIRECTORY_UNUSABLE", str(error), remedy, "monitoring_external_dir")

@@ -44,6 +44,7 @@ EXAMPLES = r"""
 """
 RETURN = r"""
 steps: {description: "The keys deleted for each pattern, or to be deleted in check mode.", type: list, returned: always}
+notes: {description: "The patterns, if no key matches any of them.", type: list, returned: always}
 role: {description: "The instance's role, V(primary) or V(replica).", type: str, returned: always}
 dropped: {description: Number of deleted keys by family., type: dict, returned: always}
 slots:

@@ -4,18 +4,32 @@ cache = LocalCache([primary, replica], {"message": {"warm": {"file": "/path/rows
 on_primary, on_replica = cache.warm()
 on_primary, on_replica = cache.invalidate(cache_family="message", check=True)
 report = cache.report()
+finished = cache.run_job(primary, "message")
 """
 
+import json
+import os
 import shutil
+import subprocess
+import sys
+from pathlib import Path
 from unittest import mock
 
 import chat_policy
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.survey import InstanceResult
 from ansible_collections.cistern.core.plugins.module_utils.cache.policy import Policy
 from ansible_collections.cistern.core.plugins.module_utils.cache.warm.job import sample_data_files
+from ansible_collections.cistern.core.plugins.module_utils.cache.warm.spec import Job
 from ansible_collections.cistern.core.plugins.module_utils.host import records
-from ansible_collections.cistern.core.plugins.plugin_utils.cache import deployments, invalidation, policy, report
+from ansible_collections.cistern.core.plugins.plugin_utils.cache import (
+    acl_rules,
+    deployments,
+    invalidation,
+    policy,
+    report,
+)
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
+from ansible_collections.cistern.core.plugins.plugin_utils.model.base import build_python_package_file_specs
 
 DEFAULTS = role_files.read_role_file("cache", "defaults/main.yml")
 
@@ -78,3 +92,29 @@ class LocalCache:
             connection = {"host": server.address, "port": server.port, "password": server.password}
             results.append(server.host.run("cache_warm", arguments | paths | connection | options, check))
         return results
+
+    def install_jobs(self, **options):
+        """Install the program, ACL user and credentials of the warming services. `options` are fields of the Job."""
+        families = {name: self.policy.families[name] for name in self.policy.warming}
+        rules = acl_rules.build_cache_warming_acl_rules(records.dump(families), divided=False).split()
+        limits = {name: DEFAULTS[f"cache_warm_{name}"] for name in ("rate", "maxmemory_ratio", "timeout")}
+        for server in self.servers:
+            is_cluster = server.call("INFO", "cluster")["cluster_enabled"]
+            server.call("ACL SETUSER", "cistern-warm", "on", ">warm", *rules, *["+cluster|nodes"] * is_cluster)
+            directory, data = server.host.make_directory("warm-job"), server.host.make_directory("warm-data")
+            for file in build_python_package_file_specs(str(directory / "cistern"), "cache", "main.py"):
+                Path(file.path).parent.mkdir(parents=True, exist_ok=True)
+                shutil.copy(file.source, file.path)
+            for name, path in self.policy.data_files.items():
+                shutil.copy(path, data / f"{name}.jsonl")
+            job = Job("cache", "redis", server.address, server.port, families, str(data), user="cistern-warm", **limits)
+            (directory / "job.json").write_text(json.dumps(records.dump(job) | options))
+            (directory / "redis.password").write_text("warm")
+            (directory / "database.password").write_text(options.get("database", {}).get("password", ""))
+
+    def run_job(self, server, family):
+        """Run the command of a family's warming service, as its timer does. Return the finished process."""
+        directory = server.host.path("warm-job")
+        paths = {"CREDENTIALS_DIRECTORY": str(directory), "STATE_DIRECTORY": str(server.host.path("warm-state"))}
+        command = [sys.executable, "-m", "cistern.cache.main", "warm", family]
+        return subprocess.run(command, cwd=directory, env=os.environ | paths, capture_output=True, text=True)

@@ -248,7 +248,7 @@ def invalidate_by_playbook(caches, policy, **variables):
     loaded = records.load(cache_policy.Policy, policy, ignore_unknown=True)
     request = invalidation.resolve_key_patterns_to_delete(variables, {"cache": loaded})
     assert request.errors == []
-    return sum(invalidate.delete_keys(caches.primary().client, target)[0] for target in request.targets)
+    return sum(invalidate.delete_keys(caches.primary().client, target) for target in request.targets)
 
 
 @pytest.mark.parametrize("event", EVENTS)

@@ -50,6 +50,7 @@ class Result:
     role: Literal["primary", "replica"]
     changed: bool = False
     steps: list[str] = field(default_factory=list)
+    notes: list[str] = field(default_factory=list)
     dropped: dict[str, int] = field(default_factory=dict)
     slots: list[str] = field(default_factory=list)
     moved: bool = False
@@ -78,27 +79,33 @@ def invalidate_keys(request: Request, check_mode: bool, begin_changes: Callable[
         keyspace = node.Node(client, ownership) if ownership else connect_to_database(database)
         for index, target in enumerate(request.targets):
             if check_mode:
-                number, examples = count_keys(keyspace, target, request.targets[:index])
+                number = count_keys(keyspace, target, request.targets[:index])
             else:
                 begin_changes()
-                number, examples = delete_keys(keyspace, target)
+                number = delete_keys(keyspace, target)
             if number:
                 dropped[target.family] = dropped.get(target.family, 0) + number
-                steps.append(_describe_deletion(target, database, number, examples))
+                steps.append(_describe_deletion(target, database, number))
     return Result(
         role="primary",
         changed=bool(dropped),
         steps=steps,
+        notes=[] if dropped else [_describe_missing_keys(request.targets)],
         dropped=dropped,
         slots=slots.convert_to_ranges(ownership.own if ownership else range(slots.COUNT)),
         moved=not check_mode and ownership != node.query_slot_ownership(connect_to_database(0)),
     )
 
 
-def _describe_deletion(target: Target, database: int, number: int, examples: list[bytes]) -> str:
+def _describe_missing_keys(targets: Iterable[Target]) -> str:
+    patterns = ", ".join(dict.fromkeys(Pattern(each.pattern).substitute(each.values) for each in targets))
+    return f"[CACHE_NO_MATCH] nothing to delete: no key matches {patterns or '*'}"
+
+
+def _describe_deletion(target: Target, database: int, number: int) -> str:
+    """Names no key, because keys can contain session IDs."""
     pattern = Pattern(target.pattern).substitute(target.values) + (f" in database {database}" if database else "")
-    keys = ", ".join(key.decode(errors="backslashreplace") for key in examples) + (", ..." if number > 3 else "")
-    return f"[CACHE_DELETE_KEYS] {target.family}: delete {number} key(s) matching {pattern}: {keys}"
+    return f"[CACHE_DELETE_KEYS] {target.family}: delete {number} key(s) matching {pattern}"
 
 
 def find_keys(client: LibraryClient, target: Target) -> Iterator[list[bytes]]:
@@ -128,28 +135,21 @@ def find_keys(client: LibraryClient, target: Target) -> Iterator[list[bytes]]:
             return
 
 
-def count_keys(client: LibraryClient, target: Target, earlier: Iterable[Target] = ()) -> tuple[int, list[bytes]]:
-    """Count the Redis keys that match the key pattern in `target`. Return (count, up to three example keys).
+def count_keys(client: LibraryClient, target: Target, earlier: Iterable[Target] = ()) -> int:
+    """Count the Redis keys that match the key pattern in `target`.
 
     `earlier` lists the patterns that were already counted. Their keys are skipped, so that no key is counted twice.
     """
     excluded = [Pattern(each.pattern).build_matcher(each.values)[1] for each in earlier]
-    examples: list[bytes] = []
     seen: set[int] = set()
     number = 0
     for batch in find_keys(client, target):
         keys = [key for key in batch if hash(key) not in seen and not any(each.fullmatch(key) for each in excluded)]
         seen.update(hash(key) for key in keys[: MAX_REMEMBERED_KEYS - len(seen)])
         number += len(keys)
-        examples = (examples + keys)[:3]
-    return number, examples
+    return number
 
 
-def delete_keys(client: LibraryClient, target: Target) -> tuple[int, list[bytes]]:
-    """UNLINK the keys that match an invalidation pattern. Return (number deleted, up to three example keys)."""
-    examples: list[bytes] = []
-    deleted = 0
-    for batch in find_keys(client, target):
-        deleted += client.unlink(*batch)
-        examples = (examples + batch)[:3]
-    return deleted, examples
+def delete_keys(client: LibraryClient, target: Target) -> int:
+    """UNLINK the keys that match an invalidation pattern. Return the number of deleted keys."""
+    return sum(client.unlink(*batch) for batch in find_keys(client, target))

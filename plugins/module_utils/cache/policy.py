@@ -43,6 +43,10 @@ class Family:
         return self.ttl * (100 - self.jitter) / 100
 
     @property
+    def is_scheduled(self) -> bool:
+        return self.warm is not None and bool(self.warm.every)
+
+    @property
     def replaces_existing_keys(self) -> bool:
         return self.warm is not None and self.warm.existing == "replace"
 

@@ -72,7 +72,7 @@ class Denial:
     user: str
     # auth, tls-cert, command, key or channel
     reason: str
-    # The command, key or channel.
+    # The command. The names of keys and channels are omitted, because they can contain session IDs.
     target: str
     count: int
     address: str = ""
@@ -257,6 +257,7 @@ def _read_denials(client: Connection, users: Mapping[str, AclUser]) -> list[Deni
         is_named = entry["username"] in users or entry["reason"] == "tls-cert"
         address = re.search(r"\baddr=(\S+):\d+", entry["client-info"])
         if is_named and float(entry["age-seconds"]) < HOUR:
-            user, target = entry["username"], entry["object"][:100]
-            found.append(Denial(user, entry["reason"], target, int(entry["count"]), address[1] if address else ""))
+            user, reason = entry["username"], entry["reason"]
+            target = f"a {reason}" if reason in ("key", "channel") else entry["object"][:100]
+            found.append(Denial(user, reason, target, int(entry["count"]), address[1] if address else ""))
     return found

@@ -28,6 +28,8 @@ SCAN = "+scan"
 CONNECTION = "+@connection +@transaction"
 HEALTH = "-@dangerous +info +role"
 WARMING = "+ping +info +role +exists +del +set +hset +rpush +sadd +zadd +pexpire +evalsha +script|load"
+# Renewal compares the cached value with the source.
+RENEWAL = "+type +get +hgetall +lrange +smembers +zrange"
 
 
 def build_key_rules(families: Iterable[Family]) -> list[str]:
@@ -58,4 +60,4 @@ def build_cache_warming_acl_rules(declared: object, divided: bool) -> str:
     for a Redis Cluster, to also allow CLUSTER NODES.
     """
     patterns = build_key_rules(family for family in policy.resolve_families(declared).values() if family.warm)
-    return " ".join([*patterns, WARMING, *(["+cluster|nodes"] if divided else [])]) if patterns else ""
+    return " ".join([*patterns, WARMING, RENEWAL, *(["+cluster|nodes"] if divided else [])]) if patterns else ""

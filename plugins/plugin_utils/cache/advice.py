@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Literal, get_args
 
-from ...module_utils.cache.inspect.key_stats import DatabaseStats, FamilyStats, KeyStats, Violation
+from ...module_utils.cache.inspect.key_stats import DatabaseStats, FamilyStats, KeyStats
 from .formatting import format_count, format_duration, format_percentage, format_quantity, format_size
 
 # Of the keys of a family.
@@ -40,11 +40,6 @@ def build_recommendations(databases: Sequence[DatabaseStats]) -> list[Advice]:
     return sorted(found, key=lambda advice: get_args(Priority).index(advice.severity))
 
 
-def _format_example_key(family: FamilyStats, violation: Violation) -> str:
-    samples = family.samples.get(violation, [])
-    return f", such as {samples[0]}" if samples else ""
-
-
 def _check_key_family_ttls_and_types(database: DatabaseStats, where: str) -> Iterator[Advice]:
     with_keys = {name: family for name, family in database.families.items() if family.keys}
     without, over, types = [], [], []
@@ -55,16 +50,16 @@ def _check_key_family_ttls_and_types(database: DatabaseStats, where: str) -> Ite
                 f"{format_count(family.without_ttl)} of {format_count(keys)} "
                 f"({format_percentage(family.without_ttl, keys)})"
             )
-            without.append(f"{name}: {text}{_format_example_key(family, 'without_ttl')}")
+            without.append(f"{name}: {text}")
         if family.over_ttl > OVER_TTL_RATIO * keys:
             text = (
                 f"{format_count(family.over_ttl)} of {format_count(keys)} have a TTL above "
                 f"{format_duration(family.ttl)}"
             )
-            over.append(f"{name}: {text}{_format_example_key(family, 'over_ttl')}")
+            over.append(f"{name}: {text}")
         if family.wrong_type:
             kinds = ", ".join(f"{format_count(n)} {kind}" for kind, n in family.types.items() if kind != family.type)
-            types.append(f"{name}: {kinds} instead of {family.type}{_format_example_key(family, 'wrong_type')}")
+            types.append(f"{name}: {kinds} instead of {family.type}")
     if without:
         do = [
             "Write each key and its TTL in one command: SET key value EX seconds.",
@@ -107,15 +102,15 @@ def _check_key_sizes(database: DatabaseStats, where: str) -> Iterator[Advice]:
         if not part.keys:
             continue
         mean, largest = part.bytes / part.keys, part.biggest[0]
+        usage = f"{name}: a key like {largest.pattern} uses {format_size(largest.bytes)}"
         if largest.bytes >= BIG_BYTES or mean >= MEAN_BYTES:
-            values.append(
-                f"{name}: {largest.key} uses {format_size(largest.bytes)}, and the mean is {format_size(mean)}"
-            )
+            values.append(f"{usage}, and the mean is {format_size(mean)}")
         kinds = part.types.keys() - {"string"} if isinstance(part, FamilyStats) else set()
         if kinds and largest.bytes >= COLLECTION_BYTES and part.without_ttl:
-            unbounded.append(f"{name}: {largest.key} uses {format_size(largest.bytes)} ({', '.join(sorted(kinds))})")
+            unbounded.append(f"{usage} ({', '.join(sorted(kinds))})")
     if values:
         do = [
+            "Find the keys on the host with redis-cli --memkeys.",
             "Cache only the fields that are needed, use smaller pages, and prefer JSON to pickle.",
             "Compress large values, for example with zstd. This saves memory and bandwidth but costs CPU time.",
         ]

@@ -23,7 +23,7 @@ from .formatting import (
     format_size,
 )
 
-SCHEMA = 3
+SCHEMA = 4
 BARS = "▁▂▃▄▅▆▇█"
 
 
@@ -162,11 +162,11 @@ def _format_key_family_statistics(database: DatabaseStats) -> Iterator[str]:
         rows.append(("(no family)", *totals, "", "", without, "", "", biggest))
     head = ("family", "keys", "memory", "share", "max ttl", "ttl left", "no ttl", "over ttl", "bad type", "largest")
     yield from format_table(head, rows, left=(0, 5))
-    largest = [(each.bytes, each.key) for family in database.families.values() for each in family.biggest]
-    largest = sorted(largest + [(each.bytes, each.key) for each in unknown.biggest], reverse=True)[:5]
+    largest = [(each.bytes, each.pattern) for family in database.families.values() for each in family.biggest]
+    largest = sorted(largest + [(each.bytes, each.pattern) for each in unknown.biggest], reverse=True)[:5]
     if largest:
         yield ""
-        yield "Largest keys: " + ", ".join(f"{key} ({format_size(number)})" for number, key in largest)
+        yield "Largest keys: " + ", ".join(f"{pattern} ({format_size(number)})" for number, pattern in largest)
 
 
 def _format_keys_without_family(unknown: UnknownKeyStats) -> Iterator[str]:

@@ -38,7 +38,7 @@ class Segment:
 
 
 def render_page(data: report.Report, template: str) -> str:
-    """Render the cache report as an HTML page. All values are escaped, because key names are untrusted."""
+    """Render the cache report as an HTML page. All values are escaped, because the hosts are untrusted."""
     with open(template, encoding="utf-8") as file:
         source = file.read()
     environment = jinja2.Environment(

@@ -85,16 +85,12 @@ def _merge_databases(one: DatabaseStats, other: DatabaseStats) -> DatabaseStats:
 
 
 def _merge_key_stats(one: K, other: K) -> K:
-    """Merge the statistics (counts, sizes, sample keys, largest keys) of the same group of keys from two shards."""
+    """Merge the statistics (counts, sizes, largest keys) of the same group of keys from two shards."""
     return replace(
         one,
         keys=one.keys + other.keys,
         bytes=one.bytes + other.bytes,
         without_ttl=one.without_ttl + other.without_ttl,
-        samples={
-            violation: [*one.samples.get(violation, []), *other.samples.get(violation, [])][: key_stats.SAMPLES]
-            for violation in {**one.samples, **other.samples}
-        },
         biggest=sorted(one.biggest + other.biggest, key=lambda each: -each.bytes)[: key_stats.BIGGEST],
     )
 

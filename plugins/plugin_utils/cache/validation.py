@@ -17,7 +17,7 @@ from ..app_env import dotenv
 from ..common import role_files, validation
 from ..common.validation import Declared
 from . import warming
-from .policy import POLICY_VARIABLES, as_mapping
+from .policy import POLICY_VARIABLES, as_mapping, resolve_policy
 from .spec import CacheSpec, SourceDatabase
 
 TYPES = get_args(KeyType)
@@ -72,8 +72,10 @@ def validate_policy(declared: Declared) -> Iterator[Finding]:
         if error := _validate_event(name, arguments):
             yield error.about(locate("cache_events", name))
     patterns: dict[str, Pattern] = {}
+    resolved = resolve_policy("", declared.values).families
     for name, family in families.items():
-        for error in _validate_family(name, family, ttls, events, patterns):
+        errors = list(_validate_family(name, family, ttls, events, patterns))
+        for error in errors or warming.validate_interval(resolved[name]):
             yield error.about(locate("cache_families", name))
     for (name, one), (other_name, other) in itertools.combinations(patterns.items(), 2):
         if (key := find_key_matching_both_patterns(one, other)) is not None:

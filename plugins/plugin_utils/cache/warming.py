@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from typing import get_args
 
 from ...module_utils.cache.key_patterns import Pattern
-from ...module_utils.cache.policy import Existing, Trigger, Warming
+from ...module_utils.cache.policy import Existing, Family, Trigger, Warming
 from ...module_utils.cache.warm.commands import TYPES
 from ...module_utils.cache.warm.sources import parse_sql_parameters
 from ...module_utils.host.findings import Finding
@@ -25,8 +25,17 @@ KEYS = {
 }
 TRIGGERS = get_args(Trigger)
 SSL_MODES = ("disable", "allow", "prefer", "require", "verify-ca", "verify-full")
-UNIT = r"(?:s|sec|seconds?|m|min|minutes?|h|hr|hours?|d|days?|w|weeks?)"
-SPAN = rf"(?:\d+(?:\.\d+)?\s*{UNIT}?\s*)+"
+# The units of systemd.time(7) from seconds to weeks.
+UNIT_SECONDS = {
+    **dict.fromkeys(("", "s", "sec", "second", "seconds"), 1),
+    **dict.fromkeys(("m", "min", "minute", "minutes"), 60),
+    **dict.fromkeys(("h", "hr", "hour", "hours"), 3600),
+    **dict.fromkeys(("d", "day", "days"), 86400),
+    **dict.fromkeys(("w", "week", "weeks"), 604800),
+}
+SPAN_PART = re.compile(r"(\d+(?:\.\d+)?)\s*([a-z]*)\s*")
+# By which a scheduled run can be late: the timer's AccuracySec, and the start of the job.
+TIMER_DELAY_SECONDS = 2
 
 
 def validate_warming(warm: object, kind: object, pattern: Pattern | None) -> Iterator[Finding]:
@@ -62,14 +71,30 @@ def validate_warming(warm: object, kind: object, pattern: Pattern | None) -> Ite
             )
         )
     if "file" in warm and not (isinstance(warm["file"], str) and warm["file"].startswith("/")):
-        example = "{{ inventory_dir }}/warm/users.jsonl"
+        example = "{{ inventory_dir }}/../warm/users.jsonl"
         yield Finding(
             "VAR_PATH_NOT_ABSOLUTE", f"`warm.file` must be an absolute path, such as {example}, not {warm['file']!r}"
         )
 
 
-def _is_time_span(text: object) -> bool:
-    return bool(re.fullmatch(SPAN, str(text)) and re.search(r"[1-9]", str(text)))
+def parse_time_span(text: object) -> float:
+    """Return the seconds of a systemd time span, such as "1h 30min", or 0 if it is invalid."""
+    parts = SPAN_PART.findall(str(text))
+    if SPAN_PART.sub("", str(text)) or any(unit not in UNIT_SECONDS for _number, unit in parts):
+        return 0
+    return sum(float(number) * UNIT_SECONDS[unit] for number, unit in parts)
+
+
+def validate_interval(family: Family) -> Iterator[Finding]:
+    """Yield an error if the family's keys can expire between two scheduled runs."""
+    every = parse_time_span(family.warm.every) if family.warm else 0
+    if every and family.shortest_ttl > 0 and every + TIMER_DELAY_SECONDS > family.shortest_ttl:
+        yield Finding(
+            "CACHE_WARM_INTERVAL_TOO_LONG",
+            f"`warm.every` is {every:.0f} s and a run can be {TIMER_DELAY_SECONDS} s late, but keys expire after "
+            f"{family.shortest_ttl:.0f} s (`ttl` minus `jitter`)",
+            "Set `warm.every` to a third of the TTL, or raise `ttl`",
+        )
 
 
 def _validate_schedule(warm: Variables) -> Iterator[Finding]:
@@ -85,7 +110,7 @@ def _validate_schedule(warm: Variables) -> Iterator[Finding]:
                     f"`warm.after` has the unknown trigger {trigger}{suggestion}; use {' or '.join(TRIGGERS)}",
                 )
             )
-    if not _is_time_span(every):
+    if not parse_time_span(every):
         yield Finding("CACHE_INTERVAL_INVALID", f"`warm.every` must be {KEYS['every']}, not {every!r}")
     if existing not in get_args(Existing):
         yield Finding("VAR_INVALID_CHOICE", f"`warm.existing` must be {KEYS['existing']}, not {existing!r}")
@@ -136,7 +161,7 @@ def validate_limits(cache: CacheSpec) -> Iterator[Finding]:
     if settings.metrics_rate < 1:
         problem = f"is {settings.metrics_rate}, but must be at least 1 key/s"
         yield Finding("VAR_OUT_OF_RANGE", problem, subject=locate("cache_metrics_rate"))
-    if not _is_time_span(settings.metrics_interval):
+    if not parse_time_span(settings.metrics_interval):
         problem = f"must be {KEYS['every']}, not {settings.metrics_interval!r}"
         yield Finding("CACHE_INTERVAL_INVALID", problem, subject=locate("cache_metrics_interval"))
 

@@ -55,7 +55,7 @@ def format_task_result_lines(host: str, result: Variables) -> list[str]:
     return [escape_unprintable(line) for line in [*lines, *result.get("report", [])]]
 
 
-def write_report(path: str, text: str, mode: int = 0o644) -> None:
+def write_report(path: str, text: str, mode: int = 0o600) -> None:
     """Atomically replace a file on the controller, where the operator's links to directories are trusted."""
     directory, name = os.path.split(path)
     fs.write_text(os.path.join(os.path.realpath(directory), name), text, mode, "backslashreplace")

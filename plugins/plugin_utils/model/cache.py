@@ -23,6 +23,7 @@ from ...module_utils.redis.cluster import slots as redis_slots
 from ...module_utils.units.spec import Unit, UnitsSpec
 from ..cache import deployments, shards
 from ..cache.spec import CacheCheck, read_cache
+from ..cache.warming import parse_time_span
 from ..citus.spec import read_node
 from ..common.certificates import read_trusted_cas
 from ..common.hostvars import HostVariables
@@ -217,9 +218,7 @@ class Services(Cache):
             self._build_unit_file_spec(watcher, "cistern-cache-watch.service", is_watched, **options),
         ]
         timers = [
-            self._build_unit_file_spec(
-                f"{service}{name}.timer", "cistern-cache-warm@.timer", True, family_name=name, every=warm.every
-            )
+            self._describe_warming_timer(f"{service}{name}.timer", name, warm.every)
             for name, warm in self.policy.warming.items()
             if warm.every
         ]
@@ -233,6 +232,11 @@ class Services(Cache):
         units = [Unit(watcher, watcher_files, absent=not is_watched)]
         units += [Unit(os.path.basename(timer.path), [timer.path]) for timer in timers]
         return [*credentials, *services, *timers], units
+
+    def _describe_warming_timer(self, unit: str, family: str, every: str) -> FileTemplate:
+        # The first run leaves time to copy the data files, and at boot to start Redis and the database.
+        times = {"first": every if parse_time_span(every) < 60 else "1min", "every": every}
+        return self._build_unit_file_spec(unit, "cistern-cache-warm@.timer", True, family_name=family, **times)
 
     def _build_warming_job(self) -> Job:
         settings = self.spec.settings

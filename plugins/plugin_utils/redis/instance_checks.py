@@ -42,7 +42,7 @@ _SENTINEL_ONLY_OPTIONS = {name: {**option, "required": False} for name, option i
 
 def validate_variables(host: Host) -> Iterator[Finding]:
     declared, options = host.declared, OPTIONS if isinstance(host, Instance) else _SENTINEL_ONLY_OPTIONS
-    yield from validation.validate_variables(declared, options, home="group_vars/<deployment> or in the play")
+    yield from validation.validate_variables(declared, options, home="group_vars/<group> or in the play")
     for name in ("redis_password", "redis_sentinel_password"):
         yield from validation.validate_password(declared, name)
     if declared.values.get("redis_sentinel_admin_password"):

@@ -14,7 +14,7 @@ argument_specs:
             seconds or a name in O(cache_ttls). C(jitter) is the maximum percentage by which warming shortens the TTL. C(invalidated_by)
             maps events to the key patterns that they delete.
           - C(warm) configures cache warming. The source is C(sql), with optional C(parameters), or C(file). C(every) is an interval in
-            systemd's syntax. C(after) lists the triggers C(restart) and C(failover). C(existing) is C(keep) or C(replace).
+            systemd's syntax, shorter than the TTL minus jitter. C(after) lists the triggers C(restart) and C(failover). C(existing) is C(keep) or C(replace).
         type: dict
         default: {}
       cache_ttls:
@@ -43,7 +43,7 @@ argument_specs:
         type: str
         default: ''
       cache_warm_rate:
-        description: Maximum number of keys that warming writes per second. 0 is unlimited.
+        description: Maximum number of keys that a warming job writes per second. Each scheduled family has its own job. 0 is unlimited.
         type: int
         default: 20000
       cache_warm_maxmemory_ratio:
@@ -113,7 +113,7 @@ argument_specs:
     description: Scans one instance per shard with C(SCAN), preferably a replica. Used by C(cistern.core.cache_report).
     options:
       cistern_target:
-        description: The deployment to report on. Required if several deployments have key families.
+        description: The deployment to report on. Defaults to the only one, or the only one with key families.
         type: str
         default: ''
       cache_report_rate:
@@ -125,6 +125,6 @@ argument_specs:
         type: int
         default: 5
       cache_report_dir:
-        description: Output directory on the controller. If empty, C(reports/<environment>) next to the C(playbooks) directory.
+        description: Output directory on the controller. If empty, C(reports/<name of the inventory directory>) in the working directory.
         type: path
         default: ''

@@ -24,7 +24,7 @@
     deployment: "{{ cistern_target | default('') }}"
     results: "{{ lookup('cistern.core.spec', 'cache.reports') }}"
     template: cache_report.html.j2
-    # Ansible would try to parse a report inside the inventory directory.
-    dir: "{{ cache_report_dir | default('', true) or playbook_dir ~ '/../reports/' ~ (inventory_dir | default('', true) | basename) }}"
+    # Relative to the working directory. Ansible would try to parse a report inside the inventory directory.
+    dir: "{{ cache_report_dir | default('', true) or 'reports/' ~ (inventory_dir | default('', true) | basename) }}"
   run_once: true
   tags: [cache, cache_report]

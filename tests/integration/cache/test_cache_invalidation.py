@@ -46,9 +46,20 @@ def test_invalidation_event_deletes_only_the_cache_keys_that_it_affects(cache, p
     applied, on_replica = cache.invalidate(**EVENT)
     assert read_keys(primary) == set(FRESH)
     wait_for(lambda: read_keys(replica) == set(FRESH), 60)
-    assert applied["steps"] == planned["steps"] == [Message("CACHE_DELETE_KEYS", [1, key]) for key in STALE]
+    assert applied["steps"] == planned["steps"] == [Message("CACHE_DELETE_KEYS", [1])] * len(STALE)
     assert applied["changed"] and (on_replica["changed"], on_replica["steps"]) == (False, [])
-    assert not any(result["changed"] for result in cache.invalidate(**EVENT))
+    again, on_replica = cache.invalidate(**EVENT)
+    assert not again["changed"] and (applied["notes"], on_replica["notes"]) == ([], [])
+    assert again["notes"] == [Message("CACHE_NO_MATCH", "conversation:7:42:*", "unread_count:42")]
+
+
+@pytest.mark.parametrize("event", ["user_updated", "user_deleted"])
+def test_user_events_delete_the_keys_that_the_guide_lists(cache, primary, event):
+    stale = {"user:42:settings", "user:42:settings:theme", "user_profile:42", "user_username:ada", "user_email:a@b"}
+    others = {"user:421:settings", "user:7:42:x", "user_profile:421"}
+    primary.client().mset(dict.fromkeys(stale | others, "x"))
+    result, _ = cache.invalidate(cache_event=event, user_id=42, username="ada", email="a@b")
+    assert read_keys(primary) & (stale | others) == others and "settings" not in str(result)
 
 
 def test_invalidation_unlinks_a_key_family_in_bounded_batches(cache, primary):
@@ -72,7 +83,7 @@ def test_invalidation_deletes_a_key_family_from_every_database(cache, primary):
     assert other.dbsize() == 2
     applied, _ = cache.invalidate(cache_family="message")
     assert applied["steps"] == planned["steps"]
-    assert Message("CACHE_DELETE_KEYS", [1, "message:{message_id}", 3, "message:9"]) in applied["steps"]
+    assert Message("CACHE_DELETE_KEYS", [1, "message:{message_id}", 3]) in applied["steps"]
     assert other.keys() == ["unread_count:9"] and not primary.call("EXISTS", "message:7")
 
 

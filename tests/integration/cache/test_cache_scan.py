@@ -64,7 +64,8 @@ def test_cache_report_counts_exactly_the_keys_that_violate_the_cache_policy(prim
 
     [database] = report.databases
     extra = {"user_profile": WITHOUT_TTL, "message": OVER_TTL, "unread_count": WRONG_TYPE, "conversation": 1}
-    expected = {name: KEYS_PER_FAMILY + extra.get(name, 0) for name in KEY_FORMATS} | {"online_users": 1}
+    expected = {name: KEYS_PER_FAMILY + extra.get(name, 0) for name in KEY_FORMATS}
+    expected |= {"online_users": 1, "user_data": 0}
     assert {name: family.keys for name, family in database.families.items()} == expected
     assert count_violations(database) == {
         ("user_profile", "without_ttl"): WITHOUT_TTL,
@@ -72,10 +73,10 @@ def test_cache_report_counts_exactly_the_keys_that_violate_the_cache_policy(prim
         ("unread_count", "wrong_type"): WRONG_TYPE,
     }
     assert (database.unknown.keys, database.unknown.without_ttl) == (UNKNOWN + 1, 1)
-    assert database.unknown.patterns[0].pattern == "session:<n>:v<n>"
+    assert database.unknown.patterns[0].pattern == "session:*"
     assert report.total.keys == replica.call("DBSIZE")
     biggest = database.families["conversation"].biggest[0]
-    assert biggest.key == HUGE_KEY and biggest.bytes > 700_000
+    assert biggest.pattern == cache.policy.families["conversation"].key and biggest.bytes > 700_000
     for name, family in database.families.items():
         assert sum(family.ttl_histogram) == family.keys - family.without_ttl - family.over_ttl, name
     assert {finding.id for finding in report.advice} == {"ttl_missing", "ttl_over", "types", "big_values"}
@@ -90,10 +91,10 @@ def test_cache_report_counts_exactly_the_keys_that_violate_the_cache_policy(prim
 
     page = report_html.render_page(report, TEMPLATE)
     assert "<script" not in page
-    assert "&lt;script&gt;alert(&lt;n&gt;)&lt;/script&gt;\\xff\\x00\\x0a\\x1b[&lt;n&gt;m" in page
     assert not re.search(r"""(src|href|url)\s*[=(]\s*["']?\w""", page)
     for text in ("\n".join(format_report(report)), page, format_json(report)):
         assert primary.password not in text
+        assert not [part for part in (HUGE_KEY, "extra", ":v2", "alert(") if part in text]
 
     second = cache.report(rate=50_000)
     assert second.total.keys == report.total.keys

@@ -80,8 +80,8 @@ def test_cache_warming_from_queries_and_files_is_idempotent(primary, replica, fa
     assert not client.exists("user_profile:9001") and client.get("user_username:O'Brien") == "9001"
 
     [usernames] = [report for report in result["reports"] if report["family"] == "user_username"]
-    assert (usernames["failed"], usernames["errors"]) == (1, [Message("CACHE_ROW_KEY_INVALID", "'a:b'", "username")])
-    assert Message("CACHE_WARM_FAMILY", ["user_username", 1, "'a:b'"]) in result["steps"]
+    assert (usernames["failed"], usernames["errors"]) == (1, [Message("CACHE_ROW_KEY_INVALID", "username")])
+    assert Message("CACHE_WARM_FAMILY", ["user_username", 1]) in result["steps"] and "a:b" not in str(result)
     assert not client.exists("user_username:a:b")
 
     second, _ = cache.warm(database=database)
@@ -119,13 +119,14 @@ def test_cache_warming_stops_below_maxmemory_without_evictions(primary, replica,
     client = primary.client()
     limit = client.info("memory")["used_memory"] + (4 << 20)
     client.config_set("maxmemory", limit, "maxmemory-policy", "allkeys-lru")
-    result, _ = LocalCache([primary, replica], families).warm("message,user_profile", database=database)
-    assert result["steps"] == [
-        Message("CACHE_WARM_MEMORY_LIMIT", name, "cache_warm_maxmemory_ratio", 0.9)
-        for name in ("message", "user_profile")
-    ]
+    cache = LocalCache([primary, replica], families)
+    result, _ = cache.warm("message")
+    assert result["steps"] == [Message("CACHE_WARM_MEMORY_LIMIT", "message", "cache_warm_maxmemory_ratio", 0.9)]
     # Redis does not count data that is waiting for the replica towards maxmemory.
     memory = client.info("memory")
     assert memory["used_memory"] - memory["mem_not_counted_for_evict"] < limit
     assert client.info("stats")["evicted_keys"] == 0
     assert 0 < client.dbsize() < ROWS
+    client.config_set("maxmemory", int(client.info("memory")["used_memory"] * 1.05))
+    with raises(ModuleFailed, "CACHE_WARM_MEMORY_LIMIT", "user_profile"):
+        cache.warm("user_profile", database=database)

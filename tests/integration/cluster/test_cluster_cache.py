@@ -39,6 +39,18 @@ def test_cache_warming_writes_each_key_to_its_shard(cluster, tmp_path):
     assert not any(result["changed"] for result in cache.warm())
 
 
+@pytest.mark.parametrize(("values", "statuses"), [(["x"], {0}), (["x"] * 50, {0}), ([None] * 50, {1})])
+def test_scheduled_warming_renews_each_key_on_its_shard_and_fails_without_keys(cluster, tmp_path, values, statuses):
+    source = tmp_path / "messages.jsonl"
+    source.write_text("".join(json.dumps({"message_id": n, "value": each}) + "\n" for n, each in enumerate(values)))
+    cache = LocalCache(cluster.primaries(), {"message": {"warm": {"file": str(source), "every": "1min"}}})
+    cache.install_jobs()
+    client, keys = cluster.client(), [f"message:{number}" for number, each in enumerate(values) if each]
+    for _run in range(2):
+        assert {cache.run_job(node, "message").returncode for node in cache.servers} == statuses
+        assert all(client.ttl(key) > 60 and client.expire(key, 60) for key in keys)
+
+
 @pytest.mark.parametrize("migrated", [0, 40])
 def test_cache_report_and_invalidation_cover_all_shards(cluster, migrated):
     cache, client, keys = LocalCache(cluster.nodes), cluster.client(), MESSAGES | OTHER_KEYS

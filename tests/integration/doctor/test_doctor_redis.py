@@ -122,20 +122,22 @@ def test_doctor_reports_lost_sentinel_quorum(deployment):
 
 def test_doctor_reports_open_and_inconsistent_acl_users_and_denied_requests(deployment):
     replica = deployment.instances[1]
-    replica.call("ACL", "SETUSER", "intruder", "on", "nopass", "+ping")
+    replica.call("ACL", "SETUSER", "intruder", "on", "nopass", "+ping", "+get")
     try:
         with pytest.raises(redis.exceptions.NoPermissionError):
             replica.client(username="intruder", password="any").flushall()
+        with pytest.raises(redis.exceptions.NoPermissionError):
+            replica.client(username="intruder", password="any").get("sess:token-of-a-session")
         # A password in place of the user name must not be reported.
         with pytest.raises((redis.AuthenticationError, redis.ResponseError)):
             replica.client(username=WRONG_PASSWORD, password="any").ping()
-        found = diagnose_deployment(deployment, hidden=[WRONG_PASSWORD])
+        found = diagnose_deployment(deployment, hidden=[WRONG_PASSWORD, "token-of-a-session"])
     finally:
         replica.call("ACL", "DELUSER", "intruder")
         replica.call("ACL", "LOG", "RESET")
     assert {("ACL_USER_NOPASS", replica.name), ("ACL_USER_INCONSISTENT", replica.name)} <= found.of("warning")
     assert {host for name, host in found.of("note") if name == "ACL_REQUESTS_DENIED"} == {replica.name}
-    assert "flushall by intruder" in found.output
+    assert "flushall by intruder" in found.output and "key by intruder" in found.output
 
 
 def test_doctor_finds_the_role_of_a_server_for_a_restricted_user_without_causing_denials(deployment, tmp_path):

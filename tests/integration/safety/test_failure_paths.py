@@ -147,7 +147,7 @@ def test_key_on_two_cluster_nodes_keeps_the_visible_value_and_saves_the_other(ne
         client.set("cart", "hidden")
 
     result = deployment.configure_cluster()
-    assert Message("CLUSTER_KEY_CONFLICT", "cart") in result["notes"]
+    assert Message("CLUSTER_KEY_CONFLICT") in result["notes"] and "cart" not in str(result["notes"])
     [holder] = [each for each in deployment.instances if each.call("DBSIZE")]
     assert holder.call("GET", "cart") == "visible"
     file = first.host.path("/var/lib/cistern/redis-cluster-replaced.jsonl")

@@ -16,7 +16,7 @@ def test_cache_invalidation_affects_only_the_named_deployment(cache, all_instanc
         for instance in (target, other):
             instance.redis().mset({STALE_KEY: "x", "unread_count:7": "x"})
         run = playbook.run({**EVENT, "cistern_target": deployment}, name="cache_invalidate")
-        assert run.steps(target.name) == [Message("CACHE_DELETE_KEYS", ["unread_count", 1, STALE_KEY, STALE_KEY])]
+        assert run.steps(target.name) == [Message("CACHE_DELETE_KEYS", ["unread_count", 1, STALE_KEY])]
         assert run.changed == 1 and run.steps(replica.name) == []
         assert target.redis().keys() == ["unread_count:7"] and other.redis().dbsize() == 2
 
@@ -38,10 +38,11 @@ def run_report(playbook, instance, directory):
     run = playbook.run({**request, "cache_report_rate": 40_000}, name="cache_report")
     page, data = ((directory / f"{name}.{suffix}").read_text(encoding="utf-8") for suffix in ("html", "json"))
     assert run.changed == 0
+    assert {path.stat().st_mode & 0o777 for path in directory.glob(f"{name}.*")} == {0o600}
     # JSON would escape the backslash in the password.
     secret = instance.vars["redis_password"].partition("\\")[0]
     for text in (run.output, page, data):
-        assert "message:0" in text and secret not in text
+        assert "message:{message_id}" in text and "message:0" not in text and secret not in text
     return json.loads(data)
 
 

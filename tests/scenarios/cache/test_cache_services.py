@@ -109,6 +109,14 @@ def test_cache_warming_timer_writes_keys_on_the_primary_and_skips_the_replica(ca
     wait_for(lambda: Message("CACHE_WARM_REPLICA_SKIPPED") in extract_messages(replica.run(journal)), TIMEOUT_SECONDS)
 
 
+def test_cache_warming_timer_renews_keys_as_the_restricted_user(cache):
+    primary, _replica = cache
+    wait_for_keys(primary, "unread_count", 10)
+    key = primary.redis().keys("unread_count:*")[0]
+    primary.redis().expire(key, 200)
+    wait_for(lambda: primary.redis().ttl(key) > 200, TIMEOUT_SECONDS)
+
+
 def test_killed_cache_warming_resumes_and_leaks_no_password(cache, playbook, variables):
     primary, replica = cache
     request = {**variables, "cistern_target": "cache", "cache_warm_families": "message,user_profile"}
@@ -117,7 +125,7 @@ def test_killed_cache_warming_resumes_and_leaks_no_password(cache, playbook, var
     assert count_keys(primary, "message") == count_keys(primary, "user_profile") == 0
 
     def read_checkpoint():
-        state = json.loads(primary.host.run(f"cat {STATE_DIRECTORY}/checkpoint.json").stdout or "{}")
+        state = json.loads(primary.host.run(f"cat {STATE_DIRECTORY}/family-message.checkpoint").stdout or "{}")
         return state["message"]["position"][0] if "message" in state else 0
 
     process = playbook.start({**request, "cache_warm_rate": 20}, ["-vvv", *LIMIT], "cache_warm")
@@ -169,11 +177,13 @@ def test_only_one_redis_instance_exports_the_cache_metrics_and_its_acl_user_cann
 
     replica.run(f"systemctl stop {replica.unit}")
     try:
-        for instance in cache:
-            instance.run(COLLECT_METRICS)
-        assert primary.host.file(METRICS_FILE).exists and not replica.host.file(METRICS_FILE).exists
+        primary.run(COLLECT_METRICS)
+        # The job waits for its server.
+        replica.run(f"{COLLECT_METRICS} --no-block")
+        wait_for(lambda: not replica.host.file(METRICS_FILE).exists, TIMEOUT_SECONDS)
+        assert primary.host.file(METRICS_FILE).exists
     finally:
-        replica.run(f"systemctl start {replica.unit}")
+        replica.run(f"systemctl start {replica.unit} && {COLLECT_METRICS}")
         for instance in cache:
             instance.run("systemctl start cistern-cache-metrics-redis.timer")
 

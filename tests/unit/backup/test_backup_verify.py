@@ -99,12 +99,6 @@ def test_key_sampling_discards_keys_that_changed_during_the_backup():
     assert set(samples.select_unchanged_sampled_keys({0: server}.get, drawn)) == {(0, b"d")}
 
 
-def test_backup_verification_error_lists_at_most_three_mismatched_keys():
-    drawn = {(0, b"a"): 1, (1, b"\xff"): 1, (2, b"c"): 1, (3, b"d"): 1}
-    assert samples.format_example_key_names({(1, b"\xff"): 1}) == "\ufffd (db 1)"
-    assert len(samples.format_example_key_names(drawn).split(", ")) == 3
-
-
 def test_key_checksum_ignores_the_element_order_of_hashes_and_sets():
     """Hash table order depends on a per-process random seed."""
 
@@ -207,7 +201,7 @@ def test_backup_verification_reports_changed_values():
     [message] = verify.find_differences_from_manifest(
         FakeTemporaryServer({0: Server(changed, 1000)}), manifest(sample=sample)
     )
-    assert message == Message("BACKUP_VALUE_MISMATCH", [3, 4], "a (db 0)")
+    assert message == Message("BACKUP_VALUE_MISMATCH", [3, 4]) and "db 0" not in str(message)
 
 
 def test_backup_verification_ignores_sampled_keys_that_have_expired():
@@ -215,7 +209,7 @@ def test_backup_verification_ignores_sampled_keys_that_have_expired():
     [message] = verify.find_differences_from_manifest(
         FakeTemporaryServer({0: Server(count=1000)}), manifest(sample=sample)
     )
-    assert message == Message("BACKUP_VALUE_MISMATCH", [1, 2], "b (db 0)")
+    assert message == Message("BACKUP_VALUE_MISMATCH", [1, 2])
 
 
 def test_backup_verification_ignores_value_differences_across_redis_versions():

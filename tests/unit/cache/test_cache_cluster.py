@@ -142,18 +142,17 @@ def test_invalidation_deletes_keys_in_slots_that_the_node_owns_or_is_importing()
     client = Client(OWN, MIGRATING, IMPORTING, STRAY)
     node = cache_node.Node(client, nodes.parse_slot_ownership(CLUSTER_NODES))
     target = invalidate.Target("message", "message:{message_id}")
-    assert invalidate.count_keys(node, target)[0] == 3
-    assert invalidate.delete_keys(node, target)[0] == 3 and client.keys == {STRAY}
+    assert invalidate.count_keys(node, target) == 3
+    assert invalidate.delete_keys(node, target) == 3 and client.keys == {STRAY}
 
 
 @pytest.mark.parametrize(("key", "count"), [(OWN, 1), (MIGRATING, 1), (IMPORTING, 1), (STRAY, 0)])
 def test_single_key_is_invalidated_only_if_the_node_owns_or_is_importing_its_slot(key, count):
     target = invalidate.Target("message", "message:{id}", {"id": key.decode().partition(":")[2]})
     assert (
-        invalidate.delete_keys(cache_node.Node(Client(key), nodes.parse_slot_ownership(CLUSTER_NODES)), target)[0]
-        == count
+        invalidate.delete_keys(cache_node.Node(Client(key), nodes.parse_slot_ownership(CLUSTER_NODES)), target) == count
     )
-    assert invalidate.delete_keys(cache_node.Node(Client(), nodes.parse_slot_ownership(CLUSTER_NODES)), target)[0] == 0
+    assert invalidate.delete_keys(cache_node.Node(Client(), nodes.parse_slot_ownership(CLUSTER_NODES)), target) == 0
 
 
 @pytest.mark.parametrize("moved", [False, True])
@@ -235,8 +234,8 @@ def test_cache_report_merges_one_scan_per_shard():
     family = database.families["user_profile"]
     assert (family.keys, family.bytes, family.wrong_type, sum(family.ttl_histogram)) == (2, 800, 1, 1)
     assert family.types == {"string": 1, "hash": 1}
-    assert [each.key for each in family.biggest] == ["user_profile:2", "user_profile:1"]
-    assert database.unknown.patterns == [KeyShape("x:<n>", 3, 30, "x:1")]
+    assert [each.bytes for each in family.biggest] == [700, 100]
+    assert database.unknown.patterns == [KeyShape("*", 3, 30)]
     scan = report.scan
     assert (scan.host, extract_codes(scan.reason), scan.seconds) == ("a, b, d", [], 3)
     assert Text("a, b, d", scan.reason, "3.0 s") in cache_pages.format_report(report)

@@ -111,8 +111,8 @@ def test_invalidation_in_check_mode_predicts_the_real_run(monkeypatch):
 def test_invalidation_deletes_a_key_family_from_every_redis_database(monkeypatch):
     databases = {0: {b"message:1"}, 1: set(), 3: {b"message:1", b"message:2", b"left"}}
     steps = [
-        Message("CACHE_DELETE_KEYS", ["message", 1, "message:{message_id}", "message:1"]),
-        Message("CACHE_DELETE_KEYS", ["message", 2, "message:{message_id}", 3, "message:1", "message:2"]),
+        Message("CACHE_DELETE_KEYS", ["message", 1, "message:{message_id}"]),
+        Message("CACHE_DELETE_KEYS", ["message", 2, "message:{message_id}", 3]),
     ]
     for check in (True, False):
         assert run_module(monkeypatch, databases, check, cache_family="message") == (steps, {"message": 3})
@@ -124,8 +124,8 @@ def test_counting_keys_to_invalidate_uses_bounded_memory(monkeypatch):
     monkeypatch.setattr(invalidate, "MAX_REMEMBERED_KEYS", 2)
     monkeypatch.setattr(invalidate, "BATCH", 1)
     target = invalidate.Target("message", "message:{message_id}")
-    assert invalidate.count_keys(Server({0: {b"message:1", b"message:2"}}), target)[0] == 2
-    assert invalidate.count_keys(Server({0: {b"message:%d" % number for number in range(5)}}), target)[0] == 8
+    assert invalidate.count_keys(Server({0: {b"message:1", b"message:2"}}), target) == 2
+    assert invalidate.count_keys(Server({0: {b"message:%d" % number for number in range(5)}}), target) == 8
 
 
 @pytest.mark.parametrize(

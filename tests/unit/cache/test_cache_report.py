@@ -17,7 +17,6 @@ from pathlib import Path
 
 import pytest
 import redis
-from ansible_collections.cistern.core.plugins.module_utils.cache import key_names as names
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect import key_scan, metrics
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect import server_facts as facts
 from ansible_collections.cistern.core.plugins.module_utils.cache.inspect.key_scan import Keyspace, ScanStats
@@ -68,9 +67,9 @@ class Text(Message):
 
 def healthy_observations():
     """Return the observations of a cache without findings."""
-    held = {"keys": 1000, "bytes": 100_000, "without_ttl": 0, "biggest": [{"key": "user_profile:1", "bytes": 100}]}
-    family = {**held, **FAMILY, "samples": {}, "over_ttl": 0, "wrong_type": 0, "types": {"string": 1000}}
-    unknown = {"keys": 0, "bytes": 0, "without_ttl": 0, "biggest": [], "samples": {}, "patterns": []}
+    held = {"keys": 1000, "bytes": 100_000, "without_ttl": 0, "biggest": [{"pattern": "user_profile:1", "bytes": 100}]}
+    family = {**held, **FAMILY, "over_ttl": 0, "wrong_type": 0, "types": {"string": 1000}}
+    unknown = {"keys": 0, "bytes": 0, "without_ttl": 0, "biggest": [], "patterns": []}
     counters = {"hits": 0, "misses": 0, "hit_rate": None, "evicted": 0, "expired": 0, "rejected": 0}
     return {
         "instance": {
@@ -95,7 +94,7 @@ def build_observations(case):
         healthy_observations(), {key: case[key] for key in ("instance", "families", "unknown") if key in case}
     )
     instance, unknown = found["instance"], found["unknown"]
-    unknown["patterns"] = [{"bytes": 0, "example": "", **each} for each in unknown["patterns"]]
+    unknown["patterns"] = [{"bytes": 0, **each} for each in unknown["patterns"]]
     families = records.load(dict[str, FamilyStats], found["families"])
     servers = {"redis1": records.load(facts.ServerFacts, instance)}
     return [sum_up(0, families, records.load(UnknownKeyStats, unknown))], servers
@@ -114,8 +113,8 @@ def test_cache_report_gives_the_expected_advice_for_each_kind_of_problem(case_na
 
 
 MIB = 1 << 20
-BIG = [{"key": "user_profile:1", "bytes": 100 << 10}]
-GROWN = {"without_ttl": 1, "types": {"list": 1000}, "biggest": [{"key": "a", "bytes": MIB}]}
+BIG = [{"pattern": "user_profile:1", "bytes": 100 << 10}]
+GROWN = {"without_ttl": 1, "types": {"list": 1000}, "biggest": [{"pattern": "a", "bytes": MIB}]}
 
 
 @pytest.mark.parametrize(
@@ -129,7 +128,7 @@ GROWN = {"without_ttl": 1, "types": {"list": 1000}, "biggest": [{"key": "a", "by
         ("big_values", {"biggest": [{**BIG[0], "bytes": (100 << 10) - 1}]}, {"biggest": BIG}),
         *[
             ("leak", {**GROWN, **under}, GROWN)
-            for under in ({"biggest": [{"key": "a", "bytes": MIB - 1}]}, {"without_ttl": 0})
+            for under in ({"biggest": [{"pattern": "a", "bytes": MIB - 1}]}, {"without_ttl": 0})
         ],
     ],
 )
@@ -141,7 +140,7 @@ def test_cache_report_flags_ttl_type_and_size_problems_of_keys_only_beyond_their
 
 def test_cache_report_warns_if_over_one_percent_of_keys_match_no_key_family():
     for keys, found in ((10, False), (11, True)):
-        unknown = {"keys": keys, "bytes": 9, "biggest": [{"key": "x", "bytes": 9}]}
+        unknown = {"keys": keys, "bytes": 9, "biggest": [{"pattern": "x", "bytes": 9}]}
         databases, _servers = build_observations(
             {"families": {"user_profile": {"keys": 1000 - keys}}, "unknown": unknown}
         )
@@ -168,7 +167,6 @@ def summarize_keys(*keys, policy=POLICY):
 def test_key_with_a_ttl_of_zero_is_not_counted_as_having_no_expiry():
     family = summarize_keys((b"user_profile:1", 0, 100, "string"), (b"user_profile:2", -1, 100, "string")).families
     assert family["user_profile"].ttl_histogram == [1, *[0] * 9] and family["user_profile"].without_ttl == 1
-    assert family["user_profile"].samples["without_ttl"] == ["user_profile:2"]
 
 
 def test_counts_keys_that_violate_the_ttl_or_type_of_their_family():
@@ -183,62 +181,61 @@ def test_counts_keys_that_violate_the_ttl_or_type_of_their_family():
     family = found.families["user_profile"]
     assert (family.keys, family.over_ttl, family.without_ttl, family.wrong_type) == (5, 1, 1, 1)
     assert family.ttl_histogram == [1, 0, 0, 0, 0, 0, 0, 0, 0, 2]
-    assert family.biggest[0] == KeySize("user_profile:5", 700)
-    assert family.samples == {
-        "over_ttl": ["user_profile:4"],
-        "wrong_type": ["user_profile:5"],
-        "without_ttl": ["user_profile:5"],
-    }
-    assert found.unknown.patterns[0].pattern == "user_profile:<n>:x"
+    assert family.biggest[0] == KeySize("user_profile:{user_id}", 700)
+    assert found.unknown.keys == 1
     assert found.keys == 6 and found.bytes == 1150
 
 
-def test_cache_report_lists_the_five_biggest_keys_and_three_example_keys_without_a_ttl():
+def test_cache_report_lists_the_five_biggest_keys():
     sizes = [10, 70, 30, 50, 20, 60, 40]
     keys = [(b"user_profile:%d" % size, -1, size, "string") for size in sizes]
     family = summarize_keys(*keys).families["user_profile"]
     assert [each.bytes for each in family.biggest] == [70, 60, 50, 40, 30]
-    assert family.samples["without_ttl"] == [f"user_profile:{size}" for size in sizes[:3]]
     assert (family.keys, family.bytes, family.without_ttl) == (7, 280, 7)
 
 
 def test_cache_report_lists_the_twenty_most_frequent_undeclared_key_patterns():
     letters = "abcdefghijklmnopqrstu"
-    keys = [(f"{letter}:{number}".encode(), 5, 10, "string") for letter in letters for number in (1, 2)]
+    keys = [(f"{letter}:{number}".encode(), 5, 10, "string") for letter in letters for number in range(10)]
     found = summarize_keys(*keys, (b"u:3", 5, 10, "string")).unknown
     patterns = found.patterns
-    assert [each.pattern for each in patterns] == ["u:<n>", *[f"{letter}:<n>" for letter in letters[:19]]]
-    assert patterns[0] == KeyShape("u:<n>", 3, 30, "u:1")
+    assert [each.pattern for each in patterns] == ["u:*", *[f"{letter}:*" for letter in letters[:19]]]
+    assert patterns[0] == KeyShape("u:*", 11, 110)
 
 
 def test_key_family_declared_with_type_any_accepts_every_redis_data_type():
     keys = [(b"user_profile:1", 1, 10, "string"), (b"user_profile:2", 1, 10, "hash"), (b"user_profile:3", 1, 1, "hash")]
     policy = Policy("cache", {"user_profile": Family(**{**FAMILY, "type": "any"})})
     family = summarize_keys(*keys, policy=policy).families["user_profile"]
-    assert (family.wrong_type, family.samples, family.types) == (0, {}, {"string": 1, "hash": 2})
+    assert (family.wrong_type, family.types) == (0, {"string": 1, "hash": 2})
 
 
 def test_cache_scan_tracks_a_bounded_number_of_undeclared_key_patterns():
     tally = Tally(POLICY)
     letters = str.maketrans("0123456789", "abcdefghij")
-    tally.add_scanned_keys([(str(number).translate(letters).encode(), -1, 1, "string") for number in range(3000)])
+    tally.add_scanned_keys([(f"{number}:".translate(letters).encode(), -1, 1, "string") for number in range(3000)])
     assert tally.summarize().unknown.keys == 3000 and len(tally._unknown.shapes) == 1000
 
 
 @pytest.mark.parametrize(
-    ("key", "shown", "shape"),
+    ("key", "pattern"),
     [
-        (b"a:12:b3", "a:12:b3", "a:<n>:b<n>"),
-        ("größe:1".encode(), "größe:1", "größe:<n>"),
-        (b"\xff\x00\n\x1b[31m", "\\xff\\x00\\x0a\\x1b[31m", "\\xff\\x00\\x0a\\x1b[<n>m"),
-        ("a\u202eb".encode(), "a\\u202eb", "a\\u202eb"),
-        (b"s:0123456789abcdef0", "s:0123456789abcdef0", "s:<hex>"),
-        (b"s:6ba7b810-9dad-11d1-80b4-00c04fd430c8", "s:6ba7b810-9dad-11d1-80b4-00c04fd430c8", "s:<uuid>"),
-        (b"x" * 500, "x" * 120 + "...", "x" * 120 + "..."),
+        (b"sess:qwertyuiop%d", "sess:*"),
+        (b"user:alice:cart:%d", "user:*"),
+        (b"PHPREDIS_SESSION:a%d", "PHPREDIS_SESSION:*"),
+        (b"sess_kQzX%d", "sess_*"),
+        (b"kQzXwPbn:%d", "*"),
+        (b"qwertyuiopasdfghjkl:%d", "*"),
+        (b"3f2a9c:%d", "*"),
+        (b"\xff\x00\n\x1b[31m:%d", "*"),
     ],
 )
-def test_cache_report_escapes_and_truncates_key_names_and_replaces_their_ids_with_placeholders(key, shown, shape):
-    assert names.format_key(key) == shown and names.replace_ids_with_placeholders(key) == shape
+def test_undeclared_keys_are_reported_only_by_a_common_prefix(key, pattern):
+    keys = [(key % number, -1, 10, "string") for number in range(10)]
+    found = summarize_keys(*keys).unknown
+    assert found.patterns == [KeyShape(pattern, 10, 100)] and found.biggest == [KeySize(pattern, 10)] * 5
+    rare = summarize_keys(*keys[1:]).unknown
+    assert rare.patterns == [KeyShape("*", 9, 90)] and rare.biggest == [KeySize("*", 10)] * 5
 
 
 # -- Choosing the instance to scan
@@ -354,6 +351,14 @@ def test_cache_report_rejects_unknown_or_ambiguous_deployment(named, policies, e
     assert cache_members.select_deployment(named, policies.split()) == error
 
 
+@pytest.mark.parametrize(
+    ("named", "names", "found"), [("", "cache jobs", "cache"), ("jobs", "cache jobs", "jobs"), ("", "jobs", "jobs")]
+)
+def test_cache_report_needs_no_key_families(named, names, found):
+    policies = {name: POLICY if name == "cache" else Policy(name) for name in names.split()}
+    assert cache_members.select_reported_deployment(named, policies) == found
+
+
 def test_node_list_contains_only_the_addresses_of_the_requested_redis_deployment():
     a, b = Node("a", "10.0.0.1", 6379), Node("b", "10.0.0.1", 6380)
     instances = {"a": Location("cache", [], 6379, a), "b": Location("sessions", [], 6380, b)}
@@ -377,6 +382,17 @@ def test_metrics_sum_the_scan_results_of_all_databases():
     assert 'cistern_cache_family_keys_without_ttl{deployment="cache",family="user_profile"} 2.0' in lines
     assert 'cistern_cache_unknown_keys{deployment="cache"} 2.0' in lines
     assert 'cistern_cache_scan_timestamp_seconds{deployment="cache"} 1000.0' in lines
+
+
+def test_metrics_job_fails_and_removes_its_metrics_if_the_server_stays_unavailable(monkeypatch, tmp_path):
+    job = metrics.MetricsJob("a", ["127.0.0.1"], 1, "user", [], 1000, str(tmp_path / "old.prom"), POLICY)
+    for name, text in {"job.json": json.dumps(records.dump(job)), "redis.password": "x", "old.prom": ""}.items():
+        (tmp_path / name).write_text(text)
+    monkeypatch.setenv("CREDENTIALS_DIRECTORY", str(tmp_path))
+    monkeypatch.setattr(metrics, "SERVER_WAIT_SECONDS", 0)
+    with raises(SystemExit, "CACHE_SERVER_UNAVAILABLE"):
+        metrics.main()
+    assert not (tmp_path / "old.prom").exists()
 
 
 @pytest.mark.parametrize(
@@ -538,7 +554,7 @@ def test_small_ttl_histogram_bars_are_drawn_with_a_minimum_height():
 
 def test_report_memory_bar_has_one_segment_per_key_family():
     families = {"a": build_family(bytes=1), "b": build_family(bytes=2), "c": build_family(bytes=0, keys=0)}
-    found = cache_html.build_memory_chart_segments(sum_up(0, families, UnknownKeyStats(0, 0, 0, [], {}, [])))
+    found = cache_html.build_memory_chart_segments(sum_up(0, families, UnknownKeyStats(0, 0, 0, [], [])))
     assert [(each.name, each.begins, each.width) for each in found] == [("b", 0, 66.667), ("a", 66.667, 33.333)]
     assert [len(each.bars) for each in found] == [12, 12]
 
@@ -550,7 +566,7 @@ def test_terminal_histogram_uses_block_characters():
 
 def test_ten_largest_key_families_get_their_own_chart_colour():
     many = {f"f{number:02}": build_family(bytes=20 - number) for number in range(12)}
-    unknown_keys = UnknownKeyStats(1, 26, 0, [], {}, [])
+    unknown_keys = UnknownKeyStats(1, 26, 0, [], [])
     found = cache_html.build_memory_chart_segments(sum_up(0, many, unknown_keys))
     assert [each.colour for each in found] == [*range(1, 11), 0, 0, 0]
     assert [each.name for each in found[:-1]] == [*many] and found[-1].family == unknown_keys
@@ -570,15 +586,15 @@ def test_scan_summary_handles_zero_duration():
 HOSTILE = "</style><script>alert('1')</script>\"&"
 
 
-def test_html_report_is_well_formed_and_escapes_key_names():
-    unknown = {"keys": 60, "bytes": 9, "biggest": [{"key": HOSTILE, "bytes": 9}]}
-    unknown["patterns"] = [{"pattern": HOSTILE, "keys": 60, "bytes": 9, "example": HOSTILE}]
-    family = {"biggest": [{"key": HOSTILE, "bytes": 300_000}], "without_ttl": 30, "samples": {"without_ttl": [HOSTILE]}}
+def test_html_report_is_well_formed_and_escapes_text_from_hosts():
+    unknown = {"keys": 60, "bytes": 9, "biggest": [{"pattern": HOSTILE, "bytes": 9}]}
+    unknown["patterns"] = [{"pattern": HOSTILE, "keys": 60, "bytes": 9}]
+    family = {"biggest": [{"pattern": HOSTILE, "bytes": 300_000}], "without_ttl": 30}
     report = build_report({"unknown": unknown, "families": {"user_profile": family}})
     page = Page(cache_html.render_page(report, TEMPLATE))
     assert page.open == [] and not page.names & {"script", "link", "img", "iframe"}
     text = "".join(page.text)
-    assert text.count(HOSTILE) >= 5
+    assert text.count(HOSTILE) >= 4
     assert str(report.instances["redis3"].reason) in text
 
 
@@ -621,6 +637,7 @@ def test_terminal_report_is_printed_even_if_the_html_file_cannot_be_written(monk
     assert broken == "directory" or json.loads(
         (tmp_path / "reports/cache.json").read_text("utf-8")
     ) == cache_pages.export_report(report)
+    assert broken == "directory" or (tmp_path / "reports/cache.json").stat().st_mode & 0o777 == 0o600
 
 
 def test_terminal_report_columns_are_aligned():
@@ -652,8 +669,8 @@ def test_cache_report_shows_database_numbers_only_if_several_redis_databases_wer
 
 
 def test_text_version_of_the_cache_report_shows_key_statistics_server_metrics_and_advice():
-    big = [{"key": f"user_profile:{number}", "bytes": 1000 - number} for number in range(1, 5)]
-    unknown_biggest = [{"key": "x:1", "bytes": 1200}, {"key": "x:2", "bytes": 997}]
+    big = [{"pattern": f"user_profile:{number}", "bytes": 1000 - number} for number in range(1, 5)]
+    unknown_biggest = [{"pattern": "x:1", "bytes": 1200}, {"pattern": "x:2", "bytes": 997}]
     interval = {"hits": 500, "misses": 500, "hit_rate": 0.5}
     numbers = {"fragmentation": None, "hit_rate": 0.987, "evicted": 1200, "expired": 5, "rejected": 2}
     case = {

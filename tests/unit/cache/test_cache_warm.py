@@ -84,10 +84,10 @@ def test_cache_warming_writes_a_collection_atomically_with_a_lua_script(kind, va
     [
         ({"value": "x"}, {}, ["CACHE_ROW_COLUMN_MISSING", "user_id"]),
         ({"user_id": 7}, {}, ["CACHE_ROW_COLUMN_MISSING"]),
-        ({"user_id": "a:b", "value": "x"}, {}, ["CACHE_ROW_KEY_INVALID", "'a:b'", "user_id"]),
-        ({"user_id": "", "value": "x"}, {}, ["CACHE_ROW_KEY_INVALID", "''", "user_id"]),
-        ({"user_id": None, "value": "x"}, {}, ["CACHE_ROW_KEY_WRONG_TYPE", "null", "user_id"]),
-        ({"user_id": True, "value": "x"}, {}, ["CACHE_ROW_KEY_WRONG_TYPE", "true", "user_id"]),
+        ({"user_id": "a:b", "value": "x"}, {}, ["CACHE_ROW_KEY_INVALID", "user_id"]),
+        ({"user_id": "", "value": "x"}, {}, ["CACHE_ROW_KEY_INVALID", "user_id"]),
+        ({"user_id": None, "value": "x"}, {}, ["CACHE_ROW_KEY_WRONG_TYPE", "user_id"]),
+        ({"user_id": True, "value": "x"}, {}, ["CACHE_ROW_KEY_WRONG_TYPE", "user_id"]),
         ({"user_id": 7, "value": "{"}, {"type": "hash"}, ["CACHE_ROW_VALUE_INVALID_JSON"]),
         ({"user_id": 7, "value": ["a"]}, {"type": "hash"}, ["CACHE_ROW_VALUE_NOT_OBJECT"]),
         ({"user_id": 7, "value": {"a": 1}}, {"type": "list"}, ["CACHE_ROW_VALUE_NOT_ARRAY"]),
@@ -245,6 +245,25 @@ def test_query_with_trailing_comment_is_wrapped_as_a_subquery():
 def test_detects_restart_or_failover_from_run_id_and_role(before, now, event):
     shape = lambda state: watch.ServerState(*state) if state else None  # noqa: E731
     assert watch.detect_restart_or_failover(shape(before), shape(now)) == event
+
+
+def test_failed_warming_after_a_restart_is_repeated_with_growing_delays(tmp_path, monkeypatch):
+    now, attempts = [0], []
+
+    def poll(*_):
+        for now[0] in range(0, 200, 2):
+            yield now[0]
+
+    def fill(_trigger):
+        attempts.append(now[0])
+        return len(attempts) == 4
+
+    checkpoint.write_record(tmp_path / "seen.json", watch.ServerState("before", True))
+    monkeypatch.setattr(watch.wait, "poll", poll)
+    monkeypatch.setattr(watch, "time", mock.Mock(monotonic=lambda: now[0]))
+    with mock.patch.object(socket, "create_connection", Server(None).accept):
+        watch.watch_for_restart_or_failover(build_job({}), tmp_path, fill, bool)
+    assert attempts == [0, 10, 30, 70]
 
 
 # -- Server replies
@@ -448,7 +467,7 @@ def test_warming_checkpoint_expires_when_the_shortest_ttl_of_the_written_keys_ha
     monkeypatch.setattr(checkpoint, "Checkpoint", checkpoints)
     source.meanwhile = {3400: lambda: now.__setitem__(0, 1060.0)}
     for at, resumed_at in ((1089, 3000), (1091, 0)):
-        (tmp_path / "checkpoint.json").unlink(missing_ok=True)
+        (tmp_path / "family-one.checkpoint").unlink(missing_ok=True)
         now[0] = 1000.0
         run(tmp_path, server, {"one": source})
         now[0] = at
@@ -458,7 +477,7 @@ def test_warming_checkpoint_expires_when_the_shortest_ttl_of_the_written_keys_ha
 def test_warming_checkpoint_file_is_readable_only_by_its_owner(tmp_path):
     """It contains key names, which can be session tokens."""
     run(tmp_path, Server(lambda _number: b"+OK"), {"one": Rows(3500, sources.SourceLost(LOST))})
-    path = tmp_path / "checkpoint.json"
+    path = tmp_path / "family-one.checkpoint"
     assert "user_profile:0" in path.read_text() and path.stat().st_mode & 0o777 == 0o600
 
 
@@ -494,7 +513,7 @@ def test_warming_reads_all_pending_redis_replies_after_the_data_source_fails(tmp
     result = run(tmp_path, server, {"one": Rows(3500, error)})
     [report] = result.reports
     assert (report.state, report.written, result.evicted) == (state, 3000, 0)
-    saved = checkpoint.read_record(tmp_path / "checkpoint.json", dict[str, checkpoint.Progress])
+    saved = checkpoint.read_record(tmp_path / "family-one.checkpoint", dict[str, checkpoint.Progress])
     assert (saved["one"].position if saved else None) == mark
 
 
@@ -518,7 +537,7 @@ def test_noperm_error_on_script_load_fails_warming_only_for_the_affected_key_fam
     server.handlers["SCRIPT"] = lambda _words: next(refusals)
     families = {name: family(type="hash") for name in ("one", "two")}
     result = run(tmp_path, server, {"one": Rows(0), "two": Rows(0)}, job={"families": families})
-    assert [each.state for each in result.reports] == ["done", "failed"]
+    assert [each.reason.code for each in result.reports] == ["CACHE_WARM_NO_KEYS", "CACHE_WARM_PERMISSION_DENIED"]
 
 
 def slow(server, number=0, then=lambda: None):
@@ -585,7 +604,7 @@ def test_late_redis_replies_are_not_matched_to_later_commands(tmp_path):
     assert [each.state for each in result.reports] == ["interrupted"] * 2 and result.evicted == 0
 
 
-def test_unexpected_warming_error_is_logged_once_and_not_retried(tmp_path, monkeypatch, capsys):
+def test_unexpected_warming_error_is_logged_and_fails_the_job(tmp_path, monkeypatch, capsys):
     def broken(*_, **_more):
         raise KeyError("evicted_keys")
 
@@ -618,6 +637,16 @@ def test_background_warming_stops_at_its_timeout(tmp_path, monkeypatch, value):
     ).reports
     assert one.state == two.state == "interrupted" and 7000 <= one.read <= 9000 and not two.read
     assert one.reason == Message("CACHE_WARM_TIMEOUT", 7, "cache_warm_timeout")
+
+
+def test_scheduled_warming_fails_if_it_takes_longer_than_the_ttl(tmp_path, monkeypatch):
+    now = [0]
+    monkeypatch.setattr(warm, "time", mock.Mock(monotonic=lambda: now[0]))
+    job = {"families": {"one": family(warm={"every": "30s"})}}
+    for seconds, reason in ((89, None), (91, Message("CACHE_WARM_TOO_SLOW"))):
+        source = Rows(1, meanwhile={0: functools.partial(now.__setitem__, 0, now[0] + seconds)})
+        [report] = run(tmp_path, Server(lambda _number: b"*2\r\n:1\r\n:7"), {"one": source}, job=job).reports
+        assert (report.reason, report.is_incomplete) == (reason, bool(reason))
 
 
 def test_automatic_warming_service_passes_the_timeout_to_the_warming_job(tmp_path, monkeypatch):
@@ -666,7 +695,7 @@ def test_module_passes_the_timeout_to_the_warming_job(module, monkeypatch):
 
 def test_waiting_for_the_warming_lock_fails_at_the_timeout(module, tmp_path):
     (tmp_path / "redis").mkdir()
-    with warm_job.hold_warming_lock(tmp_path / "redis"):
+    with warm_job.hold_warming_lock(tmp_path / "redis/lock", bool):
         result = module(Server(None), timeout=1, poll=0, families={"user_profile": family()})
         assert not result["failed"] and result["progress"]["message"] == Message("CACHE_WARM_LOCKED")
         result = module(Server(None), timeout=0, poll=3, families={"user_profile": family()})

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import random
 import time
 from collections.abc import Callable, Iterable, Mapping
 from typing import NamedTuple
@@ -73,9 +72,3 @@ def serialize_samples(drawn: Samples) -> list[tuple[int, str, str, float]]:
 
 def deserialize_samples(listed: Iterable[tuple[int, str, str, float]]) -> Samples:
     return {(number, key.encode("latin-1")): Digest(digest, expires) for number, key, digest, expires in listed}
-
-
-def format_example_key_names(drawn: Samples, count: int = 3) -> str:
-    """Return a few random key names for an error message."""
-    names = sorted(f"{key.decode('utf-8', 'replace')} (db {number})" for number, key in drawn)
-    return ", ".join(random.sample(names, min(count, len(names))))

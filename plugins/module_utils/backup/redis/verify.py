@@ -197,11 +197,7 @@ def find_differences_from_manifest(shadow: TemporaryServer, manifest: Manifest) 
     }
     if wrong and shadow.version == manifest.redis:
         yield (
-            Finding(
-                "BACKUP_VALUE_MISMATCH",
-                f"{len(wrong)} of {len(sampled)} sampled values differ from the originals: "
-                f"{samples.format_example_key_names(wrong)}",
-            )
+            Finding("BACKUP_VALUE_MISMATCH", f"{len(wrong)} of {len(sampled)} sampled values differ from the originals")
         )
 
 

@@ -1,40 +1,45 @@
-"""Summarize a Redis database's keys by key family (keys that share a pattern), and count cache policy violations."""
+"""Summarize a Redis database's keys by key family (keys that share a pattern), and count cache policy violations.
+
+Key names can contain session IDs and personal data, so the statistics have only patterns.
+"""
 
 from __future__ import annotations
 
 import heapq
+import re
 from collections.abc import Iterable
 from dataclasses import dataclass
-from typing import Literal
 
-from ..key_names import format_key, replace_ids_with_placeholders
 from ..key_patterns import Families
 from ..policy import Family, KeyType, Policy
 
-BIGGEST, SAMPLES, SHAPES, SHAPES_KEPT = 5, 3, 20, 1000
+BIGGEST, SHAPES, SHAPES_KEPT = 5, 20, 1000
+# The start of a key that looks like a namespace: short words up to the first colon, or else one word.
+_WORD = rb"(?:[a-z]{1,12}|[A-Z]{1,12})"
+PREFIX = re.compile(rb"%b(?:[_.-]%b){0,2}:|%b[_./|-]" % (_WORD, _WORD, _WORD))
+# A prefix with fewer keys may be an ID, such as a user name, and is not reported.
+MIN_PREFIX_KEYS = 10
 TENTHS = 10
 # TTL tolerance in milliseconds, for clock skew between the primary and the scanned replica.
 TOLERANCE = 1000
 
-Violation = Literal["wrong_type", "without_ttl", "over_ttl"]
 # The name, the TTL in milliseconds (-1 without one), the memory usage in bytes, and the type.
 ScannedKey = tuple[bytes, int, int, str]
 
 
 @dataclass(frozen=True)
 class KeySize:
-    key: str
+    pattern: str
     bytes: int
 
 
 @dataclass(frozen=True)
 class KeyShape:
-    """Keys that differ only in their IDs."""
+    """Keys with a common prefix, as a pattern such as `session:*`. The pattern `*` has the remaining keys."""
 
     pattern: str
     keys: int
     bytes: int
-    example: str
 
 
 @dataclass(frozen=True)
@@ -47,7 +52,6 @@ class Totals:
 @dataclass(frozen=True)
 class KeyStats(Totals):
     biggest: list[KeySize]
-    samples: dict[Violation, list[str]]
 
 
 @dataclass(frozen=True)
@@ -116,20 +120,17 @@ class Tally:
 class _Counter:
     def __init__(self) -> None:
         self.keys = self.size = self.without_ttl = 0
-        self._biggest: list[tuple[int, bytes]] = []
+        self.biggest: list[tuple[int, bytes]] = []
 
     def count(self, key: bytes, ttl: int, size: int) -> None:
         self.keys += 1
         self.size += size
-        if len(self._biggest) < BIGGEST:
-            heapq.heappush(self._biggest, (size, key))
-        elif size > self._biggest[0][0]:
-            heapq.heapreplace(self._biggest, (size, key))
+        if len(self.biggest) < BIGGEST:
+            heapq.heappush(self.biggest, (size, key))
+        elif size > self.biggest[0][0]:
+            heapq.heapreplace(self.biggest, (size, key))
         if ttl < 0:
             self.without_ttl += 1
-
-    def list_biggest(self) -> list[KeySize]:
-        return [KeySize(format_key(key), size) for size, key in sorted(self._biggest, reverse=True)]
 
 
 class _FamilyCounter(_Counter):
@@ -138,34 +139,23 @@ class _FamilyCounter(_Counter):
         self.family, self.limit = family, family.ttl * 1000
         self.over_ttl, self.wrong_type, self.tenths = 0, 0, [0] * TENTHS
         self.types: dict[str, int] = {}
-        self.samples: dict[Violation, list[str]] = {}
 
     def add(self, key: bytes, ttl: int, size: int, kind: str) -> None:
         self.count(key, ttl, size)
         self.types[kind] = self.types.get(kind, 0) + 1
         if self.family.type not in (kind, "any"):
             self.wrong_type += 1
-            self._record_example("wrong_type", key)
-        if ttl < 0:
-            self._record_example("without_ttl", key)
-        elif ttl > self.limit + TOLERANCE:
+        if ttl > self.limit + TOLERANCE:
             self.over_ttl += 1
-            self._record_example("over_ttl", key)
-        else:
+        elif ttl >= 0:
             self.tenths[min(TENTHS - 1, ttl * TENTHS // self.limit)] += 1
-
-    def _record_example(self, violation: Violation, key: bytes) -> None:
-        found = self.samples.setdefault(violation, [])
-        if len(found) < SAMPLES:
-            found.append(format_key(key))
 
     def summarize(self) -> FamilyStats:
         return FamilyStats(
             keys=self.keys,
             bytes=self.size,
             without_ttl=self.without_ttl,
-            biggest=self.list_biggest(),
-            samples=self.samples,
+            biggest=[KeySize(self.family.key, size) for size, _key in sorted(self.biggest, reverse=True)],
             key=self.family.key,
             ttl=self.family.ttl,
             type=self.family.type,
@@ -179,17 +169,26 @@ class _FamilyCounter(_Counter):
 class _UnknownKeyCounter(_Counter):
     def __init__(self) -> None:
         super().__init__()
-        self.shapes: dict[str, KeyShape] = {}
+        # {pattern: (keys, bytes)}
+        self.shapes: dict[str, tuple[int, int]] = {}
 
     def add(self, key: bytes, ttl: int, size: int) -> None:
         self.count(key, ttl, size)
-        name = replace_ids_with_placeholders(key)
-        if seen := self.shapes.get(name):
-            self.shapes[name] = KeyShape(name, seen.keys + 1, seen.bytes + size, seen.example)
-        # Limit the memory that keys without a common pattern can use.
-        elif len(self.shapes) < SHAPES_KEPT:
-            self.shapes[name] = KeyShape(name, 1, size, format_key(key))
+        pattern = _derive_pattern(key)
+        # Limit the memory that keys without a common prefix can use.
+        if pattern != "*" and (pattern in self.shapes or len(self.shapes) < SHAPES_KEPT):
+            keys, total = self.shapes.get(pattern, (0, 0))
+            self.shapes[pattern] = (keys + 1, total + size)
 
     def summarize(self) -> UnknownKeyStats:
-        patterns = select_most_common(self.shapes.values())
-        return UnknownKeyStats(self.keys, self.size, self.without_ttl, self.list_biggest(), {}, patterns)
+        shapes = {name: KeyShape(name, *sums) for name, sums in self.shapes.items() if sums[0] >= MIN_PREFIX_KEYS}
+        if rest := self.keys - sum(each.keys for each in shapes.values()):
+            shapes["*"] = KeyShape("*", rest, self.size - sum(each.bytes for each in shapes.values()))
+        sizes = [(_derive_pattern(key), size) for size, key in sorted(self.biggest, reverse=True)]
+        biggest = [KeySize(pattern if pattern in shapes else "*", size) for pattern, size in sizes]
+        return UnknownKeyStats(self.keys, self.size, self.without_ttl, biggest, select_most_common(shapes.values()))
+
+
+def _derive_pattern(key: bytes) -> str:
+    found = PREFIX.match(key)
+    return f"{found[0].decode() if found else ''}*"

@@ -10,8 +10,8 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from ...host import fs, textfile
-from ...host.findings import Finding, Severity
+from ...host import fs, textfile, wait
+from ...host.findings import Finding
 from ...host.textfile import Sample
 from ...redis import connection, job_instance
 from ...redis.cluster.nodes import query_shard_members, select_shard_nodes
@@ -21,6 +21,8 @@ from ..policy import Policy
 from .key_scan import Keyspace, limit_rate, scan_databases
 from .key_stats import FamilyStats
 
+# A restart of the server must not fail the job.
+SERVER_WAIT_SECONDS = 120
 # {metric: (description, its value for one database)}
 OF_FAMILY: dict[str, tuple[str, Callable[[FamilyStats], int]]] = {
     "cistern_cache_family_keys": ("Number of keys in the family.", lambda family: family.keys),
@@ -52,15 +54,18 @@ class MetricsJob:
 
 
 def main() -> None:
+    """Exits with status 1 if the server stays unavailable."""
     job = credentials.load_job(MetricsJob)
-    try:
-        message = scan_keys_and_write_metrics(job, credentials.read("redis.password"))
-    except connection.import_redis().ConnectionError as error:
-        fs.unlink(job.file, missing_ok=True)
-        # Other alerts cover a server that is down.
-        problem = f"no cache metrics were written, because the connection to Redis failed: {error}"
-        message = Finding("CACHE_SERVER_UNAVAILABLE", problem, severity=Severity.WARNING)
-    print(message.about(job.policy.deployment), flush=True)
+    for _elapsed in wait.poll(SERVER_WAIT_SECONDS, 5):
+        try:
+            message = scan_keys_and_write_metrics(job, credentials.read("redis.password"))
+        except connection.import_redis().ConnectionError as error:
+            fs.unlink(job.file, missing_ok=True)
+            problem = f"no cache metrics were written, because the connection to Redis failed: {error}"
+        else:
+            print(message.about(job.policy.deployment), flush=True)
+            return
+    raise SystemExit(Finding("CACHE_SERVER_UNAVAILABLE", problem, subject=job.policy.deployment))
 
 
 def scan_keys_and_write_metrics(job: MetricsJob, password: str) -> Finding:

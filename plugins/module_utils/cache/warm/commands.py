@@ -6,7 +6,7 @@ import json
 import random
 import re
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 
 from ...host.findings import Finding
 from ...redis.connection import Connection, pack_command
@@ -46,7 +46,7 @@ class EmptyRow(Exception):
 class Packer:
     """Encodes rows from a warming source (a file or an SQL query) as Redis write commands in wire format (RESP).
 
-    `script` is the SHA of the Lua script SCRIPT, which writes collection types such as hashes.
+    `script` is the SHA of SCRIPT, which writes collection types such as hashes, or for renewals of renewal.SCRIPT.
     """
 
     def __init__(self, family: Family, script: str = "", chance: Callable[[], float] = random.random) -> None:
@@ -54,6 +54,7 @@ class Packer:
         self.names, self._build_key = pattern.names, _make_key_builder(pattern)
         self.type, self._script, self._chance = family.type, script, chance
         self._keeps_existing = not family.replaces_existing_keys
+        self._mode = "keep" if self._keeps_existing else "replace"
         self._max_ttl_ms = family.ttl * 1000
         self._jitter_ms = int(self._max_ttl_ms * family.jitter / 100)
         self._tail = b"$2\r\nNX\r\n" if self._keeps_existing else b""
@@ -74,15 +75,7 @@ class Packer:
 
     def encode_row_as_write_command(self, row: Row) -> tuple[bytes, int]:
         """Encode a source row as a Redis write command. Return (command, estimated server memory in bytes)."""
-        key = self.build_key_for_row(row)
-        try:
-            value = row["value"]
-        except KeyError as error:
-            raise InvalidRow(
-                Finding("CACHE_ROW_COLUMN_MISSING", "the source row has no column named `value`")
-            ) from error
-        if value is None:
-            raise EmptyRow
+        key, value = self.build_key_for_row(row), _get_value(row)
         if self.type == "string":
             text = (value if isinstance(value, str) else _encode_json(value)).encode()
             lives = b"%d" % self.compute_jittered_ttl_ms()
@@ -92,13 +85,26 @@ class Packer:
             )  # fmt: skip
             return command, KEY_COSTS + len(key) + len(text) + (len(text) >> 2)
         words = _encode_collection_elements(self.type, value)
-        if not words:
-            raise EmptyRow
-        mode = "keep" if self._keeps_existing else "replace"
         command = pack_command(
-            "EVALSHA", self._script, 1, key, mode, WRITERS[self.type], self.compute_jittered_ttl_ms(), *words
+            "EVALSHA", self._script, 1, key, self._mode, WRITERS[self.type], self.compute_jittered_ttl_ms(), *words
         )
         return command, KEY_COSTS + 2 * len(command) + ELEMENT_COSTS * len(words)
+
+    def encode_row_as_renewal(self, row: Row, recorded: Mapping[str, int]) -> tuple[bytes, int]:
+        """Like encode_row_as_write_command(), for renewal.SCRIPT. `recorded` has the digests of the existing keys."""
+        key, value = self.build_key_for_row(row), _get_value(row)
+        words = [_convert_to_string(value)] if self.type == "string" else _encode_collection_elements(self.type, value)
+        digest, ttl = recorded.get(key.decode(), ""), self.compute_jittered_ttl_ms()
+        command = pack_command("EVALSHA", self._script, 1, key, self._mode, self.type, ttl, digest, *words)
+        return command, KEY_COSTS + 2 * len(command) + ELEMENT_COSTS * len(words) if digest == "" else 0
+
+
+def _get_value(row: Row) -> object:
+    if "value" not in row:
+        raise InvalidRow(Finding("CACHE_ROW_COLUMN_MISSING", "the source row has no column named `value`"))
+    if row["value"] is None:
+        raise EmptyRow
+    return row["value"]
 
 
 def _make_key_builder(pattern: Pattern) -> Callable[[Row], bytes]:
@@ -123,21 +129,17 @@ def _make_key_builder(pattern: Pattern) -> Callable[[Row], bytes]:
 
 
 def _format_placeholder_value(name: str, value: object) -> str:
+    """The errors omit the value, which may be a session ID."""
     if isinstance(value, bool) or not isinstance(value, (str, int)):
         raise InvalidRow(
             Finding(
-                "CACHE_ROW_KEY_WRONG_TYPE",
-                f"the source row has {_encode_json(value)} in the key column {name}, which must "
-                "be a string or an integer",
+                "CACHE_ROW_KEY_WRONG_TYPE", f"the key column {name} of the source row is not a string or an integer"
             )
         )
     text = str(value)
     if not text or ":" in text:
         raise InvalidRow(
-            Finding(
-                "CACHE_ROW_KEY_INVALID",
-                f"the source row has {text!r} in the key column {name}, which must not be empty or contain a colon",
-            )
+            Finding("CACHE_ROW_KEY_INVALID", f"the key column {name} of the source row is empty or contains a colon")
         )
     return text
 
@@ -155,6 +157,8 @@ def _encode_collection_elements(kind: str, value: object) -> list[str]:
             raise InvalidRow(
                 Finding("CACHE_ROW_VALUE_INVALID_JSON", f"the column `value` is not valid JSON: {error}")
             ) from error
+    if value == ([] if kind in ("list", "set") else {}):
+        raise EmptyRow
     if isinstance(value, list) and kind in ("list", "set"):
         return [_convert_to_string(each) for each in value]
     if not isinstance(value, dict) or kind in ("list", "set"):
@@ -210,8 +214,8 @@ class RateLimiter:
 class MemoryBudget:
     """Tracks how much Redis memory cache warming may still use.
 
-    The budget is half of the memory left below the limit. It is recomputed from INFO when it runs out, and every
-    second.
+    The budget is half of the memory left below the limit, but at most 1% of maxmemory or one batch, because other
+    families may be warmed at the same time. It is recomputed from INFO when it runs out, and every second.
     """
 
     def __init__(self, connection: Connection, share: float, now: Callable[[], float] = time.monotonic) -> None:
@@ -223,12 +227,12 @@ class MemoryBudget:
         """Return whether the memory budget must be refreshed from INFO before writing `cost` bytes."""
         return self._refreshed_at is None or self._budget < cost or self._now() - self._refreshed_at > 1
 
-    def refresh_memory_usage(self) -> None:
+    def refresh_memory_usage(self, cost: int) -> None:
         info = self._connection.info("memory")
         limit = info.get_int("maxmemory")
         used = info.get_int("used_memory") - info.get_int("mem_not_counted_for_evict", 0)
         self._refreshed_at = self._now()
-        self._budget = (int(limit * self._share) - used) // 2 if limit else 1 << 62
+        self._budget = min((int(limit * self._share) - used) // 2, max(limit // 100, cost)) if limit else 1 << 62
         self.text = f"{used >> 10} KB of {limit >> 10} KB are in use, and cache_warm_maxmemory_ratio is {self._share}"
 
     def try_reserve_memory(self, cost: int) -> bool:

@@ -86,7 +86,9 @@ def stop_jobs(request: Request, check_mode: bool) -> Result:
     names = worker.list_running_jobs(request.directory)
     if not check_mode:
         worker.stop_and_wait(request.directory, names)
-    return Result(bool(names), ["[CACHE_WARM_STOP] stop the running cache warming job"] if names else [])
+    if not names:
+        return Result(notes=["no warming job of cistern.core.cache_warm is running"])
+    return Result(True, ["[CACHE_WARM_STOP] stop the running cache warming job"])
 
 
 def preview(request: Request, make_temporary_directory: Callable[[], str]) -> Result:

@@ -22,7 +22,8 @@ def describe_progress(reports: Sequence[Report]) -> str:
 
 
 def _format_counts(report: Report, earlier_rows: int = 0) -> str:
-    return f"{earlier_rows + report.read} rows read, {report.written} keys written, {report.kept} already present"
+    written = f"{report.written} keys written" + (f", {report.renewed} renewed" if report.renewed else "")
+    return f"{earlier_rows + report.read} rows read, {written}, {report.kept} already present"
 
 
 def describe_plan(job: Job, estimates: Iterable[Estimate]) -> list[str]:
@@ -59,14 +60,14 @@ def describe_result(report: Report) -> str:
     unwritten = {
         "belong to other nodes": report.others,
         "skipped in migrating slots (warm again after the migration)": report.moved,
+        "deleted during the run and not written again": report.invalidated,
         "without a value": report.empty,
         "failed": report.failed,
     }
     text = _format_counts(report) + "".join(f", {count} {label}" for label, count in unwritten.items() if count)
     if report.seconds:
         text += f", in {report.seconds:.1f} s"
-        done = report.written + report.kept
-        text += f" ({done / report.seconds:.0f} keys/s)" if done else ""
+        text += f" ({report.processed / report.seconds:.0f} keys/s)" if report.processed else ""
     if report.resumed_at:
         text += f", resumed at row {report.resumed_at + 1}"
     if report.errors:

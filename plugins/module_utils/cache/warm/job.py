@@ -1,6 +1,7 @@
 """Run a cache warming job: load each key family (keys that share a pattern) into one Redis instance in turn.
 
-The instance's state directory holds its lock and checkpoints.
+The instance's state directory has a lock, a checkpoint and digests for each family, so that jobs for different
+families run at the same time.
 """
 
 from __future__ import annotations
@@ -8,6 +9,7 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import fcntl
+import math
 import os
 from collections.abc import Callable, Iterator, Mapping
 from time import monotonic as clock
@@ -16,35 +18,35 @@ from ...host import fs, wait
 from ...host.findings import Finding
 from ...redis.connection import Connection, ErrorReply
 from ..policy import Family
-from . import checkpoint, sources
+from . import checkpoint, renewal, sources
 from .commands import InvalidRow, Packer, count_missing_keys
 from .slots import Slots
 from .spec import Estimate, Job, JobResult, Report, Sample
-from .warmer import FamilyWarmer
+from .warmer import NO_KEYS, FamilyWarmer
 
-# Seconds that warming after a restart or failover waits for the lock.
-LOCK_WAIT_SECONDS = 600
+# Rows whose keys check mode looks up.
+PROBED_ROWS = 200
 
 
 class Busy(Exception):
-    """Another run is warming this instance."""
+    """Another run holds the lock."""
 
 
 @contextlib.contextmanager
-def hold_warming_lock(directory: str, seconds: float = 0) -> Iterator[int]:
-    """Hold the instance's cache warming lock and yield its file descriptor. Raises Busy after `seconds`."""
-    descriptor = fs.open_descriptor(os.path.join(directory, "lock"), os.O_RDONLY | os.O_CREAT | os.O_NOFOLLOW, 0o644)
+def hold_warming_lock(path: str, keeps_waiting: Callable[[], bool]) -> Iterator[None]:
+    """Hold the lock on a file. Raises Busy if another run holds it and `keeps_waiting()` returns False."""
+    descriptor = fs.open_descriptor(path, os.O_RDONLY | os.O_CREAT | os.O_NOFOLLOW, 0o644)
     if os.fstat(descriptor).st_uid == os.geteuid():
         # The service user must be able to open the lock, regardless of the creator's umask.
         os.fchmod(descriptor, 0o644)
     try:
-        for _elapsed in wait.poll(seconds, 0.2):
+        for _elapsed in wait.poll(math.inf, 0.2):
             with contextlib.suppress(BlockingIOError):
                 fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
                 break
-        else:
-            raise Busy(Finding("CACHE_WARM_LOCKED", "another run is warming this cache"))
-        yield descriptor
+            if not keeps_waiting():
+                raise Busy
+        yield
     finally:
         os.close(descriptor)
 
@@ -100,16 +102,22 @@ def warm_all_key_families(
         result = JobResult(reports, slots=Slots(connection).format_ranges())
         report_progress = (lambda: on_progress(result)) if on_progress else None
         evicted_before = _count_evictions(connection)
-        checkpoints = checkpoint.Checkpoint(
-            os.path.join(directory, "checkpoint.json"), connection.info("server").get_text("run_id")
-        )
+        run_id = connection.info("server").get_text("run_id")
         for number, report in enumerate(reports):
+            path = os.path.join(directory, f"family-{report.family}")
+            checkpoints = checkpoint.Checkpoint(f"{path}.checkpoint", run_id)
+            digests = renewal.Digests(f"{path}.digests") if job.families[report.family].is_scheduled else None
             try:
-                source = sources.open_row_source(job, report.family)
+                with hold_warming_lock(f"{path}.lock", lambda: not get_stop_reason()):
+                    source = sources.open_row_source(job, report.family)
+                    FamilyWarmer(
+                        connection, job, report, source, checkpoints, report_progress, get_stop_reason, probe, digests
+                    ).run()
             except sources.Failed as error:
                 report.state, report.reason = "failed", error.finding
-                continue
-            FamilyWarmer(connection, job, report, source, checkpoints, report_progress, get_stop_reason, probe).run()
+            except Busy:
+                problem = "another run was still warming the key family when this run timed out or was cancelled"
+                report.state, report.reason = "failed", Finding("CACHE_WARM_LOCK_TIMEOUT", problem)
             if report.state in ("interrupted", "full"):
                 for rest in reports[number + 1 :]:
                     rest.state, rest.reason = report.state, report.reason
@@ -146,6 +154,8 @@ def _estimate_family(connection: Connection, slots: Slots, job: Job, name: str, 
             keys = list(build_keys_for_first_rows(source, job.families[name]))
         except sources.Failed as error:
             return Estimate(name, error=error.finding)
+    if not keys and rows <= PROBED_ROWS:
+        return Estimate(name, error=NO_KEYS)
     if connection.is_idle():
         connection.reconnect_if_closed()
     keys = [key for key in keys if slots.owns_key(key)]
@@ -163,7 +173,7 @@ def sample_data_files(families: Mapping[str, Family]) -> dict[str, Sample]:
     return samples
 
 
-def build_keys_for_first_rows(source: sources.Source, family: Family, count: int = 200) -> Iterator[bytes]:
+def build_keys_for_first_rows(source: sources.Source, family: Family, count: int = PROBED_ROWS) -> Iterator[bytes]:
     """Yield the Redis keys for the first `count` rows of a warming source."""
     packer = Packer(family)
     with contextlib.closing(source.iter_rows()) as rows:

@@ -22,7 +22,6 @@ from .spec import Job
 
 # Syslog level prefixes for the journal.
 INFO, WARNING, ERROR = "<6>", "<4>", "<3>"
-LEVELS = {"full": WARNING, "interrupted": WARNING, "failed": ERROR}
 
 
 def log_message(level: str, message: str | Finding) -> None:
@@ -65,19 +64,17 @@ class Signals:
         self.stops = True
 
 
-def warm_cache_and_log_result(job: Job, directory: str, signals: Signals, why: str = "", wait: float = 0) -> bool:
+def warm_cache_and_log_result(job: Job, directory: str, signals: Signals, why: str = "") -> bool:
     """Warm the cache and log the result. Return False if warming failed or was interrupted."""
     if why:
         log_message(INFO, f"{job.deployment} {why}: warming the key families {', '.join(job.families)}")
     subject = f"{job.deployment} was not warmed"
     try:
         fs.makedirs(directory)
-        with warm_job.hold_warming_lock(directory, min(wait, job.timeout)):
-            result = warm_job.warm_all_key_families(job, directory, stops=lambda: signals.stops, probe=bool(why))
-    except (warm_job.Busy, ErrorReply, OSError) as error:
-        log_message(WARNING, Finding.from_error("CACHE_WARM_FAILED", error).about(subject))
-        # Busy is not a failure, because the other run warms the cache.
-        return isinstance(error, warm_job.Busy)
+        result = warm_job.warm_all_key_families(job, directory, stops=lambda: signals.stops, probe=bool(why))
+    except (ErrorReply, OSError) as error:
+        log_message(ERROR, Finding.from_error("CACHE_WARM_FAILED", error).about(subject))
+        return False
     except Exception as error:  # noqa: BLE001 - a crash would put the watcher into a restart loop
         log_message(ERROR, warm_job.describe_unexpected_error(subject, error))
         return False
@@ -85,7 +82,8 @@ def warm_cache_and_log_result(job: Job, directory: str, signals: Signals, why: s
         log_message(INFO, f"[CACHE_WARM_REPLICA_SKIPPED] skipped warming {job.deployment}: this server is a replica")
         return True
     for report in result.reports:
-        log_message(LEVELS.get(report.state, INFO), describe_result(report))
+        is_partial = report.failed or report.state == "full"
+        log_message(ERROR if report.is_incomplete else WARNING if is_partial else INFO, describe_result(report))
     if result.evicted:
         log_message(WARNING, describe_evictions(result.evicted))
     return not any(report.is_incomplete for report in result.reports)
@@ -112,8 +110,6 @@ def warm_cache_after_restart_or_failover() -> None:
         if not families:
             return True
         wanted = dataclasses.replace(job, families=families)
-        # A failure is logged but not retried on every poll. The timer retries it.
-        warm_cache_and_log_result(wanted, directory, signals, descriptions[trigger], wait=warm_job.LOCK_WAIT_SECONDS)
-        return not signals.stops
+        return warm_cache_and_log_result(wanted, directory, signals, descriptions[trigger])
 
     watch.watch_for_restart_or_failover(job, directory, warm_cache_for_trigger, lambda: signals.stops)

@@ -74,6 +74,9 @@ class Report:
     reason: Finding | None = None
     read: int = 0
     written: int = 0
+    # In a scheduled family: keys that had the source's value and got a new TTL, and keys deleted during the run.
+    renewed: int = 0
+    invalidated: int = 0
     # Rows whose key exists, belongs to another cluster node, or is in a migrating slot.
     kept: int = 0
     others: int = 0
@@ -88,8 +91,14 @@ class Report:
     errors: list[Finding] = field(default_factory=list)
 
     @property
+    def processed(self) -> int:
+        """The number of rows that Redis has accepted."""
+        return self.written + self.renewed + self.kept + self.invalidated
+
+    @property
     def is_incomplete(self) -> bool:
-        return self.state in ("failed", "interrupted")
+        """Whether the job fails. Reaching the memory limit is a failure only if it prevented all work."""
+        return self.state in ("failed", "interrupted") or (self.state == "full" and not self.processed)
 
 
 @dataclass(frozen=True)

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import collections
+import functools
 import time
 from collections.abc import Callable
 
 from ...host.findings import Finding
 from ...redis.connection import Connection, ErrorReply
+from . import renewal
 from .checkpoint import Checkpoint
 from .commands import (
     SCRIPT,
@@ -20,7 +22,7 @@ from .commands import (
     count_missing_keys,
 )
 from .slots import Slots
-from .sources import Failed, Position, Source, SourceLost
+from .sources import Failed, Position, Row, Source, SourceLost
 from .spec import Job, Outcome, Report
 
 BATCH, BATCH_BYTES = 1000, 1 << 18
@@ -31,6 +33,9 @@ CHECKPOINT_KEYS = 20
 # Rows between checks for cancellation.
 STOP_CHECK_ROWS = 1000
 MAX_ERROR_EXAMPLES = 3
+NO_KEYS = Finding(
+    "CACHE_WARM_NO_KEYS", "the source has no row that could be cached", "Correct the family's `warm.sql` or `warm.file`"
+)
 
 
 class _FamilyStopped(Exception):
@@ -44,7 +49,8 @@ class _FamilyStopped(Exception):
 class FamilyWarmer:
     """Loads the keys of the family that `report` names into Redis, and updates `report`.
 
-    `on_progress()` is called twice a second, and `stops()` returns a reason to stop, or None.
+    `on_progress()` is called twice a second, and `stops()` returns a reason to stop, or None. With `digests`, existing
+    keys are renewed.
     """
 
     _slots: Slots
@@ -59,16 +65,21 @@ class FamilyWarmer:
         on_progress: Callable[[], None] | None = None,
         stops: Callable[[], Finding | None] | None = None,
         probe: bool = False,
+        digests: renewal.Digests | None = None,
     ) -> None:
         self._connection, self.report, self._source = connection, report, source
         self._family = job.families[report.family]
         self._checkpoint, self._on_progress, self._stops, self._probe = checkpoint, on_progress, stops, probe
         self._memory, self._pace = MemoryBudget(connection, job.maxmemory_ratio), RateLimiter(job.rate)
         self._size = self._pace.compute_batch_size(BATCH)
-        self._batch: list[bytes] = []
+        self._digests = digests
+        # Set if the memory limit was reached, and the run continues only to renew the existing keys.
+        self._full: Outcome | None = None
+        # (key, command). The key is "" unless it is renewed.
+        self._batch: list[tuple[str, bytes]] = []
         self._cost, self._bytes = 0, 0
-        # (command count, source position) of each batch whose replies have not been read.
-        self._sent: collections.deque[tuple[int, Position | None]] = collections.deque()
+        # (keys, source position) of each batch whose replies have not been read.
+        self._sent: collections.deque[tuple[list[str], Position | None]] = collections.deque()
         self._saved_at = time.monotonic()
         self._position: Position | None = None
         self._can_advance = True
@@ -80,7 +91,7 @@ class FamilyWarmer:
         self.report.state = "filling"
         try:
             self._load_rows()
-            outcome = Outcome("done")
+            outcome = self._full or self._judge_complete_run(time.monotonic() - began)
         except Failed as error:
             outcome = Outcome("interrupted" if isinstance(error, SourceLost) else "failed", error.finding)
         except OSError as error:
@@ -99,15 +110,27 @@ class FamilyWarmer:
         self._record_outcome(outcome)
         self.report.seconds = round(time.monotonic() - began, 3)
 
+    def _judge_complete_run(self, seconds: float) -> Outcome:
+        report, ttl = self.report, self._family.shortest_ttl
+        # In Redis Cluster, all keys of a small family may belong to other nodes.
+        is_elsewhere = report.others and not report.failed + report.moved
+        if not (report.processed or report.resumed_at or is_elsewhere):
+            return Outcome("failed", NO_KEYS)
+        if self._digests and seconds > ttl:
+            problem = f"the run took longer than the shortest TTL ({ttl:g} s), so keys expire between runs"
+            remedy = "Raise `ttl` or cache_warm_rate, or warm fewer keys"
+            return Outcome("failed", Finding("CACHE_WARM_TOO_SLOW", problem, remedy))
+        return Outcome("done")
+
     def _load_rows(self) -> None:
-        family, report = self._family, self.report
+        report = self.report
         self._reconnect_if_idle()
         slots = self._slots = Slots(self._connection)
-        script = "" if family.type == "string" else self._connection.call("SCRIPT", "LOAD", SCRIPT).decode()
-        packer = Packer(family, script)
-        pack, first = packer.encode_row_as_write_command, self._first
+        packer, pack = self._prepare_commands()
+        first, digests = self._first, self._digests
         self._raise_if_stopped()
-        start = position = self._find_resume_position()
+        # A resumed run would not renew the keys of the first rows.
+        start = position = None if digests else self._find_resume_position()
         report.resumed_at = start[0] if start else 0
         for row, position in self._source.iter_rows(start):
             report.read += 1
@@ -117,7 +140,7 @@ class FamilyWarmer:
             try:
                 if isinstance(row, Finding):
                     raise InvalidRow(row)
-                if slots.divided and not slots.owns_key(packer.build_key_for_row(row)):
+                if slots.divided and row.get("value") is not None and not slots.owns_key(packer.build_key_for_row(row)):
                     report.others += 1
                     continue
                 command, cost = pack(row)
@@ -131,13 +154,23 @@ class FamilyWarmer:
                 continue
             if len(first) < CHECKPOINT_KEYS:
                 first.append(packer.build_key_for_row(row).decode())
-            self._batch.append(command)
+            self._batch.append((packer.build_key_for_row(row).decode() if digests else "", command))
             self._cost += cost
             self._bytes += len(command)
             if len(self._batch) >= self._size or self._bytes > BATCH_BYTES:
                 self._send_batch(position)
         self._send_batch(position)
         self._read_replies()
+
+    def _prepare_commands(self) -> tuple[Packer, Callable[[Row], tuple[bytes, int]]]:
+        """Load the Lua script, if one is needed. Return the packer and its method that encodes a row."""
+        family, digests = self._family, self._digests
+        script = renewal.SCRIPT if digests else "" if family.type == "string" else SCRIPT
+        packer = Packer(family, script and self._connection.call("SCRIPT", "LOAD", script).decode())
+        if not digests:
+            return packer, packer.encode_row_as_write_command
+        digests.load(self._connection)
+        return packer, functools.partial(packer.encode_row_as_renewal, recorded=digests.present)
 
     def _find_resume_position(self) -> Position | None:
         """Return the position in the data source at which an interrupted warming resumes, or None to start over.
@@ -179,29 +212,31 @@ class FamilyWarmer:
         self._raise_if_stopped()
         if self._batch:
             self._reconnect_if_idle()
-            if self._memory.needs_memory_usage_refresh(self._cost):
-                self._read_replies()
-                self._memory.refresh_memory_usage()
-            if not self._memory.try_reserve_memory(self._cost):
-                problem = f"cache warming stopped at its memory limit: {self._memory.text}"
-                raise _FamilyStopped(
-                    Outcome(
-                        "full",
-                        Finding(
-                            "CACHE_WARM_MEMORY_LIMIT",
-                            problem,
-                            "Raise maxmemory or cache_warm_maxmemory_ratio, or warm fewer keys",
-                        ),
-                    )
-                )
+            self._enforce_memory_limit()
             count = len(self._batch)
-            self._connection.send(b"".join(self._batch))
-            self._sent.append((count, position))
+            self._connection.send(b"".join(command for _key, command in self._batch))
+            self._sent.append(([key for key, _command in self._batch], position))
             self._batch, self._cost, self._bytes = [], 0, 0
             self._read_replies(left=1)
             self._pace.throttle_after_send(count)
         if time.monotonic() - self._saved_at > 0.5:
             self._save_progress()
+
+    def _enforce_memory_limit(self) -> None:
+        """At the memory limit, reduce the batch to the keys that are renewed. Raises _FamilyStopped if none is."""
+        if not self._cost:
+            return
+        if self._memory.needs_memory_usage_refresh(self._cost):
+            self._read_replies()
+            self._memory.refresh_memory_usage(self._cost)
+        if self._memory.try_reserve_memory(self._cost):
+            return
+        problem = f"cache warming stopped at its memory limit: {self._memory.text}"
+        remedy = "Raise maxmemory or cache_warm_maxmemory_ratio, or warm fewer keys"
+        self._full = Outcome("full", Finding("CACHE_WARM_MEMORY_LIMIT", problem, remedy))
+        if not (self._digests and self._digests.present):
+            raise _FamilyStopped(self._full)
+        self._batch = [(key, command) for key, command in self._batch if key in self._digests.present]
 
     def _read_replies(self, left: int = 0) -> None:
         """Read Redis' replies to the pipelined command batches, until at most `left` batches still await replies."""
@@ -226,14 +261,19 @@ class FamilyWarmer:
             except OSError:
                 self._sent.clear()
 
-    def _count_replies(self, count: int, position: Position | None) -> None:
+    def _count_replies(self, keys: list[str], position: Position | None) -> None:
         """Count the written and already present keys in a batch's replies. Raises _FamilyStopped on a fatal error."""
-        replies = self._connection.read_replies(count)
-        written = replies.count(b"OK") + replies.count(1)
-        kept = replies.count(None) + replies.count(0)
-        self.report.written += written
-        self.report.kept += kept
-        if written + kept < count:
+        replies, report, before = self._connection.read_replies(len(keys)), self.report, self.report.processed
+        if self._digests:
+            actions = self._digests.record(keys, replies)
+            report.written += actions.count(renewal.Action.WRITTEN)
+            report.kept += actions.count(renewal.Action.KEPT)
+            report.renewed += actions.count(renewal.Action.RENEWED)
+            report.invalidated += actions.count(renewal.Action.INVALIDATED)
+        else:
+            report.written += replies.count(b"OK") + replies.count(1)
+            report.kept += replies.count(None) + replies.count(0)
+        if report.processed - before < len(keys):
             for reply in replies:
                 if isinstance(reply, ErrorReply):
                     self._handle_error_reply(str(reply))
@@ -249,7 +289,7 @@ class FamilyWarmer:
             self._can_advance = False
             raise _FamilyStopped(outcome)
         self._record_failure(_describe_rejection(text))
-        if self.report.failed >= BATCH and not self.report.written + self.report.kept:
+        if self.report.failed >= BATCH and not self.report.processed:
             rejected = Finding("CACHE_WARM_ALL_KEYS_REJECTED", f"the server rejects every key: {text}")
             raise _FamilyStopped(Outcome("failed", rejected))
 
@@ -260,7 +300,7 @@ class FamilyWarmer:
 
     def _save_progress(self) -> None:
         self._saved_at = time.monotonic()
-        if self._position and self._source.is_resumable:
+        if self._position and self._source.is_resumable and not self._digests:
             digest = self._slots.build_checkpoint_id(self._source)
             self._checkpoint.save_resume_position(self.report.family, digest, self._position, self._first)
         if self._on_progress:
@@ -272,6 +312,8 @@ class FamilyWarmer:
             self._save_progress()
         else:
             self._checkpoint.discard_resume_position(self.report.family)
+        if self._digests:
+            self._digests.save(is_complete=outcome.state == "done")
         self.report.state, self.report.reason = outcome.state, outcome.reason
 
 

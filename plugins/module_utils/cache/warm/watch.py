@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import math
 import os
+import time
 from collections.abc import Callable
 from dataclasses import dataclass
 
@@ -19,6 +20,8 @@ from .job import connect_to_instance
 from .spec import Job
 
 POLL_SECONDS = 2
+# The delay before a failed warming is repeated doubles between these limits, because each attempt queries the source.
+FIRST_RETRY_SECONDS, LAST_RETRY_SECONDS = 10, 900
 
 
 @dataclass(frozen=True)
@@ -42,21 +45,25 @@ def watch_for_restart_or_failover(
     """Poll the Redis server, and call `fill(trigger)` to warm the cache after each restart or failover.
 
     These events are detected by comparing the server's run ID and role with values saved on disk. The saved values are
-    updated once `fill` returns True. An interrupted warming is therefore repeated, even after a reboot.
+    updated once `fill` returns True. A failed warming is therefore repeated, even after a reboot.
     """
     path, connection = os.path.join(directory, "seen.json"), None
     before = checkpoint.read_record(path, ServerState)
+    failed, retry_at, delay = None, 0.0, FIRST_RETRY_SECONDS
     for _elapsed in wait.poll(math.inf, POLL_SECONDS):
         if stops():
             return
         try:
             connection = connection or connect_to_instance(job)
             now = ServerState(connection.info("server").get_text("run_id"), connection.is_primary())
-            if now != before:
+            if now != before and (now != failed or time.monotonic() >= retry_at):
                 trigger = detect_restart_or_failover(before, now)
                 if trigger is None or fill(trigger):
-                    before = now
+                    before, failed = now, None
                     checkpoint.write_record(path, now)
+                else:
+                    delay = min(2 * delay, LAST_RETRY_SECONDS) if now == failed else FIRST_RETRY_SECONDS
+                    failed, retry_at = now, time.monotonic() + delay
         except (OSError, ErrorReply):
             # The server is down or loading. Other services report that.
             if connection:

@@ -45,10 +45,11 @@ def get_state_path(directory: str, name: str) -> str:
 def start_background_job(job: Job, directory: str, seconds: float = 0) -> str:
     """Start cache warming in a background process and return the job ID.
 
-    Raises Busy if another job is still running after `seconds`.
+    Raises Busy if another background job is still running after `seconds`.
     """
     name = uuid.uuid4().hex
-    with warm_job.hold_warming_lock(directory, seconds):
+    deadline = time.monotonic() + seconds
+    with warm_job.hold_warming_lock(os.path.join(directory, "lock"), lambda: time.monotonic() < deadline):
         # Remove old results that were never collected.
         for each in fs.listdir(directory):
             path = os.path.join(directory, each)

@@ -20,7 +20,7 @@ MAX_WARNINGS = 5
 def find_large_keys(nodes: Nodes, moves: list[MoveSlots]) -> list[Finding]:
     """Return warnings about the largest keys that the steps would migrate. The search is limited to a few seconds."""
     until, slots = time.monotonic() + SEARCH_SECONDS, 0
-    found: list[tuple[int, str]] = []
+    found: list[tuple[int, int]] = []
     for step in moves:
         client = nodes.client(step.source.endpoint)
         for slot in expand_ranges(step.slots):
@@ -36,18 +36,17 @@ def find_large_keys(nodes: Nodes, moves: list[MoveSlots]) -> list[Finding]:
                 # A key of a partially migrated slot has moved in the meantime.
                 continue
             # A key that was deleted in the meantime has no size.
-            found += [
-                (int(size), key) for size, key in zip(sizes, keys) if size.isdigit() and int(size) >= LARGE_KEY_BYTES
-            ]
+            found += [(int(size), slot) for size in sizes if size.isdigit() and int(size) >= LARGE_KEY_BYTES]
     return _format_large_key_warnings(found)
 
 
-def _format_large_key_warnings(found: list[tuple[int, str]], caveat: str = "") -> list[Finding]:
+def _format_large_key_warnings(found: list[tuple[int, int]], caveat: str = "") -> list[Finding]:
     return [
         Finding(
             "CLUSTER_LARGE_KEY",
-            f"the key {key!r} uses {size >> 20} MiB{caveat}: migrating it blocks the source and the target node for "
-            f"about {size / BYTES_PER_SECOND:.1f} s",
+            f"a key in slot {slot} uses {size >> 20} MiB{caveat}: migrating it blocks the source and the target "
+            f"node for about {size / BYTES_PER_SECOND:.1f} s",
+            "To find it, run redis-cli --memkeys on the source node",
         )
-        for size, key in sorted(found, reverse=True)[:MAX_WARNINGS]
+        for size, slot in sorted(found, reverse=True)[:MAX_WARNINGS]
     ]

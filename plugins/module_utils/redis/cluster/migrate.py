@@ -172,8 +172,8 @@ class SlotMigrator:
         self.notes.append(
             Finding(
                 "CLUSTER_KEY_CONFLICT",
-                f"the key {key!r} had different values on two nodes; the value that clients saw was kept, and the "
-                f"other one was saved in {CONFLICTS_FILE}",
+                "a key had different values on two nodes; the value that clients saw was kept, and the "
+                f"other one was saved with the key's name in {CONFLICTS_FILE}",
             )
         )
 

@@ -35,7 +35,7 @@ rejects_invalid_warming_query_parameters:
     cache_warm_password: reads and nothing else
     cache_families:
       user_profile: {warm: {sql: 'SELECT user_id, 1 AS value FROM users WHERE a > %(since)s AND b LIKE ''x%''', parameters: {sinse: 1}}}
-      user_online: {warm: {sql: 'SELECT user_id, 1 AS value FROM users WHERE b LIKE ''x%''', every: 1h 30min}}
+      user_online: {warm: {sql: 'SELECT user_id, 1 AS value FROM users WHERE b LIKE ''x%''', every: 10min 30s}}
       unread_count: {warm: {sql: 'SELECT user_id, 1 AS value FROM users WHERE b LIKE %(a)s', parameters: {a: [1]}}}
   errors:
     - [CACHE_WARM_PARAMETER_MISSING, user_profile, cache_families, [since, sinse]]
@@ -108,3 +108,14 @@ warming_from_file_needs_no_database:
   says:
     cache_families: {user_profile: {warm: {file: /srv/users.jsonl, every: 15min, after: [restart, failover], existing: replace}}}
   families: {user_profile: {warm: {file: /srv/users.jsonl, every: 15min, after: [restart, failover], existing: replace}}}
+
+rejects_interval_that_lets_keys_expire:
+  says:
+    cache_families:
+      user_profile: {ttl: 100, jitter: 10, warm: {file: /srv/a.jsonl, every: 88s}}
+      user_username: {ttl: 100, jitter: 10, warm: {file: /srv/a.jsonl, every: 1min 29s}}
+      user_email: {ttl: 100, jitter: 0, warm: {file: /srv/a.jsonl, every: 98}}
+      message: {ttl: CACHE_MESSAGE_TTL, warm: {file: /srv/a.jsonl, every: 0.25h}}
+  errors:
+    - [CACHE_WARM_INTERVAL_TOO_LONG, user_username, cache_families, [89, 90]]
+    - [CACHE_WARM_INTERVAL_TOO_LONG, message, cache_families, [900, 270]]

@@ -155,7 +155,7 @@ reports_all_user_errors_together:
 requires_password:
   hosts: {a: {says: {redis_password: absent}}}
   errors:
-    - [VAR_MISSING, redis_password, group_vars/<deployment>, '[a]']
+    - [VAR_MISSING, redis_password, group_vars/<group>, '[a]']
 
 warns_of_default_channels_before_redis_7:
   common:
