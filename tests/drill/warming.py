@@ -26,7 +26,7 @@ from waiting import wait_for
 
 INVENTORY = str(instances.ROOT / "molecule/cache/inventory.yml")
 TTL, KEYS, MIN_RATIO = 100, 2000, 0.99
-# By deployment: the recommended third of the TTL, and an interval close to the limit.
+# By deployment: the recommended third of the TTL, and an interval that leaves little margin.
 INTERVALS = {"cache": "33s", "media": "83s"}
 # One family of each of these types.
 VALUES = {"string": "x" * 100, "hash": {"a": 1, "b": 2}, "list": ["a", "b"], "zset": {"a": 1.5}}

@@ -179,11 +179,11 @@ def test_doctor_escapes_hostile_text_from_hosts(case_name, text, data):
 @given(TEXT)
 def test_cache_report_shows_reported_text_as_text(text):
     key = f"<{MARKER}>{text}"
-    part = {"keys": 500, "bytes": 1 << 30, "biggest": [{"key": key, "bytes": 1 << 25}]}
+    part = {"keys": 500, "bytes": 1 << 30, "biggest": [{"pattern": key, "bytes": 1 << 25}]}
     case = {
         "instance": {"version": key},
-        "families": {"user_profile": {**part, "without_ttl": 400, "samples": {"without_ttl": [key]}}},
-        "unknown": {**part, "patterns": [{"pattern": key, "example": key, "keys": 500, "bytes": 9}]},
+        "families": {"user_profile": {**part, "without_ttl": 400}},
+        "unknown": {**part, "patterns": [{"pattern": key, "keys": 500, "bytes": 9}]},
     }
     report = test_cache_report.build_report(case)
     assert any(MARKER in line for line in print_report(cache_report.format_report(report)))

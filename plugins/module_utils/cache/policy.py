@@ -2,12 +2,31 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass, field
 from typing import Literal
 
 KeyType = Literal["string", "hash", "list", "set", "zset", "stream", "any"]
 Trigger = Literal["restart", "failover"]
 Existing = Literal["keep", "replace"]
+
+# The units of systemd.time(7) from seconds to weeks.
+UNIT_SECONDS = {
+    **dict.fromkeys(("", "s", "sec", "second", "seconds"), 1),
+    **dict.fromkeys(("m", "min", "minute", "minutes"), 60),
+    **dict.fromkeys(("h", "hr", "hour", "hours"), 3600),
+    **dict.fromkeys(("d", "day", "days"), 86400),
+    **dict.fromkeys(("w", "week", "weeks"), 604800),
+}
+SPAN_PART = re.compile(r"(\d+(?:\.\d+)?)\s*([a-z]*)\s*")
+
+
+def parse_time_span(text: object) -> float:
+    """Return the seconds of a systemd time span, such as "1h 30min", or 0 if it is invalid."""
+    parts = SPAN_PART.findall(str(text))
+    if SPAN_PART.sub("", str(text)) or any(unit not in UNIT_SECONDS for _number, unit in parts):
+        return 0
+    return sum(float(number) * UNIT_SECONDS[unit] for number, unit in parts)
 
 
 @dataclass(frozen=True)
@@ -39,8 +58,9 @@ class Family:
 
     @property
     def shortest_ttl(self) -> float:
-        """The shortest TTL, in seconds, that jitter can give a key."""
-        return self.ttl * (100 - self.jitter) / 100
+        """The shortest TTL, in seconds, that jitter can give a key. It never endangers the next two renewals."""
+        every = parse_time_span(self.warm.every) if self.warm else 0
+        return max(self.ttl * (100 - self.jitter) / 100, min(self.ttl, 2.5 * every))
 
     @property
     def is_scheduled(self) -> bool:

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from typing import get_args
 
 from ...module_utils.cache.key_patterns import Pattern
-from ...module_utils.cache.policy import Existing, Family, Trigger, Warming
+from ...module_utils.cache.policy import Existing, Family, Trigger, Warming, parse_time_span
 from ...module_utils.cache.warm.commands import TYPES
 from ...module_utils.cache.warm.sources import parse_sql_parameters
 from ...module_utils.host.findings import Finding
@@ -25,15 +25,6 @@ KEYS = {
 }
 TRIGGERS = get_args(Trigger)
 SSL_MODES = ("disable", "allow", "prefer", "require", "verify-ca", "verify-full")
-# The units of systemd.time(7) from seconds to weeks.
-UNIT_SECONDS = {
-    **dict.fromkeys(("", "s", "sec", "second", "seconds"), 1),
-    **dict.fromkeys(("m", "min", "minute", "minutes"), 60),
-    **dict.fromkeys(("h", "hr", "hour", "hours"), 3600),
-    **dict.fromkeys(("d", "day", "days"), 86400),
-    **dict.fromkeys(("w", "week", "weeks"), 604800),
-}
-SPAN_PART = re.compile(r"(\d+(?:\.\d+)?)\s*([a-z]*)\s*")
 # By which a scheduled run can be late: the timer's AccuracySec, and the start of the job.
 TIMER_DELAY_SECONDS = 2
 
@@ -77,22 +68,14 @@ def validate_warming(warm: object, kind: object, pattern: Pattern | None) -> Ite
         )
 
 
-def parse_time_span(text: object) -> float:
-    """Return the seconds of a systemd time span, such as "1h 30min", or 0 if it is invalid."""
-    parts = SPAN_PART.findall(str(text))
-    if SPAN_PART.sub("", str(text)) or any(unit not in UNIT_SECONDS for _number, unit in parts):
-        return 0
-    return sum(float(number) * UNIT_SECONDS[unit] for number, unit in parts)
-
-
 def validate_interval(family: Family) -> Iterator[Finding]:
     """Yield an error if the family's keys can expire between two scheduled runs."""
     every = parse_time_span(family.warm.every) if family.warm else 0
-    if every and family.shortest_ttl > 0 and every + TIMER_DELAY_SECONDS > family.shortest_ttl:
+    if every and family.ttl and every + TIMER_DELAY_SECONDS > family.ttl:
         yield Finding(
             "CACHE_WARM_INTERVAL_TOO_LONG",
             f"`warm.every` is {every:.0f} s and a run can be {TIMER_DELAY_SECONDS} s late, but keys expire after "
-            f"{family.shortest_ttl:.0f} s (`ttl` minus `jitter`)",
+            f"{family.ttl} s",
             "Set `warm.every` to a third of the TTL, or raise `ttl`",
         )
 

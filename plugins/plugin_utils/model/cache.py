@@ -14,7 +14,7 @@ from ansible.errors import AnsibleError
 from ...module_utils.cache import invalidate
 from ...module_utils.cache.inspect.metrics import MetricsJob
 from ...module_utils.cache.inspect.survey import InstanceResult
-from ...module_utils.cache.policy import Family, Policy
+from ...module_utils.cache.policy import Family, Policy, parse_time_span
 from ...module_utils.cache.warm import control
 from ...module_utils.cache.warm.spec import Database, Job
 from ...module_utils.host.facts import Facts
@@ -23,7 +23,6 @@ from ...module_utils.redis.cluster import slots as redis_slots
 from ...module_utils.units.spec import Unit, UnitsSpec
 from ..cache import deployments, shards
 from ..cache.spec import CacheCheck, read_cache
-from ..cache.warming import parse_time_span
 from ..citus.spec import read_node
 from ..common.certificates import read_trusted_cas
 from ..common.hostvars import HostVariables

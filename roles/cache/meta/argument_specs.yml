@@ -14,7 +14,7 @@ argument_specs:
             seconds or a name in O(cache_ttls). C(jitter) is the maximum percentage by which warming shortens the TTL. C(invalidated_by)
             maps events to the key patterns that they delete.
           - C(warm) configures cache warming. The source is C(sql), with optional C(parameters), or C(file). C(every) is an interval in
-            systemd's syntax, shorter than the TTL minus jitter. C(after) lists the triggers C(restart) and C(failover). C(existing) is C(keep) or C(replace).
+            systemd's syntax, shorter than the TTL. C(after) lists the triggers C(restart) and C(failover). C(existing) is C(keep) or C(replace).
         type: dict
         default: {}
       cache_ttls:

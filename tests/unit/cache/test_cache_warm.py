@@ -119,6 +119,12 @@ def test_ttl_jitter_is_uniformly_distributed():
     assert values.Packer(family(jitter=0)).compute_jittered_ttl_ms() == 100_000
 
 
+@pytest.mark.parametrize(("every", "shortest"), [("", 50), ("10s", 50), ("0.5min", 75), ("83s", 100)])
+def test_jitter_does_not_let_a_scheduled_key_expire_before_its_renewal(every, shortest):
+    packer = values.Packer(family(jitter=50, warm={"every": every}), chance=lambda: 1)
+    assert packer.compute_jittered_ttl_ms() == shortest * 1000
+
+
 def test_estimated_redis_memory_for_a_row_is_larger_than_the_command_that_writes_it():
     for kind, value in (("string", "x" * 1000), ("hash", {str(n): "x" * 10 for n in range(100)})):
         command, cost = values.Packer(family(type=kind), script="sha").encode_row_as_write_command(

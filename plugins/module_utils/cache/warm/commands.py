@@ -56,7 +56,7 @@ class Packer:
         self._keeps_existing = not family.replaces_existing_keys
         self._mode = "keep" if self._keeps_existing else "replace"
         self._max_ttl_ms = family.ttl * 1000
-        self._jitter_ms = int(self._max_ttl_ms * family.jitter / 100)
+        self._jitter_ms = self._max_ttl_ms - round(family.shortest_ttl * 1000)
         self._tail = b"$2\r\nNX\r\n" if self._keeps_existing else b""
         self._head = b"*%d\r\n$3\r\nSET\r\n" % (6 if self._keeps_existing else 5)
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterable, Sequence
 
 from ...host.findings import Finding
@@ -46,7 +47,7 @@ def _describe_source(job: Job, name: str) -> str:
 def _describe_planned_warming(job: Job, estimate: Estimate) -> str:
     family, source = job.families[estimate.family], _describe_source(job, estimate.family)
     rows = f"{'' if estimate.certain else 'about '}{estimate.rows} rows"
-    shortest = family.ttl - family.ttl * family.jitter // 100
+    shortest = math.ceil(family.shortest_ttl)
     ttl_range = f"{family.ttl} s" if shortest == family.ttl else f"{shortest} to {family.ttl} s"
     pace = f"at most {job.rate} keys/s" if job.rate else "no rate limit"
     missing = f"{estimate.missing} of the first {estimate.probed} keys are missing"

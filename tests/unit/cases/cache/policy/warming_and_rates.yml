@@ -112,10 +112,10 @@ warming_from_file_needs_no_database:
 rejects_interval_that_lets_keys_expire:
   says:
     cache_families:
-      user_profile: {ttl: 100, jitter: 10, warm: {file: /srv/a.jsonl, every: 88s}}
-      user_username: {ttl: 100, jitter: 10, warm: {file: /srv/a.jsonl, every: 1min 29s}}
-      user_email: {ttl: 100, jitter: 0, warm: {file: /srv/a.jsonl, every: 98}}
+      user_profile: {ttl: 100, jitter: 10, warm: {file: /srv/a.jsonl, every: 83s}}
+      user_username: {ttl: 100, jitter: 10, warm: {file: /srv/a.jsonl, every: 1min 39s}}
+      user_email: {ttl: 100, jitter: 50, warm: {file: /srv/a.jsonl, every: 98}}
       message: {ttl: CACHE_MESSAGE_TTL, warm: {file: /srv/a.jsonl, every: 0.25h}}
   errors:
-    - [CACHE_WARM_INTERVAL_TOO_LONG, user_username, cache_families, [89, 90]]
-    - [CACHE_WARM_INTERVAL_TOO_LONG, message, cache_families, [900, 270]]
+    - [CACHE_WARM_INTERVAL_TOO_LONG, user_username, cache_families, [99, 100]]
+    - [CACHE_WARM_INTERVAL_TOO_LONG, message, cache_families, [900, 300]]
