@@ -118,7 +118,7 @@ def warm_all_key_families(
             except Busy:
                 problem = "another run was still warming the key family when this run timed out or was cancelled"
                 report.state, report.reason = "failed", Finding("CACHE_WARM_LOCK_TIMEOUT", problem)
-            if report.state in ("interrupted", "full"):
+            if report.state == "interrupted":
                 for rest in reports[number + 1 :]:
                     rest.state, rest.reason = report.state, report.reason
                 break

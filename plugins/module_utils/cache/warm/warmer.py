@@ -91,7 +91,7 @@ class FamilyWarmer:
         self.report.state = "filling"
         try:
             self._load_rows()
-            outcome = self._full or self._judge_complete_run(time.monotonic() - began)
+            outcome = self._full or self._evaluate_complete_run(time.monotonic() - began)
         except Failed as error:
             outcome = Outcome("interrupted" if isinstance(error, SourceLost) else "failed", error.finding)
         except OSError as error:
@@ -110,7 +110,7 @@ class FamilyWarmer:
         self._record_outcome(outcome)
         self.report.seconds = round(time.monotonic() - began, 3)
 
-    def _judge_complete_run(self, seconds: float) -> Outcome:
+    def _evaluate_complete_run(self, seconds: float) -> Outcome:
         report, ttl = self.report, self._family.shortest_ttl
         # In Redis Cluster, all keys of a small family may belong to other nodes.
         is_elsewhere = report.others and not report.failed + report.moved
