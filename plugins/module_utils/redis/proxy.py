@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import re
 import time
 from collections.abc import Iterator, Sequence
@@ -14,8 +15,9 @@ from ..host.haproxy import Server
 UNIT = haproxy.format_unit_name("redis")
 # The ACL user of the health checks.
 USER = "cistern-proxy"
-# A primary fails the proxy's check while the channel DRAIN_PREFIX + (Unix time // DRAIN_PERIOD_SECONDS) has a
-# subscriber. The signal ends with the subscriber's connection, or within two periods if its machine dies.
+# A primary fails the proxy's check while its current drain channel has a subscriber. The signal ends with the
+# subscriber's connection, or within two periods if its machine dies. ACL rules cannot deny one channel, so the name is
+# secret. PUBSUB CHANNELS shows it during a switchover, so it is valid only for one server and one period.
 DRAIN_PREFIX = "cistern:switchover:"
 DRAIN_PERIOD_SECONDS = 30
 # The time until every proxy has closed its connections: the check interval and the retries in haproxy.cfg.
@@ -31,10 +33,16 @@ class ProxiedDeployment:
     has_external_primary: bool = False
 
 
-def list_drain_channels() -> list[str]:
-    """Return the channels to subscribe to. They allow the proxies' clocks to differ by one period."""
+def derive_drain_key(password: str, host: str) -> str:
+    """Derive the secret of the drain channels of an inventory host from redis_password, with a one-way hash."""
+    return hashlib.sha256(f"{DRAIN_PREFIX} {host} {password}".encode()).hexdigest()
+
+
+def list_drain_channels(key: str) -> list[str]:
+    """Return the channels to subscribe to, as haproxy.cfg computes them. The clocks may differ by one period."""
     period = int(time.time()) // DRAIN_PERIOD_SECONDS
-    return [f"{DRAIN_PREFIX}{period + offset}" for offset in (-1, 0, 1)]
+    digests = (hashlib.sha256(f"{period + offset}{key}".encode()).hexdigest() for offset in (-1, 0, 1))
+    return [DRAIN_PREFIX + each.upper() for each in digests]
 
 
 def check_proxy(deployments: Sequence[ProxiedDeployment]) -> list[Finding]:

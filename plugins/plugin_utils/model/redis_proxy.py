@@ -9,7 +9,7 @@ from functools import cached_property
 
 from ...module_utils.doctor.proxies import ProxySpec
 from ...module_utils.host.endpoint import Endpoint, is_host_name
-from ...module_utils.redis.proxy import DRAIN_PERIOD_SECONDS, DRAIN_PREFIX, ProxiedDeployment
+from ...module_utils.redis.proxy import DRAIN_PERIOD_SECONDS, DRAIN_PREFIX, ProxiedDeployment, derive_drain_key
 from ...module_utils.redis.proxy import USER as REDIS_USER
 from ...module_utils.redis.topology import Node
 from ..common import external_certificates
@@ -49,6 +49,8 @@ class Route:
     sentinels: list[Server]
     password: str = field(repr=False)
     sentinel_login: str = field(repr=False)
+    # By server name.
+    drain_keys: dict[str, str] = field(repr=False)
 
 
 def _encode_login(password: str) -> str:
@@ -120,6 +122,7 @@ class RedisProxy(Proxy):
 
     def _describe_route(self, listener: Listener, deployment: Deployment) -> Route:
         bind, sentinels = self.proxy.bind, deployment.sentinels
+        first = self._get_first_instance(deployment)
         return Route(
             name=deployment.name,
             monitor=deployment.monitor_name,
@@ -127,8 +130,11 @@ class RedisProxy(Proxy):
             read_listener=str(Endpoint(bind, listener.read_port)) if listener.read_port else "",
             servers=[self._describe_server(deployment, node) for node in deployment.nodes],
             sentinels=[self._describe_server(deployment, node) for node in sentinels],
-            password=proxies.derive_password(self._get_first_instance(deployment)),
+            password=proxies.derive_password(first),
             sentinel_login=_encode_login(Sentinel(self.inventory[sentinels[0].host]).password) if sentinels else "",
+            drain_keys={
+                format_server_name(host): derive_drain_key(first.password, host) for host in deployment.instance_hosts
+            },
         )
 
     def _describe_server(self, deployment: Deployment, node: Node) -> Server:

@@ -86,7 +86,7 @@ def validate_proxies(inventory: Inventory, spec: Spec) -> Iterator[Finding]:
             if spec.hosts[name].machine == machine
             for port in each.ports
         }
-        errors = [*_validate_listeners(proxy, spec), *_validate_ports(proxy, taken)]
+        errors = [*_validate_listeners(proxy, spec), *_validate_ports(proxy, taken), *_validate_logins(proxy, spec)]
         if owners.setdefault(machine, host) != host:
             problem = f"{owners[machine]} and {host} are on one machine, which runs one proxy"
             errors.append(Finding("REDIS_PROXY_MACHINE_SHARED", problem, "Set all listeners on one of these hosts"))
@@ -112,6 +112,19 @@ def _validate_listeners(proxy: Proxy, spec: Spec) -> Iterator[Finding]:
         elif deployment.first.tls != OFF and not is_loopback(proxy.bind):
             problem = f"{name} uses TLS, but the proxy would accept unencrypted connections on {proxy.bind}"
             yield Finding("REDIS_PROXY_BIND_UNENCRYPTED", problem, "Set redis_proxy_bind to a loopback address")
+
+
+def _validate_logins(proxy: Proxy, spec: Spec) -> Iterator[Finding]:
+    """Yield an error if the Sentinels' discovery login, which haproxy.cfg contains, is also an administrator's."""
+    administrators = {each.password for each in spec.instances.values()} - {""}
+    for name, deployment in spec.deployments.items():
+        if proxy.find_listener(name) and any(each.password in administrators for each in deployment.sentinels):
+            yield Finding(
+                "REDIS_PROXY_SENTINEL_PASSWORD_SHARED",
+                f"the Sentinels of {name} use redis_password, so the proxy would store the administrator's password "
+                "on the application host",
+                "Set a separate redis_sentinel_password",
+            )
 
 
 def _validate_ports(proxy: Proxy, taken: Mapping[int, str]) -> Iterator[Finding]:

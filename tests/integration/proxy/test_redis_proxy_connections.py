@@ -165,6 +165,33 @@ def test_switchover_without_sentinel_sends_no_error_replies_to_workers(network):
     assert errors == []
 
 
+def test_subscribers_cannot_close_the_proxy(cache):
+    """A client subscribes on every server: by pattern, to guessed names, and to the names that a switchover shows."""
+    period, seen = int(time.time()) // 30, set()
+    with contextlib.ExitStack() as stack, ThreadPoolExecutor() as pool:
+        watcher, switchover = cache.primary.client(), pool.submit(cache.switch_over)
+        while not switchover.done():
+            with contextlib.suppress(redis.ConnectionError):
+                seen.update(watcher.pubsub_channels("cistern:*"))
+            time.sleep(0.05)
+        assert switchover.result()["changed"] and seen
+        wait_for(lambda: cache.find_server() is cache.primary, 60)
+        client = stack.enter_context(cache.connect())
+        before = client.client_id()
+        for server in cache.instances:
+            subscriber = stack.enter_context(server.client().pubsub())
+            subscriber.subscribe(*seen, *(f"cistern:switchover:{period + offset}" for offset in range(-1, 5)))
+            subscriber.psubscribe("*", "cistern:switchover:*")
+        time.sleep(3)
+        assert client.client_id() == before and cache.find_server() is cache.primary
+
+
+def test_proxy_configuration_contains_no_password_of_an_administrator(cache):
+    text = cache.config.read_text()
+    for secret in (cache.primary.password, cache.sentinels[0].passwords[0]):
+        assert secret not in text and secret.encode().hex() not in text
+
+
 def test_switchover_closes_the_connection_of_a_blocked_direct_client(cache):
     primary = cache.primary
     with ThreadPoolExecutor() as pool, primary.client() as client:

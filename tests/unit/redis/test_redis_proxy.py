@@ -8,13 +8,14 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import proxies
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.spec import Spec
 
 CACHE = {"deployment": "cache"}
+SENTINEL, SHARED = {"redis_mode": "sentinel"}, ["REDIS_PROXY_SENTINEL_PASSWORD_SHARED"]
 
 
 def validate(listeners, redis=None, **application):
     servers = {"redis_deployment": "cache", "redis_mode": "replication", "redis_password": "x" * 20, **(redis or {})}
     hosts = {f"cache{number}": {**servers, "ansible_host": f"192.0.2.{number}"} for number in (1, 2)}
     hosts["app1"] = {"ansible_host": "192.0.2.9", "redis_proxy_listeners": listeners, **application}
-    groups = {"redis": ["cache1", "cache2"], "app": ["app1"]}
+    groups = {"redis": ["cache1", "cache2"], "redis_sentinel": ["cache1", "cache2"], "app": ["app1"]}
     inventory = local_role.resolve_host_variables("redis", "cache1", hosts, groups).inventory
     return [each.code for each in proxies.validate_proxies(inventory, Spec.read(inventory))]
 
@@ -33,6 +34,11 @@ def validate(listeners, redis=None, **application):
         ([{**CACHE, "port": 80}], {}, {}, ["VAR_OUT_OF_RANGE"]),
         ([{**CACHE, "prot": 6390}], {}, {}, ["VAR_UNKNOWN_KEY"]),
         ([CACHE], {}, {"redis_proxy_max_connections": 0, "redis_proxy_drain_seconds": 0}, ["VAR_OUT_OF_RANGE"] * 2),
+        ([CACHE], SENTINEL, {}, SHARED),
+        ([CACHE], {**SENTINEL, "redis_sentinel_password": "x" * 20}, {}, SHARED),
+        ([CACHE], {**SENTINEL, "redis_sentinel_password": "y" * 20}, {}, []),
+        ([CACHE], {**SENTINEL, "redis_sentinel_anonymous_discovery": True}, {}, []),
+        ([], SENTINEL, {}, []),
         ("cache", {}, {}, ["VAR_WRONG_TYPE"]),
         ([CACHE], {}, {"redis_proxy_bind": "localhost\n  evil"}, ["VAR_INVALID_FORMAT"]),
         ([CACHE], {"redis_tls": "required"}, {"redis_proxy_bind": "0.0.0.0"}, ["REDIS_PROXY_BIND_UNENCRYPTED"]),

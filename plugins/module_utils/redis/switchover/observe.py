@@ -36,6 +36,11 @@ class Servers:
 
     # -- Single servers
 
+    def list_drain_channels(self, endpoint: str) -> list[str]:
+        """Return the channels that close the proxies to a server, whichever of the passwords the proxies know."""
+        keys = (proxy.derive_drain_key(password, self.hosts[endpoint]) for password in self._passwords)
+        return [channel for key in keys for channel in proxy.list_drain_channels(key)]
+
     def _get_client(self, endpoint: str, sentinel: bool) -> Client:
         if endpoint not in self._clients:
             self._clients[endpoint] = self.connect(endpoint, topology.TIMEOUT, sentinel)

@@ -67,7 +67,7 @@ class Run:
         Their clients would otherwise get error replies, such as READONLY, which end some job queue workers.
         """
         self._drain_signal = self.servers.connect(self.old, topology.TIMEOUT)
-        self._drain_signal.execute_command("SUBSCRIBE", *proxy.list_drain_channels())
+        self._drain_signal.execute_command("SUBSCRIBE", *self.servers.list_drain_channels(self.old))
         # The proxies poll, and no server reports which of its clients are proxies.
         time.sleep(proxy.DRAIN_SECONDS)
 
