@@ -36,7 +36,7 @@ all:
             redis_initial_primary: feed2
             redis_users:
               - {name: chat, cache: true, password: throw-away of the chat}
-              - {name: cart, rules: '~cart:* &cart:* +@read +@write +@connection -@dangerous', password: 'throw-away of the $cart'}
+              - {name: cart, rules: '~cart:* &cart:* +@read +@write +@connection -@dangerous -@scripting', password: 'throw-away of the $cart'}
           hosts:
             feed1: {redis_instance: feed1, redis_port: 6381}
             feed2: {redis_instance: feed2, redis_port: 6382}

@@ -35,6 +35,7 @@ options:
     type: str
     required: true
   admin_password: {description: Password of the user C(cistern-admin) on all Sentinels., type: str, required: true}
+  remove_users: {description: C(*) removes all unmanaged users., type: list, elements: str, default: []}
   hooks: {description: "The script path of each hook, or an empty string.", type: dict, default: {}}
   certificate:
     description:

@@ -148,7 +148,8 @@ def make_application_state():
 def describe_redis_host(host, **more):
     address = ADDRESSES[host]
     binds = dict.fromkeys(("redis_bind", "redis_sentinel_bind"), ["127.0.0.1", address])
-    return {**redis_specs.USUAL, "ansible_host": address, "redis_address": address, **binds, **more}
+    users = {"redis_users": [{"name": "cart", "password": "password of the cart"}]}
+    return {**redis_specs.USUAL, "ansible_host": address, "redis_address": address, **binds, **users, **more}
 
 
 def make_healthy_deployment():

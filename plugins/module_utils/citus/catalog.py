@@ -68,6 +68,12 @@ SELECT rolname AS name, rolpassword AS hash,
     ARRAY(SELECT DISTINCT pg_get_userbyid(roleid)::text FROM pg_auth_members WHERE member = r.oid) AS groups
 FROM pg_authid r
 """
+# The names of all users that citus_users has ever created and that still exist, as a JSON array.
+CREATED_USERS = """
+SELECT to_json(ARRAY(
+    SELECT DISTINCT pg_get_userbyid(member)::text FROM pg_auth_members
+    WHERE pg_get_userbyid(roleid) IN ('{read_only}', '{read_write}') ORDER BY 1))
+""".format(**ACCESS_ROLES)
 
 
 @dataclass(frozen=True)

@@ -5,10 +5,11 @@ from __future__ import annotations
 import dataclasses
 import json
 import socket
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Literal
 
 from ..citus import data_directory, membership
+from ..citus.catalog import CREATED_USERS
 from ..citus.cluster import find_health_problems
 from ..citus.data_directory import DataDirectory
 from ..citus.patroni.api import ApiError
@@ -46,6 +47,8 @@ class CitusState(service.ServiceState):
     member: GroupMember | None = None
     # The result of a run's health check, or None if it was not made from this node.
     health: list[Finding] | None = None
+    # The existing users that were created for citus_users.
+    users: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True)
@@ -75,6 +78,9 @@ def collect_node_state(
         pid = fs.read_text_or_empty(f"{server.data_dir}/postmaster.pid").partition("\n")[0]
         replaced = systemd.find_binary_replaced_since_process_start(int(pid)) if member.role and pid.isdecimal() else ""
         unit = dataclasses.replace(unit, replaced=replaced)
+    metadata = _read_metadata(server, data)
+    # After a failed query, another would only add its timeout.
+    users = run_json_query(server, CREATED_USERS) if metadata else None
     return CitusState(
         unit=unit,
         sockets=listeners,
@@ -85,9 +91,10 @@ def collect_node_state(
         updates=packages.query_package_updates(server.packages),
         certificates={path: service.read_certificate_file(path) for path in server.certificates},
         data=data,
-        metadata=_read_metadata(server, data),
+        metadata=metadata,
         member=member,
         health=problems,
+        users=[*map(str, users)] if isinstance(users, list) else [],
     )
 
 

@@ -204,7 +204,7 @@ def _query_server(client: Connection, state: RedisState, declared: Mapping[str, 
     info, started = _read_info(client), time.monotonic()
     settings: dict[str, str] = parse_pairs(client.call_or_none("CONFIG", "GET", "*") or [])
     now = int((client.call_or_none("TIME") or [0])[0])
-    users = _read_users(client)
+    users = read_users(client)
     state = dataclasses.replace(
         state,
         version=info.version,
@@ -240,12 +240,14 @@ def _read_latency_events(client: Connection, now: int) -> dict[str, LatencyEvent
     return {event[0]: LatencyEvent(event[3], now - event[1]) for event in events if now - event[1] < HOUR}
 
 
-def _read_users(client: Connection) -> dict[str, AclUser]:
+def read_users(client: Connection) -> dict[str, AclUser]:
     users = {}
     for entry in client.call_or_none("ACL", "LIST") or []:
-        _keyword, name, *words = entry.split()
+        _keyword, name, *words = entry.split(" ")
         rules = [word for word in words if word[:1] != "#" and word not in ("on", "off", "nopass", "sanitize-payload")]
-        users[name] = AclUser("on" in words, "nopass" in words, acl.sort_rules(rules))
+        # Names that are not UTF-8 can look the same, and a disabled user must not hide an enabled one.
+        if name not in users or "on" in words:
+            users[name] = AclUser("on" in words, "nopass" in words, acl.sort_rules(rules))
     return users
 
 

@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 import dataclasses
+import functools
 from dataclasses import dataclass, field
 
 from ..host.findings import Finding
 from ..redis import configuration
-from ..redis.connection import ErrorReply, parse_pairs
+from ..redis.connection import ADMIN_USER, ErrorReply, parse_pairs
 from ..redis.info import Info
 from ..redis.sentinel import conf, observe
 from ..redis.topology import normalize_endpoint, parse_member_flags
 from . import redis_queries, service
+from .redis import AclUser, read_users
 from .redis_queries import Connection
 from .spec import Server
 
@@ -39,6 +41,7 @@ class SentinelState(service.ServerState):
     monitors: dict[str, Monitor] = field(default_factory=dict)
     # Whether the clients' login allows more than discovery.
     unrestricted: bool = False
+    users: dict[str, AclUser] = field(default_factory=dict)
 
 
 def collect_sentinel_state(server: Server, sockets: list[service.Socket]) -> SentinelState:
@@ -55,13 +58,14 @@ def collect_sentinel_state(server: Server, sockets: list[service.Socket]) -> Sen
     )
     fallback = conf.parse_config(text).options.get("sentinel-pass")
     passwords = dict.fromkeys([server.password, fallback or configuration.get_directive_value(text, "requirepass", "")])
-    return redis_queries.probe_addresses(state, server.addresses, server.port, list(passwords), _query_sentinel)
+    query = functools.partial(_query_sentinel, admin_password=fallback or "")
+    return redis_queries.probe_addresses(state, server.addresses, server.port, list(passwords), query)
 
 
-def _query_sentinel(client: Connection, state: SentinelState) -> SentinelState:
+def _query_sentinel(client: Connection, state: SentinelState, admin_password: str) -> SentinelState:
     info = Info.parse(client.call("INFO"))
     entries: list[dict[str, str]] = [parse_pairs(entry) for entry in client.call("SENTINEL", "MASTERS")]
-    return dataclasses.replace(
+    state = dataclasses.replace(
         state,
         version=info.version,
         tilt=info.is_set("sentinel_tilt"),
@@ -69,6 +73,9 @@ def _query_sentinel(client: Connection, state: SentinelState) -> SentinelState:
         # The discovery login may not run this command, and Sentinel 6.0 lacks it.
         unrestricted=client.call_or_none("ACL", "WHOAMI") == "default",
     )
+    if admin_password and not state.unrestricted:
+        client.call_or_none("AUTH", ADMIN_USER, admin_password)
+    return dataclasses.replace(state, users=read_users(client))
 
 
 def _query_monitor(client: Connection, entry: dict[str, str]) -> Monitor:

@@ -20,6 +20,7 @@ from typing import Protocol
 from ..host import files, fs, versions
 from ..host.errors import Refused
 from ..host.findings import Finding
+from ..host.quoting import escape_unprintable
 from ..host.records import FilePath, Secret
 from ..host.safety import HARMLESS, Effect, Hazard, Step
 from . import configuration, modes
@@ -39,6 +40,12 @@ ORIGINAL_PREFIX = RESTORE + "-original-"
 ALL = "*"
 # Cistern, replicas and Sentinels normally log in as this user, with redis_password.
 DEFAULT = "default"
+# Every enabled user that Cistern can create. A run removes other users with PREFIX, and those that it no longer needs.
+OWN_USERS = (
+    *(DEFAULT, ADMIN, REPLICA, SENTINEL, RESTORE),
+    *(PREFIX + name for name in ("proxy", "exporter", "report", "backup", "warm")),
+)
+MAX_LISTED_USERS = 50
 # The rules of a disabled `default` user. Redis 6.0 checks its permissions when a client logs in with HELLO, as recent
 # versions of redis-py do (ACLCheckCommandPerm in src/acl.c).
 DISABLED_RULES = "off +hello"
@@ -140,6 +147,18 @@ def list_managed_users(names: Iterable[str], users: Iterable[User], former: Coll
     """
     removable = {name for name in names if name.startswith(PREFIX) or name in former or ALL in former}
     return sorted((removable | {user.name for user in users}) - {DEFAULT})
+
+
+def list_undeclared_users(users: Mapping[str, Sequence[str]], declared: Collection[str]) -> list[str]:
+    """Return the names of the enabled users that are neither `declared` nor OWN_USERS. `users` is {name: rules}."""
+    return sorted(name for name, rules in users.items() if "on" in rules and name not in (*declared, *OWN_USERS))
+
+
+def format_user_names(names: Sequence[str]) -> str:
+    """Return names from a server as one line of printable text."""
+    more = len(names) - MAX_LISTED_USERS
+    listed = ", ".join(escape_unprintable(name[:100]) or '""' for name in names[:MAX_LISTED_USERS])
+    return f"{listed} and {more} more" if more > 0 else listed
 
 
 def parse_users(text: str) -> dict[str, list[str]]:

@@ -25,9 +25,9 @@ class CatalogTasks:
 
 
 def build_catalog_spec(model: ClusterModel) -> CatalogSpec | None:
-    """Return the users and extensions to inspect, with passwords, or None if the inventory declares none."""
+    """Return the users and extensions to inspect, with passwords, or None for a node that is being removed."""
     node = model.node
-    if not (model.is_present and (node.users or node.extensions)):
+    if not model.is_present:
         return None
     return CatalogSpec(
         database=node.database,

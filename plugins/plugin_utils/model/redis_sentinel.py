@@ -9,6 +9,7 @@ from functools import cached_property
 
 from ...module_utils.host.certificate import Certificate
 from ...module_utils.host.files import File
+from ...module_utils.redis import acl
 from ...module_utils.redis.inspection.spec import RedisObservation
 from ...module_utils.redis.sentinel.results import SentinelReport
 from ...module_utils.redis.sentinel.spec import RetiredMonitor, SentinelSpec
@@ -194,6 +195,7 @@ class Sentinel(RedisHost):
         has_exporter = self.is_monitored and self.is_enabled("monitoring_scrape_sentinels")
         exporter = settings.describe_service_user("cistern-exporter", settings.SENTINEL_EXPORTER_RULES)
         template, announced = "etc/redis/sentinel.conf.j2", self.check.sentinels[self.host]
+        instances = [spec.Instance(self.inventory[each.nodes[0].host]) for each in self.monitored]
         return SentinelSpec(
             unit=self.spec.unit,
             conf=build_file_spec(
@@ -203,12 +205,10 @@ class Sentinel(RedisHost):
             password=password,
             admin_password=admin_password,
             users=[exporter] if has_exporter else [],
+            remove_users=[acl.ALL] if all(each.users_policy == "exact" for each in instances) else [],
             certificate=self.certificate,
             hooks={directive: HOOKS[directive] if source else "" for directive, source in self.hook_sources.items()},
-            deployments=[
-                settings.describe_monitor(each, spec.Instance(self.inventory[each.nodes[0].host]))
-                for each in self.monitored
-            ],
+            deployments=[*map(settings.describe_monitor, self.monitored, instances)],
             me=f"{announced.address} {announced.port}",
             retired=self._list_monitors_to_remove(),
         )

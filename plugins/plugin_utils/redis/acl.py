@@ -13,16 +13,28 @@ ADMIN_COMMANDS = (
     "cluster|meet",
 )
 _ADMIN_CATEGORIES = ("@admin", "@dangerous", "@slow")
+# Functions are shared by all users, and run with the permissions of their caller. No key rule restricts these commands.
+FUNCTION_COMMANDS = ("function|load", "function|restore", "function|delete", "function|flush")
+_FUNCTION_CATEGORIES = ("@write", "@scripting", "@slow")
 _PUBLISH_CATEGORIES = ("@pubsub", "@fast")
 _SELECTOR = re.compile(r"(?<!\S)\((.*?)\)(?!\S)")
 
 
 def list_admin_commands(rules: str) -> list[str]:
     """Return the ADMIN_COMMANDS that a user's rules allow, in the form CONFIG GET."""
+    return _list_allowed(rules, ADMIN_COMMANDS, _ADMIN_CATEGORIES)
+
+
+def list_function_commands(rules: str) -> list[str]:
+    """Return the FUNCTION_COMMANDS that a user's rules allow on Redis 7.0 or later, in the form FUNCTION LOAD."""
+    return _list_allowed(rules, FUNCTION_COMMANDS, _FUNCTION_CATEGORIES)
+
+
+def _list_allowed(rules: str, commands: tuple[str, ...], categories: tuple[str, ...]) -> list[str]:
     return [
         command.replace("|", " ").upper()
-        for command in ADMIN_COMMANDS
-        if any(_allows_command(words, command, _ADMIN_CATEGORIES) for words in _split_selectors(rules))
+        for command in commands
+        if any(_allows_command(words, command, categories) for words in _split_selectors(rules))
     ]
 
 

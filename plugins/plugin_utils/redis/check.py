@@ -334,6 +334,7 @@ def _validate_instance(instance: Instance, observed: RedisObservation | None) ->
             instance, observed.instance.errors if observed and observed.instance else ()
         ),
         *user_checks.find_users_that_can_redirect_sentinels(instance, version),
+        *user_checks.find_users_that_can_change_functions(instance, version),
     ]
 
 

@@ -218,6 +218,22 @@ def find_users_that_can_redirect_sentinels(instance: Instance, version: str | No
             )
 
 
+def find_users_that_can_change_functions(instance: Instance, version: str | None) -> Iterator[Finding]:
+    """Yield a warning for each user without administrative commands whose own rules let it change functions."""
+    if version and versions.parse_series(version) < (7, 0):
+        return
+    for user in instance.present_users:
+        if (commands := acl.list_function_commands(user.rules)) and not acl.list_admin_commands(user.rules):
+            yield Finding(
+                "ACL_USER_CAN_CHANGE_FUNCTIONS",
+                f"{user.name!r} may run {', '.join(commands)}, so it can remove the functions of other users, or "
+                "replace them with code that runs with their permissions",
+                "End its rules, and each selector, with `-function`",
+                instance.locate(VARIABLE),
+                Severity.WARNING,
+            )
+
+
 def removes_users(spec: Spec) -> bool:
     return any(list_users_to_remove(each.first) for each in spec.deployments.values())
 

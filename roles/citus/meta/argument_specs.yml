@@ -212,7 +212,8 @@ argument_specs:
       citus_users:
         description:
           - Additional database users with access to all existing and future tables of O(citus_user). See C(docs/citus/users.md).
-          - Removing an entry removes the user's C(pg_hba.conf) rules and keeps the role. Only C(state=absent) drops it.
+          - Removing an entry removes the user's C(pg_hba.conf) rules and keeps the role, which every run reports as
+            C(CITUS_USER_UNDECLARED). Only C(state=absent) drops it.
         type: list
         elements: dict
         default: []

@@ -193,6 +193,8 @@ argument_specs:
         description:
           - ACL users in addition to C(default). They must be the same on all hosts of a deployment, and changes need no restart.
           - Define them in the deployment's group_vars, and keep their passwords in Ansible Vault.
+          - Deleting an entry keeps the user and its access, and every run reports it as C(ACL_USER_UNDECLARED). To remove the user, set
+            C(state=absent) or O(redis_users_policy=exact).
         type: list
         elements: dict
         default: []
@@ -203,8 +205,8 @@ argument_specs:
             required: true
           rules:
             description: >-
-              Permissions in ACL syntax, such as C(~cart:* +@read +@write -@dangerous). A user without C(rules) and C(cache) can
-              use all keys for caches, locks, Pub/Sub and job queues, but cannot administer the server.
+              Permissions in ACL syntax, such as C(~cart:* +@read +@write -@dangerous -@scripting). A user without C(rules) and
+              C(cache) can use all keys for caches, locks, Pub/Sub and job queues, but cannot administer the server.
             type: str
             default: ''
           channels:
@@ -247,7 +249,9 @@ argument_specs:
         default: true
       redis_users_policy:
         description:
-          - What to do with ACL users that are neither in O(redis_users) nor Cistern's own. V(keep) leaves them, and V(exact) removes them.
+          - What to do with ACL users that are neither in O(redis_users) nor Cistern's own. V(keep) reports the enabled ones in every run,
+            and V(exact) removes them.
+          - A Sentinel's own users are removed if all of its deployments have V(exact).
         type: str
         choices: [keep, exact]
         default: keep

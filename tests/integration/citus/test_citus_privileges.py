@@ -99,6 +99,8 @@ def test_database_users_can_access_existing_tables_and_tables_and_workers_added_
         assert inspect(node, [{**READER, **change}, WRITER]).changes.users == ["reader"]
     report = inspect(node, [READER])
     assert not report.differs and extract_codes(report.notes) == ["CITUS_USER_UNDECLARED"]
+    assert extract_codes(inspect(node, []).notes) == ["CITUS_USER_UNDECLARED"] * 2
+    assert node.value(catalog.CREATED_USERS) == ["reader", "writer"]
     assert extract_codes(inspect(node, extension="nowhere").errors) == ["CITUS_EXTENSION_UNAVAILABLE"]
     node.sql('ALTER ROLE writer CREATEDB; REVOKE SELECT ON messages FROM "cistern-read-only"', **LOCAL)
     changes = inspect(node).changes

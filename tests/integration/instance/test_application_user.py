@@ -1,6 +1,8 @@
 """A user with only a name and a password can run ordinary applications, and cannot administer or redirect anything."""
 
 import contextlib
+import re
+from pathlib import Path
 
 import chat_policy
 import pytest
@@ -112,6 +114,22 @@ def test_channels_allow_only_the_listed_patterns(network, access):
     assert_delivers(server.client(**LOGIN), "chat:*", "chat:1")
     assert is_denied(server, "PUBLISH", "news", "hi") and is_denied(server, "SUBSCRIBE", "news")
     assert not is_denied(server, "ROLE")
+
+
+def test_restricted_users_cannot_change_functions(network):
+    page = (Path(__file__).parents[3] / "docs/redis/configure.md").read_text()
+    [documented] = re.findall(r"rules: '(.*)'", page)
+    deployment, server = start(network, cache_families={"cart": {"key": "cart:{id}", "ttl": 60, "type": "any"}})
+    commands = ["SCRIPT FLUSH"]
+    if read_series(server) >= (7, 0):
+        commands += ["FUNCTION LOAD REPLACE x", "FUNCTION RESTORE x", "FUNCTION DELETE x", "FUNCTION FLUSH"]
+    scripts = {"rules": f"{documented} +eval +evalsha +script|load"}
+    for access in ({}, {"rules": documented}, {"cache": True}, {"cache": True, "rules": "+eval"}, scripts):
+        deployment.variables["redis_users"] = [{**USER, **access}]
+        server.configure()
+        assert [text for text in commands if not is_denied(server, *text.split())] == [], access
+        assert server.client(**LOGIN).set("cart:1", "a")
+    assert server.client(**LOGIN).register_script("return redis.call('GET', KEYS[1])")(["cart:1"]) == "a"
 
 
 def test_default_rules_allow_cluster_clients(network):

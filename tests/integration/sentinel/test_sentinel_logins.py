@@ -239,6 +239,7 @@ def test_refuses_a_sentinel_with_an_acl_file(cache):
         *("&[^a]* +PUBLISH", "&[!_]* +publish", r"&\_* +publish", "&chat:* +@pubsub", "&* +@pubsub -publish"),
         *("&* +@read +@write +@connection", "allchannels resetchannels allcommands", "+get (&* +publish)"),
         *("&* (+publish)", "+@slow", "+config", "+config|get", "+@all -@admin", "+@all -config", "(+@dangerous)"),
+        *("+@write -@scripting", "+@scripting", "+@write -function|load", "+@all -function", "+get (+@write)"),
     ],
 )
 def test_validation_predicts_the_permissions_of_a_user(deployment, rules):
@@ -252,6 +253,8 @@ def test_validation_predicts_the_permissions_of_a_user(deployment, rules):
     commands = ("CONFIG GET x", "CONFIG SET x y", "ACL SETUSER x", "DEBUG x", "MODULE LOAD x", "REPLICAOF x 1")
     allowed = [each for each in (*commands, "SLAVEOF x 1", "PSYNC x 1", "SYNC", "CLUSTER MEET x 1") if is_allowed(each)]
     assert acl.list_admin_commands(rules) == [each.partition(" x")[0] for each in allowed]
+    commands = ("FUNCTION LOAD x", "FUNCTION RESTORE x", "FUNCTION DELETE x", "FUNCTION FLUSH")
+    assert acl.list_function_commands(rules) == [each.removesuffix(" x") for each in commands if is_allowed(each)]
     server.call("ACL", "DELUSER", "app")
 
 

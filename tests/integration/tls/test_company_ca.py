@@ -23,8 +23,10 @@ from ansible_collections.cistern.core.plugins.plugin_utils.model import citus_ce
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import RedisInstance
 from certificates import HOUR, Authority
 from citus_servers import build_spec
+from local_deployment import Deployment
 from local_host import USER
 from local_postgres import OS_USER, LocalPostgres
+from local_redis import start_server
 from local_sentinel import SentinelDeployment
 from local_services import Service, find_program
 from waiting import wait_for
@@ -165,3 +167,19 @@ def test_redis_and_sentinel_accept_only_their_own_intermediate_ca(company, netwo
     deployment.converge().configure_sentinels("restart")
     for port in (7379, 27379):
         assert company.probe(primary.address, port, b"PING\r\n") == {**Company.ACCEPTED, "previous": False}
+
+
+def test_follower_verifies_its_source_with_a_sibling_ca_but_accepts_no_client_from_it(company, network):
+    source = start_server(network)
+    certificate, key = company.sign("sibling", "source", source.address)
+    files = ("tls-cert-file", certificate, "tls-key-file", key, "tls-ca-cert-file", company.ca_dir / "ca.crt")
+    source.call("CONFIG SET", *map(str, files), "tls-auth-clients", "no", "tls-port", 7379)
+    external = {"host": source.address, "port": 7379, "password": source.password}
+    tls = {"redis_tls": "required", "redis_tls_clients": "mtls", "redis_ca_dir": str(company.ca_dir)}
+    external["ca_certificate"] = company.sibling.chain()
+    deployment = Deployment(network, redis_tls_port=7379, redis_external_primary=external, **tls)
+    [follower] = deployment.instances
+    install_redis_certificates(company, follower)
+    deployment.converge()
+    wait_for(lambda: "state" in source.call("INFO", "replication").get("slave0", {}), 60)
+    assert company.probe(follower.address, 7379, b"PING\r\n") == Company.ACCEPTED

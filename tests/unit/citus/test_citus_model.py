@@ -27,6 +27,7 @@ NODES = [
 CHECK = citus_specs.dump_check(NODES)
 HOSTS = ["db1", "db2", "db3", "cache"]
 BACKUP = {"repository": {"path": "/srv/backup"}, "password": "repository password", "verify": ""}
+BACKUP_AND_USERS = {"node_backup", "node_backup_probe", "catalog"}
 ROLE = Rotation("chat_app", "chat_app_b", is_converged=False)
 
 
@@ -60,8 +61,8 @@ IN_SYNC = {host: observed() for host in HOSTS[:3]}
 @pytest.mark.parametrize(
     ("host", "parts"),
     [
-        ("db1", {"node", "citus_facts", "needs_changes", "cluster", "tables", "node_backup", "node_backup_probe"}),
-        ("db2", {"node", "citus_facts", "needs_changes", "node_backup", "node_backup_probe"}),
+        ("db1", {"node", "citus_facts", "needs_changes", "cluster", "tables", *BACKUP_AND_USERS}),
+        ("db2", {"node", "citus_facts", "needs_changes", *BACKUP_AND_USERS}),
         ("db3", {"node", "citus_facts", "needs_changes"}),
         ("cache", set()),
     ],

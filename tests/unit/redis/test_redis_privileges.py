@@ -85,3 +85,21 @@ def test_compares_the_rules_of_a_selector_in_any_order_but_apart_from_the_other_
         for text in ("on +a (&* -@all +b +c)", "on +a (&* -@all +c +b)", "on +b (&* -@all +a +c)")
     )
     assert first == reordered != moved
+
+
+@pytest.mark.parametrize(
+    ("access", "version", "is_warned"),
+    [
+        ({}, None, False),
+        ({"cache": True, "rules": "+eval"}, None, False),
+        ({"cache": True, "rules": "+@write"}, None, True),
+        ({"rules": "~cart:* +@read +@write -@dangerous"}, "8.0.2", True),
+        ({"rules": "~cart:* +@read +@write -@dangerous"}, "6.0.16", False),
+        ({"rules": "~cart:* +@read +@write -@dangerous -function"}, "8.0.2", False),
+        ({"rules": "~* +@all"}, "8.0.2", False),
+    ],
+)
+def test_warns_about_users_that_can_change_functions(access, version, is_warned):
+    instance = build_instance(redis_users=[{"name": "app", "password": "x" * 20, **access}])
+    found = user_checks.find_users_that_can_change_functions(instance, version)
+    assert [*found] == [Message("ACL_USER_CAN_CHANGE_FUNCTIONS", "app", "FUNCTION LOAD")] * is_warned

@@ -137,7 +137,9 @@ def detect_catalog_drift(spec: catalog.CatalogSpec) -> CatalogDrift:
         with client.connect(spec, client.OBSERVE_TIMEOUT) as session:
             state = catalog.read_catalog(session, spec)
     except (client.Absent, client.Error):
-        return CatalogDrift(differs=True, changes=catalog.plan_catalog_changes(spec, None))
+        return CatalogDrift(
+            differs=bool(spec.users or spec.extensions), changes=catalog.plan_catalog_changes(spec, None)
+        )
     changes = catalog.plan_catalog_changes(spec, state)
     return CatalogDrift(
         differs=changes != catalog.CatalogChanges(),

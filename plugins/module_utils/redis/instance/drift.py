@@ -113,8 +113,17 @@ def _complete_report(
 
 
 def list_operator_warnings(spec: InstanceSpec, state: InstanceState) -> list[str]:
-    """Return notices about ACL file permissions, data recovery, and kernel settings that a container cannot change."""
+    """Return notices about ACL users and files, data recovery, and kernel settings that a container cannot change."""
     found = state.acl_warnings + replication_risks.describe_recovery_from_replica(spec, state)
+    if state.undeclared_users:
+        found.append(
+            Finding(
+                "ACL_USER_UNDECLARED",
+                "these ACL users are not in redis_users, and keep their access: "
+                f"{acl.format_user_names(state.undeclared_users)}",
+                "Declare those that you need. To remove all others, rerun with -e redis_users_policy=exact",
+            )
+        )
     found += [
         Finding(
             "HOST_KERNEL_PARAMETER_UNMANAGED",

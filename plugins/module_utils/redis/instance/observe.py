@@ -295,7 +295,8 @@ def _add_acl_users(spec: InstanceSpec, state: InstanceState, client: Client | No
         state = _add_default_user(spec, state, client, existing[acl.DEFAULT].split())
     wanted, on_disk, running = dict(state.wanted), dict(state.on_disk or {}), dict(state.running or {})
     in_file = acl.parse_users(state.get_text(spec.conf.path))
-    for name in acl.list_managed_users([*existing, *in_file], spec.users, spec.remove_users):
+    managed = acl.list_managed_users([*existing, *in_file], spec.users, spec.remove_users)
+    for name in managed:
         key = acl.KEY + name
         wanted[key] = wanted.get(key, "") + (acl.NO_PASSWORD_SUFFIX if name in state.users_without_password else "")
         # With an ACL file, redis.conf contains no users.
@@ -307,6 +308,9 @@ def _add_acl_users(spec: InstanceSpec, state: InstanceState, client: Client | No
         wanted=wanted,
         on_disk=None if state.on_disk is None else on_disk,
         running=None if state.running is None else running,
+        undeclared_users=acl.list_undeclared_users(
+            {**in_file, **{name: rules.split(" ") for name, rules in existing.items()}}, managed
+        ),
     )
 
 

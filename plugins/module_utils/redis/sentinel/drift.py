@@ -6,7 +6,7 @@ from ...host import certificate, safety, systemd
 from ...host.certificate import CertificateState
 from ...host.errors import Refused
 from ...host.findings import Finding
-from .. import data_files
+from .. import acl, data_files
 from ..connection import Link, WrongPassword
 from . import conf, logins, observe
 from .health import check_sentinel
@@ -90,14 +90,15 @@ def list_operator_warnings(spec: SentinelSpec, state: LocalSentinelState) -> lis
         for name in list_unmanaged_monitors(spec, state)
         if RetiredMonitor(name=name, endpoint="") not in spec.retired
     ]
-    found += [
-        Finding(
-            "SENTINEL_UNMANAGED_USER",
-            f"the Sentinel has the ACL user {name}, which is not in the inventory and keeps its permissions",
-            "If you do not know it, run ACL DELUSER for it and then SENTINEL FLUSHCONFIG, as cistern-admin",
+    if state.unmanaged_users:
+        found.append(
+            Finding(
+                "SENTINEL_UNMANAGED_USER",
+                "these ACL users of the Sentinel are not Cistern's, and keep their access: "
+                f"{acl.format_user_names(state.unmanaged_users)}",
+                "To remove them, and the servers' undeclared users, rerun with -e redis_users_policy=exact",
+            )
         )
-        for name in state.unmanaged_users
-    ]
     found += _list_limits_of_old_sentinels(spec, state)
     for each in spec.deployments:
         unknown, suffix = find_members_not_in_inventory(each.name, state), f"{each.name}, which is not in the inventory"

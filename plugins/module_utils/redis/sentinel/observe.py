@@ -234,7 +234,7 @@ def _add_acl_users(spec: SentinelSpec, state: LocalSentinelState, client: Client
     """Add the Sentinel's logins, and the wanted and running ACL rules of its other managed users."""
     lines = acl.parse_users(state.text or "")
     running = acl.read_users(client) if client else {}
-    names = acl.list_managed_users({*running, *lines} - {ADMIN_USER}, spec.users)
+    names = acl.list_managed_users({*running, *lines} - {ADMIN_USER}, spec.users, spec.remove_users)
     rules = {user.name: acl.build_rules(user) for user in spec.users}
     rules[acl.DEFAULT] = ["on", *logins.list_discovery_rules(state.version)]
     wanted, in_file = _normalize_rules(rules, lines)
@@ -248,12 +248,11 @@ def _add_acl_users(spec: SentinelSpec, state: LocalSentinelState, client: Client
         name: wanted.get(name, "") + (acl.NO_PASSWORD_SUFFIX if name in state.users_without_password else "")
         for name in names
     }
-    others = {*running} - {*names, acl.DEFAULT, ADMIN_USER}
     are_logins_saved = all(in_file.get(name) == running.get(name) for name in (acl.DEFAULT, ADMIN_USER))
     return replace(
         state,
         admin=logins.parse_login(running.get(ADMIN_USER, "")),
-        unmanaged_users=sorted(name for name in others if "on" in running[name].split(" ")),
+        unmanaged_users=acl.list_undeclared_users({name: text.split(" ") for name, text in running.items()}, names),
         wanted_users={acl.KEY + name: text for name, text in managed.items()},
         running_users={
             acl.KEY + name: running.get(name, "") if is_comparable or name not in running else text

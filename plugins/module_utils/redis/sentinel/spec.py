@@ -68,6 +68,8 @@ class SentinelSpec:
     # None without TLS.
     certificate: Annotated[Certificate, OPAQUE] | None = None
     users: list[User] = field(default_factory=list)
+    # [acl.ALL] to remove all other users.
+    remove_users: list[str] = field(default_factory=list)
     phase: Phase = "change"
     failed_hosts: list[str] = field(default_factory=list)
     hosts_in_play: list[str] = field(default_factory=list)

@@ -61,6 +61,8 @@ __doctor_findings:
   REDIS_PASSWORD_REFUSED: {severity: critical, topic: Authentication error, means: the server rejects the inventory's password}
   REDIS_AUTH_DISABLED: {severity: critical, topic: Authentication error, means: the server requires no password}
   REDIS_CONF_OPEN: {severity: warning, topic: Authentication error, means: redis.conf is accessible to all users}
+  ACL_USER_UNDECLARED: {severity: warning, topic: Authentication error, means: an enabled ACL user is neither in redis_users nor Cistern's own}
+  SENTINEL_UNMANAGED_USER: {severity: warning, topic: Authentication error, means: a Sentinel has an enabled ACL user that is not Cistern's own}
   ACL_USER_NOPASS: {severity: warning, topic: Authentication error, means: an enabled ACL user accepts any password}
   ACL_USER_INCONSISTENT: {severity: warning, topic: Authentication error, means: an ACL user differs between the instances of a deployment}
   ACL_REQUESTS_DENIED: {severity: note, topic: Authentication error, means: the server denied commands or logins in the last hour}
@@ -213,6 +215,7 @@ __doctor_findings:
   CITUS_FAILED: {severity: critical, topic: Database, means: the unit has failed, warning_on_replica: true}
   CITUS_STOPPED: {severity: critical, topic: Database, means: the unit is stopped, warning_on_replica: true}
   CITUS_RESTARTED: {severity: warning, topic: Database, means: systemd restarted the service after a failure}
+  CITUS_USER_UNDECLARED: {severity: warning, topic: Database, means: a user was deleted from citus_users but still exists}
   CITUS_NOT_ENABLED: {severity: warning, topic: Database, means: the unit does not start at boot}
   CITUS_RESTART_PENDING: {severity: warning, topic: Database, means: the server has not been restarted since an upgrade}
   CITUS_SECURITY_UPDATE_AVAILABLE: {severity: warning, topic: Database, means: a security update for PostgreSQL is available}

@@ -36,6 +36,8 @@ def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
             # A standby that has lost its data can be copied again.
             yield from _check_local_node(case, host, state, needs_data=host not in standbys | damaged)
         yield from _check_certificates(case, host, "citus", state)
+        if host not in standbys:
+            yield from _check_users(case, node, state)
     for host, _instance, redis in case.iter_instances():
         yield from _check_certificates(case, host, "redis", redis)
 
@@ -70,6 +72,15 @@ def _check_local_node(case: Diagnosis, host: str, state: CitusState, needs_data:
     if state.unit.is_active and state.metadata is None:
         text = f"Queries on {host} fail or time out."
         yield case.make_finding("CITUS_NODE_UNREACHABLE", host, text, {}, citus_ha.format_log_command(case, host))
+
+
+def _check_users(case: Diagnosis, node: Node, state: CitusState) -> Iterator[DoctorFinding]:
+    if names := sorted({*state.users} - {user.name for user in node.present_users}):
+        advice = "list them in citus_users with `state: absent`, and then run the fix"
+        text, evidence = "Some users are no longer in citus_users.", {"users": ", ".join(names), "recovery": advice}
+        yield case.make_finding(
+            "CITUS_USER_UNDECLARED", node.host, text, evidence, case.format_playbook_command("citus")
+        )
 
 
 def _explain_lost_data(case: Diagnosis, problem: Problem) -> Cause | None:

@@ -1,10 +1,10 @@
-"""Check the ACL users of Redis: passwords, differences between instances, and denied requests. Pure."""
+"""Check the ACL users: undeclared ones, passwords, differences between instances, and denied requests. Pure."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator, Mapping
 
-from ....module_utils.doctor.redis import Denial
+from ....module_utils.doctor.redis import AclUser, Denial
 from ....module_utils.redis import acl
 from ...redis.deployments import Deployment
 from ..diagnosis import Diagnosis, DoctorFinding, join_names
@@ -14,7 +14,11 @@ DECLARE_USERS = "Declare them in redis_users, with `state: absent` to delete one
 
 
 def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
-    for host, _instance, state in case.iter_instances():
+    for host, _sentinel, sentinel in case.iter_sentinels():
+        yield from _check_declared(case, "SENTINEL_UNMANAGED_USER", host, sentinel.users, ())
+    for host, instance, state in case.iter_instances():
+        declared = [user.name for user in instance.present_users]
+        yield from _check_declared(case, "ACL_USER_UNDECLARED", host, state.users, declared)
         # REDIS_AUTH_DISABLED covers the default user.
         if names := [
             name for name, user in state.users.items() if user.enabled and user.nopass and name != acl.DEFAULT
@@ -31,6 +35,16 @@ def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
     for deployment in case.deployments.values():
         if deployment.traits.linked:
             yield from _check_consistency(case, deployment)
+
+
+def _check_declared(
+    case: Diagnosis, code: str, host: str, users: Mapping[str, AclUser], declared: Collection[str]
+) -> Iterator[DoctorFinding]:
+    if names := acl.list_undeclared_users({name: ["on"] for name, user in users.items() if user.enabled}, declared):
+        advice = "the fix removes all undeclared users, so first add those that you need to redis_users"
+        evidence = {"users": acl.format_user_names(names), "recovery": advice}
+        fix = case.format_reprovision_command(host, "-e redis_users_policy=exact")
+        yield case.make_finding(code, host, "Some enabled ACL users are not in the inventory.", evidence, fix)
 
 
 def _is_relevant(case: Diagnosis, denial: Denial) -> bool:

@@ -36,6 +36,32 @@ acl-user-inconsistent:
     have:
       redis3: {redis: {users: gone}}
 
+acl-user-undeclared:
+  fires:
+    have:
+      redis1: &planted {redis: {users: {cistern-planted: {enabled: true, nopass: false}}}}
+      redis2: *planted
+      redis3: *planted
+    findings: [redis1 ACL_USER_UNDECLARED, redis2 ACL_USER_UNDECLARED, redis3 ACL_USER_UNDECLARED]
+    finding:
+      evidence: [cistern-planted]
+  quiet:
+    have:
+      redis1: &known {redis: {users: {cistern-backup: {enabled: true, nopass: false}, old: {enabled: false, nopass: false}}}}
+      redis2: *known
+      redis3: *known
+
+sentinel-unmanaged-user:
+  fires:
+    have:
+      redis1: {sentinel: {users: {cart: {enabled: true, nopass: false}}}}
+    findings: [redis1 SENTINEL_UNMANAGED_USER]
+    finding:
+      evidence: [cart]
+  quiet:
+    have:
+      redis1: {sentinel: {users: {cistern-admin: {enabled: true, nopass: false}}}}
+
 acl-user-nopass:
   fires:
     have:

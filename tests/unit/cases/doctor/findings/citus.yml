@@ -1,3 +1,14 @@
+citus-user-undeclared:
+  fires:
+    have:
+      db1: {citus: {users: [reporting]}}
+    findings: [db1 CITUS_USER_UNDECLARED]
+    finding:
+      evidence: [reporting]
+  quiet:
+    have:
+      db1: {citus: {users: []}}
+
 citus-data-missing:
   fires:
     have:
