@@ -64,6 +64,8 @@ class ActionModule(ReportingAction):
 
     Each component has the form that the action of its own module takes. A request may also have `needs_changes`, which
     is {component: what the decision requires}. The result's `needs_changes` is {component: whether it needs changes}.
+
+    With `read_only`, it neither installs python3-redis nor tests changed backup settings, which writes a file.
     """
 
     def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
@@ -84,8 +86,13 @@ class ActionModule(ReportingAction):
             host_facts = records.load(facts.Facts, result["facts"])
             result["differing_files"] = self._find_differing_apt_files(files, host_facts, task_vars)
             result["needs_changes"] = decide_changes(result, due)
-            return self._probe_backup_settings(args, result, host_facts, task_vars)
+            if not self._is_read_only:
+                return self._probe_backup_settings(args, result, host_facts, task_vars)
         return result
+
+    @property
+    def _is_read_only(self) -> bool:
+        return bool(self._task.args.get("read_only"))
 
     def _probe_backup_settings(
         self, args: TaskData, result: TaskData, host_facts: facts.Facts, task_vars: Variables
@@ -137,7 +144,7 @@ class ActionModule(ReportingAction):
         Data-safety checks query Redis before the role installs its packages, so they need the library early.
         """
         # The observing tasks set `check_mode: false`, so the task's own mode is no indication.
-        if task_vars["ansible_check_mode"] or ansible_compat.is_play_in_check_mode(self):
+        if self._is_read_only or task_vars["ansible_check_mode"] or ansible_compat.is_play_in_check_mode(self):
             return self._inspect_without_redis_py(args, task_vars)
         # Otherwise Ubuntu's needrestart could restart a server whose libraries were upgraded earlier.
         ansible_compat.add_task_environment(self, {"NEEDRESTART_SUSPEND": "1"})

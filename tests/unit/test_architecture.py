@@ -23,7 +23,7 @@ LAYERS = [
     ["module_utils/reboot"],
     [["plugin_utils/ansible_compat", "plugin_utils/common", "plugin_utils/host"]],
     ["plugin_utils/redis", "plugin_utils/citus"],
-    [[f"plugin_utils/{name}" for name in ("app_env", "cache", "monitoring", "firewall", "health", "doctor")]],
+    [[f"plugin_utils/{name}" for name in ("app_env", "cache", "monitoring", "firewall", "health", "doctor", "verify")]],
     ["plugin_utils/model"],
     ["action", "modules", "lookup", "filter", "callback", "doc_fragments"],
 ]

@@ -105,3 +105,7 @@ def refuse_unconfirmed_risks(
     if refused := [risk.finding for risk in risks if not risk.target or risk.target not in names]:
         raise LosesData(*refused)
     return risks
+
+
+def describe_steps(steps: Iterable[Step[Spec_contra, State_contra, Target_contra]]) -> list[str]:
+    return [step.describe() for step in steps]

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from ..host import facts, fs, packages
 from ..host.facts import Facts
 from ..host.findings import Finding
+from ..host.safety import describe_steps
 from .spec import HostRequest, UnitsSpec
 
 
@@ -22,6 +23,8 @@ class Drift:
     health: list[Finding] | None = None
     # Errors about the operator's own services, which Cistern changes only with a confirmation.
     takeovers: list[str] = field(default_factory=list)
+    # The planned steps, without secrets. It may be empty although the component differs.
+    differences: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True)
@@ -70,4 +73,5 @@ def detect_unit_drift(spec: UnitsSpec | None) -> Drift | None:
     if spec.only_if_exists and not fs.exists(spec.only_if_exists):
         return Drift(differs=False)
     steps = plan_unit_changes(spec, observe.observe_units(spec))
-    return Drift(bool(steps), health=observe.find_failed_units(spec) + observe.find_exposed_exporters(spec))
+    health = observe.find_failed_units(spec) + observe.find_exposed_exporters(spec)
+    return Drift(bool(steps), health=health, differences=describe_steps(steps))

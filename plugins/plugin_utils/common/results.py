@@ -77,6 +77,9 @@ class Register(str, enum.Enum):
 
     DOCTOR_PROBE = "__doctor_probe_result"
 
+    VERIFY_REDIS_PROXY = "__verify_redis_proxy"
+    VERIFY_CITUS_PROXY = "__verify_citus_proxy"
+
     REBOOT_INSPECTED = "__reboot_inspected"
     REBOOT_CHECK = "__reboot_check"
 

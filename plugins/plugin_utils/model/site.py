@@ -18,7 +18,7 @@ MODELS = {"firewall": firewall, "redis": redis, "citus": citus, "cache": cache, 
 
 
 @dataclass(frozen=True)
-class _Verdict:
+class Verdict:
     """The only parts of a host's observation that site.yml needs."""
 
     needs_changes: dict[str, bool]
@@ -56,7 +56,7 @@ def select_hosts_needing_changes(variables: HostVariables) -> dict[str, list[str
     inventory = variables.inventory
     results, managed = inventory.results, list_hosts_by_role(inventory)
     tried = [host for host in variables["ansible_play_hosts_all"] if results.get_status(Register.OBSERVED, host)]
-    verdicts = results.collect(Register.OBSERVED, _Verdict)
+    verdicts = results.collect(Register.OBSERVED, Verdict)
     if refused := [text for each in verdicts.values() if each.exporters for text in each.exporters.takeovers]:
         raise AnsibleError("\n".join(["No host was touched.", *refused]))
     needs = {host: each.needs_changes for host, each in verdicts.items()}

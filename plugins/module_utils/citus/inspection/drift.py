@@ -11,7 +11,7 @@ from ...etcd.spec import PACKAGE, EtcdSpec
 from ...host import packages
 from ...host.errors import LosesData, Refused
 from ...host.findings import format_all
-from ...host.safety import refuse_unconfirmed_risks
+from ...host.safety import describe_steps, refuse_unconfirmed_risks
 from ...units.drift import Drift, observe_host
 from .. import catalog, client, cluster, health
 from ..nodes.apply import plan_safe_changes
@@ -85,7 +85,7 @@ def describe_node(server: Server) -> NodeDrift:
         return replace(report, refused=list(refusal.args))
     awaits_patroni = member is not None and not member.is_managed
     notes = format_all(find_overridden_settings(spec, state))
-    return replace(report, differs=bool(steps) or awaits_patroni, notes=notes)
+    return replace(report, differs=bool(steps) or awaits_patroni, notes=notes, differences=describe_steps(steps))
 
 
 def _describe_group_member(state: ServerState) -> GroupMember:

@@ -59,6 +59,7 @@ def detect_instance_drift(spec: InstanceSpec) -> InstanceReport:
     except FAILURES as error:
         report = replace(
             report,
+            differences=[str(error)],
             is_config_rejected=isinstance(error, ConfigRejected),
             certificate=certificate.observe_certificate(spec.certificate),
         )
@@ -94,6 +95,7 @@ def _complete_report(
     return replace(
         report,
         differs=bool(planned or old_ca),
+        differences=safety.describe_steps(planned),
         notes=list_operator_warnings(spec, state),
         health=replace(problems, instance=problems.instance + refused),
         may_recover=any(map(steps.could_fix_outage, planned)),

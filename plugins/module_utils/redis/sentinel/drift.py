@@ -28,7 +28,11 @@ def detect_sentinel_drift(spec: SentinelSpec, check_mode: bool = False) -> Senti
         return _build_report(spec, observe.read_sentinel_state(spec, Link(), check_mode))
     except FAILURES as error:
         errors = list(error.args) if isinstance(error, (Refused, systemd.NotNotified)) else []
-        return SentinelReport(errors=errors, certificate=certificate.observe_certificate(spec.certificate))
+        return SentinelReport(
+            differences=[] if errors else [str(error)],
+            errors=errors,
+            certificate=certificate.observe_certificate(spec.certificate),
+        )
 
 
 def _build_report(spec: SentinelSpec, state: LocalSentinelState) -> SentinelReport:
@@ -43,6 +47,7 @@ def _build_report(spec: SentinelSpec, state: LocalSentinelState) -> SentinelRepo
     )
     return SentinelReport(
         differs=bool(planned or state.blocked or old_ca or may_reset),
+        differences=safety.describe_steps(planned),
         notes=list_operator_warnings(spec, state),
         health=check_sentinel(spec, state),
         certificate=CertificateState(True, state.certificate_renewal, state.client_certificate_renewal or old_ca),

@@ -46,6 +46,8 @@ class SentinelReport:
 
     # Whether a run would change it. True also if the changes cannot be planned.
     differs: bool = True
+    # The planned steps, or the reason why they cannot be planned. Contains no secrets.
+    differences: list[str] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
     # The errors that must stop the playbook before it changes anything.
     errors: list[Finding] = field(default_factory=list)
