@@ -68,7 +68,7 @@ molecule: setup-test    ## Run one scenario in full: make molecule S=default
 	@tests/run molecule:$(S)
 
 verify: setup           ## Check hosts against an inventory: make verify INVENTORY=inventories/production
-	@pytest -rfE tests/testinfra --ansible-inventory=$(INVENTORY)
+	@ansible-playbook -i $(INVENTORY) playbooks/verify.yml
 
 drill: setup-test       ## Measure data loss and downtime under faults; updates the tables in docs/
 	@python tests/drill/run.py

@@ -105,6 +105,7 @@ nav:
       - Integration:
           - integration/own-project.md
           - integration/environments.md
+          - integration/testinfra.md
           - integration/molecule.md
           - integration/awx-ci.md
           - integration/mirrors.md
@@ -139,6 +140,7 @@ nav:
           - reference/etcd.md
           - reference/firewall.md
           - reference/doctor.md
+          - reference/verify.md
           - reference/health.md
           - reference/reboot.md
       - reference/redis-directives.md

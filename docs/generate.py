@@ -33,6 +33,7 @@ def render_pages():
         "redis-proxy.md": render_variables("redis_proxy"),
         "citus-proxy.md": render_variables("citus_proxy"),
         "firewall.md": render_variables("firewall"),
+        "verify.md": render_variables("verify"),
         "health.md": render_variables("health"),
         "modules.md": render_modules(),
         "codes.md": render_codes(),

@@ -22,7 +22,6 @@ import conda  # noqa: E402 - requires the path above
 class Release:
     python: str
     packages: tuple[str, ...]
-    pytest_options: tuple[str, ...] = ()
 
 
 RELEASES = {
@@ -30,8 +29,6 @@ RELEASES = {
     "oldest": Release(
         python="3.12",
         packages=("ansible==9.2.0", "ansible-core==2.16.3", "cryptography==41.0.7", "jinja2==3.1.2", "pyyaml==6.0.1"),
-        # This file tests `make verify`, which always uses the locked release.
-        pytest_options=("--ignore=tests/integration/playbooks/test_verify_errors.py",),
     ),
     "newest": Release(python="3.13", packages=("ansible", "ansible-core")),
 }
@@ -78,7 +75,7 @@ def run_project_scenario(arguments: list[str]) -> int:
         subprocess.run([*hosts, "up", "-i", inventory], check=True)
         subprocess.run(["ansible-playbook", "-i", inventory, "molecule/shared/prepare.yml"], check=True)
         options = ["--verbose", "--durations=10", f"--ansible-inventory={inventory}"]
-        return subprocess.run(["pytest", *options, *(arguments or ["tests/scenarios/project"])], check=False).returncode
+        return subprocess.run(["pytest", *(arguments or ["tests/scenarios/project"])], check=False).returncode
     finally:
         subprocess.run([*hosts, "down", "-i", inventory], check=True)
 
@@ -93,7 +90,6 @@ def main() -> int:
     subprocess.run(["ansible", "--version"], check=True)
     if args.project:
         return run_project_scenario(arguments)
-    options = RELEASES[args.release].pytest_options
     return subprocess.run(["pytest", *options, *(arguments or TESTS)], check=False).returncode
 
 

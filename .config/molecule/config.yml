@@ -16,14 +16,10 @@ ansible:
     prepare: ../shared/prepare.yml
     converge: ../../playbooks/site.yml
     side_effect: ../shared/unchanged.yml
+    verify: ../shared/verify.yml
     destroy: ../shared/destroy.yml
 verifier:
-  name: testinfra
-  directory: ../../tests/testinfra
-  options:
-    ansible-inventory: ${MOLECULE_SCENARIO_DIRECTORY}/inventory.yml
-  env:
-    ANSIBLE_CONFIG: ${MOLECULE_PROJECT_DIRECTORY}/ansible.cfg
+  name: ansible
 # The smoke scenarios add Molecule's idempotence step.
 scenario:
   test_sequence:

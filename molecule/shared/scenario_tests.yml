@@ -11,9 +11,9 @@
           - --verbose
           - --durations=15
           - -m
-          - "{{ 'smoke' if lookup('env', 'CISTERN_TEST_SMOKE') else '' }}"
+          - "{{ 'smoke' if lookup('env', 'CISTERN_TEST_SMOKE') and __scenario_suite is undefined else '' }}"
           - --ansible-inventory={{ lookup('env', 'MOLECULE_SCENARIO_DIRECTORY') }}/inventory.yml
-          - tests/scenarios/{{ lookup('env', 'MOLECULE_SCENARIO_NAME') }}
+          - tests/scenarios/{{ __scenario_suite | default(lookup('env', 'MOLECULE_SCENARIO_NAME')) }}
         chdir: "{{ lookup('env', 'MOLECULE_PROJECT_DIRECTORY') }}"
       register: __scenario_tests
       changed_when: true

@@ -15,6 +15,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from leaks import has_secret
 
 ROOT = Path(__file__).resolve().parents[2]
 BIN = Path(sys.prefix) / "bin"
@@ -127,6 +128,22 @@ def test_validation_reports_misspelled_variable(installed):
 @pytest.mark.parametrize("role", sorted(path.parents[1].name for path in ROOT.glob("roles/*/tasks/main.yml")))
 def test_role_can_be_used_by_its_fully_qualified_name(role, installed):
     installed.play(f"- hosts: all\n  roles: [cistern.core.{role}]\n", "--syntax-check")
+
+
+def test_shipped_testinfra_checks_run_and_write_nothing_into_the_collection(installed, tmp_path):
+    """This machine stands in for a host whose Redis server is missing, so the checks must fail."""
+    password = "not-published-anywhere"
+    host = {"ansible_connection": "local", "ansible_become": False, "ansible_python_interpreter": sys.executable}
+    host |= {"redis_instance": "absent", "redis_port": 6579, "redis_password": password}
+    (tmp_path / "hosts.json").write_text(json.dumps({"redis": {"hosts": {"cache1": host}}}), encoding="utf-8")
+    before = sorted(installed.core.rglob("*"))
+    options = json.dumps({"verify_junit_dir": str(tmp_path), "verify_pytest_args": "-vv --showlocals"})
+    with pytest.raises(AssertionError, match=r"\[VERIFY_CHECK_FAILED\].*test_ping_with_authentication") as failure:
+        installed.run("ansible-playbook", "-i", tmp_path / "hosts.json", "cistern.core.verify", "-e", options)
+    report = (tmp_path / "cache1.xml").read_text(encoding="utf-8")
+    assert "test_configuration_matches_the_inventory[redis]" in report
+    assert not has_secret(report + str(failure.value), password)
+    assert sorted(installed.core.rglob("*")) == before
 
 
 # -- Collection requirements

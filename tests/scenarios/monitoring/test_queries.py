@@ -33,7 +33,7 @@ def test_dashboard_queries_return_data_under_load(all_instances, inventory, prim
                 "-m",
                 "pytest",
                 "-q",
-                "tests/testinfra/test_queries.py",
+                "tests/scenarios/shared/test_queries.py",
                 f"--ansible-inventory={inventory}",
             ],
             cwd=instances.ROOT,

@@ -15,7 +15,7 @@ def test_hosts_run_the_oldest_supported_versions(all_instances):
 
 
 def test_systemd_exposure_score_matches_the_documentation(all_instances):
-    """tests/testinfra relies on the documented score, because this systemd cannot analyze units offline."""
+    """The shared tests rely on the documented score, because this systemd cannot analyze units offline."""
     instance, unit = next(iter(all_instances.values())), "redis-server.service"
     scores = (exposure.measure_packaged_copy(instance.run, unit), exposure.measure_exposure(instance.run, unit))
     assert exposure.read_documented_scores()[exposure.read_release(instance.run)] == scores and scores[1] < scores[0]

@@ -1,4 +1,4 @@
-"""Each Redis server matches the inventory. These tests change nothing, so they are safe to run against production."""
+"""Each Redis server matches the inventory."""
 
 import re
 import shlex
@@ -15,29 +15,21 @@ MINIMUM_VERSIONS = {"cluster-ping-interval": (7, 2)}
 
 
 @pytest.mark.smoke
-def test_redis_accepts_the_configured_password(instance):
-    assert instance.redis().ping()
-
-
-@pytest.mark.parametrize("password", ["", "not the password"])
-@pytest.mark.smoke
-def test_redis_rejects_missing_or_wrong_password(instance, password):
+def test_redis_rejects_wrong_password(instance):
     with pytest.raises(
         (redis.AuthenticationError, redis.ResponseError),
         match="NOAUTH|WRONGPASS|Authentication required|invalid username-password",
     ):
-        instance.redis(password=password).ping()
+        instance.redis(password="not the password").ping()
 
 
 @pytest.mark.smoke
-def test_declared_acl_users_can_log_in(instance):
+def test_acl_users_reject_wrong_password_and_absent_users_are_deleted(instance):
     client = instance.redis(single_connection_client=True)
     for user in instance.vars["redis_users"]:
         if user.get("state") == "absent":
             assert user["name"] not in instance.redis().acl_users()
             continue
-        for password in filter(None, [user["password"], user.get("previous_password")]):
-            assert client.execute_command("AUTH", user["name"], password)
         with pytest.raises(redis.AuthenticationError):
             client.execute_command("AUTH", user["name"], "not the password")
 
@@ -106,15 +98,6 @@ def test_redis_files_have_expected_owners_and_modes(instance):
     lines = instance.run(f"stat --dereference --format '%U %G %a' {shlex.join(expected)}").splitlines()
     found = [(user, group, int(mode, 8) & 0o777) for user, group, mode in map(str.split, lines)]
     assert dict(zip(expected, found, strict=True)) == expected
-
-
-def test_redis_unit_is_running_and_enabled(instance):
-    assert_running_and_enabled(instance.run, instance.unit)
-
-
-def assert_running_and_enabled(run, unit):
-    expected = {"ActiveState": "active", "UnitFileState": "enabled"}
-    assert read_unit_properties(run, unit, *expected) == expected
 
 
 def test_server_runs_as_redis_user(instance):

@@ -1,6 +1,6 @@
 """Access control: files, ports, ACL users and unit sandboxes allow the intended clients and reject all others.
 
-These tests only open connections and files, so they are safe to run against production.
+These tests only open connections and files.
 """
 
 import re

@@ -1,16 +1,10 @@
-"""Each Sentinel matches the inventory. These tests change nothing, so they are safe to run against production."""
+"""Each Sentinel matches the inventory."""
 
 import exposure
 import pytest
 import redis
 import sentinels as suite
-from test_redis import (
-    assert_running_and_enabled,
-    count_log_rotations,
-    list_leaks,
-    list_listen_addresses,
-    read_unit_properties,
-)
+from test_redis import count_log_rotations, list_leaks, list_listen_addresses, read_unit_properties
 
 
 def pytest_generate_tests(metafunc):
@@ -34,11 +28,6 @@ def is_anonymous(sentinel):
     return sentinel.vars["redis_sentinel_anonymous_discovery"]
 
 
-@pytest.mark.smoke
-def test_sentinel_accepts_the_configured_password(sentinel):
-    assert sentinel.redis().ping()
-
-
 def test_sentinel_clients_can_only_discover_servers(sentinel):
     client = sentinel.redis()
     if client.info("server")["redis_version"].startswith("6.0."):
@@ -48,15 +37,14 @@ def test_sentinel_clients_can_only_discover_servers(sentinel):
             client.execute_command(*command)
 
 
-@pytest.mark.parametrize("password", ["", "not the password"])
-def test_sentinel_rejects_missing_or_wrong_password(sentinel, password):
+def test_sentinel_rejects_wrong_password(sentinel):
     if is_anonymous(sentinel):
         pytest.skip("redis_sentinel_anonymous_discovery is set")
     with pytest.raises(
         (redis.AuthenticationError, redis.ResponseError),
         match="NOAUTH|WRONGPASS|Authentication required|invalid username-password",
     ):
-        sentinel.redis(password=password).ping()
+        sentinel.redis(password="not the password").ping()
 
 
 def test_sentinel_listens_only_on_declared_addresses(sentinel):
@@ -114,8 +102,7 @@ def test_sentinel_conf_has_mode_0640_and_a_monitor_line_for_each_deployment(sent
     assert monitors.items() >= {name: str(deployment.quorum) for name, deployment in sentinel.monitors.items()}.items()
 
 
-def test_sentinel_unit_is_running_and_enabled(sentinel):
-    assert_running_and_enabled(sentinel.run, sentinel.unit)
+def test_sentinel_runs_as_redis_user(sentinel):
     assert sentinel.run(f"stat --format %U /proc/{sentinel.pid()}") == sentinel.host.flavor
 
 

@@ -1,4 +1,4 @@
-"""citus_users and citus_extensions. These tests change nothing, so they are safe to run against production."""
+"""citus_users and citus_extensions."""
 
 import ipaddress
 

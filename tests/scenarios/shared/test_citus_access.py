@@ -1,6 +1,6 @@
 """Network access to Citus nodes: pg_hba.conf allows the intended clients and rejects all others.
 
-These tests change nothing, so they are safe to run against production. They connect through SSH tunnels to get the
+These tests connect through SSH tunnels to get the
 required source address, so no password or key is copied to another machine.
 """
 

@@ -1,4 +1,4 @@
-"""Citus groups with high availability. These tests change nothing, so they are safe to run against production."""
+"""Citus groups with high availability."""
 
 import pytest
 from inventory import read_host_vars

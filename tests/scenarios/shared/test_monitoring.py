@@ -1,4 +1,4 @@
-"""Monitoring matches the inventory. These tests change nothing, so they are safe to run against production."""
+"""Monitoring matches the inventory."""
 
 import re
 import ssl

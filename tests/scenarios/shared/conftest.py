@@ -1,5 +1,8 @@
 """Parametrize the tests with the Redis instances and Citus nodes of --ansible-inventory.
 
+Every scenario runs these tests after cistern.core.verify. They derive their expectations independently of the roles'
+code, write to the servers and assume that the hosts run nothing else, so they accept only lab hosts.
+
 Tests of components that the inventory does not declare are deselected. A skip means that a test applies but cannot run.
 """
 
