@@ -75,7 +75,7 @@ def run_project_scenario(arguments: list[str]) -> int:
         subprocess.run([*hosts, "up", "-i", inventory], check=True)
         subprocess.run(["ansible-playbook", "-i", inventory, "molecule/shared/prepare.yml"], check=True)
         options = ["--verbose", "--durations=10", f"--ansible-inventory={inventory}"]
-        return subprocess.run(["pytest", *(arguments or ["tests/scenarios/project"])], check=False).returncode
+        return subprocess.run(["pytest", *options, *(arguments or ["tests/scenarios/project"])], check=False).returncode
     finally:
         subprocess.run([*hosts, "down", "-i", inventory], check=True)
 
@@ -90,7 +90,7 @@ def main() -> int:
     subprocess.run(["ansible", "--version"], check=True)
     if args.project:
         return run_project_scenario(arguments)
-    return subprocess.run(["pytest", *options, *(arguments or TESTS)], check=False).returncode
+    return subprocess.run(["pytest", *(arguments or TESTS)], check=False).returncode
 
 
 if __name__ == "__main__":

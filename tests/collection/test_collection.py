@@ -136,14 +136,16 @@ def test_shipped_testinfra_checks_run_and_write_nothing_into_the_collection(inst
     host = {"ansible_connection": "local", "ansible_become": False, "ansible_python_interpreter": sys.executable}
     host |= {"redis_instance": "absent", "redis_port": 6579, "redis_password": password}
     (tmp_path / "hosts.json").write_text(json.dumps({"redis": {"hosts": {"cache1": host}}}), encoding="utf-8")
-    before = sorted(installed.core.rglob("*"))
+    before = set(installed.core.rglob("*"))
     options = json.dumps({"verify_junit_dir": str(tmp_path), "verify_pytest_args": "-vv --showlocals"})
     with pytest.raises(AssertionError, match=r"\[VERIFY_CHECK_FAILED\].*test_ping_with_authentication") as failure:
         installed.run("ansible-playbook", "-i", tmp_path / "hosts.json", "cistern.core.verify", "-e", options)
     report = (tmp_path / "cache1.xml").read_text(encoding="utf-8")
     assert "test_configuration_matches_the_inventory[redis]" in report
     assert not has_secret(report + str(failure.value), password)
-    assert sorted(installed.core.rglob("*")) == before
+    # Ansible's plugin loader caches bytecode in plugins/ during any run, if it may.
+    added = [str(path.relative_to(installed.core)) for path in set(installed.core.rglob("*")) - before]
+    assert [path for path in added if not re.match("plugins/.*__pycache__", path)] == []
 
 
 # -- Collection requirements
