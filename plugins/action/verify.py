@@ -22,7 +22,7 @@ class ActionModule(ReportingAction):
     def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
         variables = hostvars.resolve_host_variables(self._templar, task_vars, "verify")
         session = runner.Session(describe_target(variables), self._run_command)
-        options = shlex.split(args["pytest_args"])
+        options = shlex.split(args["pytest_args"]) or ["--quiet"]
         if args["junit_dir"]:
             path = os.path.join(args["junit_dir"], f"{variables.name}.xml")
             options += [f"--junit-xml={path}", f"--junit-prefix={variables.name}"]
