@@ -157,7 +157,7 @@ def _describe_instance(model: RedisInstance) -> Server:
             Login(user.name, password)
             for user in spec.present_users
             for password in (user.password, user.previous_password)
-            if password
+            if password and "off" not in user.rules.split()
         ],
         user_names=[acl.DEFAULT, *(user.name for user in model.users)],
     )

@@ -25,7 +25,7 @@ class Server:
     client: list[str]
     # None for a Sentinel with anonymous discovery.
     login: Login | None
-    # The entries of redis_users. A user with a previous password has two.
+    # The enabled entries of redis_users. A user with a previous password has two.
     users: list[Login] = field(default_factory=list)
     # The names of all its ACL users, including Cistern's own. Empty for a Sentinel.
     user_names: list[str] = field(default_factory=list)
