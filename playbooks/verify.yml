@@ -5,7 +5,7 @@
 #   ... -e verify_junit_dir=<directory>   writes one JUnit XML report per host on the controller
 #
 # Exits with 2 on drift, and with 4 if a host is unreachable. Variables: docs/reference/verify.md. Page: docs/integration/testinfra.md.
-# It runs with every tag.
+# Tags: verify. The checks run with every tag.
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: plays/preflight.yml
@@ -29,4 +29,4 @@
   tasks:
     - name: Apply the verify role
       ansible.builtin.import_role: {name: cistern.core.verify}
-      tags: [always]
+      tags: [always, verify]
