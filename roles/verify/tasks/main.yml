@@ -48,6 +48,7 @@
     - name: Compare the Redis proxy with the inventory
       cistern.core.systemd_units:
         service: "{{ lookup('cistern.core.spec', 'proxy.units') }}"
+        templates_from: proxy
       vars: {__proxy_service: redis}
       register: __verify_redis_proxy
       when: "'redis' in query('cistern.core.spec', 'verify.proxies')[0]"
@@ -57,6 +58,7 @@
     - name: Compare the Citus proxy with the inventory
       cistern.core.systemd_units:
         service: "{{ lookup('cistern.core.spec', 'proxy.units') }}"
+        templates_from: proxy
       vars: {__proxy_service: citus}
       register: __verify_citus_proxy
       when: "'citus' in query('cistern.core.spec', 'verify.proxies')[0]"
