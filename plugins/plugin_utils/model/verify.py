@@ -106,7 +106,7 @@ class Verification(Model):
         observed = self.results.require(Register.OBSERVED, RedisObservation)
         needs, files = observed.needs_changes, [f"{path} differs" for path in observed.differing_files]
         if report := observed.instance:
-            health = report.health and [*report.health.instance, *report.health.deployment]
+            health = [*report.health.instance, *report.health.deployment] if report.health else None
             details = [*report.errors, *report.differences, *(report.unavailable or []), *files]
             yield self._build_component("redis", needs["instance"] or bool(report.errors), details, [], health)
         if own := observed.sentinel:
@@ -121,6 +121,8 @@ class Verification(Model):
         parts = (node, cluster, observed.tables, observed.catalog, observed.node_backup, observed.pgbouncer)
         details: list[object] = [each for part in parts if part for each in part.differences]
         details += [*node.errors, *node.refused, node.tls.renewal] if node else []
+        if node and node.database.role and not node.database.role.is_converged:
+            details.append("the password or the attributes of citus_user differ")
         details += [*(cluster.refused if cluster else []), *observed.health_problems]
         health = [each for part in (*parts, observed.citus_health) if part for each in part.health or []]
         yield self._build_component("citus", observed.needs_changes["node"], details, observed.notes, health)
