@@ -26,7 +26,7 @@ from .redis_sentinel import Sentinel
 
 PROXY_REGISTERS = {"redis": Register.VERIFY_REDIS_PROXY, "citus": Register.VERIFY_CITUS_PROXY}
 # Differences that a run only reports, because it does not undo them.
-DRIFT_NOTES = ("[SENTINEL_UNMANAGED_USER]", "[CITUS_SETTING_OVERRIDDEN]")
+DRIFT_NOTES = ("[SENTINEL_UNMANAGED_USER]", "[CITUS_SETTING_OVERRIDDEN]", "[CITUS_USER_UNDECLARED]")
 UNSPECIFIED = "a run would change it; to see how, run cistern.core.site with --check --diff"
 
 
