@@ -36,6 +36,8 @@ def env(directory, ports):
     cache |= {"redis_port": ports["redis"], "redis_sentinel_port": ports["sentinel"]}
     cache |= yaml.safe_load((ROOT / "inventories/lab/group_vars/cache/cache.yml").read_text(encoding="utf-8"))
     citus = {
+        "citus_database": "chat",
+        "citus_user": "chat_app",
         "citus_password": DATABASE_PASSWORD,
         "citus_port": ports["postgres"],
         "citus_client_networks": ["192.0.2.0/24"],
