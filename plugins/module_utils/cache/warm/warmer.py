@@ -75,11 +75,12 @@ class FamilyWarmer:
         self._digests = digests
         # Set if the memory limit was reached, and the run continues only to renew the existing keys.
         self._full: Outcome | None = None
-        # (key, command). The key is "" unless it is renewed.
-        self._batch: list[tuple[str, bytes]] = []
+        # The commands that have not been sent, and with `digests` their keys.
+        self._batch: list[bytes] = []
+        self._keys: list[str] = []
         self._cost, self._bytes = 0, 0
-        # (keys, source position) of each batch whose replies have not been read.
-        self._sent: collections.deque[tuple[list[str], Position | None]] = collections.deque()
+        # (command count, keys, source position) of each batch whose replies have not been read.
+        self._sent: collections.deque[tuple[int, list[str], Position | None]] = collections.deque()
         self._saved_at = time.monotonic()
         self._position: Position | None = None
         self._can_advance = True
@@ -154,7 +155,9 @@ class FamilyWarmer:
                 continue
             if len(first) < CHECKPOINT_KEYS:
                 first.append(packer.build_key_for_row(row).decode())
-            self._batch.append((packer.build_key_for_row(row).decode() if digests else "", command))
+            if digests:
+                self._keys.append(packer.build_key_for_row(row).decode())
+            self._batch.append(command)
             self._cost += cost
             self._bytes += len(command)
             if len(self._batch) >= self._size or self._bytes > BATCH_BYTES:
@@ -214,9 +217,9 @@ class FamilyWarmer:
             self._reconnect_if_idle()
             self._enforce_memory_limit()
             count = len(self._batch)
-            self._connection.send(b"".join(command for _key, command in self._batch))
-            self._sent.append(([key for key, _command in self._batch], position))
-            self._batch, self._cost, self._bytes = [], 0, 0
+            self._connection.send(b"".join(self._batch))
+            self._sent.append((count, self._keys, position))
+            self._batch, self._keys, self._cost, self._bytes = [], [], 0, 0
             self._read_replies(left=1)
             self._pace.throttle_after_send(count)
         if time.monotonic() - self._saved_at > 0.5:
@@ -236,7 +239,8 @@ class FamilyWarmer:
         self._full = Outcome("full", Finding("CACHE_WARM_MEMORY_LIMIT", problem, remedy))
         if not (self._digests and self._digests.present):
             raise _FamilyStopped(self._full)
-        self._batch = [(key, command) for key, command in self._batch if key in self._digests.present]
+        self._batch = [command for key, command in zip(self._keys, self._batch) if key in self._digests.present]
+        self._keys = [key for key in self._keys if key in self._digests.present]
 
     def _read_replies(self, left: int = 0) -> None:
         """Read Redis' replies to the pipelined command batches, until at most `left` batches still await replies."""
@@ -261,9 +265,9 @@ class FamilyWarmer:
             except OSError:
                 self._sent.clear()
 
-    def _count_replies(self, keys: list[str], position: Position | None) -> None:
+    def _count_replies(self, count: int, keys: list[str], position: Position | None) -> None:
         """Count the written and already present keys in a batch's replies. Raises _FamilyStopped on a fatal error."""
-        replies, report, before = self._connection.read_replies(len(keys)), self.report, self.report.processed
+        replies, report, before = self._connection.read_replies(count), self.report, self.report.processed
         if self._digests:
             actions = self._digests.record(keys, replies)
             report.written += actions.count(renewal.Action.WRITTEN)
@@ -273,7 +277,7 @@ class FamilyWarmer:
         else:
             report.written += replies.count(b"OK") + replies.count(1)
             report.kept += replies.count(None) + replies.count(0)
-        if report.processed - before < len(keys):
+        if report.processed - before < count:
             for reply in replies:
                 if isinstance(reply, ErrorReply):
                     self._handle_error_reply(str(reply))
