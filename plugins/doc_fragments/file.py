@@ -11,6 +11,7 @@ _FILE = """
       needs_restart: {description: Whether a change requires a restart of the service., type: bool, default: false}
       needs_daemon_reload: {description: Whether a change requires only a daemon-reload., type: bool, default: false}
       unless_container: {description: Whether to omit the file in a container., type: bool, default: false}
+      only_if_own: {description: Whether removal requires Cistern's header., type: bool, default: false}
 """
 
 

@@ -77,6 +77,7 @@ options:
       certificates: {description: Paths of the TLS certificates., type: list, elements: path, required: true}
       database: {description: The Citus database., type: str, required: true}
       data_dir: {description: The data directory., type: path, required: true}
+      config_dir: {description: The configuration directory., type: path, required: true}
       packages: {description: The PostgreSQL and Citus packages., type: list, elements: str, required: true}
       nodes:
         description: The C(host), C(address) and C(port) of each node, if this node checks the whole cluster.

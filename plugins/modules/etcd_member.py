@@ -45,6 +45,7 @@ options:
           needs_restart: {description: Whether a change requires a restart., type: bool, default: false}
           needs_daemon_reload: {description: Whether a change needs a daemon-reload., type: bool, default: false}
           unless_container: {description: Whether to omit the file in a container., type: bool, default: false}
+          only_if_own: {description: Whether removal requires Cistern's header., type: bool, default: false}
       tls: {description: The paths and names of the certificate and the trusted CAs., type: dict, required: true}
       confirm: {description: Members outside the inventory to remove., type: list, elements: str, default: []}
       new_cluster_id: {description: A unique token if this run creates the cluster., type: str, default: ''}

@@ -7,6 +7,7 @@ from ..module_utils.host import files
 from ..module_utils.host.files import File
 from ..module_utils.host.findings import Finding
 from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.host.steps import apply_steps, plan_copies
 
 DOCUMENTATION = r"""
 module: managed_files
@@ -26,6 +27,7 @@ EXAMPLES = r"""
       - {template: etc/b.conf.j2, path: /etc/b.conf, owner: root, group: root, mode: '0600', secret: true}
 """
 RETURN = r"""
+steps: {description: The copies of replaced files that Cistern did not write., type: list, returned: success}
 written: {description: "Paths that were written or removed, or would be in check mode.", type: list, returned: always}
 """
 
@@ -47,14 +49,17 @@ def main() -> None:
         module.fail_json(
             Finding("FILE_DIRECTORY_INACCESSIBLE", problem, "Grant access (chmod o+x), or choose another path.")
         )
+    copies = plan_copies(changed, have)
     try:
         for file in changed if not module.check_mode else []:
             module.begin_changes()
+            apply_steps((step for step in copies if step.path == file.path), None, failures=())
             files.write_managed_file(file)
     except (OSError, KeyError) as error:
         module.fail_json(Finding("FILE_WRITE_FAILED", f"{file.path} cannot be written: {error}"))
     module.exit_json(
         changed=bool(changed),
+        steps=[*map(str, copies)],
         written=[file.path for file in changed],
         diff=[files.build_file_diff(file, have[file.path]) for file in changed if file.secret_content is None],
     )

@@ -42,6 +42,11 @@ options:
     type: list
     elements: str
     default: []
+  keep_foreign:
+    description: Path globs. An unlisted file that matches one and lacks Cistern's header is renamed instead of removed.
+    type: list
+    elements: str
+    default: []
   only_if_exists:
     description: If this path does not exist, Cistern does not manage the units and the module does nothing.
     type: path

@@ -16,6 +16,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.restore.spec im
 )
 from ansible_collections.cistern.core.plugins.module_utils.host import files, fs, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
+from ansible_collections.cistern.core.plugins.module_utils.host.startup import StartCheck
 from fake_session import FakeSession
 
 PLAN = {"label": "20261128-110000F", "bytes": 9, "timeline": 1, "group": 1, "addresses": {}, "stanza": "db2"}
@@ -56,6 +57,7 @@ class Node:
         (self.data / "moment").write_text("now", "utf-8")
         (self.data / "login").write_text("chat_app_b", "utf-8")
         self.hba, self.active, self.requests, self.fails, self.stamps = "open", True, [], {}, 0
+        self.start_check = StartCheck()
         server = RestoreNode("15", "citus", f"{self.data}/", 5432, "chat", ["chat_app", "chat_app_b"])
         self.spec = RestoreSpec("observe", server, "cistern-citus-backup-citus", str(self.state), HBA, "secret")
 
@@ -77,6 +79,7 @@ class Node:
             (fs.pwd, "getpwnam", lambda _name: account),
             (client, "connect", lambda _where: FakeSession()),
             (node, "format_timestamp_suffix", self.stamp),
+            (node.startup, "check_start", lambda *_arguments: self.start_check),
         ):
             monkeypatch.setattr(target, name, replacement)
 

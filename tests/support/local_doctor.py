@@ -17,7 +17,7 @@ from doctor_run import RELAXED_THRESHOLDS, DoctorReport
 from local_services import find_program
 
 OVERRIDES = {
-    "module_utils.doctor.machine.collect_machine_state": lambda directories: records.load(
+    "module_utils.doctor.machine.collect_machine_state": lambda directories, _logs: records.load(
         MachineState, doctor_evidence.make_machine_state(directories)
     ),
     "module_utils.doctor.redis.SAMPLE_SECONDS": 0,
@@ -44,6 +44,8 @@ def diagnose_deployment(deployment, app=None, hidden=()):
         # The suggested commands run on this machine, so they need the relocated paths.
         spec = case.get_instance(instance.name)
         vars(spec).update({name: instance.host.relocate(getattr(spec, name)) for name in ("data_dir", "log_file")})
+        if sentinel := case.hosts[instance.name].sentinel:
+            vars(sentinel)["log_file"] = instance.host.relocate(sentinel.log_file)
     findings = checks.collect_findings(case)
     output = "\n".join(report.format_report(findings, case.evidence))
     document = records.dump(report.build_json_report(findings, case.evidence, ""))

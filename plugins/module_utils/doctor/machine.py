@@ -11,7 +11,7 @@ import time
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 
-from ..host import exporters, facts, fs, kernel, memory, systemd
+from ..host import exporters, facts, fs, kernel, logrotate, memory, systemd
 from ..host.logs import read_command_output
 
 KERNEL_SETTINGS = ("vm.overcommit_memory", "transparent_hugepage", "net.core.somaxconn")
@@ -72,9 +72,11 @@ class MachineState:
     unfiltered: dict[str, int] = field(default_factory=dict)
     # {unit: its last journal lines}
     failed_units: dict[str, str] = field(default_factory=dict)
+    # {log file: the reason why it is not rotated}
+    unrotated: dict[str, str] = field(default_factory=dict)
 
 
-def collect_machine_state(directories: Iterable[str]) -> MachineState:
+def collect_machine_state(directories: Iterable[str], logs: Iterable[str] = ()) -> MachineState:
     return MachineState(
         container=kernel.is_container(),
         memory=read_memory(),
@@ -87,6 +89,7 @@ def collect_machine_state(directories: Iterable[str]) -> MachineState:
         firewalled_ports=list_firewalled_ports(),
         unfiltered={each.unit: each.port for each in exporters.find_unfiltered()},
         failed_units=systemd.read_failures(*AUXILIARY_UNITS),
+        unrotated=logrotate.explain_unrotated(filter(fs.lexists, logs)),
     )
 
 

@@ -11,7 +11,7 @@ from typing import TypeVar
 from ..host import fs
 from ..host.findings import Finding
 from ..redis.connection import LibraryMissing
-from . import application, citus, machine, redis, sentinel, service
+from . import application, citus, machine, redis, sentinel, service, startup
 from .application import AppState
 from .citus import CitusState, EtcdState
 from .machine import MachineState
@@ -37,6 +37,8 @@ class Evidence:
     proxy: list[Finding] = field(default_factory=list)
     # Which of "redis" and "sentinel" were not inspected because redis-py is missing.
     needs_redis_py: list[str] = field(default_factory=list)
+    # {unit: the reasons why its next start would fail}
+    start_obstacles: dict[str, list[Finding]] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -58,11 +60,13 @@ def observe_host(spec: ProbeSpec) -> ProbeResult:
     began, sockets = time.time(), service.list_listening_sockets()
     # A host may be in the group `app` only for its proxy.
     has_only_proxy = spec.proxy and spec.app and not fs.lexists(os.path.dirname(spec.app.path))
-    # One forks and the other switches the process's user. Both are unsafe while other threads run.
+    # These fork or switch the process's user, which is unsafe while other threads run.
+    obstacles = _find_start_obstacles(spec)
     app = application.check_env_file_and_connections(spec.app) if spec.app and not has_only_proxy else None
     cluster_health = citus.check_cluster(spec.citus) if spec.citus else None
+    logs = [each.log for each in (spec.redis, spec.sentinel, spec.citus) if each and each.log]
     with ThreadPoolExecutor(max_workers=5) as pool:
-        of_machine = pool.submit(machine.collect_machine_state, spec.directories)
+        of_machine = pool.submit(machine.collect_machine_state, spec.directories, logs)
         of_redis = pool.submit(redis.collect_instance_state, spec.redis, sockets) if spec.redis else None
         of_sentinel = pool.submit(sentinel.collect_sentinel_state, spec.sentinel, sockets) if spec.sentinel else None
         of_citus = pool.submit(citus.collect_node_state, spec.citus, sockets, cluster_health) if spec.citus else None
@@ -78,8 +82,21 @@ def observe_host(spec: ProbeSpec) -> ProbeResult:
         etcd=_get_result(of_etcd),
         proxy=check_proxies(spec.proxy) if spec.proxy else [],
         needs_redis_py=[name for name, is_skipped in skipped.items() if is_skipped],
+        start_obstacles=obstacles,
     )
     return ProbeResult(evidence, began=began, ended=time.time())
+
+
+def _find_start_obstacles(spec: ProbeSpec) -> dict[str, list[Finding]]:
+    """A server without a configuration has other findings."""
+    found = {
+        each.unit: startup.find_redis_obstacles(each.unit, each.conf, each is spec.sentinel)
+        for each in (spec.redis, spec.sentinel)
+        if each and fs.exists(each.conf)
+    }
+    if (node := spec.citus) and fs.isdir(node.config_dir):
+        found[node.unit] = startup.find_citus_obstacles(node.unit, node.config_dir, node.data_dir, node.log)
+    return found
 
 
 def _get_result(future: Future[T] | None) -> T | None:

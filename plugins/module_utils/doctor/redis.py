@@ -123,7 +123,7 @@ def collect_instance_state(server: RedisServer, sockets: list[service.Socket]) -
     """Raises LibraryMissing if a server is running and redis-py is not installed."""
     unit = service.collect_unit_state_and_logs(server.unit, server.log)
     file, text = service.read_config_file(server.conf)
-    settings, problem = _parse_with_temporary_server(text, server.module_lines)
+    settings, problem = parse_with_temporary_server(text, server.module_lines)
     password = configuration.get_directive_value(text, "requirepass", "")
     state = RedisState(
         unit=unit,
@@ -184,7 +184,7 @@ def check_deployment(server: RedisServer) -> DeploymentView:
     )
 
 
-def _parse_with_temporary_server(text: str, module_lines: str) -> tuple[dict[str, str], Finding | None]:
+def parse_with_temporary_server(text: str, module_lines: str) -> tuple[dict[str, str], Finding | None]:
     """Return (the settings in the text of a redis.conf, None), or ({}, the error)."""
     if not text or not flavors.is_redis_installed():
         return {}, None

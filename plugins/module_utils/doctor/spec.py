@@ -68,6 +68,7 @@ class CitusServer(Service):
     certificates: list[FilePath]
     database: str
     data_dir: FilePath
+    config_dir: FilePath
     packages: list[str]
     patroni: Patroni | None = None
     # Empty unless this node checks the whole cluster.

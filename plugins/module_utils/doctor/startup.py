@@ -1,4 +1,4 @@
-"""Find the corrupt data file that keeps Redis from starting. Read-only."""
+"""Find what keeps a server from starting: a path that it cannot use, or a corrupt data file. Read-only."""
 
 from __future__ import annotations
 
@@ -8,8 +8,11 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Literal
 
-from ..host import logs
+from ..citus.server import startup as citus_startup
+from ..host import fs, logs, systemd
+from ..host.findings import Finding
 from ..redis import data_files
+from ..redis import startup as redis_startup
 from ..redis.start_guard import state
 from .spec import RedisServer
 
@@ -32,6 +35,18 @@ class Corruption:
     entries: list[str]
     # Whether the start guard checks the data files before the unit starts.
     has_guard: bool = False
+
+
+def find_redis_obstacles(unit: str, conf: str, is_sentinel: bool) -> list[Finding]:
+    """Return why an instance or Sentinel could not start with its files on disk. This switches the process's user."""
+    text = fs.read_text_or_empty(conf)
+    return redis_startup.check_start(systemd.read_unit_states([unit]), conf, text, is_sentinel).obstacles
+
+
+def find_citus_obstacles(unit: str, config_dir: str, data_dir: str, log: str) -> list[Finding]:
+    """Like find_redis_obstacles(), for PostgreSQL. Missing data is another problem, which other checks report."""
+    data_dir = data_dir if fs.exists(f"{data_dir}/PG_VERSION") else ""
+    return citus_startup.check_start(systemd.read_unit_states([unit]), config_dir, data_dir, log).obstacles
 
 
 def find_corrupt_data_file(server: RedisServer, settings: Mapping[str, str], journal: list[str]) -> Corruption | None:

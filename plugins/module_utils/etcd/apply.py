@@ -6,11 +6,13 @@ from collections.abc import Callable
 
 from ..host.findings import Finding, Severity
 from ..host.interruption import require_active_run
-from ..host.safety import refuse_unconfirmed_risks
+from ..host.safety import Step, refuse_unconfirmed_risks
+from ..host.steps import plan_copies
 from . import api, observe, plan
 from .health import evaluate_health
 from .spec import EtcdResult, EtcdSpec, Phase
-from .steps import wait_for, wait_until_healthy
+from .state import EtcdState
+from .steps import WriteFile, wait_for, wait_until_healthy
 
 
 def run_phase(spec: EtcdSpec, phase: Phase, check_mode: bool, begin_changes: Callable[[], None]) -> EtcdResult:
@@ -24,12 +26,14 @@ def run_phase(spec: EtcdSpec, phase: Phase, check_mode: bool, begin_changes: Cal
     refuse_unconfirmed_risks(steps, spec, state, spec.confirm)
     if phase == "restart" and steps and not check_mode and not wait_until_restart_is_safe(spec):
         return _postpone_restart(spec)
-    for step in [] if check_mode else steps:
+    written = [step.file for step in steps if isinstance(step, WriteFile)]
+    actions: list[Step[EtcdSpec, EtcdState, EtcdSpec]] = [*plan_copies(written, state.files), *steps]
+    for step in [] if check_mode else actions:
         require_active_run()
         begin_changes()
         step.apply(spec)
     health = evaluate_health(spec.members, state.members) if phase == "verify" and state.has_data else None
-    return EtcdResult(bool(steps), [*map(str, steps)], health=health)
+    return EtcdResult(bool(steps), [*map(str, actions)], health=health)
 
 
 def _postpone_restart(spec: EtcdSpec) -> EtcdResult:

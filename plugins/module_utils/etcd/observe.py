@@ -5,9 +5,11 @@ from __future__ import annotations
 import socket
 from collections.abc import Iterable
 
-from ..host import certificate, files, fs, systemd
+from ..host import certificate, files, fs, startup, systemd
+from ..host.certificate import Certificate
+from ..host.findings import Finding
 from . import api
-from .spec import DATA_DIR, UNIT, EtcdSpec
+from .spec import DATA_DIR, UNIT, USER, EtcdSpec
 from .state import EtcdState
 
 
@@ -24,6 +26,12 @@ def observe_member(spec: EtcdSpec) -> EtcdState:
         has_data=has_data(),
         members=api.list_members(spec.tls, spec.members),
     )
+
+
+def find_start_obstacles(tls: Certificate) -> list[Finding]:
+    """Return the reasons why etcd could not start. systemd itself repairs the owner of the data directory."""
+    needs = map(startup.Need, (tls.certificate, tls.key, tls.ca))
+    return startup.check_start(USER, needs, systemd.read_unit_states([UNIT]), tls).obstacles
 
 
 def find_listen_errors(address: str, ports: Iterable[int]) -> list[str]:

@@ -86,6 +86,8 @@ class Restart(EtcdStep):
         return f"restart {UNIT}: {self.reason}"
 
     def apply(self, target: EtcdSpec) -> None:
+        if obstacles := observe.find_start_obstacles(target.tls):
+            raise RuntimeError(obstacles[0].about("etcd was not restarted"))
         systemd.run_systemctl("restart", UNIT)
         wait_until_healthy(target)
 

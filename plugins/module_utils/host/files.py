@@ -6,6 +6,7 @@ import dataclasses
 import fnmatch
 import grp
 import hashlib
+import itertools
 import os
 import pwd
 import stat
@@ -18,6 +19,10 @@ from typing import Literal
 
 from . import fs, lock
 from .records import FilePath, Secret
+
+# The header of every generated file whose format allows one.
+HEADER_MARKER = "Written by Cistern"
+BACKUP_SUFFIX = ".before-cistern"
 
 
 @dataclass(frozen=True)
@@ -37,6 +42,8 @@ class File:
     needs_restart: bool = False
     needs_daemon_reload: bool = False
     unless_container: bool = False
+    # With `absent`: a file without Cistern's header is the operator's, and stays.
+    only_if_own: bool = False
 
     @property
     def text(self) -> str | None:
@@ -122,7 +129,7 @@ def list_differences(want: File, have: FileState | None) -> list[str]:
     Each is one of missing, present (but must be absent), content, owner, group and mode.
     """
     if want.absent:
-        return ["present"] if have else []
+        return ["present"] if have and (not want.only_if_own or HEADER_MARKER in (have.text or "")) else []
     if have is None:
         return ["missing"]
     found = [key for key, value in _get_attributes(want).items() if value != _get_attributes(have)[key]]
@@ -188,6 +195,28 @@ def is_unmodified_package_conffile(path: str, text: str) -> bool:
     ).stdout
     digest = hashlib.md5(text.encode(errors="surrogateescape"), usedforsecurity=False).hexdigest()
     return f" {path} {digest}" in conffiles
+
+
+def is_foreign(path: str, have: FileState | None) -> bool:
+    """Return whether a file has neither Cistern's header nor the content that its package installed."""
+    if have is None or not have.text or HEADER_MARKER in have.text:
+        return False
+    return not is_unmodified_package_conffile(path, have.text)
+
+
+def replaces_foreign_file(want: File, have: FileState | None) -> bool:
+    """Return whether writing `want` would destroy a file that Cistern did not write.
+
+    Files that cannot have the header, such as keys, have paths that are reserved for Cistern.
+    """
+    return not want.absent and HEADER_MARKER in (want.text or "") and is_foreign(want.path, have)
+
+
+def choose_backup_path(path: str) -> str:
+    """Return an unused path for keeping a file. In a *.d directory it ends with ~, which logrotate and APT ignore."""
+    end = "~" if os.path.dirname(path).endswith(".d") else ""
+    numbers = itertools.chain([""], (f"-{number}" for number in itertools.count(2)))
+    return next(name for number in numbers if not fs.lexists(name := f"{path}{BACKUP_SUFFIX}{number}{end}"))
 
 
 def build_file_diff(want: File, have: FileState | None, show: Callable[[str], str] = str) -> Diff:

@@ -322,6 +322,12 @@ def glob(pattern: str) -> list[str]:
     return sorted(found)
 
 
+def matches_glob(path: str, pattern: str) -> bool:
+    """Return whether a path, which need not exist, matches an absolute pattern. No wildcard matches a slash."""
+    names, patterns = _split(path), _split(pattern)
+    return len(names) == len(patterns) and all(map(fnmatch.fnmatchcase, names, patterns))
+
+
 def measure_tree(path: str) -> int:
     """Return the bytes of all files below a directory, or 0 if it is missing. Links below it are not followed."""
     size = 0

@@ -19,6 +19,7 @@ from .records import NOT_SECRET
 # apt errors that indicate a wrong signing key.
 UNSIGNED = re.compile("NO_PUBKEY|not signed|BADSIG|EXPKEYSIG|REVKEYSIG|no keyring|unsupported")
 MAX_REDIRECTS = 10
+CA_BUNDLE = "/etc/ssl/certs/ca-certificates.crt"
 
 
 @dataclass(frozen=True)
@@ -86,19 +87,20 @@ def fetch_signing_key(source: Source) -> str:
             if not (isinstance(error, HTTPError) and error.code // 100 == 3 and error.headers["Location"]):
                 break
             url = urljoin(url, error.headers["Location"])
+    remedy = "Check the URL and the host's network access, or use a mirror (docs/integration/mirrors.md)"
     raise Missing(
         Finding(
             "APT_KEY_UNAVAILABLE",
             f"cannot download the key {source.key_url} for {source.uri}: {problem}",
-            "Check the URL and the host's network access, or use a mirror (docs/integration/mirrors.md)",
+            remedy if fs.exists(CA_BUNDLE) else "Install the package ca-certificates, or run without --check",
         )
     )
 
 
 def download_package_lists(directory: str, sources: Sequence[Source], keys: Mapping[str, str]) -> list[str]:
     """Download the APT package lists into `directory`, and return the apt options for querying those lists."""
-    for name in ("parts", "lists/partial", "cache/archives/partial"):
-        fs.makedirs(f"{directory}/{name}")
+    options = _prepare_lists(directory)
+    fs.makedirs(f"{directory}/parts")
     text = []
     for source in sources:
         key = f"{directory}/{source.name}.asc"
@@ -111,16 +113,33 @@ def download_package_lists(directory: str, sources: Sequence[Source], keys: Mapp
         )
     with fs.open(f"{directory}/parts/wanted.sources", "w", encoding="utf-8") as file:
         file.write("\n".join(text))
-    # apt downloads as the user _apt.
-    fs.set_attributes(directory, mode=0o755)
-    fs.set_attributes(f"{directory}/lists/partial", fs.get_owner("_apt", "root"))
-    options = [
-        *["-o", "Dir::Etc::sourcelist=/dev/null", "-o", f"Dir::Etc::sourceparts={directory}/parts"],
-        *["-o", f"Dir::State::lists={directory}/lists", "-o", f"Dir::Cache={directory}/cache"],
-    ]
+    options += ["-o", "Dir::Etc::sourcelist=/dev/null", "-o", f"Dir::Etc::sourceparts={directory}/parts"]
     process = run_command("apt-get", *options, "-o", "Acquire::Retries=1", "--error-on=any", "update")
     if process.returncode:
         raise Missing(describe_apt_update_error(process.stderr, sources))
+    return options
+
+
+def _prepare_lists(directory: str) -> list[str]:
+    """Return the options with which apt keeps its package lists in `directory`."""
+    for name in ("lists/partial", "cache/archives/partial"):
+        fs.makedirs(f"{directory}/{name}")
+    # apt downloads as the user _apt.
+    fs.set_attributes(directory, mode=0o755)
+    fs.set_attributes(f"{directory}/lists/partial", fs.get_owner("_apt", "root"))
+    return ["-o", f"Dir::State::lists={directory}/lists", "-o", f"Dir::Cache={directory}/cache"]
+
+
+def download_host_lists(directory: str, names: Sequence[str]) -> list[str]:
+    """Like download_package_lists(), for the host's own sources, whose lists on the host may be missing or outdated.
+
+    An unreadable source is an error only if one of the packages `names` is not found.
+    """
+    options = _prepare_lists(directory)
+    only_packages = ["-o", "Acquire::Languages=none", "-o", "Acquire::Retries=1"]
+    process = run_command("apt-get", *options, *only_packages, "--error-on=any", "update")
+    if process.returncode and not all(list_versions(options, name) for name in names):
+        raise Missing(describe_apt_update_error(process.stderr, []).about("the host's own APT sources"))
     return options
 
 
@@ -161,13 +180,16 @@ def list_versions(options: Sequence[str], name: str) -> list[str]:
     return list(dict.fromkeys(line.split("|")[1].strip() for line in shown.splitlines()))
 
 
-def choose_version(options: Sequence[str], package: WantedPackage, sources: Sequence[Source]) -> str:
+def choose_version(
+    options: Sequence[str], package: WantedPackage, sources: Sequence[Source], host_options: Sequence[str] = ()
+) -> str:
     """Return "name=version" for the newest available version that matches the prefix `package.version`.
 
+    `options` select the lists of `sources`, which take precedence, and `host_options` those of the host's own sources.
     Raises Missing if no version matches. The error lists the available versions or similar packages.
     """
     name, prefix = package.name, package.version
-    found = list_versions(options, name) or list_versions([], name)
+    found = list_versions(options, name) or list_versions(host_options, name)
     matching = [each for each in found if re.match(rf"{re.escape(prefix)}(\D|$)", each)] if prefix else found
     if matching:
         return f"{name}={matching[0]}"
@@ -179,12 +201,17 @@ def choose_version(options: Sequence[str], package: WantedPackage, sources: Sequ
                 f"{repositories} does not provide {name} version {prefix}; available: {', '.join(found)}",
             )
         )
-    known = run_command("apt-cache", *options, "pkgnames", package.suggest_prefix).stdout.split()
+    known = {
+        word
+        for each in (options, host_options)
+        for word in run_command("apt-cache", *each, "pkgnames", package.suggest_prefix).stdout.split()
+    }
     names = sorted(each for each in known if re.fullmatch(rf"{re.escape(package.suggest_prefix)}[\d.-]*", each))
     raise Missing(
         Finding(
             "APT_PACKAGE_UNAVAILABLE",
-            f"{repositories} does not provide {name}; similar packages: {', '.join(names) or 'none'}",
+            f"{name} is neither in the host's own APT sources nor in {repositories}; "
+            f"similar packages: {', '.join(names) or 'none'}",
         )
     )
 
@@ -194,7 +221,9 @@ def find_candidates(query: Query) -> Candidates:
     keys = {source.name: fetch_signing_key(source) for source in query.sources}
     with fs.temporary_directory("cistern-apt-") as directory:
         options = download_package_lists(directory, query.sources, keys)
-        install = [choose_version(options, package, query.sources) for package in query.packages]
+        others = [package.name for package in query.packages if not list_versions(options, package.name)]
+        host_options = download_host_lists(f"{directory}/host", others) if others else []
+        install = [choose_version(options, package, query.sources, host_options) for package in query.packages]
     installed = run_command("dpkg-query", "--show", "--showformat", "${Package}=${Version}\n").stdout.split()
     return Candidates(
         install,

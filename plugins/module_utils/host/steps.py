@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
-from . import files, systemd
+from . import files, fs, systemd
 from .findings import Finding, strip_code
 from .safety import HARMLESS, Spec_contra, State_contra, Step, Target_contra
 
@@ -37,6 +37,27 @@ def require_convergence(remaining: Sequence[object]) -> None:
                 "Check whether another program reverts these changes, and rerun",
             )
         )
+
+
+@dataclass(frozen=True)
+class KeepCopy(Step[object, object, object]):
+    """Copies a file that Cistern did not write. The copy has the same owner, and no permission that the file lacks."""
+
+    code, hazard = "FILE_COPY", HARMLESS
+    path: str
+    backup_path: str
+
+    def describe(self) -> str:
+        return f"copy {self.path}, which Cistern did not write, to {self.backup_path}"
+
+    def apply(self, target: object) -> None:
+        fs.copy(self.path, self.backup_path, 0o640)
+
+
+def plan_copies(written: Iterable[files.File], found: Mapping[str, files.FileState | None]) -> list[KeepCopy]:
+    """Return the steps that must precede the writing of these files. `found` has their current states by path."""
+    paths = [file.path for file in written if files.replaces_foreign_file(file, found.get(file.path))]
+    return [KeepCopy(path, files.choose_backup_path(path)) for path in dict.fromkeys(paths)]
 
 
 @dataclass(frozen=True)

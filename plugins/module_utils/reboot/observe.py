@@ -13,9 +13,12 @@ from ..citus.patroni.api import ApiError
 from ..citus.patroni.health import describe_unavailable_group, evaluate_group_health
 from ..citus.server.observe import is_moving_shards
 from ..citus.spec import map_endpoints_to_hosts
+from ..doctor import startup
 from ..doctor.proxies import check_proxies
+from ..doctor.redis import parse_with_temporary_server
 from ..etcd import api as etcd_api
 from ..etcd import health as etcd_health
+from ..etcd.observe import find_start_obstacles
 from ..host import fs, progress, systemd
 from ..host.findings import Finding
 from ..host.formatting import format_size
@@ -63,6 +66,9 @@ def wait_for_redundancy(spec: RebootSpec) -> MachineState:
         sample = _query_servers(spec.machine)
         if not sample.problems:
             break
+    if spec.phase != "rejoin":
+        subject = f"a server on {spec.machine.name} would not start after a reboot"
+        sample.problems += [each.about(subject) for each in _find_start_obstacles(spec.machine)]
     boot = read_boot()
     has_rebooted = fs.read_text_or_empty(MARKER) not in ("", str(boot))
     is_rebooted = has_rebooted and time.time() - fs.stat(MARKER).st_mtime < RESUME_SECONDS
@@ -74,6 +80,18 @@ def wait_for_redundancy(spec: RebootSpec) -> MachineState:
         groups=sample.groups,
         problems=list(dict.fromkeys(sample.problems)),
     )
+
+
+def _find_start_obstacles(machine: Machine) -> Iterator[Finding]:
+    for server in machine.redis_services:
+        yield from startup.find_redis_obstacles(server.unit, server.conf, server.is_sentinel)
+        text = "" if server.is_sentinel else fs.read_text_or_empty(server.conf)
+        if problem := parse_with_temporary_server(text, server.module_lines)[1]:
+            yield replace(problem, remedy="Run cistern.core.redis").about(server.conf)
+    for node in machine.citus:
+        yield from startup.find_citus_obstacles(node.unit, node.config_dir, node.data_dir, node.log)
+    if machine.etcd:
+        yield from find_start_obstacles(machine.etcd.tls)
 
 
 def _find_reason(boot: Boot) -> str:

@@ -23,6 +23,10 @@ class CitusNode:
     host: str
     connection: Connection
     data_dir: str
+    config_dir: str
+    # The unit that runs PostgreSQL, and its log file or "".
+    unit: str
+    log: str
     # All nodes of the cluster, with the coordinators first.
     nodes: list[Node]
     # The hosts of the node's group.
@@ -31,6 +35,17 @@ class CitusNode:
     patroni: Patroni | None = None
     # Whether commits wait while the group has no synchronous standby.
     is_strict: bool = False
+
+
+@dataclass(frozen=True)
+class RedisService:
+    """An instance or a Sentinel."""
+
+    unit: str
+    conf: str
+    is_sentinel: bool = False
+    # The loadmodule lines from the inventory.
+    module_lines: str = ""
 
 
 @dataclass(frozen=True)
@@ -49,6 +64,7 @@ class Machine:
     units: list[str] = field(default_factory=list)
     # Each standalone instance, and each deployment that has an instance or a Sentinel here.
     redis: list[HealthSpec] = field(default_factory=list)
+    redis_services: list[RedisService] = field(default_factory=list)
     citus: list[CitusNode] = field(default_factory=list)
     etcd: EtcdServer | None = None
     proxies: list[ProxySpec] = field(default_factory=list)

@@ -17,9 +17,6 @@ from . import flavors
 # Redis maintains its replication source and ACL users in the file. These lines are kept when the file is replaced.
 SERVER_OWNED = ("replicaof", "slaveof", "user")
 
-# The header of a generated file; a file without it was made by the package or by the operator.
-HEADER_MARKER = "Written by Cistern"
-
 # CONFIG GET returns these in bytes. A directive that is missing here is only displayed without a unit.
 SIZE_DIRECTIVES = (
     *("active-defrag-ignore-bytes", "auto-aof-rewrite-min-size", "client-query-buffer-limit"),

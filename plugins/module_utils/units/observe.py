@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import http.client
-import itertools
 import os
 import pwd
 import subprocess
@@ -16,11 +15,11 @@ from ..host.claims.conflicts import find_conflicts
 from ..host.claims.observe import observe_usage
 from ..host.claims.spec import Claims
 from ..host.claims.units import HEAD
-from ..host.files import FileState
+from ..host.files import BACKUP_SUFFIX, FileState
 from ..host.findings import Finding, Severity
 from ..host.safety import Risk
 from ..host.systemd import UnitState
-from .spec import BACKUP_SUFFIX, COMMAND_TIMEOUT_SECONDS, Unit, UnitsSpec
+from .spec import COMMAND_TIMEOUT_SECONDS, Unit, UnitsSpec
 
 
 @dataclass(frozen=True)
@@ -36,7 +35,7 @@ class UnitsState:
     failing_check: list[str] = field(default_factory=list)
     # The existing paths that match `remove_unlisted`.
     removable: list[str] = field(default_factory=list)
-    # {path: backup path} for unmanaged files that exist before the first run.
+    # {path: backup path} for the files that Cistern did not write.
     backup_paths: dict[str, str] = field(default_factory=dict)
 
 
@@ -46,10 +45,16 @@ def observe_units(spec: UnitsSpec) -> UnitsState:
     named = [path for unit in spec.units for path in unit.files + unit.reloads]
     paths += [path for each in named for path in (fs.glob(each) if "*" in each else [each])]
     is_ours = not spec.ownership_marker or fs.exists(spec.ownership_marker)
-    # Read removable files only on the first run, when they may be unmanaged. Cache warming files are large.
-    found = files.read_file_states(dict.fromkeys(paths + ([] if is_ours else removable)))
+    # Read removable files only if they may be unmanaged. Cache warming files are large.
+    shared = [
+        path for path in removable if not is_ours or any(fs.matches_glob(path, each) for each in spec.keep_foreign)
+    ]
+    found = files.read_file_states(dict.fromkeys(paths + shared))
     units = systemd.read_unit_states([unit.name for unit in spec.units] + [*map(os.path.basename, removable)])
     unmanaged = [] if is_ours else [path for path, file in found.items() if _is_custom_file(path, file)]
+    unmanaged += [file.path for file in spec.files if files.replaces_foreign_file(file, found[file.path])]
+    unlisted = sorted({*shared} - {file.path for file in spec.files})
+    unmanaged += [path for path in unlisted if files.is_foreign(path, found[path])]
     return UnitsState(
         files=found,
         users=[user for user in spec.users if _has_user(user)],
@@ -60,7 +65,7 @@ def observe_units(spec: UnitsSpec) -> UnitsState:
         ],
         failing_check=[unit.name for unit in spec.units if not _passes_integrity_check(unit)],
         removable=removable,
-        backup_paths={path: _choose_backup_path(path) for path in unmanaged},
+        backup_paths={path: files.choose_backup_path(path) for path in unmanaged},
     )
 
 
@@ -131,14 +136,6 @@ def _passes_integrity_check(unit: Unit) -> bool:
 
 def _is_custom_file(path: str, file: FileState | None) -> bool:
     return file is not None and file.text is not None and not files.is_unmodified_package_conffile(path, file.text)
-
-
-def _choose_backup_path(path: str) -> str:
-    """Return an unused backup path for a file."""
-    names = itertools.chain(
-        [path + BACKUP_SUFFIX], (f"{path}{BACKUP_SUFFIX}-{number}" for number in itertools.count(2))
-    )
-    return next(name for name in names if not fs.lexists(name))
 
 
 def _has_user(user: str) -> bool:

@@ -12,8 +12,6 @@ from ..host.records import OPAQUE, FilePath
 
 # Time limit for helper commands, such as validators.
 COMMAND_TIMEOUT_SECONDS = 300
-# Suffix for backups of unmanaged files that existed before the first run.
-BACKUP_SUFFIX = ".before-cistern"
 
 
 @dataclass(frozen=True)
@@ -45,6 +43,7 @@ class UnitsSpec:
     users: list[str] = field(default_factory=list)
     units: list[Unit] = field(default_factory=list)
     remove_unlisted: list[str] = field(default_factory=list)
+    keep_foreign: list[str] = field(default_factory=list)
     only_if_exists: FilePath | None = None
     ownership_marker: FilePath | None = None
     checks: list[Check] = field(default_factory=list)

@@ -28,7 +28,7 @@ class BackUpFile(UnitsStep):
     backup_path: str
 
     def describe(self) -> str:
-        return f"rename {self.path} to {self.backup_path}"
+        return f"rename {self.path}, which Cistern did not write, to {self.backup_path}"
 
     def apply(self, target: object) -> None:
         fs.rename(self.path, self.backup_path)

@@ -65,6 +65,7 @@ def build_file_spec(
     needs_restart: bool = False,
     needs_daemon_reload: bool = False,
     unless_container: bool = False,
+    only_if_own: bool = False,
 ) -> FileTemplate:
     """Describe a file, or a directory if it has no template, source or content. The group defaults to the owner."""
     return FileTemplate(
@@ -77,6 +78,7 @@ def build_file_spec(
         needs_restart=needs_restart,
         needs_daemon_reload=needs_daemon_reload,
         unless_container=unless_container,
+        only_if_own=only_if_own,
         template=template,
         vars=vars or {},
         source=source,

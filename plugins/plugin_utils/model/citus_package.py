@@ -67,9 +67,12 @@ def list_packages(model: ClusterModel) -> Packages:
     node = model.node
     # postgresql-common has a logrotate rule, but only recommends logrotate.
     names = [*node.server_packages, "python3-psycopg2", "python3-cryptography", "logrotate"]
+    # For HTTPS repositories, and for ss, which the doctor runs.
+    names += ["ca-certificates", "iproute2"]
     if model.has_ha:
         # Patroni's etcd3 driver needs python3-etcd, which is only one of the package's alternative dependencies.
-        names += ["patroni", "python3-etcd"]
+        # The package's unit reloads with /bin/kill, which is in procps.
+        names += ["patroni", "python3-etcd", "procps"]
     if model.is_backed_up:
         names += ["pgbackrest", "acl", "python3-prometheus-client"] if model.is_monitored else ["pgbackrest"]
     names += [name for name in node.database_packages if name not in names]

@@ -150,6 +150,7 @@ class Doctor(Client):
             certificates=[spec.CERTIFICATE_FILE, spec.CA_FILE],
             database=node.database,
             data_dir=node.data_dir,
+            config_dir=node.config_dir,
             packages=node.server_packages,
             patroni=patroni,
             nodes=self._list_nodes_to_check(node),

@@ -101,7 +101,7 @@ class Firewall(Model):
         # Checks the syntax of the new rules, and that they admit the connected clients.
         on_blocked_clients = read_settings(self.variables).on_blocked_clients
         check = Check(["python3", "{root}" + PROGRAM, "check", on_blocked_clients, "{root}" + RULES], [RULES, PROGRAM])
-        return UnitsSpec(files, units=[unit], checks=[check], packages=["nftables"], requires_packages=True)
+        return UnitsSpec(files, units=[unit], checks=[check], packages=["nftables", "iproute2"], requires_packages=True)
 
 
 def _build_host_inspection_options(variables: HostVariables) -> dict[str, object]:

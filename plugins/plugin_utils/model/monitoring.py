@@ -53,8 +53,12 @@ CITUS_HA_QUERIES = "/etc/cistern/postgres-exporter-citus-ha.yml"
 CITUS_CA = "/etc/prometheus/citus-ca.crt"
 PROMETHEUS_CONFIG = "/etc/prometheus/prometheus.yml"
 ALERTMANAGER_CONFIG = "/etc/prometheus/alertmanager.yml"
+JOBS = ("node", "redis", "sentinel", "postgresql", "patroni", "etcd", "proxy")
 # Files that match these patterns and are no longer declared are removed.
-SWEEP = [f"{RULES}/*.yml", f"{RULES}/own/*", f"{TARGETS}/*.json", f"{DASHBOARDS}/*.json"]
+SWEEP = [f"{RULES}/*.yml", f"{RULES}/own/*", *(f"{TARGETS}/{job}.json" for job in JOBS), f"{DASHBOARDS}/*.json"]
+# The operator may have written these.
+SHARED = [f"{RULES}/*.yml", PROMETHEUS_CONFIG, ALERTMANAGER_CONFIG]
+RULES_HEADER = "# Written by Cistern. To add rules, use monitoring_rules.\n"
 CHECKS = [
     Check(
         ["promtool", "check", "config", "{root}" + PROMETHEUS_CONFIG], [PROMETHEUS_CONFIG, f"{RULES}/", f"{TARGETS}/"]
@@ -135,7 +139,7 @@ def _build_unit_removal_options(units: Iterable[str], *paths: str) -> UnitsSpec:
     file.
     """
     absent = [Unit(name, absent=True) for name in units]
-    return UnitsSpec(files=[], units=absent, remove_unlisted=list(paths), only_if_exists=paths[-1])
+    return UnitsSpec(files=[], units=absent, remove_unlisted=list(paths), keep_foreign=SHARED, only_if_exists=paths[-1])
 
 
 REDIS_EXPORTER_REMOVAL = _build_unit_removal_options(
@@ -204,6 +208,7 @@ class Monitoring(Model):
             users=["cistern-exporter"] if has_server else [],
             units=[unit for _files, units in present for unit in units],
             remove_unlisted=SWEEP if machine.runs_prometheus else [],
+            keep_foreign=SHARED,
             checks=CHECKS,
             checks_exporters=not self.variables.get_optional_boolean("cistern_firewall"),
             ownership_marker=_format_drop_in_path(PROMETHEUS) if machine.runs_prometheus else None,
@@ -232,10 +237,11 @@ class Monitoring(Model):
         machine = self.machine
         packages = {
             "prometheus-node-exporter": read_settings(self.variables).manage_node_exporter,
-            "python3-prometheus-client": machine.redis or machine.postgresql,
+            **dict.fromkeys(("python3-prometheus-client", "openssl"), machine.redis or machine.postgresql),
             "prometheus-redis-exporter": machine.redis,
             "prometheus-postgres-exporter": machine.postgresql,
-            **dict.fromkeys(("prometheus", "prometheus-alertmanager"), machine.runs_prometheus),
+            # Their units reload with /bin/kill, which is in procps.
+            **dict.fromkeys(("prometheus", "prometheus-alertmanager", "procps"), machine.runs_prometheus),
         }
         return [name for name, wanted in packages.items() if wanted]
 
@@ -336,7 +342,8 @@ class Monitoring(Model):
             *(self._list_citus_ca_files() if "patroni" in check.targets else ()),
             *(
                 build_file_spec(
-                    f"{RULES}/{path.name}", content=link_runbooks(path.read_text("utf-8"), settings.runbook_url)
+                    f"{RULES}/{path.name}",
+                    content=RULES_HEADER + link_runbooks(path.read_text("utf-8"), settings.runbook_url),
                 )
                 for path in sorted(SHIPPED.glob("rules/*.yml"))
             ),

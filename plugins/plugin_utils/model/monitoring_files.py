@@ -17,9 +17,7 @@ from ..common.rendering import render_file_templates
 from ..monitoring import external, scope
 from ..monitoring.services import PrometheusCheck
 from ..monitoring.spec import read_settings
-from .monitoring import SHIPPED, describe_expected_values, link_runbooks, read_citus_cas
-
-JOBS = ("node", "redis", "sentinel", "postgresql", "patroni", "etcd", "proxy")
+from .monitoring import JOBS, SHIPPED, describe_expected_values, link_runbooks, read_citus_cas
 
 
 def find_changes(

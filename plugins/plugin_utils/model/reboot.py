@@ -15,7 +15,7 @@ from ...module_utils.host.errors import Refused
 from ...module_utils.host.findings import Finding
 from ...module_utils.reboot.observe import read_boot
 from ...module_utils.reboot.plan import plan_run
-from ...module_utils.reboot.spec import CitusNode, Machine, MachineState, Quorum, RebootSpec
+from ...module_utils.reboot.spec import CitusNode, Machine, MachineState, Quorum, RebootSpec, RedisService
 from ...module_utils.reboot.steps import RebootStep, SwitchOver
 from ...module_utils.redis.availability.observe import HealthSpec
 from ..citus.spec import Member, read_node
@@ -87,6 +87,7 @@ class RebootModel(Client):
         machine = self._outline_machine(self.host)
         probes = {host: Doctor(self.inventory[host]).describe_probe() for host in machine.hosts}
         instances = [each.redis for each in probes.values() if each.redis]
+        sentinels = [each.sentinel for each in probes.values() if each.sentinel]
         linked = [each for each in self._select_deployments(machine.hosts) if each.traits.linked]
         # The workers switch over before the coordinator.
         nodes = [node.host for node in reversed(self._nodes) if node.host in probes]
@@ -102,6 +103,10 @@ class RebootModel(Client):
             redis=[
                 *(_describe_standalone(each) for each in instances if not each.deployment),
                 *map(self._describe_deployment, linked),
+            ],
+            redis_services=[
+                *(RedisService(each.unit, each.conf, module_lines=each.module_lines) for each in instances),
+                *(RedisService(each.unit, each.conf, is_sentinel=True) for each in sentinels),
             ],
             citus=[self._describe_node(host, server) for host in nodes if (server := probes[host].citus)],
             etcd=member,
@@ -127,6 +132,9 @@ class RebootModel(Client):
             host=host,
             connection=Connection(database=node.database, port=node.port),
             data_dir=node.data_dir,
+            config_dir=node.config_dir,
+            unit=server.unit,
+            log=server.log,
             nodes=[each.location for each in self._nodes],
             members=[each.host for each in self._nodes if each.group == node.group] if node.has_ha else [host],
             group=node.group or 0,

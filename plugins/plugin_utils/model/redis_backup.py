@@ -186,7 +186,8 @@ class Backup(RedisInstance):
         ]
         if not backup:
             return UnitsSpec(files, units=services)
-        packages = ["restic", "python3-redis", *(["openssh-client"] if backup.repository.startswith("sftp:") else [])]
+        transport = "openssh-client" if backup.repository.startswith("sftp:") else "ca-certificates"
+        packages = ["restic", "python3-redis", transport]
         return UnitsSpec(
             files,
             users=[USER],

@@ -40,6 +40,7 @@ IMAGE_PRESET = "/etc/systemd/system-preset/00-cistern-redis-image.preset"
 # tasks/configure.yml must name the same template, or each inspection would report a difference.
 CONF_TEMPLATE = "etc/redis/redis.conf.j2"
 DROP_IN_TEMPLATES = "etc/systemd/system/redis-server.service.d"
+TLS_PACKAGES = ("python3-cryptography", "openssl")
 WILDCARD_ADDRESSES = ("*", "::*", "0.0.0.0", "::")
 
 
@@ -359,8 +360,9 @@ class RedisHost(Model):
 
     @property
     def common_package_names(self) -> list[str]:
-        # The servers' packages have logrotate rules, but do not depend on logrotate.
-        return [f"{self.flavor.name}-tools", "python3-redis", "logrotate"]
+        # The servers' packages have logrotate rules, but do not depend on logrotate. The doctor runs ss from iproute2.
+        names = [f"{self.flavor.name}-tools", "python3-redis", "logrotate", "iproute2"]
+        return [*names, "ca-certificates"] if self.repository else names
 
     def describe_required_packages(self, names: list[str]) -> packages.PackageRequirements:
         return packages.PackageRequirements(names, self.spec.version, self.spec.package_hold)
@@ -609,7 +611,7 @@ class RedisInstance(RedisHost):
             values = {"kernel": self.kernel_settings}
             absent = not self.spec.tune_kernel
             files += [
-                build_file_spec(path, template=template, vars=values, absent=absent)
+                build_file_spec(path, template=template, vars=values, absent=absent, only_if_own=True)
                 for path, template in (
                     ("/etc/sysctl.d/60-redis.conf", "etc/sysctl.d/60-redis.conf.j2"),
                     ("/etc/tmpfiles.d/redis-hugepages.conf", "etc/tmpfiles.d/redis.conf.j2"),
@@ -625,7 +627,7 @@ class RedisInstance(RedisHost):
         # redis-server requires redis-tools of the same version.
         optional = {
             self.flavor.sentinel: self.has_sentinel,
-            "python3-cryptography": self.has_tls or self.machine.has_tls,
+            **dict.fromkeys(TLS_PACKAGES, self.has_tls or self.machine.has_tls),
         }
         return [self.flavor.server, *self.common_package_names, *filter(optional.get, optional)]
 

@@ -19,7 +19,15 @@ from ..redis import certificates, packages, settings, spec
 from ..redis.conf_syntax import Directives
 from ..redis.deployments import Deployment
 from .base import build_file_spec
-from .redis_instance import DROP_IN_TEMPLATES, IMAGE_PRESET, CertificateTasks, PackageTasks, RedisHost, RedisInstance
+from .redis_instance import (
+    DROP_IN_TEMPLATES,
+    IMAGE_PRESET,
+    TLS_PACKAGES,
+    CertificateTasks,
+    PackageTasks,
+    RedisHost,
+    RedisInstance,
+)
 from .signing import NamedAuthority
 
 HOOK_DIRECTORY = "/usr/local/lib/cistern"
@@ -155,7 +163,7 @@ class Sentinel(RedisHost):
 
     @property
     def package_names(self) -> list[str]:
-        optional = ["python3-cryptography"] if self.tls_deployments else []
+        optional = [*TLS_PACKAGES] if self.tls_deployments else []
         # From 8.0, the Sentinel of packages.redis.io is a link to redis-server, but lacks the dependency
         # (https://github.com/redis/redis/issues/14023).
         optional += [self.flavor.server] if self.repository else []

@@ -19,9 +19,9 @@ from .redis_instance import RedisHost
 from .redis_sentinel import HOOKS
 
 # The files that the instances of a machine share.
+KERNEL_FILES = ("/etc/sysctl.d/60-redis.conf", "/etc/tmpfiles.d/redis-hugepages.conf")
 INSTANCE_FILES = (
-    "/etc/sysctl.d/60-redis.conf",
-    "/etc/tmpfiles.d/redis-hugepages.conf",
+    *KERNEL_FILES,
     *(settings.describe_service_user(f"cistern-{name}", "").path for name in ("backup", "report", "warm")),
 )
 
@@ -99,7 +99,8 @@ class Uninstall(RedisHost):
             # These files describe the data as the server left it.
             units = [spec.Instance(self.inventory[host]).unit for host in members if host in leaving.instances]
             patterns += [f"/var/lib/cistern-start-guard/{glob.escape(unit)}.*" for unit in units]
-        return UnitsSpec([build_file_spec(path, absent=True) for path in paths], remove_unlisted=patterns)
+        files = [build_file_spec(path, absent=True, only_if_own=path in KERNEL_FILES) for path in paths]
+        return UnitsSpec(files, remove_unlisted=patterns)
 
 
 SPECS = {"plan": lambda variables: Uninstall(variables).plan_uninstall()}

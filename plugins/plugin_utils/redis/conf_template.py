@@ -8,7 +8,7 @@ from pathlib import Path
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
-from ...module_utils.host import secrets
+from ...module_utils.host import files, secrets
 from ...module_utils.host.findings import Finding
 from ...module_utils.redis import configuration, data_files
 from ..ansible_compat import Variables, look_up_template
@@ -18,7 +18,7 @@ from .conf_syntax import Directives
 from .rules import Rows
 
 # Modules recognize a managed file by MARK.
-HEADER = f"# {configuration.HEADER_MARKER} from redis_conf_template. The next run reverts manual changes.\n"
+HEADER = f"# {files.HEADER_MARKER} from redis_conf_template. The next run reverts manual changes.\n"
 # Cistern sets these directives, or derives ports, paths and logins from their values in the inventory.
 RESERVED = {
     *schema.MANAGED_DIRECTIVES,
@@ -38,7 +38,7 @@ def build_validated_conf(
         text = render_template(action, name, template_vars)
     except AnsibleError as error:
         return "", [Finding("REDIS_TEMPLATE_FAILED", f"Cannot render {name}: {error}", subject="redis_conf_template")]
-    text = ("" if configuration.HEADER_MARKER in text else HEADER) + text.removesuffix("\n") + "\n"
+    text = ("" if files.HEADER_MARKER in text else HEADER) + text.removesuffix("\n") + "\n"
     return text, find_rendered_conf_errors(text, template_vars["settings"], baseline)
 
 

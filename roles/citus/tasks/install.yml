@@ -1,4 +1,12 @@
 ---
+- name: Install the CA certificates that HTTPS repositories need
+  ansible.builtin.apt:
+    name: ca-certificates
+    update_cache: true
+    lock_timeout: 600
+    install_recommends: false
+  when: "'ca-certificates' in __citus_packages.missing and not ansible_check_mode"
+
 - name: Check that the repositories provide the requested versions
   cistern.core.apt_candidates:
     sources: "{{ __citus_apt_query.sources }}"

@@ -1,7 +1,7 @@
 ---
 - name: Install nftables without starting its service
   ansible.builtin.apt:
-    name: nftables
+    name: "{{ __firewall_applied.missing }}"
     update_cache: true
     # Reuse recent package lists if they contain the package.
     cache_valid_time: "{{ 3600 if __firewall_applied.versions_unknown_reason == '' else 0 }}"

@@ -20,6 +20,14 @@
       Remove that entry and rerun. Cistern then adds its own.
   when: __redis_other_sources.files | default([]) != []
 
+- name: Install the CA certificates that HTTPS repositories need
+  ansible.builtin.apt:
+    name: ca-certificates
+    update_cache: true
+    lock_timeout: 600
+    install_recommends: false
+  when: "'ca-certificates' in __redis_apt.missing and not ansible_check_mode"
+
 - name: Verify the repository's signature
   cistern.core.apt_candidates:
     sources:

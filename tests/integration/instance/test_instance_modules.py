@@ -124,7 +124,7 @@ def test_unloading_from_an_empty_server_needs_no_confirmation(packaged):
 def test_rollback_removes_a_new_module_with_its_directives(instance, packaged):
     [directive] = packaged.client().config_get("tally*limit")
     tally_module.install(instance.host)
-    instance.variables["redis_config"] = {directive: 5, "unixsocket": "/dev/null/socket"}
+    instance.variables["redis_config"] = {directive: 5, "unixsocket": "/var/lib/redis/."}
     with raises(ModuleFailed, "REDIS_CONFIG_ROLLED_BACK"):
         converge(instance)
     assert list_modules(instance) == []

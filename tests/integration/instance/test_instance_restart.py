@@ -9,8 +9,8 @@ from local_host import ModuleFailed
 from local_keys import KEYS, write_keys
 from messages import Message, raises
 
-# The temporary server that validates a configuration does not open this socket.
-UNSTARTABLE = {"unixsocket": "/nonexistent/redis.sock"}
+# This names a directory. Neither the temporary server nor the check before a restart opens the socket.
+UNSTARTABLE = {"unixsocket": "/var/lib/redis/."}
 
 
 def read_drop_ins(instance):

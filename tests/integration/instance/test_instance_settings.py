@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 import redis
-from ansible_collections.cistern.core.plugins.module_utils.redis.configuration import HEADER_MARKER
+from ansible_collections.cistern.core.plugins.module_utils.host.files import HEADER_MARKER
 from local_host import ModuleFailed
 from local_keys import KEYS, write_keys
 from local_redis import PASSWORD, PORT

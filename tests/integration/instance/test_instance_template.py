@@ -1,7 +1,7 @@
 """The default and custom templates of redis.conf on a real server."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.redis import configuration
+from ansible_collections.cistern.core.plugins.module_utils.host import files
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import conf_template, directives, schema
 from local_deployment import Deployment
 from local_host import ModuleFailed
@@ -57,7 +57,7 @@ def test_custom_redis_conf_template_is_applied_idempotently(instance, use_templa
     use_template(instance, "maxmemory 64mb\nhz 20")
     assert instance.observe().baseline_overrides == {"maxmemory": "64mb"}
     assert reconfigure({}) == [Message("REDIS_SET_CONFIG", "hz", "maxmemory"), Message("FILE_WRITE")]
-    assert configuration.HEADER_MARKER in instance.config_file.read_text()
+    assert files.HEADER_MARKER in instance.config_file.read_text()
     instance.call("CONFIG REWRITE")
     assert reconfigure({}) == []
 

@@ -27,6 +27,17 @@ def run_phase(server, phase, **options):
     return host.run("reboot_machine", {**spec, "phase": phase, "timeout": 60, **options})
 
 
+@pytest.mark.parametrize(
+    ("line", "code"), [("aclfile /nonexistent", "FILE_NEEDED_AT_START"), ("maxmemory many", "REDIS_CONFIG_REJECTED")]
+)
+def test_refuses_to_reboot_if_a_server_would_not_start(network, line, code):
+    [server] = Deployment(network).converge().instances
+    server.config_file.write_text(f"{server.config_file.read_text()}{line}\n")
+    assert code in [each["code"] for each in run_phase(server, "inspect")["state"]["problems"]]
+    with raises(ModuleFailed, code):
+        run_phase(server, "vacate", confirm=[server.name])
+
+
 def test_reboot_is_needed_after_an_update_or_once_per_forced_run(network):
     [server] = Deployment(network).converge().instances
 

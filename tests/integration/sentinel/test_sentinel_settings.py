@@ -201,7 +201,10 @@ def test_existing_handwritten_sentinel_conf_is_backed_up_and_taken_over(cache):
     sentinel.service.start()
 
     assert sentinel.configure()["steps"] == []
-    assert sentinel.configure("restart")["steps"] == [Message("UNIT_RESTART", UNIT, sentinel.config_file)]
+    assert sentinel.configure("restart")["steps"] == [
+        Message("FILE_COPY", sentinel.config_file),
+        Message("UNIT_RESTART", UNIT, sentinel.config_file),
+    ]
     assert "mine" in read_monitors(sentinel.client())
     assert "sentinel monitor cache" in sentinel.config_file.with_suffix(".conf.before-cistern").read_text()
     assert read_ids(cache) == ids

@@ -155,13 +155,13 @@ def test_failed_sentinel_restart_prevents_restarts_of_the_other_sentinels(playbo
 def test_every_instance_can_still_start_after_a_failed_rolling_restart(playbook, cache):
     pids = read_pids(cache)
     try:
-        unstartable = {"unixsocket": "/var/lib/redis/nonexistent/redis.sock"}
+        unstartable = {"unixsocket": "/var/lib/redis/."}  # This names a directory.
         run = playbook.run(override_cache_config(unstartable), fails=True, name="redis")
         assert "REDIS_CONFIG_ROLLED_BACK" in extract_codes(run.output) and "Unix socket" in run.output, run.output
         waiting = [instance for name, instance in cache.items() if instance.pid() == pids[name]]
         assert len(waiting) == 2
         for instance in cache.values():
-            assert "/nonexistent" not in instance.run(f"cat {instance.conf}")
+            assert unstartable["unixsocket"] not in instance.run(f"cat {instance.conf}")
         [replica] = [instance for instance in waiting if instance.role() == "slave"]
         replica.run(f"systemctl restart {replica.unit}")
         wait_for(lambda: replica.role() == "slave", 60)

@@ -63,7 +63,7 @@ def test_configuration_is_rolled_back_when_the_restart_fails(instance, playbook,
     selected = {instance.name: instance}
     write_test_keys(selected)
     unit = instance.run(f"systemctl cat {instance.unit}")
-    change = {"unixsocket": "/var/lib/redis/missing/redis.sock", "maxclients": 70000}
+    change = {"unixsocket": "/var/lib/redis/.", "maxclients": 70000}  # The socket names a directory.
     overrides = tmp_path / "overrides.json"  # This path is outside the sandbox of the named instances.
     overrides.write_text(json.dumps({"all": {"hosts": {instance.name: {"redis_host_config": change}}}}))
     run = playbook.run({}, ["--inventory", str(overrides), "--limit", instance.name], fails=True)

@@ -43,6 +43,18 @@ def assert_log_rotates(instance, log):
     assert instance.host.file(f"{log}.1").size > 0
 
 
+def test_run_installs_logrotate_and_repairs_the_log_of_an_existing_server(playbook, all_instances):
+    instance = all_instances["debian13"]
+    log, limit = instance.vars["redis_log_file"], ["--limit", "debian13"]
+    instance.run(f"apt-get purge -qy logrotate && chown root:root {log} && chmod 0644 {log}")
+    predicted = playbook.run(options=[*limit, "--check"], name="redis").steps("debian13")
+    assert Message("FILE_REPAIR_ACCESS", log) in predicted
+    playbook.run(options=limit, name="redis")
+    instance.run("systemctl is-active logrotate.timer && systemctl is-enabled logrotate.timer")
+    assert "error" not in instance.run("logrotate --debug /etc/logrotate.conf 2>&1")
+    instance.run(f"systemctl restart {instance.unit}")
+
+
 def test_logging_continues_after_log_rotation(standalone):
     for instance in standalone.values():
         assert_log_rotates(instance, instance.vars["redis_log_file"])

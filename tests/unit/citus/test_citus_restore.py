@@ -7,6 +7,7 @@ import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.points import StanzaRequest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
 from fake_citus_node import PLAN, Node
 from messages import Message, raises
 
@@ -37,6 +38,13 @@ def test_downloading_a_backup_for_a_restore_does_not_interrupt_clients(node):
     [(operation, request)] = node.requests
     assert operation == "fetch" and request.source == {}
     assert all(getattr(request, name) == value for name, value in PLAN.items() if name != "bytes")
+
+
+def test_restore_is_refused_before_the_download_if_the_server_could_not_start(node):
+    node.start_check.obstacles.append(Finding("UNIT_MASKED", "the unit is masked"))
+    with raises(Refused, "UNIT_MASKED"):
+        node.go("fetch")
+    assert node.serves() and node.requests == []
 
 
 def test_restore_swaps_the_data_directory_and_then_allows_clients_to_connect_again(node):

@@ -50,6 +50,7 @@ def test_citus_paths_follow_the_version_and_cluster_name():
         port=5433,
         database="chat",
         data_dir="/var/lib/postgresql/17/main",
+        config_dir="/etc/postgresql/17/main",
         certificates=["/etc/ssl/cistern-citus/node.crt", "/etc/ssl/cistern-citus/ca.crt"],
         packages=["postgresql-17", "postgresql-17-citus-13.4"],
         nodes=[Node("a", "192.0.2.1", 5433)],

@@ -142,8 +142,41 @@ def test_missing_package_or_version_error_lists_the_available_ones(archive, list
     with pytest.raises(repositories.Missing) as raised:
         repositories.choose_version(options, package("cistern-test-15-citus-14.0"), sources)
     names = "cistern-test-15-citus, cistern-test-15-citus-12.1, cistern-test-15-citus-13.2"
-    assert raised.value == Message("APT_PACKAGE_UNAVAILABLE", where, "cistern-test-15-citus-14.0", names)
+    assert raised.value == Message("APT_PACKAGE_UNAVAILABLE", "cistern-test-15-citus-14.0", where, names)
     assert str(raised.value).count("cistern-test") == 4
+
+
+@pytest.fixture
+def host_without_lists(archive, monkeypatch):
+    """Return the source list of a host that has `archive` as its own source, and has never run apt-get update."""
+    root = Path(tempfile.mkdtemp(dir=archive.directory))
+    root.chmod(0o755)
+    (root / "key.asc").write_text(archive.key)
+    (root / "sources.list").write_text(f"deb [signed-by={root}/key.asc] file:{archive.directory} noble main\n")
+    (root / "lists").mkdir()
+    paths = {"Etc::sourcelist": "sources.list", "Etc::sourceparts": "lists", "State::lists": "lists", "Cache": ""}
+    (root / "apt.conf").write_text("".join(f'Dir::{name} "{root}/{path}";\n' for name, path in paths.items()))
+    monkeypatch.setenv("APT_CONFIG", str(root / "apt.conf"))
+    yield root / "sources.list"
+    assert not any((root / "lists").iterdir())
+
+
+@with_apt
+def test_finds_a_package_of_the_distribution_on_a_host_without_package_lists(host_without_lists):
+    found = repositories.find_candidates(repositories.Query([], [package()]))
+    assert found.install == ["cistern-test-15-citus-13.2=13.2.10.citus-1"]
+    with raises(repositories.Missing, "APT_PACKAGE_UNAVAILABLE", "cistern-test-15-citus-12.1"):
+        repositories.find_candidates(repositories.Query([], [package("cistern-test-15-citus-14.0")]))
+
+
+@with_apt
+def test_unreadable_source_of_the_host_matters_only_if_the_package_is_missing(host_without_lists):
+    broken = host_without_lists.read_text().replace("noble", "jammy")
+    host_without_lists.write_text(host_without_lists.read_text() + broken)
+    assert repositories.find_candidates(repositories.Query([], [package()])).install
+    host_without_lists.write_text(broken)
+    with raises(repositories.Missing, "APT_UPDATE_FAILED", "jammy"):
+        repositories.find_candidates(repositories.Query([], [package()]))
 
 
 @with_apt

@@ -1,6 +1,7 @@
 """The default template of redis.conf, and the validation of a custom one."""
 
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host import files
 from ansible_collections.cistern.core.plugins.module_utils.redis import configuration, modes
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import conf
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import conf_template, directives, schema
@@ -48,7 +49,7 @@ def test_default_template_writes_each_line_once_in_a_valid_order(settings):
     text = render_default(settings)
     lines = [line for _name, _arguments, line in configuration.parse_directives(text)]
     assert sorted(lines) == sorted(directives.format_config_lines(settings, schema.load_directives()))
-    assert configuration.HEADER_MARKER in text and conf_template.find_rendered_conf_errors(text, settings, {}) == []
+    assert files.HEADER_MARKER in text and conf_template.find_rendered_conf_errors(text, settings, {}) == []
 
 
 @pytest.mark.parametrize("name", [*MANAGED, "save", "include", "replica-priority"])

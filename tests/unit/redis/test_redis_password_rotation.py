@@ -5,8 +5,8 @@ import types
 from unittest import mock
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host import wait
-from ansible_collections.cistern.core.plugins.module_utils.redis import configuration, connection
+from ansible_collections.cistern.core.plugins.module_utils.host import files, wait
+from ansible_collections.cistern.core.plugins.module_utils.redis import connection
 from ansible_collections.cistern.core.plugins.module_utils.redis.acl import User, hash_password
 from ansible_collections.cistern.core.plugins.module_utils.redis.rotation import apply
 from ansible_collections.cistern.core.plugins.module_utils.redis.rotation.spec import RotationSpec
@@ -46,7 +46,7 @@ class Server:
 def rotate(tmp_path, monkeypatch):
     """Return a function that runs one phase against a fake server. `rotate.connect` has the attempts to connect."""
     conf = tmp_path / "redis.conf"
-    conf.write_text(f"# {configuration.HEADER_MARKER}\nport 0\ntls-port 7379\nrequirepass former\nmasterauth links\n")
+    conf.write_text(f"# {files.HEADER_MARKER}\nport 0\ntls-port 7379\nrequirepass former\nmasterauth links\n")
     spec = RotationSpec(
         str(conf), ["10.0.0.1", "10.0.0.2"], 6379, "the new one", True, users=[CHAT, EXPORTER], grace_seconds=60
     )

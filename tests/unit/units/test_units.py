@@ -88,6 +88,21 @@ def test_backing_up_an_unmanaged_file_does_not_overwrite_earlier_backups(tmp_pat
     assert plan_unit_changes(want, observe_units(want)) == []
 
 
+def test_keeps_only_the_foreign_files_after_the_first_run(tmp_path):
+    own = "# Written by Cistern\n"
+    texts = {"replaced.yml": "theirs", "edited.yml": f"{own}edit", "unlisted.yml": "theirs", "obsolete.yml": own}
+    for name, text in texts.items():
+        (tmp_path / name).write_text(text)
+    wanted = [File(**{**file(str(tmp_path / name)), "content": own}) for name in ("replaced.yml", "edited.yml")]
+    want = UnitsSpec(wanted, remove_unlisted=[f"{tmp_path}/*"], keep_foreign=[f"{tmp_path}/*.yml"])
+    apply_steps(plan_unit_changes(want, observe_units(want)), want)
+    assert {each.name: each.read_text() for each in tmp_path.iterdir()} == {
+        **dict.fromkeys(("replaced.yml", "edited.yml"), own),
+        **dict.fromkeys(("replaced.yml.before-cistern", "unlisted.yml.before-cistern"), "theirs"),
+    }
+    assert plan_unit_changes(want, observe_units(want)) == []
+
+
 def test_unmodified_package_config_file_is_overwritten_without_a_backup_copy():
     """Every Debian machine has /etc/debconf.conf, unmodified."""
     path = "/etc/debconf.conf"

@@ -21,7 +21,7 @@ from ..nodes.spec import NodesSpec
 from ..server.apply import FAILURES, describe_failure
 from ..server.observe import Server, find_host_problems, inspect_server, is_on_network_file_system, read_superuser_uid
 from ..server.patroni import Patroni
-from ..server.plan import find_overridden_settings, plan_server_changes
+from ..server.plan import list_warnings, plan_server_changes
 from ..server.spec import ServerSpec
 from ..server.state import ServerState
 from ..tables.observe import observe_tables
@@ -84,7 +84,7 @@ def describe_node(server: Server) -> NodeDrift:
     except Refused as refusal:
         return replace(report, refused=list(refusal.args))
     awaits_patroni = member is not None and not member.is_managed
-    notes = format_all(find_overridden_settings(spec, state))
+    notes = format_all(list_warnings(spec, state))
     return replace(report, differs=bool(steps) or awaits_patroni, notes=notes, differences=describe_steps(steps))
 
 

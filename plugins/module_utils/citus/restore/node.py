@@ -13,7 +13,8 @@ from ...host.programs import BackupJobRunner, JobResult
 from .. import client, cluster, membership
 from ..data_directory import format_timestamp_suffix
 from ..password.apply import set_password
-from ..server.spec import format_log_path, format_unit_name
+from ..server import startup
+from ..server.spec import format_config_dir, format_log_path, format_unit_name
 from ..spec import SUPERUSER, Connection
 from . import journal
 from .journal import Journal
@@ -57,6 +58,7 @@ class Restore:
         A new restore starts a new journal, because the old one names a data directory that it must not use.
         """
         plan = self.plan
+        self._prepare_start()
         if self._is_in_progress() and self.journal.state != "fetching":
             return
         if plan.point == FORMER:
@@ -89,6 +91,19 @@ class Restore:
             fs.rmdir(request.tablespaces)
         self._save(replace(self.journal, state="fetched", tables=tables))
         self.notes.append(f"restored {len(tables)} tables with {sum(tables.values())} rows")
+
+    def _prepare_start(self) -> None:
+        """Repair the log file, and raise Refused if the server could not start with the restored data."""
+        names = self.spec.node.version, self.spec.node.cluster
+        # Patroni's nodes keep this unit masked until the restore needs it.
+        units = {} if self.plan.has_ha else systemd.read_unit_states([self._unit])
+        log, hba = format_log_path(*names), self.spec.hba.open.path
+        check = startup.check_start(units, format_config_dir(*names), "", log, startup.describe_log(log), [hba])
+        if check.obstacles:
+            raise Refused(*check.obstacles)
+        for step in check.repairs:
+            step.apply(self)
+            self.notes.append(step.describe())
 
     def _find_previous_data_directory(self) -> str:
         """Return the path of the data directory that the last restore replaced. Raises Refused if it is gone."""

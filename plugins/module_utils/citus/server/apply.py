@@ -10,7 +10,7 @@ from ...host import files
 from ...host.errors import ConfigRejected, Refused
 from ...host.findings import Finding, Severity, format_all
 from ...host.safety import refuse_unconfirmed_risks
-from ...host.steps import apply_steps, require_convergence
+from ...host.steps import KeepCopy, apply_steps, plan_copies, require_convergence
 from .. import client
 from . import control, plan, rollback
 from .observe import Server, inspect_server
@@ -49,6 +49,7 @@ def _list_trust_files(server: Server) -> list[files.File]:
 def _update_trust_files(server: Server, check_mode: bool, begin_changes: Callable[[], None]) -> ServerResult:
     spec = replace(server.spec, files=_list_trust_files(server))
     steps = plan.plan_file_changes(spec.files, server.state)
+    steps[:0] = _plan_copies(steps, server)
     if steps and server.state.running:
         steps.append(Reload(spec.name))
     for step in [] if check_mode else steps:
@@ -78,8 +79,12 @@ def _configure(
         steps = plan.select_restart_steps(steps, check_mode, bool(spec.patroni))
     risks = refuse_unconfirmed_risks(steps, spec, state, spec.confirm)
     confirmed = [Finding(risk.code, risk.loss, severity=Severity.WARNING) for risk in risks]
-    notes = format_all([*confirmed, *_describe_kept_data(server), *plan.find_overridden_settings(spec, state)])
+    notes = format_all([*confirmed, *_describe_kept_data(server), *plan.list_warnings(spec, state)])
     actions = _omit_pending_restart(steps)
+    copies = _plan_copies(actions, server)
+    actions[:0] = copies
+    # The operator's own files may contain secrets.
+    before = {**state.files, **{step.path: None for step in copies}}
     written = [step.file for step in actions if isinstance(step, WriteFile) and step.file.secret_content is None]
     if actions and not check_mode:
         begin_changes()
@@ -98,8 +103,12 @@ def _configure(
         pending=[str(step) for step in steps if isinstance(step, PendingRestart)],
         lowers_limits=would_restart_lower_limits(server.spec, server.state),
         notes=notes,
-        diff=[files.build_file_diff(file, state.files.get(file.path)) for file in written],
+        diff=[files.build_file_diff(file, before.get(file.path)) for file in written],
     )
+
+
+def _plan_copies(steps: list[ServerStep], server: Server) -> list[KeepCopy]:
+    return plan_copies([step.file for step in steps if isinstance(step, WriteFile)], server.state.files)
 
 
 def _omit_pending_restart(steps: list[ServerStep]) -> list[ServerStep]:

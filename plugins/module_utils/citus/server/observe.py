@@ -9,18 +9,19 @@ import re
 import subprocess
 from dataclasses import dataclass, replace
 
-from ...host import certificate, files, fs, packages, records, systemd, versions
+from ...host import certificate, files, fs, logrotate, packages, records, systemd, versions
 from ...host.claims.observe import list_postgres_clusters
 from ...host.facts import read_memory_mb
 from ...host.findings import Finding
 from ...host.sandbox import Process, copy_input, create_scratch_directory
+from ...host.startup import StartCheck, describe_key_pair, list_pending
 from .. import client, cluster, sandbox
 from ..data_directory import inspect_data_directory, read_postmaster_status
 from ..password.observe import read_roles
 from ..password.plan import determine_rotation
 from ..patroni.spec import format_unit_name
 from ..spec import SUPERUSER, Connection
-from . import settings, validate
+from . import settings, startup, validate
 from .spec import BASE_LOCALE, DesiredServer, ServerRequest, ServerSpec
 from .state import (
     STANDBY_LIMITS,
@@ -117,7 +118,8 @@ def _observe_server(spec: DesiredServer, version: tuple[int, int] | None) -> Ser
     data = inspect_data_directory(spec.data_dir)
     clusters = list_postgres_clusters(f"{spec.config_dir}/postgresql.conf")
     configured = inspect_data_directory(clusters[0].directory or spec.data_dir) if clusters else None
-    unit, patroni_unit = systemd.read_unit_states([spec.unit, format_unit_name(spec.version, spec.cluster)]).values()
+    names = [spec.unit, format_unit_name(spec.version, spec.cluster), logrotate.TIMER]
+    unit, patroni_unit, timer = systemd.read_unit_states(names).values()
     state = ServerState(
         data=data,
         configured_data=configured,
@@ -130,6 +132,7 @@ def _observe_server(spec: DesiredServer, version: tuple[int, int] | None) -> Ser
         free_bytes=fs.read_free_bytes(spec.data_dir),
         missing_packages=packages.find_missing_packages(spec.packages),
         has_locale=is_locale_installed(spec.database.locale),
+        logrotate_timer=timer,
     )
     if writable := spec.writable_paths:
         directories = [file.path for file in spec.files if file.text is None]
@@ -146,9 +149,22 @@ def _observe_server(spec: DesiredServer, version: tuple[int, int] | None) -> Ser
         # Leftover configuration files are moved away when the cluster is created.
         leftovers = [path for path in state.files if path.startswith(f"{spec.config_dir}/")]
         return replace(state, files={**state.files, **dict.fromkeys(leftovers)})
+    if data.is_initialized:
+        state = replace(state, start=_check_start(spec, state, patroni_unit))
     if _accepts_connections(spec, state):
         return _add_running_server(spec, state)
     return replace(state, metadata=None) if configured != data or data.has_databases else state
+
+
+def _check_start(spec: DesiredServer, state: ServerState, patroni_unit: systemd.UnitState) -> StartCheck:
+    repairable = [*startup.describe_log(spec.log_path), *describe_key_pair(SUPERUSER, spec.tls)]
+    repairable.append(files.File(spec.data_dir, SUPERUSER, SUPERUSER, "0700"))
+    pending = list_pending([spec.conf, *spec.files], state.files, spec.tls if state.tls.renewal else None)
+    units, log = {spec.unit: state.unit}, spec.log_path
+    if spec.patroni:
+        # The takeover masks the other unit. PostgreSQL then logs to Patroni's journal.
+        units, log = {spec.patroni.unit: patroni_unit}, "" if state.patroni.is_managed else log
+    return startup.check_start(units, spec.config_dir, spec.data_dir, log, repairable, pending)
 
 
 def _accepts_connections(spec: ServerSpec, state: ServerState) -> bool:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
-from ...host import files
+from ...host import files, logrotate
 from ...host.errors import Refused
 from ...host.findings import Finding, Severity
 from ..patroni.spec import PatroniSpec
@@ -47,7 +47,7 @@ def plan_server_changes(spec: DesiredServer, state: ServerState) -> list[ServerS
     if problem := next(_find_unsupported_changes(spec, state), None):
         raise Refused(problem)
     is_cloned = is_cloned_by_patroni(spec, state)
-    steps: list[ServerStep] = []
+    steps: list[ServerStep] = [*state.start.repairs, *logrotate.plan_timer(state.logrotate_timer)]
     if is_cloned:
         steps += [] if state.configured_data else [CreateStandby(spec.name)]
     elif not state.exists:
@@ -104,6 +104,9 @@ def _find_unsupported_changes(spec: ServerSpec, state: ServerState) -> Iterator[
             "from the inventory",
             "If citus_ha is true, stop the standby and rerun, so that Patroni can take it over",
         )
+    elif state.running and spec.patroni:
+        # Patroni restarts the server when it takes over.
+        yield from (risk.finding for risk in state.start.list_risks(spec.host))
     if state.data_outside:
         yield Finding(
             "CITUS_DATA_OUTSIDE_SANDBOX",
@@ -191,6 +194,10 @@ def find_restart_reasons(spec: DesiredServer, state: ServerState) -> list[str]:
         if active != installed
     ]
     return reasons
+
+
+def list_warnings(spec: DesiredServer, state: ServerState) -> list[Finding]:
+    return [*state.start.list_warnings(), *find_overridden_settings(spec, state)]
 
 
 def find_overridden_settings(spec: DesiredServer, state: ServerState) -> Iterator[Finding]:

@@ -65,7 +65,7 @@ class ServerSpec:
 
     @property
     def config_dir(self) -> str:
-        return f"{CONFIG_ROOT}/{self.version}/{self.cluster}"
+        return format_config_dir(self.version, self.cluster)
 
     @property
     def log_path(self) -> str:
@@ -111,6 +111,10 @@ class ServerResult:
 
 def format_unit_name(version: str, cluster: str) -> str:
     return f"postgresql@{version}-{cluster}.service"
+
+
+def format_config_dir(version: str, cluster: str) -> str:
+    return f"{CONFIG_ROOT}/{version}/{cluster}"
 
 
 def format_log_path(version: str, cluster: str) -> str:

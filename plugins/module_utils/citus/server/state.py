@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 
 from ...host.certificate import CertificateState
 from ...host.files import FileState
+from ...host.startup import StartCheck
 from ...host.systemd import UnitState
 from ..data_directory import DataDirectory
 from ..password.spec import Rotation
@@ -135,6 +136,8 @@ class ServerState:
     missing_packages: list[str] = field(default_factory=list)
     # Whether the C library has the Spec's locale.
     has_locale: bool = True
+    start: StartCheck = field(default_factory=StartCheck)
+    logrotate_timer: UnitState = field(default_factory=UnitState)
 
 
 def is_cloned_by_patroni(spec: ServerSpec, state: ServerState) -> bool:

@@ -263,6 +263,7 @@ class Restart(_ClusterStep):
         return f"restart {self.cluster}: {', '.join(self.reasons)}"
 
     def find_risks(self, spec: ServerSpec, state: ServerState) -> Iterator[Risk]:
+        yield from state.start.list_risks(spec.host)
         if spec.patroni and spec.patroni.is_moving_shards and state.running and not state.running.is_standby:
             yield Risk(
                 "CITUS_SHARD_MOVE_RUNNING",

@@ -12,7 +12,7 @@ from ...host.errors import Failed, FailedWithResult, Refused
 from ...host.files import Diff
 from ...host.findings import Finding
 from ...host.interruption import require_active_run
-from ...host.steps import apply_steps, require_convergence
+from ...host.steps import apply_steps, plan_copies, require_convergence
 from .. import configuration, connection, connection_checks, topology
 from ..connection import Link
 from ..restarts import REQUESTED
@@ -74,6 +74,11 @@ def _select_actions(planned: list[InstanceStep]) -> list[InstanceStep]:
     return [step for step in planned if not isinstance(step, steps.PendingRestart)]
 
 
+def _list_written_files(planned: list[InstanceStep], spec: InstanceSpec) -> list[files.File]:
+    conf = [spec.conf] if any(isinstance(step, steps.WriteConfig) for step in planned) else []
+    return conf + [step.file for step in planned if isinstance(step, steps.WriteFile)]
+
+
 def _converge(
     spec: InstanceSpec, check_mode: bool, begin_changes: Callable[[], None], warn: Callable[[str], None]
 ) -> ConfigResult:
@@ -93,6 +98,7 @@ def _converge(
     if _is_restart_done(planned, spec, state):
         return _resume_restart(Instance(spec, state, link), check_mode)
     actions, copies = _select_actions(planned), []
+    actions[:0] = plan_copies(_list_written_files(actions, spec), state.files)
     for warning in warn_of_evictions(spec, state) if spec.phase == "change" else ():
         warn(str(warning))
     diffs, notes = build_diffs(actions, spec, state), list_operator_warnings(spec, state)
@@ -264,7 +270,7 @@ def build_diffs(planned: list[InstanceStep], spec: InstanceSpec, state: Instance
 def _has_packaged_config(spec: InstanceSpec, state: InstanceState) -> bool:
     """Whether redis.conf is missing, or is the package's unmodified file."""
     text = state.get_text(spec.conf.path)
-    if not text or configuration.HEADER_MARKER in text:
+    if not text or files.HEADER_MARKER in text:
         return not text
     return files.is_unmodified_package_conffile(spec.conf.path, text)
 

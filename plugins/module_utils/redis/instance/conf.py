@@ -10,18 +10,22 @@ import dataclasses
 import itertools
 from collections.abc import Container, Iterable, Mapping
 
-from ...host import certificate, kernel, versions
-from .. import acl, configuration, flavors, modules
+from ...host import certificate, kernel, logrotate, versions
+from ...host.errors import ConfigRejected
+from .. import acl, configuration, flavors, modules, temporary_server
 from .spec import InstanceSpec
 
 # The arguments of each line of one directive.
 Rows = list[list[str]]
+BUS_PROTECTION = "cluster-bus-port-protected-mode"
 
 
 def adapt_to_host(spec: InstanceSpec) -> InstanceSpec:
     """Return the module's options without the directives, ACL rules and files that this host does not support."""
     text = _remove_unsupported_directives(spec.conf_text, spec.since)
     text = _add_packaged_modules(text) if spec.packaged_modules else text
+    text = _allow_plaintext_cluster_bus(text)
+    log = configuration.get_directive_value(text, "logfile", "")
     return dataclasses.replace(
         spec,
         users=acl.remove_unsupported_acl_rules(spec.users, flavors.read_installed_version()),
@@ -29,7 +33,7 @@ def adapt_to_host(spec: InstanceSpec) -> InstanceSpec:
         baseline=configuration.split_lines(_remove_unsupported_directives("\n".join(spec.baseline), spec.since)),
         files=[
             dataclasses.replace(file, absent=True) if file.unless_container and kernel.is_container() else file
-            for file in spec.files
+            for file in logrotate.omit_duplicate_rules(spec.files, log)
         ],
         certificate=certificate.disable_rotation_unless_allowed(spec.certificate, spec.phase == "change"),
     )
@@ -42,6 +46,29 @@ def _add_packaged_modules(text: str) -> str:
         return text
     header = "".join(itertools.takewhile(lambda line: line.startswith("#"), text.splitlines(keepends=True)))
     return f"{header}\n# --- Modules in the server's package (redis_packaged_modules)\n{lines}{text[len(header) :]}"
+
+
+def _allow_plaintext_cluster_bus(text: str) -> str:
+    """Return redis.conf with BUS_PROTECTION off, if this is a cluster node whose server has that directive.
+
+    Where it defaults to yes, a node does not start without tls-cluster (https://github.com/redis/redis/pull/15722).
+    With tls-cluster, the value has no effect. Patch releases from 8.2.10 on have it too, so the server is asked.
+    """
+    if configuration.get_directive_value(text, "cluster-enabled") != "yes":
+        return text
+    if versions.parse_series(flavors.read_installed_version()) < (8, 0):
+        return text
+    lines = "\n".join(line for _path, _number, line in configuration.iter_lines_with_location("", text))
+    if configuration.get_directive_value(lines, BUS_PROTECTION) or BUS_PROTECTION not in _query_defaults():
+        return text
+    return f"{text}# redis_tls authenticates the cluster bus, and cistern_firewall restricts it.\n{BUS_PROTECTION} no\n"
+
+
+def _query_defaults() -> dict[str, str]:
+    try:
+        return temporary_server.parse_settings("")
+    except (ConfigRejected, OSError, RuntimeError):  # The inspection reports why no temporary server starts.
+        return {}
 
 
 def _remove_unsupported_directives(text: str, since: Mapping[str, str]) -> str:

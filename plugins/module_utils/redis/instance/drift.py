@@ -115,8 +115,9 @@ def _complete_report(
 
 
 def list_operator_warnings(spec: InstanceSpec, state: InstanceState) -> list[str]:
-    """Return notices about ACL users and files, data recovery, and kernel settings that a container cannot change."""
-    found = state.acl_warnings + replication_risks.describe_recovery_from_replica(spec, state)
+    """Return notices about ACL users, files, data recovery, and kernel settings that a container cannot change."""
+    found = state.acl_warnings + state.start.list_warnings()
+    found += replication_risks.describe_recovery_from_replica(spec, state)
     if state.undeclared_users:
         found.append(
             Finding(
@@ -139,7 +140,7 @@ def list_operator_warnings(spec: InstanceSpec, state: InstanceState) -> list[str
 
 def _get_settings_if_written_by_cistern(spec: InstanceSpec, state: InstanceState) -> Settings | None:
     """Return the settings in redis.conf if Cistern wrote it, otherwise None. The package's defaults are irrelevant."""
-    return state.on_disk if configuration.HEADER_MARKER in state.get_text(spec.conf.path) else None
+    return state.on_disk if files.HEADER_MARKER in state.get_text(spec.conf.path) else None
 
 
 def _summarize_stopped(spec: InstanceSpec, state: InstanceState) -> StoppedInstance | None:

@@ -7,9 +7,10 @@ import re
 from collections.abc import Iterator
 from dataclasses import replace
 
-from ...host import certificate, files, kernel, systemd, versions, wait
+from ...host import certificate, files, kernel, logrotate, systemd, versions, wait
 from ...host.errors import ConfigRejected, LosesData, Refused
 from ...host.findings import Finding
+from ...host.startup import StartCheck
 from .. import (
     acl,
     configuration,
@@ -19,6 +20,7 @@ from .. import (
     flavors,
     modes,
     runtime,
+    startup,
     temporary_server,
     tls,
     topology,
@@ -48,6 +50,7 @@ def read_instance_state(spec: InstanceSpec, link: Link, seconds: float = FAILOVE
         unit=_read_unit_state_after_shutdown(spec.unit, spec.conf_text),
         kernel=kernel.read_kernel_settings(spec.kernel),
         is_container=kernel.is_container(),
+        logrotate_timer=systemd.read_unit_state(logrotate.TIMER),
         users_without_password=acl.list_users_needing_password_file(spec.users),
         is_default_user_enabled=spec.default_user,
         certificate_renewal=certificate.find_renewal_reason(spec.certificate) if spec.certificate else None,
@@ -56,6 +59,7 @@ def read_instance_state(spec: InstanceSpec, link: Link, seconds: float = FAILOVE
     if not flavors.is_redis_installed():
         _validate_include_and_acl_files(spec)
         return _add_source(spec, state, None)
+    state = replace(state, start=_check_start(spec, state))
     renamed = find_renamed_commands(spec.conf.path, state.get_text(spec.conf.path))
     state = _add_acl_file(spec, _add_config_files(spec, state, has_renamed_commands=bool(renamed)))
     if state.unit.active in ("active", "reloading"):
@@ -106,6 +110,17 @@ def describe_stuck_shutdown(unit: str, pid: int) -> Finding:
 # -- Files
 
 
+def _check_start(spec: InstanceSpec, state: InstanceState) -> StartCheck:
+    """A requested restart writes no files, so it is checked against the redis.conf on disk."""
+    text, pending = state.get_text(spec.conf.path), []
+    if not spec.force_restart:
+        text = spec.conf_text
+        renewed = spec.certificate if state.certificate_renewal else None
+        pending = startup.list_pending(spec.conf, spec.files, state.files, renewed)
+    repairable = startup.list_repairable(spec.conf_text, spec.certificate)
+    return startup.check_start({spec.unit: state.unit}, spec.conf.path, text, False, repairable, pending)
+
+
 def _get_mode(spec: InstanceSpec) -> str:
     return spec.deployment.mode if spec.deployment else ""
 
@@ -132,7 +147,7 @@ def _add_config_files(spec: InstanceSpec, state: InstanceState, has_renamed_comm
         version=version,
         wanted=wanted,
         on_disk=_parse_existing_config(text, spec.conf_text, wanted) if is_parsable else None,
-        replicaof=configuration.get_replicaof(text) if configuration.HEADER_MARKER in text else None,
+        replicaof=configuration.get_replicaof(text) if files.HEADER_MARKER in text else None,
         passwords=[spec.password, configuration.get_directive_value(text, "requirepass", "")],
     )
 

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import dataclasses
 
-from ...host import files, kernel
+from ...host import files, kernel, logrotate
+from ...host.startup import RepairAccess
 from ...host.steps import EnableUnit, ReloadSystemd
 from .. import acl, certificates, configuration, data_files, restarts, topology
 from ..restarts import RestartReason
@@ -25,6 +26,7 @@ def plan_instance_changes(spec: InstanceSpec, state: InstanceState) -> list[Inst
     planned = _plan_kernel_settings(spec, state)
     planned += map(acl.GeneratePassword, state.users_without_password)
     planned += _plan_other_files(spec, state)
+    planned += [*state.start.repairs, *logrotate.plan_timer(state.logrotate_timer)]
     planned += certificates.plan_renewals(spec.certificate, state.certificate_renewal, state.client_certificate_renewal)
     write = _plan_config_file(spec, state)
     if state.running is None:
@@ -214,10 +216,13 @@ def select_restart_steps(planned: list[InstanceStep], spec: InstanceSpec, with_f
     """Return the planned steps that belong to the restart of Redis, or [] if no restart is planned.
 
     A switchover runs CONFIG REWRITE, so redis.conf must be written between the switchover and the restart. The result
-    therefore includes that write, unless `with_file` is false or the operator requested the restart.
+    therefore includes that write, unless `with_file` is false or the operator requested the restart. Repairs
+    that the start needs are included too.
     """
     interruptions = (steps.SwitchOver, steps.Restart)
     if not any(isinstance(step, interruptions) for step in planned):
         return []
-    selected = (*interruptions, steps.WriteConfig) if with_file and not spec.force_restart else interruptions
+    if not with_file and not spec.force_restart:
+        return [step for step in planned if isinstance(step, interruptions)]
+    selected = (*interruptions, RepairAccess, *([] if spec.force_restart else [steps.WriteConfig]))
     return [step for step in planned if isinstance(step, selected)]

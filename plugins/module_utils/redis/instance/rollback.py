@@ -126,7 +126,7 @@ def build_rollback_files_for_start(spec: InstanceSpec, state: InstanceState) -> 
     identity = (*data_files.DEFAULTS, "cluster-enabled")
     if not previous or any(previous.get(name) != state.wanted.get(name) for name in identity):
         return {}
-    if configuration.HEADER_MARKER not in text and files.is_unmodified_package_conffile(path, text):
+    if files.HEADER_MARKER not in text and files.is_unmodified_package_conffile(path, text):
         return {}
     conf = require_file(path)
     if conf.text != text:

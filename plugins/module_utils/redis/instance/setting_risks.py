@@ -360,7 +360,8 @@ def find_disk_space_risks(spec: InstanceSpec, state: InstanceState) -> Iterator[
 
 
 def find_risks_of_restart(spec: InstanceSpec, state: InstanceState) -> Iterator[Risk]:
-    """Yield the risks of a restart: too little disk space, or a version or redis.conf that cannot load the data."""
+    """Yield the risks of a restart: too little disk space, a failing start, or data that cannot be loaded."""
+    yield from state.start.list_risks(spec.host)
     running, installed = state.running_version, state.version
     if running and installed and versions.parse_series(installed) < versions.parse_series(running):
         yield Risk(

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 
 from ...host.files import FileState
 from ...host.findings import Finding
+from ...host.startup import StartCheck
 from ...host.systemd import UnitState
 from ..acl import Permissions
 from ..cluster.state import NodeView
@@ -29,6 +30,8 @@ class InstanceState:
     unit: UnitState
     kernel: dict[str, str] = field(default_factory=dict)
     is_container: bool = False
+    start: StartCheck = field(default_factory=StartCheck)
+    logrotate_timer: UnitState = field(default_factory=UnitState)
     # The installed version and the running version.
     version: str = ""
     running_version: str | None = None

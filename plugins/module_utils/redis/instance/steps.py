@@ -14,7 +14,9 @@ from ...host.endpoint import convert_to_connect_address
 from ...host.files import File
 from ...host.findings import Finding
 from ...host.interruption import require_active_run
+from ...host.logrotate import StartTimer
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
+from ...host.startup import RepairAccess
 from .. import acl, configuration, connection, data_files, flavors, runtime, tls, topology
 from ..connection import Client, Link, RedisError
 from ..restarts import RestartReason, format_reasons
@@ -86,7 +88,9 @@ def could_fix_outage(step: InstanceStep) -> bool:
     """
     if isinstance(step, SetConfig):
         return any(map(AVAILABILITY_SETTINGS.match, step.after))
-    return not isinstance(step, WriteConfig) and not (isinstance(step, WriteFile) and step.file.path.endswith(".conf"))
+    if isinstance(step, WriteFile):
+        return not step.file.path.endswith(".conf")
+    return not isinstance(step, (WriteConfig, RepairAccess, StartTimer))
 
 
 # -- The machine and the files
@@ -162,15 +166,7 @@ class WriteConfig(InstanceStep):
         return setting_risks.find_risks_of_new_settings(spec, state)
 
     def apply(self, target: Instance) -> None:
-        if target.state.files[self.path]:
-            self._back_up_hand_written_file(target.state.get_text(self.path))
         files.write_shared_file_if_changed(target.spec.conf.with_text(self.build_text(target.spec, target.state)))
-
-    def _back_up_hand_written_file(self, text: str) -> None:
-        if configuration.HEADER_MARKER in text or files.is_unmodified_package_conffile(self.path, text):
-            return
-        if not fs.lexists(original := f"{self.path}.before-cistern"):
-            fs.copy(self.path, original, 0o640)
 
     def build_text(self, spec: InstanceSpec, state: InstanceState) -> str:
         """Return the file's new content, including its passwords."""

@@ -20,7 +20,7 @@ MONITOR = "O"
 def rotate(spec: RotationSpec, check_mode: bool, begin_changes: Callable[[], None]) -> RotationResult:
     """Raises RuntimeError and connection.ERRORS."""
     found = files.read_file_state(spec.conf)
-    if not found or not found.text or configuration.HEADER_MARKER not in found.text:
+    if not found or not found.text or files.HEADER_MARKER not in found.text:
         # An instance that is not configured yet will only get the new passwords.
         return RotationResult()
     client = _connect_with_old_or_new_password(spec, found.text)

@@ -10,7 +10,7 @@ from ...host.errors import FailedWithResult
 from ...host.files import Diff
 from ...host.findings import Finding, format_all
 from ...host.interruption import require_active_run
-from ...host.steps import apply_steps, require_convergence
+from ...host.steps import apply_steps, plan_copies, require_convergence
 from .. import connection, connection_checks
 from ..connection import Link
 from ..connection_checks import Attempt
@@ -28,7 +28,7 @@ QUORUM_TIMEOUT_SECONDS = 60
 
 def run_phase(spec: SentinelSpec, check_mode: bool, begin_changes: Callable[[], None]) -> SentinelResult:
     """Run the phase that `spec` selects. Raises Refused, RuntimeError or FailedWithResult."""
-    spec = observe.omit_following_deployments(spec)
+    spec = observe.adapt_to_host(spec)
     spec = spec if spec.phase == "change" else _disable_rotation(spec)
     return _verify(spec, check_mode) if spec.phase == "verify" else _converge(spec, check_mode, begin_changes)
 
@@ -55,10 +55,16 @@ def _observe_and_plan(
     return state, planned
 
 
+def _list_written_files(planned: list[SentinelStep], spec: SentinelSpec) -> list[files.File]:
+    edits_conf = any(isinstance(step, (steps.EditConfig, steps.Restart)) for step in planned)
+    return [step.file for step in planned if isinstance(step, steps.WriteFile)] + ([spec.conf] if edits_conf else [])
+
+
 def _converge(spec: SentinelSpec, check_mode: bool, begin_changes: Callable[[], None]) -> SentinelResult:
     link = Link()
     state, planned = _observe_and_plan(spec, link, check_mode)
     actions = plan.select_steps_for_phase(planned, spec, state)
+    actions[:0] = plan_copies(_list_written_files(actions, spec), state.files)
     deferred = filter(
         None, (plan.explain_deferral(each, spec, state) for each in planned if get_phase(each) == spec.phase)
     )

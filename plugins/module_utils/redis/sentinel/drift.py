@@ -24,7 +24,7 @@ def detect_sentinel_drift(spec: SentinelSpec, check_mode: bool = False) -> Senti
     try:
         if errors := data_files.check_directory_handover(spec.files):
             raise Refused(*errors)
-        spec = observe.omit_following_deployments(spec)
+        spec = observe.adapt_to_host(spec)
         return _build_report(spec, observe.read_sentinel_state(spec, Link(), check_mode))
     except FAILURES as error:
         errors = list(error.args) if isinstance(error, (Refused, systemd.NotNotified)) else []
@@ -83,8 +83,9 @@ def _summarize_monitor(state: LocalSentinelState, each: MonitoredDeployment) -> 
 
 
 def list_operator_warnings(spec: SentinelSpec, state: LocalSentinelState) -> list[str]:
-    """Return warnings about monitors and servers outside the inventory, and limits of Sentinel 6.0."""
-    found = [
+    """Return warnings about monitors and servers outside the inventory, the next start, and Sentinel 6.0."""
+    found = state.start.list_warnings()
+    found += [
         Finding(
             "SENTINEL_UNMANAGED_MONITOR",
             f"the Sentinel also monitors {name}, which is not in the inventory and is left unchanged. Anyone who "

@@ -7,9 +7,9 @@ from collections.abc import Collection, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 
-from ...host import certificate, files, fs, network, systemd
+from ...host import certificate, files, fs, logrotate, network, systemd
 from ...host.findings import Finding
-from .. import acl, configuration, connection, flavors, runtime, temporary_server, topology
+from .. import acl, connection, flavors, runtime, startup, temporary_server, topology
 from ..connection import ADMIN_USER, Client, Link, RedisError, parse_pairs
 from ..topology import Deployment, Node, View
 from . import conf, logins
@@ -25,7 +25,13 @@ def read_installed_version() -> str:
     return flavors.read_version(flavors.SENTINEL) if fs.exists(flavors.SENTINEL) else ""
 
 
-def omit_following_deployments(spec: SentinelSpec) -> SentinelSpec:
+def adapt_to_host(spec: SentinelSpec) -> SentinelSpec:
+    """Return the module's options without the deployments and the logrotate rule that do not apply to this host."""
+    wanted = logrotate.omit_duplicate_rules(spec.files, conf.get_log_file(spec.conf_text))
+    return _omit_following_deployments(replace(spec, files=wanted))
+
+
+def _omit_following_deployments(spec: SentinelSpec) -> SentinelSpec:
     """Return the spec without the deployments that have an external primary and were not promoted.
 
     The hellos of that primary's Sentinels replicate to the members, and would reconfigure a monitor of the same name.
@@ -56,7 +62,7 @@ def read_sentinel_state(spec: SentinelSpec, link: Link, check_mode: bool = False
         files=found,
         unit=unit,
         text=text,
-        is_written_by_cistern=text is not None and configuration.HEADER_MARKER in text,
+        is_written_by_cistern=text is not None and files.HEADER_MARKER in text,
         is_new=text is None or files.is_unmodified_package_conffile(spec.conf.path, text),
         version=read_installed_version(),
         is_check_mode=check_mode,
@@ -74,7 +80,15 @@ def read_sentinel_state(spec: SentinelSpec, link: Link, check_mode: bool = False
         certificate_renewal=certificate.find_renewal_reason(spec.certificate) if spec.certificate else None,
         client_certificate_renewal=certificate.find_reason_to_renew_client_certificate_now(spec.certificate),
         has_unloaded_certificates=certificate.have_tls_files_changed_since(spec.certificate, unit.started),
+        logrotate_timer=systemd.read_unit_state(logrotate.TIMER),
     )
+    if state.version:
+        pending = startup.list_pending(
+            spec.conf, spec.files, found, spec.certificate if state.certificate_renewal else None
+        )
+        repairable = startup.list_repairable(spec.conf_text, spec.certificate)
+        start = startup.check_start({spec.unit: unit}, spec.conf.path, spec.conf_text, True, repairable, pending)
+        state = replace(state, start=start)
     if unit.active == "activating":
         systemd.require_notification(spec.unit)
     if unit.active in ("active", "reloading") and state.version:

@@ -9,7 +9,7 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Collection, Mapping
 
-from ...host import files
+from ...host import files, logrotate
 from ...host.errors import Refused
 from ...host.findings import Finding
 from ...host.steps import EnableUnit, ReloadSystemd
@@ -66,6 +66,7 @@ def _plan_steps(spec: SentinelSpec, state: LocalSentinelState) -> list[SentinelS
     wanted = conf.parse_config(conf.adapt_to_version(spec.conf_text, state.effective_version))
     planned: list[SentinelStep] = [*map(acl.GeneratePassword, state.users_without_password)]
     planned += _plan_file_changes(spec, state)
+    planned += [*state.start.repairs, *logrotate.plan_timer(state.logrotate_timer)]
     planned += certificates.plan_renewals(spec.certificate, state.certificate_renewal, state.client_certificate_renewal)
     reasons = _find_restart_reasons(spec, state, wanted)
     at_start = [reason.name for reason in reasons]

@@ -7,6 +7,7 @@ from typing import Literal
 
 from ...host.files import FileState
 from ...host.findings import Finding
+from ...host.startup import StartCheck
 from ...host.systemd import UnitState
 from . import conf
 
@@ -94,6 +95,9 @@ class LocalSentinelState:
     certificate_renewal: Finding | None = None
     client_certificate_renewal: Finding | None = None
     has_unloaded_certificates: bool = False
+
+    start: StartCheck = field(default_factory=StartCheck)
+    logrotate_timer: UnitState = field(default_factory=UnitState)
 
     @property
     def is_running(self) -> bool:

@@ -14,7 +14,7 @@ from ...host.findings import Finding
 from ...host.interruption import require_active_run
 from ...host.quoting import quote_yaml
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
-from .. import acl, configuration, flavors, topology
+from .. import acl, flavors, topology
 from ..connection import ADMIN_USER, Client, Link, WrongPassword, parse_pairs
 from ..restarts import RestartReason, format_reasons
 from . import conf, logins, observe
@@ -167,14 +167,9 @@ def build_updated_config(text: str, spec: SentinelSpec, state: LocalSentinelStat
 
 
 def _update_config_file(spec: SentinelSpec, state: LocalSentinelState) -> str:
-    """Update sentinel.conf while the Sentinel is stopped, and return the file's previous text.
-
-    If Cistern did not write the existing file, it is saved once with the suffix .before-cistern.
-    """
+    """Update sentinel.conf while the Sentinel is stopped, and return the file's previous text."""
     found = files.read_file_state(spec.conf.path)
-    text, original = (found.text or "") if found else "", f"{spec.conf.path}.before-cistern"
-    if found and configuration.HEADER_MARKER not in text and not fs.lexists(original):
-        fs.copy(spec.conf.path, original, 0o640)
+    text = (found.text or "") if found else ""
     files.write_managed_file(spec.conf.with_text(build_updated_config(text, spec, state)))
     return text
 
@@ -230,6 +225,9 @@ class Restart(LaterStep):
 
     def describe(self) -> str:
         return f"restart {self.unit}: {format_reasons(self.reasons)}"
+
+    def find_risks(self, spec: SentinelSpec, state: LocalSentinelState) -> Iterator[Risk]:
+        return state.start.list_risks("the Sentinel")
 
     def describe_as_pending(self) -> str:
         """Return the message that the restart happens later in the playbook."""

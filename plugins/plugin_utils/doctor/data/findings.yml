@@ -24,6 +24,9 @@ __doctor_findings:
     topic: Hosts
     means: "any host can use the exporters, because neither systemd nor the firewall filters their ports"
   UNIT_FAILED: {severity: warning, topic: Hosts, means: "a backup job, a cache job or an exporter has failed"}
+  UNIT_CANNOT_START: {severity: warning, topic: Hosts, means: "a server's unit is masked, or the server cannot use a file that its next start needs"}
+  LOG_NOT_WRITABLE: {severity: warning, topic: Hosts, means: "a server cannot write its log file or directory, so its next start would fail"}
+  LOG_NOT_ROTATED: {severity: warning, topic: Hosts, means: "logrotate is missing, does not run, or has no rule for a server's log file"}
   REDIS_PY_MISSING: {severity: critical, topic: Hosts, means: "Redis was not inspected because python3-redis is missing; a warning on an application host"}
   DISK_FULL: {severity: critical, topic: Hosts, means: a data or log file system is full}
   DISK_LOW: {severity: warning, topic: Hosts, means: a data or log file system is low on space}

@@ -61,6 +61,16 @@ def _check_service(case: Diagnosis, host: str, server: Server, state: ServiceSta
         )
     if unit.is_active:
         yield from _check_listening_sockets(case, host, server, state)
+    if unit.load != "not-found":
+        yield from startup.check_next_start(case, host, server)
+        yield from _check_log_rotation(case, host, server)
+
+
+def _check_log_rotation(case: Diagnosis, host: str, server: Server) -> Iterator[DoctorFinding]:
+    machine = case.evidence[host].machine
+    if reason := machine and machine.unrotated.get(server.log_file):
+        text, fix = f"{server.log_file} is not rotated.", case.format_reprovision_command(host, part=get_part(server))
+        yield case.make_finding("LOG_NOT_ROTATED", host, text, {"reason": reason}, fix)
 
 
 def _check_unit_state(case: Diagnosis, host: str, server: Server, state: ServiceState) -> Iterator[DoctorFinding]:

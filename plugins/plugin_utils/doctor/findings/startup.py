@@ -1,13 +1,35 @@
-"""Findings for a Redis server that `systemctl start` cannot start. Pure."""
+"""Findings for a server that `systemctl start` cannot start. Pure."""
 
 from __future__ import annotations
+
+import posixpath
+from collections.abc import Iterator
 
 from ....module_utils.doctor.startup import Corruption
 from ....module_utils.redis import data_files
 from ....module_utils.redis.start_guard.state import BlockedStart
-from ...redis.spec import Instance
-from ..diagnosis import Diagnosis, DoctorFinding, quote_shell_argument
+from ...citus.spec import Node
+from ...redis.spec import Instance, Sentinel
+from ..diagnosis import Diagnosis, DoctorFinding, get_part, quote_shell_argument
 from . import members, replication
+
+
+def check_next_start(case: Diagnosis, host: str, server: Instance | Sentinel | Node) -> Iterator[DoctorFinding]:
+    """No suggested command changes an owner, because the server may have chosen the path."""
+    repair = case.format_reprovision_command(host, part=get_part(server))
+    for each in case.evidence[host].start_obstacles.get(server.unit, []):
+        path, evidence = str(each.values.get("path", "")), {"reason": each.problem}
+        if path and path in (server.log_file, posixpath.dirname(server.log_file)):
+            text = f"{server.unit} cannot write its log, so its next start would fail."
+            yield case.make_finding("LOG_NOT_WRITABLE", host, text, evidence, repair)
+            continue
+        fix = {
+            "UNIT_MASKED": f"systemctl unmask {quote_shell_argument(server.unit)}",
+            "TLS_KEY_PAIR_UNUSABLE": repair,
+        }.get(each.code, f"namei --long {quote_shell_argument(path)}")
+        yield case.make_finding(
+            "UNIT_CANNOT_START", host, f"The next start of {server.unit} would fail.", evidence, fix
+        )
 
 
 def describe_blocked_start(case: Diagnosis, host: str, blocked: BlockedStart) -> DoctorFinding:

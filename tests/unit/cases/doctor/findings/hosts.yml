@@ -369,3 +369,51 @@ unit-failed:
       redis1:
         machine:
           failed_units: {}
+
+log-not-writable:
+  fires:
+    have:
+      redis1:
+        start_obstacles:
+          redis-server.service:
+            - {code: FILE_NEEDED_AT_START, problem: redis cannot write its log, values: {path: /var/log/redis/redis-server.log}}
+    findings:
+      - redis1 LOG_NOT_WRITABLE
+    finding:
+      evidence: {reason: redis cannot write its log}
+  quiet:
+    have:
+      redis1:
+        start_obstacles: {redis-server.service: []}
+
+unit-cannot-start:
+  fires:
+    have:
+      redis1:
+        start_obstacles:
+          redis-server.service:
+            - {code: UNIT_MASKED, problem: redis-server.service is masked}
+    findings:
+      - redis1 UNIT_CANNOT_START
+    finding:
+      fix: systemctl unmask redis-server.service
+  quiet:
+    have:
+      redis1:
+        start_obstacles: {redis-server.service: []}
+
+log-not-rotated:
+  fires:
+    have:
+      redis1:
+        machine:
+          unrotated: {/var/log/redis/redis-server.log: logrotate is not installed}
+    findings:
+      - redis1 LOG_NOT_ROTATED
+    finding:
+      evidence: {reason: logrotate is not installed}
+  quiet:
+    have:
+      redis1:
+        machine:
+          unrotated: {}

@@ -52,9 +52,11 @@ def list_table():
 
 
 def check(policy, path):
-    # In check mode, nftables may not be installed yet.
+    # In check mode, nftables and iproute2 may not be installed yet.
     if shutil.which("nft") and run("nft", "--check", "--file", path).returncode:
         return 1
+    if not shutil.which("ss"):
+        return 0
     lines = run("ss", "-Htn", "state", "established", capture_output=True, check=True).stdout.splitlines()
     found = find_blocked_clients(read(path), lines) if policy == "refuse" else []
     for address, port in found:

@@ -1,0 +1,189 @@
+"""Check what a server needs in order to start, so that it is never stopped without being able to return.
+
+The run, the doctor and the reboot share this check. Each path is opened with the permissions of the server's user, so
+the kernel decides, and a path from a file that the server can write reveals nothing.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import errno
+import os
+import pwd
+import stat
+from collections.abc import Collection, Iterable, Iterator
+from dataclasses import dataclass, field
+from typing import Literal
+
+from . import files, fs
+from .certificate import Pair
+from .files import File, FileState
+from .findings import Finding
+from .safety import HARMLESS, Risk, Step
+from .systemd import UnitState
+
+
+@dataclass(frozen=True)
+class Need:
+    """A path that a server opens when it starts."""
+
+    path: str
+    # "create files in" is for a directory.
+    access: Literal["read", "write", "create files in"] = "read"
+    # Whether the server starts if the path is missing.
+    is_optional: bool = False
+    # The mode bits with which the server refuses to start.
+    forbidden_mode: int = 0
+
+
+@dataclass(frozen=True)
+class RepairAccess(Step[object, object, object]):
+    code, hazard = "FILE_REPAIR_ACCESS", HARMLESS
+    user: str
+    need: Need
+    # Its owner, group and mode.
+    file: File
+
+    def describe(self) -> str:
+        return f"allow {self.user} to {self.need.access} {self.need.path}"
+
+    def apply(self, target: object) -> None:
+        path, is_directory = self.need.path, self.need.access == "create files in"
+        if not _explain_unmet(self.user, self.need):  # The repair of its directory was enough.
+            return
+        owner, mode = fs.get_owner(self.file.owner, self.file.group), int(self.file.mode, 8)
+        if is_directory:
+            fs.makedirs(path)
+        elif self._may_be_planted():
+            fs.rename(path, files.choose_backup_path(path))
+            fs.write_text(path, "", mode, owner=owner)
+            return
+        fs.set_attributes(path, owner, mode)
+
+    def _may_be_planted(self) -> bool:
+        """Whether the user may have renamed a file that it cannot read to this path, in order to become its owner."""
+        path = self.need.path
+        is_own = fs.get_user_name(fs.stat(path, follow=False).st_uid) == self.user
+        is_hidden = bool(_explain_unmet(self.user, Need(path))) and not is_own
+        return is_hidden and not _explain_unmet(self.user, Need(os.path.dirname(path), "create files in"))
+
+
+@dataclass(frozen=True)
+class StartCheck:
+    repairs: list[RepairAccess] = field(default_factory=list)
+    # The problems that only the operator can fix. Those of a path have it in `values`.
+    obstacles: list[Finding] = field(default_factory=list)
+
+    def list_risks(self, host: str) -> Iterator[Risk]:
+        """Yield the reasons to refuse a restart. They cannot be confirmed."""
+        for each in self.obstacles:
+            yield Risk(each.code, f"{each.problem}. A restart would leave {host} down.", f"{each.remedy}.")
+
+    def list_warnings(self) -> list[Finding]:
+        return [each.about("the next start would fail").as_warning() for each in self.obstacles]
+
+
+def list_log_needs(path: str) -> list[Need]:
+    """Return the needs of a log file, which may be "" for the journal."""
+    return [Need(os.path.dirname(path), "create files in"), Need(path, "write", is_optional=True)] if path else []
+
+
+def describe_key_pair(user: str, pair: Pair | None) -> list[File]:
+    """Return the owner and mode with which Cistern installs a server's key and certificate."""
+    return [File(pair.key, user, user, "0600"), File(pair.certificate, user, user, "0644")] if pair else []
+
+
+def list_pending(wanted: Iterable[File], found: dict[str, FileState | None], renewed: Pair | None) -> list[str]:
+    """Return the paths that a run is about to write: managed files that differ, and a key pair that it replaces."""
+    paths = [file.path for file in wanted if files.list_differences(file, found.get(file.path))]
+    return paths + ([renewed.key, renewed.certificate] if renewed else [])
+
+
+def check_start(
+    user: str,
+    needs: Iterable[Need],
+    units: dict[str, UnitState] | None = None,
+    pair: Pair | None = None,
+    repairable: Iterable[File] = (),
+    pending: Collection[str] = (),
+) -> StartCheck:
+    """Return what keeps a server that runs as `user` from starting. Read-only, but switches the process's user.
+
+    `pair` is its TLS certificate and key. `repairable` must come from the inventory, because root changes the owner of
+    these paths. The paths at or below those in `pending` are skipped, because the run is about to write them.
+    """
+    try:
+        pwd.getpwnam(user)
+    except KeyError:  # The server is not installed.
+        return StartCheck()
+    result, wanted = StartCheck(), {file.path: file for file in repairable}
+    for name in (name for name, unit in (units or {}).items() if unit.load == "masked"):
+        result.obstacles.append(Finding("UNIT_MASKED", f"{name} is masked", f"Run `systemctl unmask {name}`"))
+    skipped = tuple(f"{path.rstrip('/')}/" for path in pending)
+    for need in dict.fromkeys(needs):
+        if f"{need.path}/".startswith(skipped) or not (reason := _explain_unmet(user, need)):
+            continue
+        if need.path in wanted and _can_repair(need):
+            result.repairs.append(RepairAccess(user, need, wanted[need.path]))
+        elif not any(need.path.startswith(f"{each.need.path}/") for each in result.repairs):
+            result.obstacles.append(
+                Finding(
+                    "FILE_NEEDED_AT_START",
+                    f"{user} cannot {need.access} {need.path!r} ({reason})",
+                    "Run cistern.core.site. If the problem remains, restore that path with its owner and mode",
+                    values={"path": need.path},
+                )
+            )
+    if pair and pair.key not in pending:
+        result.obstacles.extend(_check_key_pair(user, pair))
+    return result
+
+
+def _explain_unmet(user: str, need: Need) -> str:
+    """Return why `user` cannot use a path, or "". The path stays unchanged: a file from O_TMPFILE has no name."""
+    flags = {"read": os.O_RDONLY, "write": os.O_WRONLY | os.O_APPEND, "create files in": os.O_TMPFILE | os.O_WRONLY}
+    try:
+        with fs.as_user(user):
+            if (mode := stat.S_IMODE(fs.stat(need.path).st_mode)) & need.forbidden_mode:
+                return f"the server rejects its mode {mode:04o}"
+            os.close(fs.open_descriptor(need.path, flags[need.access], 0o600))
+    except FileNotFoundError as error:
+        return "" if need.is_optional else error.strerror or "missing"
+    except OSError as error:
+        # The kernel checks the permissions before it finds that a file system lacks O_TMPFILE, or is full.
+        return "" if error.errno in (errno.EOPNOTSUPP, errno.ENOSPC, errno.EDQUOT) else error.strerror or "inaccessible"
+    except (ValueError, fs.UnsafePath):
+        return "it is not a regular file, or it leads through another user's link"
+    return ""
+
+
+def _can_repair(need: Need) -> bool:
+    """Whether a new owner and mode can help. A link is never repaired, because the user may have chosen its target."""
+    with contextlib.suppress(OSError, fs.UnsafePath):
+        if fs.statvfs(need.path).f_flag & os.ST_RDONLY:
+            return False
+        if need.access == "create files in":
+            return fs.isdir(need.path) or not fs.lexists(need.path)
+        found = fs.stat(need.path, follow=False)
+        return stat.S_ISREG(found.st_mode) and found.st_nlink == 1
+    return False
+
+
+def _check_key_pair(user: str, pair: Pair) -> Iterator[Finding]:
+    import ssl  # Only TLS needs it.
+
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    try:
+        with fs.as_user(user):
+            # A named pipe would block OpenSSL. The needs report a file that is missing or unreadable.
+            if fs.isfile(pair.certificate) and fs.isfile(pair.key):
+                context.load_cert_chain(pair.certificate, pair.key, password="")
+    except ssl.SSLError:
+        yield Finding(
+            "TLS_KEY_PAIR_UNUSABLE",
+            f"{pair.certificate!r} and {pair.key!r} are not a valid certificate and its key",
+            "Run cistern.core.site to replace them",
+            values={"path": pair.certificate},
+        )
+    except (OSError, fs.UnsafePath):
+        return
