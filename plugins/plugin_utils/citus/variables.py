@@ -60,9 +60,12 @@ def validate_variables(node: Node) -> Iterator[Finding]:
     for problem in filter(None, map(validate_network, node.declared.values.get("citus_client_networks") or [])):
         yield problem.about(node.declared.locate("citus_client_networks"))
     if node.rotate_certificates not in ("", node.database):
-        problem = f"{node.rotate_certificates} is not the database of the Citus cluster"
-        remedy = f"Rerun with -e citus_rotate_certificates={node.database}"
-        yield Finding("TLS_ROTATION_TARGET_UNKNOWN", problem, remedy, "citus_rotate_certificates")
+        yield Finding(
+            "TLS_ROTATION_TARGET_UNKNOWN",
+            f"{node.rotate_certificates} is not the database of the Citus cluster",
+            f"Rerun with -e citus_rotate_certificates={node.database}",
+            "citus_rotate_certificates",
+        )
     yield from _validate_writable_paths(node)
     for rule in node.declared.values.get("citus_hba") or []:
         for problem in _validate_hba_rule(rule) if isinstance(rule, dict) else ():

@@ -202,3 +202,8 @@ rejects_locale_without_utf8:
   hosts: {c: {says: {citus_locale: en_US}}}
   errors:
     - [VAR_INVALID_FORMAT, citus_locale, en_US.UTF-8, '[c]']
+
+rejects_certificate_rotation_that_does_not_name_the_database:
+  hosts: {c: {says: {citus_rotate_certificates: 'true'}}}
+  errors:
+    - [TLS_ROTATION_TARGET_UNKNOWN, citus_rotate_certificates=chat]
