@@ -1,8 +1,10 @@
-"""Run the shell blocks of the getting-started pages as written, as a new user with an empty home directory.
+"""Follow the tutorials and the pages that continue them as written, as a new user with an empty home directory.
 
 Only the values in the block marked `<!-- parameters -->` are replaced. SSH settings come from the environment.
+The tests run in order, as a reader would follow the pages.
 """
 
+import json
 import os
 import re
 import shlex
@@ -28,13 +30,22 @@ PARAMETERS = {
 
 
 def read_commands(page):
-    """Return the `sh` blocks of a page in docs/ as one script, with the lab's values in the parameter block."""
-    text = (ROOT / "docs/getting-started" / page).read_text(encoding="utf-8")
-    blocks = re.findall(r"^(<!-- parameters -->\n)?```sh\n(.*?)^```$", text, re.MULTILINE | re.DOTALL)
-    return "".join(
-        re.sub(r"(\w+)=.*", lambda match: f"{match[1]}={PARAMETERS[match[1]]}", block) if is_parameters else block
-        for is_parameters, block in blocks
-    )
+    """Return a page in docs/ as one script, with the lab's values in the parameter block.
+
+    The script runs the `sh` blocks, and writes each `yaml` block whose first line is a comment with the file's path.
+    """
+    text = (ROOT / "docs" / page).read_text(encoding="utf-8")
+    script = ""
+    for is_parameters, kind, block in re.findall(
+        r"^(<!-- parameters -->\n)?```(sh|yaml)\n(.*?)^```$", text, re.M | re.S
+    ):
+        if is_parameters:
+            script += re.sub(r"(\w+)=.*", lambda match: f"{match[1]}={PARAMETERS[match[1]]}", block)
+        elif kind == "sh":
+            script += block
+        elif path := re.match(r"# (\S+)/\S+\.yml\n", block):
+            script += f"mkdir -p {path[1]} && printf %s {shlex.quote(block)} > {path[0][2:]}"
+    return script
 
 
 def run_shell(script, home, directory):
@@ -53,6 +64,23 @@ def run_shell(script, home, directory):
     done = subprocess.run(command, cwd=directory, env=environment, text=True, timeout=900, **pipes)
     assert done.returncode == 0, done.stdout
     return done.stdout
+
+
+def follow_page(page, home):
+    """Run a page in the quickstart's project."""
+    return run_shell(read_commands(page), home, home / "redis-project")
+
+
+def run_on_server(command, home, text=""):
+    """Run a shell command as root on the quickstart's server, with `text` as its input."""
+    ssh = ["ssh", *SSH_OPTIONS, "{SSH_USER}@{SERVER}".format(**PARAMETERS), f"sudo sh -c {shlex.quote(command)}"]
+    return run_shell(f"printf %s {shlex.quote(text)} | {shlex.join(ssh)}", home, home)
+
+
+def query(home, line):
+    """Send a Redis command as the application does, with the URL in its .env file, and return the reply."""
+    command = "runuser -u www-data -- sh -c '. /srv/app/.env && redis-cli --no-auth-warning -u \"$REDIS_URL\"'"
+    return run_on_server(command, home, f"{line}\n").strip()
 
 
 def count_changes_per_run(output):
@@ -75,13 +103,13 @@ def home(tmp_path_factory):
         link = home / ".ansible/collections" / relative
         link.parent.mkdir(parents=True, exist_ok=True)
         link.symlink_to(sysconfig.get_path("purelib") / relative)
-    output = run_shell(read_commands("install.md"), home, ROOT)
+    output = run_shell(read_commands("getting-started/install.md"), home, ROOT)
     assert re.search(r"^cistern\.core +\d", output, re.MULTILINE), output
     return home
 
 
 def test_quickstart_installs_a_password_protected_server(home):
-    output = run_shell(read_commands("quickstart.md"), home, home)
+    output = run_shell(read_commands("getting-started/quickstart.md"), home, home)
     dry_run, first_run, second_run, doctor = count_changes_per_run(output)
     assert dry_run and first_run and not second_run and not doctor, output
 
@@ -92,8 +120,55 @@ def test_quickstart_installs_a_password_protected_server(home):
     assert "NOAUTH" in run_shell(f"{ssh} redis-cli ping", home, home)
 
 
+def test_env_page_adds_working_credentials_to_an_existing_file(home):
+    own = "# Django\nSECRET_KEY='keep me'\nexport DATABASE_URL=postgresql://db.example.org/shop\n"
+    run_on_server("mkdir /srv/app && cat > /srv/app/.env", home, own)
+    output = follow_page("applications/app-env.md", home)
+    dry_run, run, doctor = count_changes_per_run(output)
+    assert dry_run and run and not doctor, output
+    assert "keep me" not in output and read_password(home, "redis-project", "app") not in output
+    assert own in run_on_server("cat /srv/app/.env", home)
+    assert query(home, "PING") == "PONG"
+
+
+def test_cache_page_invalidates_the_keys_of_one_user(home):
+    query(home, "MSET user_profile:42 a user:42:settings b user:421:settings c")
+    follow_page("applications/cache.md", home)
+    assert query(home, "EXISTS user_profile:42 user:42:settings") == "0"
+    assert query(home, "GET user:421:settings") == "c"
+
+
+def test_warming_page_loads_the_keys_and_schedules_their_renewal(home):
+    follow_page("applications/cache-warm.md", home)
+    assert json.loads(query(home, "GET user_profile:42")) == {"name": "Grace"}
+    assert 0 < int(query(home, "TTL user_profile:7")) <= 1800
+    assert "user_profile" in run_on_server("systemctl list-timers 'cistern-cache-*'", home)
+
+
+def test_report_page_writes_private_files_without_key_names_into_the_project(home):
+    query(home, "SET sess:f00dfeed1234 x")
+    output = follow_page("applications/cache-report.md", home)
+    reports = sorted(home.glob("redis-project/reports/inventory/cache.*"))
+    assert [(path.suffix, path.stat().st_mode & 0o777) for path in reports] == [(".html", 0o600), (".json", 0o600)]
+    for text in (output, *(path.read_text(encoding="utf-8") for path in reports)):
+        assert "user_profile" in text and "f00dfeed1234" not in text
+
+
+def test_testinfra_page_passes_and_its_nightly_job_fails_on_drift(home):
+    assert count_changes_per_run(follow_page("integration/testinfra.md", home)) == [0, 0, 0]
+    password = read_password(home, "redis-project", "redis")
+    run_on_server("redis-cli", home, f"AUTH {password}\nCONFIG SET maxmemory 100mb\n")
+    output = run_shell("! ./check-drift", home, home / "redis-project")
+    assert "maxmemory" in output and password not in output
+
+
+def test_logs_of_the_quickstart_server_are_rotated(home):
+    run_on_server("systemctl is-enabled logrotate.timer && logrotate --force /etc/logrotate.conf", home)
+    assert "redis-server.log.1" in run_on_server("ls /var/log/redis", home)
+
+
 def test_sentinel_tutorial_ends_with_the_second_host_promoted_to_primary(home):
-    output = run_shell(read_commands("quickstart-sentinel.md"), home, home)
+    output = run_shell(read_commands("getting-started/quickstart-sentinel.md"), home, home)
     dry_run, first_run, switchover, second_run = count_changes_per_run(output)
     assert dry_run and first_run and switchover and not second_run, output
     preview, rest = output.split("PLAY RECAP", 1)
