@@ -1,5 +1,5 @@
 ---
-# The cache policy of the chat application in the Redis setup guide. The other inventories link to this file.
+# The cache policy of the chat application in the Redis setup guide.
 
 # TTLs in seconds, by their names in the application's .env file.
 cache_ttls:
