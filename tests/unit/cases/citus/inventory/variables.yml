@@ -206,4 +206,4 @@ rejects_locale_without_utf8:
 rejects_certificate_rotation_that_does_not_name_the_database:
   hosts: {c: {says: {citus_rotate_certificates: 'true'}}}
   errors:
-    - [TLS_ROTATION_TARGET_UNKNOWN, citus_rotate_certificates=chat]
+    - [TLS_ROTATION_TARGET_UNKNOWN, citus_rotate_certificates=chat, '[c]']
