@@ -18,7 +18,7 @@ EXPORTER_QUERIES = yaml.safe_load((ROOT / "roles/monitoring/files/etc/cistern/po
 def diagnose(cluster):
     """Return the findings for the coordinator's view of the nodes."""
     coordinator, nodes = cluster.coordinator, [Node(**node.inventory_entry()) for node in cluster.nodes]
-    server = CitusServer("", "", [], coordinator.port, [], DATABASE, "", [], nodes=nodes)
+    server = CitusServer("", "", [], coordinator.port, [], DATABASE, "", "", [], nodes=nodes)
     local = functools.partial(Connection, socket_dir=str(coordinator.socket_dir), user=coordinator.user)
     with mock.patch.object(probe, "Connection", local):
         health = records.dump(probe.check_cluster(server))
