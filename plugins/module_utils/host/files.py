@@ -283,6 +283,6 @@ def list_foreign_files(directory: str, users: typing.Collection[str], patterns: 
 
 def _get_uid(user: str) -> int:
     try:
-        return pwd.getpwnam(user).pw_uid
+        return int(user) if user.isdecimal() else pwd.getpwnam(user).pw_uid
     except KeyError:
         return -2  # No file has this owner.

@@ -198,9 +198,14 @@ def get_user_name(uid: int) -> str:
 
 
 def get_owner(user: str, group: str | None = None) -> Owner:
-    """Return the IDs of a user and of a group, by default the user's own. Raises KeyError."""
-    account = pwd.getpwnam(user)
-    return account.pw_uid, grp.getgrnam(group).gr_gid if group else account.pw_gid
+    """Return the IDs of a user and of a group, by default the user's own. Raises KeyError.
+
+    A number is an ID without a name, as in a file that belongs to a container's user.
+    """
+    uid = int(user) if user.isdecimal() else pwd.getpwnam(user).pw_uid
+    if not group:
+        return uid, pwd.getpwnam(user).pw_gid
+    return uid, int(group) if group.isdecimal() else grp.getgrnam(group).gr_gid
 
 
 def has_permission(found: os.stat_result, uid: int, permission: int) -> bool:

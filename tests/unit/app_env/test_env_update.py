@@ -179,6 +179,17 @@ def test_keeps_the_owner_and_mode_except_for_access_by_all_users(env, mode, kept
 
 
 @needs_root
+@pytest.mark.parametrize("owner", [(54321, 54322), (0, 54322), (54321, 0)])
+def test_keeps_an_owner_or_group_that_exists_only_in_a_container(env, owner):
+    write(env, "A=1\n", 0o640)
+    for path in (env, env.parent):
+        os.chown(path, *owner)
+    env.parent.chmod(0o750)
+    run(env)
+    assert (env.stat().st_uid, env.stat().st_gid) == owner and load(env.read_text()) == {"A": "1", **VALUES}
+
+
+@needs_root
 def test_requires_the_owner_if_the_application_would_lose_access(env):
     write(env, "A=1\n", 0o644)
     assert_refused(env, "APP_ENV_OWNER_REQUIRED")
