@@ -151,3 +151,15 @@ def test_full_cache_is_renewed_but_gets_no_new_keys(primary, install):
     assert extract_messages(warm(cache, primary)) == [Message("CACHE_WARM_MEMORY_LIMIT")]
     assert primary.call("TTL", "item:2999") > 60 and not primary.call("EXISTS", "item:0")
     assert cache.run_job(primary, "other").returncode == 1
+
+
+def test_new_primary_renews_a_full_cache(primary, replica, install):
+    warm(install(["x"] * 3000), primary)
+    primary.call("DEL", *(f"item:{number}" for number in range(1500)))
+    primary.call("EXPIRE", "item:2999", 60)
+    wait_for(lambda: 0 < replica.call("TTL", "item:2999") <= 60, 60)
+    replica.call("REPLICAOF", "NO", "ONE")
+    replica.call("CONFIG SET", "maxmemory", 100 << 20)
+    cache = install(["x"] * 3000, servers=[replica], maxmemory_ratio=0.001)
+    assert extract_messages(warm(cache, replica)) == [Message("CACHE_WARM_MEMORY_LIMIT")]
+    assert replica.call("TTL", "item:2999") > 60 and replica.call("DBSIZE") == 1500

@@ -96,7 +96,7 @@ class Digests:
         saved = checkpoint.read_record(self._path, dict[str, int]) or {}
         keys = list(saved)
         for start in range(0, len(keys), BATCH):
-            self.present.update((key, saved[key]) for key in _select_existing(connection, keys[start : start + BATCH]))
+            self.present.update((key, saved[key]) for key in select_existing(connection, keys[start : start + BATCH]))
 
     def record(self, keys: Sequence[str], replies: Sequence[object]) -> list[Action]:
         """Record the digests in the replies of SCRIPT for these keys, and return its actions. Errors are ignored."""
@@ -111,6 +111,7 @@ class Digests:
             checkpoint.write_record(self._path, self._current if is_complete else self.present | self._current, 0o600)
 
 
-def _select_existing(connection: Connection, keys: Sequence[str]) -> list[str]:
+def select_existing(connection: Connection, keys: Sequence[str]) -> list[str]:
+    """Return the keys that exist. The connection must have no unread replies."""
     connection.send(b"".join(pack_command("EXISTS", key.encode(errors="replace")) for key in keys))
     return [key for key, reply in zip(keys, connection.read_replies(len(keys))) if reply == 1]

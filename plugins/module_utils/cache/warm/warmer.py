@@ -226,7 +226,7 @@ class FamilyWarmer:
             self._save_progress()
 
     def _enforce_memory_limit(self) -> None:
-        """At the memory limit, reduce the batch to the keys that are renewed. Raises _FamilyStopped if none is."""
+        """At the memory limit, reduce a scheduled family's batch to existing keys. Otherwise raise _FamilyStopped."""
         if not self._cost:
             return
         if self._memory.needs_memory_usage_refresh(self._cost):
@@ -237,10 +237,12 @@ class FamilyWarmer:
         problem = f"cache warming stopped at its memory limit: {self._memory.text}"
         remedy = "Raise maxmemory or cache_warm_maxmemory_ratio, or warm fewer keys"
         self._full = Outcome("full", Finding("CACHE_WARM_MEMORY_LIMIT", problem, remedy))
-        if not (self._digests and self._digests.present):
+        if not self._digests:
             raise _FamilyStopped(self._full)
-        self._batch = [command for key, command in zip(self._keys, self._batch) if key in self._digests.present]
-        self._keys = [key for key in self._keys if key in self._digests.present]
+        # A new primary has the keys, but no digests.
+        existing = set(renewal.select_existing(self._connection, self._keys))
+        self._batch = [command for key, command in zip(self._keys, self._batch) if key in existing]
+        self._keys = [key for key in self._keys if key in existing]
 
     def _read_replies(self, left: int = 0) -> None:
         """Read Redis' replies to the pipelined command batches, until at most `left` batches still await replies."""
