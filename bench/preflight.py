@@ -47,9 +47,7 @@ def main():
         seconds = time.process_time() - started
     print(f"Preflight check: {seconds:.3f} s of CPU (limit: {CPU_LIMIT_SECONDS} s)")
     rejections = [
-        is_rejection_fast(playbook, f"{role}_prot")
-        for role in ("redis", "citus")
-        for playbook in (f"{role}_validate", "site")
+        is_rejection_fast(playbook, f"{role}_prot") for role in ("redis", "citus") for playbook in ("validate", "site")
     ]
     return int(seconds > CPU_LIMIT_SECONDS or not all(rejections))
 

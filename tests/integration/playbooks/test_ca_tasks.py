@@ -120,7 +120,7 @@ def test_certificates_are_signed_with_a_vault_encrypted_ca_key(project):
 def test_rejects_a_deployment_whose_hosts_have_different_default_ca_directories(project, role, group, host):
     (project / "more.yml").write_text(json.dumps({group: {"hosts": {host: {}}}}))
     with pytest.raises(AssertionError, match=rf"\[VAR_DIFFERS_BETWEEN_HOSTS\].*{role}_ca_dir"):
-        ansible(project, "ansible-playbook", "-i", "mine", "-i", "more.yml", f"cistern.core.{role}_validate")
+        ansible(project, "ansible-playbook", "-i", "mine", "-i", "more.yml", "cistern.core.validate")
 
 
 @pytest.fixture(scope="module")
