@@ -256,7 +256,9 @@ def describe_switchover(variables: HostVariables) -> Switchover:
         return Switchover(host.host, "", [])
     candidate = variables.get("redis_switchover_to")
     reachable = [name for name in deployment.instance_hosts if not host.is_unreachable(name)]
-    name = str(candidate) if candidate in reachable else reachable[0]
+    # This host also checks the health afterwards, which it cannot do from outside the play.
+    choices = [name for name in reachable if name in variables["ansible_play_hosts"]] or reachable
+    name = str(candidate) if candidate in choices else choices[0]
     return Switchover(name, spec.Instance(host.inventory[name]).password, host.get_sentinel_passwords(deployment))
 
 

@@ -296,3 +296,9 @@ def test_first_instance_installs_the_tls_library_for_another_on_its_machine(mach
 def test_servers_require_logrotate(model):
     variables = resolve_checked(replicated("abc", mode="sentinel"), groups={"redis": list("abc")})
     assert "logrotate" in model(variables).package_names
+
+
+@pytest.mark.parametrize("more", [{}, {"redis_switchover_to": "c"}])
+def test_switchover_runs_and_checks_the_health_on_a_host_within_the_limit(more):
+    play = {"ansible_play_hosts": ["b"], "ansible_play_hosts_all": ["b"], "cistern_target": "b", **more}
+    assert SPECS["switchover"](resolve_checked(replicated("abc"), "b", **play)).host == "b"
