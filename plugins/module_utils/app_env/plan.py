@@ -105,7 +105,7 @@ def _describe_update(env: File, differences: list[str], change: edit.Edit) -> li
     actions = [f"{verb} {', '.join(names)}" for verb, names in keys.items() if names]
     if {*differences} - {"content"}:
         actions.append(f"set the owner {env.owner}:{env.group} and the mode {env.mode}")
-    return [Finding.step("APP_ENV_UPDATE", f"{env.path}: {each}") for each in actions or ["update the comments"]]
+    return [Finding.step("APP_ENV_UPDATE", f"edit {env.path}: {each}") for each in actions or ["update the comments"]]
 
 
 def _list_warnings(env: File, state: EnvState, change: edit.Edit) -> Iterator[Finding]:

@@ -71,7 +71,7 @@ def invalidate_keys(request: Request, check_mode: bool, begin_changes: Callable[
         return Result("replica")
     steps, dropped = [], {}
     if request.flush and (keys := client.dbsize()):
-        steps, dropped = [f"[CACHE_FLUSH_DATABASE] FLUSHDB: delete all {keys} keys"], {"*": keys}
+        steps, dropped = [f"[CACHE_FLUSH_DATABASE] delete all {keys} keys with FLUSHDB"], {"*": keys}
         if not check_mode:
             begin_changes()
             client.flushdb(asynchronous=True)
@@ -105,7 +105,7 @@ def _describe_missing_keys(targets: Iterable[Target]) -> str:
 def _describe_deletion(target: Target, database: int, number: int) -> str:
     """Names no key, because keys can contain session IDs."""
     pattern = Pattern(target.pattern).substitute(target.values) + (f" in database {database}" if database else "")
-    return f"[CACHE_DELETE_KEYS] {target.family}: delete {number} key(s) matching {pattern}"
+    return f"[CACHE_DELETE_KEYS] invalidate {target.family}: delete {number} key(s) matching {pattern}"
 
 
 def find_keys(client: LibraryClient, target: Target) -> Iterator[list[bytes]]:

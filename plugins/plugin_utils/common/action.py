@@ -47,7 +47,7 @@ def format_task_result_lines(host: str, result: Variables) -> list[str]:
     """Return the output lines for a module result: its changes, pending restarts, notes and report."""
     prefix = "would " if result.get("dry_run") else ""
     steps = [
-        *(prefix + format_step(each) for each in result.get("steps", [])),
+        *(each if each.startswith("warning: ") else prefix + format_step(each) for each in result.get("steps", [])),
         *map(format_step, result.get("pending", [])),
     ]
     notes = [f"note: {note}" for note in result.get("notes", [])]

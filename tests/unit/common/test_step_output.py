@@ -40,6 +40,10 @@ def test_dry_run_words_its_steps_as_a_prediction(monkeypatch, check_mode, prefix
     assert format_task_result_lines("a", result) == [f"  a: {prefix}{STEP.describe()}"]
 
 
+def test_warning_among_the_steps_of_a_dry_run_is_not_a_prediction():
+    assert format_task_result_lines("a", {"steps": ["warning: b"], "dry_run": True}) == ["  a: warning: b"]
+
+
 def test_pending_steps_are_printed_without_a_code(monkeypatch):
     monkeypatch.delenv("CISTERN_STEP_CODES", raising=False)
     assert format_task_result_lines("a", {"pending": [str(STEP)]}) == [f"  a: {STEP.describe()}"]

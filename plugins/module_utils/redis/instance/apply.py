@@ -171,11 +171,8 @@ def _summarize_steps(planned: list[InstanceStep]) -> list[str]:
 def _keep_copy_of_data(instance: Instance, plan: Plan, check_mode: bool, warn: Callable[[str], None]) -> list[str]:
     """Copy the instance's data files before a change that could lose data, and return the messages to report."""
     if check_mode:
-        problem = (
-            "Without check mode, this run would first copy the data files to a directory under "
-            f"{instance.state.current['dir']}."
-        )
-        return [str(Finding("REDIS_DATA_KEPT", problem))]
+        text = f"copy the data files to a directory under {instance.state.current['dir']}"
+        return [str(Finding.step("REDIS_COPY_DATA", text))]
     copy = persistence.make_safety_copy(instance.state, instance.link.client, plan.has_confirmed_risks)
     if not copy:
         return []
