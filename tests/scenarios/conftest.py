@@ -66,7 +66,9 @@ class Playbook:
 
     def start(self, extra_vars=None, options=(), name=None):
         self.settled = False
-        arguments = [f"playbooks/{name or self.all}.yml", "--inventory", self.inventory, *options]
+        name = name or self.all
+        directory = "examples" if name == "app" else "playbooks"
+        arguments = [f"{directory}/{name}.yml", "--inventory", self.inventory, *options]
         if extra_vars:
             with tempfile.NamedTemporaryFile("w", dir=EXTRA_VARS_DIRECTORY.name, suffix=".json", delete=False) as file:
                 json.dump(extra_vars, file)
