@@ -69,6 +69,7 @@ class ActionModule(ReportingAction):
     """
 
     def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
+        self._is_read_only = bool(args.get("read_only"))
         requests = args.get("requests", [{}])
         if not requests:  # no role manages this host
             return {"changed": False, "needs_changes": {}}
@@ -89,10 +90,6 @@ class ActionModule(ReportingAction):
             if not self._is_read_only:
                 return self._probe_backup_settings(args, result, host_facts, task_vars)
         return result
-
-    @property
-    def _is_read_only(self) -> bool:
-        return bool(self._task.args.get("read_only"))
 
     def _probe_backup_settings(
         self, args: TaskData, result: TaskData, host_facts: facts.Facts, task_vars: Variables
