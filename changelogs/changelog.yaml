@@ -43,8 +43,10 @@ releases:
           Grafana.
         - A health check, ``cistern.core.doctor``, that reports each problem with
           evidence and a remedy.
-        - A generated ``.env`` file for applications, and cache warming, invalidation
-          and reports.
+        - Validation of a whole inventory without its hosts, ``cistern.core.validate``,
+          and testinfra checks that fail on drift, ``cistern.core.verify``.
+        - Connection settings in the application's ``.env`` file, which keeps its other
+          lines, and cache warming, invalidation and reports.
       summary: 'The first release of ``cistern.core``. Variables, playbook names,
         metrics, and the health, doctor and confirmation codes are stable:
         an incompatible change needs a new major version. Other codes, modules and

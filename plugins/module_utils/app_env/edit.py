@@ -78,7 +78,7 @@ class Edit:
 
 
 def parse(text: str) -> Iterator[Statement]:
-    """Split a text into statements, without dropping a character. Raises InvalidLine."""
+    """Split text into statements, without dropping a character. Raises InvalidLine."""
     position = 0
     while position < len(text):
         found = _STATEMENT.match(text, position)
