@@ -28,10 +28,10 @@ TTL = 100
 def install(primary, tmp_path):
     """Return a function that installs the family `item`, whose source has the values for item:0, item:1 and so on."""
 
-    def install(values, kind="string", servers=(primary,), existing="keep", **options):
+    def install(values, kind="string", servers=(primary,), existing="keep", every="83s", **options):
         path = tmp_path / "items.jsonl"
         path.write_text("".join(json.dumps({"id": n, "value": value}) + "\n" for n, value in enumerate(values)))
-        warm = {"file": str(path), "every": "83s", "existing": existing}
+        warm = {"file": str(path), "every": every, "existing": existing}
         family = {"type": kind, "ttl": TTL, "jitter": 10, "warm": warm}
         cache = LocalCache(servers, {name: {"key": f"{name}:{{id}}", **family} for name in ("item", "other")})
         cache.install_jobs(**options)
@@ -163,3 +163,16 @@ def test_new_primary_renews_a_full_cache(primary, replica, install):
     cache = install(["x"] * 3000, servers=[replica], maxmemory_ratio=0.001)
     assert extract_messages(warm(cache, replica)) == [Message("CACHE_WARM_MEMORY_LIMIT")]
     assert replica.call("TTL", "item:2999") > 60 and replica.call("DBSIZE") == 1500
+
+
+@pytest.mark.parametrize("every", ["", "83s"])
+@pytest.mark.parametrize(("existing", "value"), [("keep", "own"), ("replace", "x")])
+def test_memory_limit_is_reported_only_if_keys_are_missing(primary, install, every, existing, value):
+    cache = install(["x"] * 3000, existing=existing, every=every, maxmemory_ratio=0.001)
+    primary.client().mset({f"item:{number}": "own" for number in range(3000)})
+    primary.call("CONFIG SET", "maxmemory", 100 << 20, "maxmemory-policy", "allkeys-lru")
+    assert cache.warm("item", maxmemory_ratio=0.001)[0]["steps"] == [Message("CACHE_WARM_FAMILY")]
+    assert primary.call("GET", "item:2999") == value
+    primary.call("DEL", *(f"item:{number}" for number in range(1500)))
+    assert extract_messages(warm(cache, primary)) == [Message("CACHE_WARM_MEMORY_LIMIT")]
+    assert primary.call("DBSIZE") == 1500

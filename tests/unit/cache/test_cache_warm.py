@@ -260,16 +260,40 @@ def test_failed_warming_after_a_restart_is_repeated_with_growing_delays(tmp_path
         for now[0] in range(0, 200, 2):
             yield now[0]
 
-    def fill(_trigger):
+    def fill(_trigger, names):
         attempts.append(now[0])
-        return len(attempts) == 4
+        return [] if len(attempts) == 4 else names
 
     checkpoint.write_record(tmp_path / "seen.json", watch.ServerState("before", True))
     monkeypatch.setattr(watch.wait, "poll", poll)
     monkeypatch.setattr(watch, "time", mock.Mock(monotonic=lambda: now[0]))
     with mock.patch.object(socket, "create_connection", Server(None).accept):
-        watch.watch_for_restart_or_failover(build_job({}), tmp_path, fill, bool)
+        watch.watch_for_restart_or_failover(build_job({"a": family(warm={"after": ["restart"]})}), tmp_path, fill, bool)
     assert attempts == [0, 10, 30, 70]
+
+
+def test_watcher_repeats_only_the_failed_families_until_the_next_restart(tmp_path, monkeypatch):
+    server, now, attempts = Server(lambda _number: b"+OK"), [0], []
+
+    def poll(*_):
+        for now[0] in range(0, 100, 2):
+            server.run_id = "one" if now[0] < 20 else "two"
+            yield now[0]
+
+    def open_source(_job, name):
+        attempts.append((now[0], name))
+        return Rows(1 if name == "good" or now[0] >= 30 else 0)
+
+    job = build_job({name: family(warm={"after": ["restart"], "existing": "replace"}) for name in ("good", "empty")})
+    checkpoint.write_record(tmp_path / "seen.json", watch.ServerState("before", True))
+    monkeypatch.setattr(watch, "wait", mock.Mock(poll=poll))
+    monkeypatch.setattr(watch, "time", mock.Mock(monotonic=lambda: now[0]))
+    monkeypatch.setattr(sources, "open_row_source", open_source)
+    monkeypatch.setattr(warm_program, "read_job_config", lambda: (job, os.fspath(tmp_path)))
+    monkeypatch.setattr(warm_program, "Signals", lambda: mock.Mock(stops=False))
+    with mock.patch.object(socket, "create_connection", server.accept):
+        warm_program.warm_cache_after_restart_or_failover()
+    assert attempts == [(0, "good"), (0, "empty"), (10, "empty"), (20, "good"), (20, "empty"), (30, "empty")]
 
 
 # -- Server replies
@@ -616,12 +640,13 @@ def test_unexpected_warming_error_is_logged_and_fails_the_job(tmp_path, monkeypa
 
     monkeypatch.setattr(warm_job, "warm_all_key_families", broken)
     signals = mock.Mock(stops=False)
-    assert not warm_program.warm_cache_and_log_result(build_job({"a": family()}), os.fspath(tmp_path), signals)
+    job = build_job({"a": family()})
+    assert warm_program.warm_cache_and_log_result(job, os.fspath(tmp_path), signals) == ["a"]
     assert capsys.readouterr().out.splitlines() == [
         Message("CACHE_WARM_INTERNAL_ERROR", "cache", "KeyError", "evicted_keys")
     ]
     (tmp_path / "file").write_text("")
-    assert not warm_program.warm_cache_and_log_result(build_job({}), os.fspath(tmp_path / "file" / "redis"), signals)
+    assert warm_program.warm_cache_and_log_result(job, os.fspath(tmp_path / "file" / "redis"), signals) == ["a"]
     assert capsys.readouterr().out == Message("CACHE_WARM_FAILED", "cache", tmp_path)
 
 
@@ -665,7 +690,9 @@ def test_automatic_warming_service_passes_the_timeout_to_the_warming_job(tmp_pat
         "warm_all_key_families",
         lambda job, *_, **_more: found.append(job.timeout) or JobResult(primary=False),
     )
-    monkeypatch.setattr(watch, "watch_for_restart_or_failover", lambda _job, _directory, fill, _stops: fill("restart"))
+    monkeypatch.setattr(
+        watch, "watch_for_restart_or_failover", lambda _job, _directory, fill, _stops: fill("restart", ["a"])
+    )
     warm_program.warm_cache_after_restart_or_failover()
     assert found == [60]
 

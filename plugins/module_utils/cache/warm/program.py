@@ -64,8 +64,8 @@ class Signals:
         self.stops = True
 
 
-def warm_cache_and_log_result(job: Job, directory: str, signals: Signals, why: str = "") -> bool:
-    """Warm the cache and log the result. Return False if warming failed or was interrupted."""
+def warm_cache_and_log_result(job: Job, directory: str, signals: Signals, why: str = "") -> list[str]:
+    """Warm the cache and log the result. Return the names of the families that failed or were interrupted."""
     if why:
         log_message(INFO, f"{job.deployment} {why}: warming the key families {', '.join(job.families)}")
     subject = f"{job.deployment} was not warmed"
@@ -74,25 +74,25 @@ def warm_cache_and_log_result(job: Job, directory: str, signals: Signals, why: s
         result = warm_job.warm_all_key_families(job, directory, stops=lambda: signals.stops, probe=bool(why))
     except (ErrorReply, OSError) as error:
         log_message(ERROR, Finding.from_error("CACHE_WARM_FAILED", error).about(subject))
-        return False
+        return list(job.families)
     except Exception as error:  # noqa: BLE001 - a crash would put the watcher into a restart loop
         log_message(ERROR, warm_job.describe_unexpected_error(subject, error))
-        return False
+        return list(job.families)
     if not result.primary:
         log_message(INFO, f"[CACHE_WARM_REPLICA_SKIPPED] skipped warming {job.deployment}: this server is a replica")
-        return True
+        return []
     for report in result.reports:
         is_partial = report.failed or report.state == "full"
         log_message(ERROR if report.is_incomplete else WARNING if is_partial else INFO, describe_result(report))
     if result.evicted:
         log_message(WARNING, describe_evictions(result.evicted))
-    return not any(report.is_incomplete for report in result.reports)
+    return [report.family for report in result.reports if report.is_incomplete]
 
 
 def warm_cache_once(names: Sequence[str]) -> bool:
     job, directory = read_job_config(names)
     signals = Signals()
-    return warm_cache_and_log_result(job, directory, signals) or signals.stops
+    return not warm_cache_and_log_result(job, directory, signals) or signals.stops
 
 
 def warm_cache_after_restart_or_failover() -> None:
@@ -105,11 +105,8 @@ def warm_cache_after_restart_or_failover() -> None:
     signals = Signals()
     descriptions = {"restart": "has restarted", "failover": "has failed over to this instance"}
 
-    def warm_cache_for_trigger(trigger: Trigger) -> bool:
-        families = {name: each for name, each in job.families.items() if each.warm and trigger in each.warm.after}
-        if not families:
-            return True
-        wanted = dataclasses.replace(job, families=families)
+    def warm_cache_for_trigger(trigger: Trigger, names: list[str]) -> list[str]:
+        wanted = dataclasses.replace(job, families={name: job.families[name] for name in names})
         return warm_cache_and_log_result(wanted, directory, signals, descriptions[trigger])
 
     watch.watch_for_restart_or_failover(job, directory, warm_cache_for_trigger, lambda: signals.stops)

@@ -73,9 +73,9 @@ class FamilyWarmer:
         self._memory, self._pace = MemoryBudget(connection, job.maxmemory_ratio), RateLimiter(job.rate)
         self._size = self._pace.compute_batch_size(BATCH)
         self._digests = digests
-        # Set if the memory limit was reached, and the run continues only to renew the existing keys.
+        # Set if missing keys were skipped at the memory limit.
         self._full: Outcome | None = None
-        # The commands that have not been sent, and with `digests` their keys.
+        # The commands that have not been sent, and their keys.
         self._batch: list[bytes] = []
         self._keys: list[str] = []
         self._cost, self._bytes = 0, 0
@@ -153,10 +153,10 @@ class FamilyWarmer:
                     Finding.from_error("CACHE_ROW_INVALID_ENCODING", error).about(f"row {position[0]}")
                 )
                 continue
+            key = packer.build_key_for_row(row).decode()
             if len(first) < CHECKPOINT_KEYS:
-                first.append(packer.build_key_for_row(row).decode())
-            if digests:
-                self._keys.append(packer.build_key_for_row(row).decode())
+                first.append(key)
+            self._keys.append(key)
             self._batch.append(command)
             self._cost += cost
             self._bytes += len(command)
@@ -226,7 +226,7 @@ class FamilyWarmer:
             self._save_progress()
 
     def _enforce_memory_limit(self) -> None:
-        """At the memory limit, reduce a scheduled family's batch to existing keys. Otherwise raise _FamilyStopped."""
+        """At the memory limit, reduce the batch to the keys that exist."""
         if not self._cost:
             return
         if self._memory.needs_memory_usage_refresh(self._cost):
@@ -234,13 +234,12 @@ class FamilyWarmer:
             self._memory.refresh_memory_usage(self._cost)
         if self._memory.try_reserve_memory(self._cost):
             return
+        existing = set(renewal.select_existing(self._connection, self._keys))
+        if existing.issuperset(self._keys):
+            return
         problem = f"cache warming stopped at its memory limit: {self._memory.text}"
         remedy = "Raise maxmemory or cache_warm_maxmemory_ratio, or warm fewer keys"
         self._full = Outcome("full", Finding("CACHE_WARM_MEMORY_LIMIT", problem, remedy))
-        if not self._digests:
-            raise _FamilyStopped(self._full)
-        # A new primary has the keys, but no digests.
-        existing = set(renewal.select_existing(self._connection, self._keys))
         self._batch = [command for key, command in zip(self._keys, self._batch) if key in existing]
         self._keys = [key for key in self._keys if key in existing]
 
@@ -248,7 +247,7 @@ class FamilyWarmer:
         """Read Redis' replies to the pipelined command batches, until at most `left` batches still await replies."""
         while len(self._sent) > left:
             self._count_replies(*self._sent.popleft())
-            if self._probe and not self.report.written and self.report.kept >= WARM_PROBE_KEYS:
+            if self._probe and not (self.report.written or self._full) and self.report.kept >= WARM_PROBE_KEYS:
                 present = Finding.step(
                     "CACHE_ALREADY_WARM",
                     f"the first {self.report.kept} keys are already present, so the key family is considered warm and "

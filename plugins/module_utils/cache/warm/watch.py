@@ -40,16 +40,18 @@ def detect_restart_or_failover(before: ServerState | None, now: ServerState) -> 
 
 
 def watch_for_restart_or_failover(
-    job: Job, directory: str, fill: Callable[[Trigger], bool], stops: Callable[[], bool]
+    job: Job, directory: str, fill: Callable[[Trigger, list[str]], list[str]], stops: Callable[[], bool]
 ) -> None:
-    """Poll the Redis server, and call `fill(trigger)` to warm the cache after each restart or failover.
+    """Poll the Redis server, and call `fill(trigger, families)` to warm the cache after each restart or failover.
 
     These events are detected by comparing the server's run ID and role with values saved on disk. The saved values are
-    updated once `fill` returns True. A failed warming is therefore repeated, even after a reboot.
+    updated once no family is left, so a failed warming is repeated even after a reboot. `fill` returns the names of the
+    families that failed, and the next attempt gets only those.
     """
     path, connection = os.path.join(directory, "seen.json"), None
     before = checkpoint.read_record(path, ServerState)
     failed, retry_at, delay = None, 0.0, FIRST_RETRY_SECONDS
+    pending: list[str] = []
     for _elapsed in wait.poll(math.inf, POLL_SECONDS):
         if stops():
             return
@@ -58,7 +60,10 @@ def watch_for_restart_or_failover(
             now = ServerState(connection.info("server").get_text("run_id"), connection.is_primary())
             if now != before and (now != failed or time.monotonic() >= retry_at):
                 trigger = detect_restart_or_failover(before, now)
-                if trigger is None or fill(trigger):
+                if now != failed:
+                    pending = [name for name, each in job.families.items() if each.warm and trigger in each.warm.after]
+                pending = fill(trigger, pending) if trigger and pending else []
+                if not pending:
                     before, failed = now, None
                     checkpoint.write_record(path, now)
                 else:
