@@ -1,10 +1,12 @@
 #!/usr/bin/python
 """Check whether a client certificate needs renewal, or install a new one."""
 
+import stat
 from dataclasses import dataclass
 from typing import Annotated
 
-from ..module_utils.host import certificate
+from ..module_utils.host import certificate, fs
+from ..module_utils.host.findings import Finding
 from ..module_utils.host.module import AnsibleModule, run_main
 from ..module_utils.host.records import NOT_SECRET, PATH, FilePath
 
@@ -58,6 +60,13 @@ class Options:
 OPTIONS = Options
 
 
+def _can_read(user: str, path: str) -> bool:
+    try:
+        return fs.has_permission(fs.stat(path), fs.get_owner(user)[0], stat.S_IRUSR)
+    except KeyError:
+        return False
+
+
 def main() -> None:
     module = AnsibleModule(OPTIONS, supports_check_mode=True)
     options = module.options
@@ -73,6 +82,8 @@ def main() -> None:
     )
     if not options.content:
         reason = certificate.find_client_certificate_renewal_reason(tls, options.common_name)
+        if not reason and not _can_read(options.owner, options.key):
+            reason = Finding("TLS_KEY_WRONG_OWNER", f"{options.owner} cannot read the private key")
         module.exit_json(changed=False, renewal_reason=str(reason or ""))
     if not module.check_mode:
         certificate.install_certificate_and_key(tls, options.owner)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import contextlib
-import itertools
 import os
 import stat
 
@@ -28,7 +27,7 @@ def observe(spec: EnvSpec) -> EnvState:
     return EnvState(
         path=path,
         files=files.read_file_states(paths),
-        copies={each: _find_unused_path(f"{each}.before-cistern") for each in paths},
+        copies={each: files.choose_backup_path(each) for each in paths},
         may_be_planted=_may_be_planted(path, spec.owner),
     )
 
@@ -52,11 +51,6 @@ def _resolve_links(path: str) -> str:
             if not os.path.samestat(os.fstat(file.fileno()), fs.stat(target)):
                 raise Refused(Finding("FILE_WRITE_FAILED", f"{path} changed while it was read", "Run again"))
     return target
-
-
-def _find_unused_path(path: str) -> str:
-    candidates = itertools.chain([path], (f"{path}.{number}" for number in itertools.count(2)))
-    return next(each for each in candidates if not fs.lexists(each))
 
 
 def _may_be_planted(path: str, user: str) -> bool:

@@ -81,8 +81,10 @@ def _require_safe_access(spec: EnvSpec, state: EnvState, have: FileState, change
         )
         remedy = "Set app_env_owner to the user that reads the file, even if that is root"
         raise Refused(Finding("APP_ENV_OWNER_REQUIRED", problem, remedy))
-    if not spec.owner and spec.has_client_key and have.owner != "root":
-        problem = f"{spec.path} belongs to {have.owner}, who could not read a TLS client key that belongs to root"
+    group = spec.group or have.group
+    is_shared = have.owner != "root" or (group != "root" and int(have.mode, 8) & 0o040)
+    if not spec.owner and spec.has_client_key and is_shared:
+        problem = f"{spec.path} belongs to {have.owner}:{group}, but only root could read the TLS client key"
         raise Refused(Finding("APP_ENV_OWNER_REQUIRED", problem, "Set app_env_owner to the application's user"))
     if state.may_be_planted and change.kept:
         problem = (

@@ -139,7 +139,7 @@ def assert_refused(path, code, **options):
 
 
 def test_replaced_value_is_reported_and_every_former_file_is_copied(env):
-    for copy in (".env.before-cistern", ".env.before-cistern.2"):
+    for copy in (".env.before-cistern", ".env.before-cistern-2"):
         write(env, own := f"SECRET_KEY=own-secret\nREDIS_URL=old-secret{copy}\n")
         result = run(env)
         assert extract_codes(result["warnings"][0]) == ["APP_ENV_REPLACED"] and copy in result["warnings"][0]
@@ -196,6 +196,25 @@ def test_requires_the_owner_if_the_application_would_lose_access(env):
     run(env, owner=USER.pw_name)
     assert env.owner() == USER.pw_name
     assert_refused(env, "APP_ENV_OWNER_REQUIRED", has_client_key=True)
+
+
+@needs_root
+@pytest.mark.parametrize(
+    ("owner", "mode", "group", "is_refused"),
+    [
+        ((USER.pw_uid, 0), 0o600, "", True),
+        ((0, USER.pw_gid), 0o640, "", True),
+        ((0, 0), 0o644, "daemon", True),
+        ((0, USER.pw_gid), 0o600, "", False),
+        ((0, 0), 0o640, "", False),
+    ],
+)
+def test_client_key_requires_the_owner_unless_only_root_reads_the_file(env, owner, mode, group, is_refused):
+    write(env, "A=1\n", mode)
+    os.chown(env, *owner)
+    if is_refused:
+        assert_refused(env, "APP_ENV_OWNER_REQUIRED", group=group, has_client_key=True)
+    assert run(env, owner=USER.pw_name if is_refused else "", group=group, has_client_key=True)["changed"]
 
 
 def test_keeps_the_acl(env):

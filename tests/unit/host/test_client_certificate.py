@@ -11,6 +11,7 @@ import certificates
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import steps as citus_steps
 from ansible_collections.cistern.core.plugins.module_utils.host import certificate, systemd
+from local_host import run_module
 from messages import Message
 
 DAY = 24 * certificates.HOUR
@@ -113,3 +114,14 @@ def test_client_certificate_is_reissued_by_a_new_ca_only_after_the_servers_trust
         )
         == certificate.CERTIFICATE_MISSING
     )
+
+
+def test_key_of_another_user_is_renewed(authority, tmp_path):
+    pair = authority.certificate_for(tmp_path / "client", "chat")
+    options = {"certificate": str(pair["sslcert"]), "key": str(pair["sslkey"])}
+    os.chmod(pair["sslkey"], 0o600)
+    for owner in (tmp_path.owner(), "root"):
+        assert run_module("client_certificate", {**options, "owner": owner})["renewal_reason"] == ""
+    for owner in ("daemon", "not-created-yet"):
+        result = run_module("client_certificate", {**options, "owner": owner})
+        assert result["renewal_reason"] == Message("TLS_KEY_WRONG_OWNER", owner)

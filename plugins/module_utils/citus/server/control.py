@@ -81,7 +81,7 @@ def _run_pg_createcluster(spec: ServerSpec, data_dir: str) -> None:
         # postgresql-common would start any directory that contains a postgresql.conf as a cluster at boot.
         with contextlib.suppress(FileNotFoundError):
             fs.rename(f"{path}/postgresql.conf", f"{path}/postgresql.conf.replaced")
-        fs.rename(path, f"{path}.before-cistern-{int(time.time())}")
+        fs.rename(path, files.choose_backup_path(path))
     command = ["pg_createcluster", spec.version, spec.cluster, "--datadir", data_dir]
     command += ["--port", str(spec.port), "--locale", BASE_LOCALE, "--encoding", "UTF8", "--start-conf", "auto"]
     command += ["--", "--data-checksums", "--auth-local=peer", "--auth-host=scram-sha-256"]
