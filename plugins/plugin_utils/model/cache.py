@@ -266,7 +266,9 @@ class Services(Cache):
             ),
             self._build_unit_file_spec(f"{unit}.timer", "cistern-cache-metrics.timer", wanted, every=every),
         ]
-        return files, [Unit(f"{unit}.timer", [f"{UNIT_DIRECTORY}/{unit}.timer"], absent=not wanted)]
+        timer = Unit(f"{unit}.timer", [f"{UNIT_DIRECTORY}/{unit}.timer"], absent=not wanted)
+        # A running job would write the metrics file again after its removal.
+        return files, [timer] if wanted else [timer, Unit(f"{unit}.service", absent=True)]
 
     def _build_metrics_job(self) -> MetricsJob:
         # Every user can read the job's file, so it omits the warming queries and their parameters.

@@ -163,6 +163,11 @@ def test_cache_metrics_job_file_contains_only_the_settings_needed_for_a_scan():
     assert find_file(derive("units", QUERY), "cache-metrics-redis.json")["absent"]
 
 
+def test_removing_the_metrics_timer_also_stops_a_running_job():
+    stopped = {unit["name"] for unit in derive("units", QUERY)["units"] if unit["absent"]}
+    assert {"cistern-cache-metrics-redis.timer", "cistern-cache-metrics-redis.service"} <= stopped
+
+
 @pytest.mark.parametrize(("warms", "needed"), [((), False), ((None,), True), ((QUERY,), True), ((FILE,), True)])
 def test_cache_role_runs_only_if_the_cache_policy_declares_keys(warms, needed):
     assert derive("is_needed", *warms) is needed
