@@ -38,7 +38,5 @@ def test_application_has_its_own_user_without_administrative_commands(environmen
 
 
 @pytest.mark.parametrize("environment", ["dev", "staging"])
-def test_example_inventory_has_the_guides_cache_policy_and_can_be_copied_alone(environment):
-    own, original = (ROOT / "inventories" / name / "group_vars/cache/cache.yml" for name in (environment, "production"))
-    assert own.read_bytes() == original.read_bytes()
+def test_example_inventory_can_be_copied_alone(environment):
     assert not [path for path in (ROOT / "inventories" / environment).rglob("*") if path.is_symlink()]

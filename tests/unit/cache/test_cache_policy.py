@@ -79,7 +79,9 @@ def test_shipped_key_families_match_the_redis_setup_guide():
 
 @pytest.mark.parametrize("inventory", ["dev", "staging", "lab", "lab-all"])
 def test_shipped_inventories_share_one_policy(inventory):
-    assert (ROOT / "inventories" / inventory / "group_vars/cache/cache.yml").resolve() == chat_policy.PATH
+    assert (
+        ROOT / "inventories" / inventory / "group_vars/cache/cache.yml"
+    ).read_bytes() == chat_policy.PATH.read_bytes()
 
 
 @pytest.mark.parametrize("ttls", [{}, {"CACHE_TTL": 60}])
