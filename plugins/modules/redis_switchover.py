@@ -56,7 +56,7 @@ EXAMPLES = r"""
 RETURN = r"""
 steps: {description: "The steps that were applied, or would be in check mode.", type: list, returned: always}
 primary: {description: The inventory host that is primary at the end., type: str, returned: always}
-notes: {description: Notices for the operator., type: list, returned: for a cluster}
+notes: {description: Notices for the operator., type: list, returned: success}
 """
 
 OPTIONS = SwitchoverSpec

@@ -228,7 +228,8 @@ def find_users_that_can_change_functions(instance: Instance, version: str | None
                 "ACL_USER_CAN_CHANGE_FUNCTIONS",
                 f"{user.name!r} may run {', '.join(commands)}, so it can remove the functions of other users, or "
                 "replace them with code that runs with their permissions",
-                "On Redis 7 or later, end its rules and each selector with `-function`",
+                "End its rules and each selector with `-@scripting`, followed by `+eval +evalsha +script|load` if it "
+                "uses scripts",
                 instance.locate(VARIABLE),
                 Severity.WARNING,
             )

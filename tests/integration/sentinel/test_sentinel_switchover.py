@@ -65,7 +65,8 @@ def test_switchover_of_a_host_demotes_it_only_if_it_is_the_primary(cache):
     assert not cache.switch_over(cache.replicas[0], demote=cache.replicas[1].name)["changed"]
     assert cache.switch_over(demote=primary.name)["changed"]
     assert cache.primary is not primary
-    assert not cache.switch_over(demote=primary.name)["changed"]
+    repeated = cache.switch_over(demote=primary.name)
+    assert not repeated["changed"] and Message("SWITCHOVER_NOT_NEEDED", cache.primary.name) in repeated["notes"]
 
 
 def test_switchover_in_check_mode_only_reports_its_steps(cache):

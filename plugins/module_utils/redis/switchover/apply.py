@@ -23,7 +23,7 @@ from collections.abc import Callable, Iterable, Sequence
 
 from ...host import wait
 from ...host.errors import Failed, Refused
-from ...host.findings import Finding
+from ...host.findings import Finding, Severity
 from ...host.interruption import require_active_run
 from ...host.steps import require_convergence
 from ..connection import ERRORS
@@ -54,8 +54,10 @@ def switch_over(spec: SwitchoverSpec, check_mode: bool, begin_changes: Callable[
         raise Refused(explain_unknown_target(deployment, spec.to))
     servers = Servers(deployment, [spec.password], spec.sentinel_passwords)
     state, steps = wait_until_ready_and_plan(servers, endpoints.get(spec.to), spec.confirm, endpoints.get(spec.demote))
-    if check_mode or not steps:
-        return SwitchoverResult(bool(steps), [str(step) for step in steps], deployment.hosts[state.primary])
+    if not steps:
+        return report_unchanged(deployment.hosts[state.primary])
+    if check_mode:
+        return SwitchoverResult(True, [str(step) for step in steps], deployment.hosts[state.primary])
     begin_changes()
     applied: list[str] = []
     try:
@@ -66,6 +68,11 @@ def switch_over(spec: SwitchoverSpec, check_mode: bool, begin_changes: Callable[
     except (Failed, Refused, RuntimeError) as error:
         raise Incomplete(Finding.from_error("SWITCHOVER_FAILED", error), applied) from error
     return SwitchoverResult(True, applied, deployment.hosts[primary])
+
+
+def report_unchanged(primary: str) -> SwitchoverResult:
+    note = Finding("SWITCHOVER_NOT_NEEDED", f"{primary} is already the primary", severity=Severity.NOTE)
+    return SwitchoverResult(False, [], primary, [str(note)])
 
 
 def switch_over_to_replica(

@@ -10,7 +10,7 @@ from ...host.findings import Finding, format_all
 from ..cluster import failover, gate
 from ..cluster.observe import Nodes
 from ..cluster.state import ClusterState
-from .apply import Incomplete
+from .apply import Incomplete, report_unchanged
 from .spec import SwitchoverResult, SwitchoverSpec
 
 FORCED = Finding(
@@ -26,6 +26,8 @@ def switch_over_shard(spec: SwitchoverSpec, check_mode: bool, begin_changes: Cal
     state = nodes.query_all_nodes()
     replica = _select_new_primary(spec, state, nodes.hosts)
     primary = failover.find_primary(state, replica, nodes.hosts)
+    if not primary:
+        return report_unchanged(nodes.hosts[replica])
     steps = failover.plan_takeover(state, replica, primary, nodes.hosts, spec.deployment.name)
     is_forced = bool(safety.refuse_unconfirmed_risks(steps, None, state, spec.confirm))
     for step in [] if check_mode else steps:
@@ -37,7 +39,7 @@ def switch_over_shard(spec: SwitchoverSpec, check_mode: bool, begin_changes: Cal
         if not is_forced:
             gate.wait_until_healthy(nodes, leaving=state.nodes.keys() - state.reachable.keys())
     machines = {endpoint: spec.machines.get(host, host) for endpoint, host in nodes.hosts.items()}
-    notes = failover.warn_if_primaries_share_machine(state, machines, replica, primary) if primary else []
+    notes = failover.warn_if_primaries_share_machine(state, machines, replica, primary)
     return SwitchoverResult(
         bool(steps),
         [str(step) for step in steps],
