@@ -15,7 +15,7 @@ module: env_file
 short_description: Update Cistern's keys in an application's .env file
 description:
   - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
-  - Sets the given keys, removes the other keys that it wrote earlier, and keeps all other lines. Also writes O(files).
+  - Sets the given keys, removes the other keys that it added earlier, and keeps all other lines. Also writes O(files).
   - Copies a file to C(PATH.before-cistern) before it replaces anything that it did not write.
 author: Cistern (@cistern)
 version_added: 1.0.0

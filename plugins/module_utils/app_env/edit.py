@@ -15,7 +15,8 @@ from dataclasses import dataclass, field
 # The start of each comment that Cistern writes.
 COMMENT = "# cistern.core.app_env: "
 HEADER = "manages the keys listed below, and keeps all other lines. To omit a key, set it to null in app_env."
-_RECORD = re.compile(r"\b\w+@[0-9a-f]{6}\b", re.ASCII)
+# Statement.record. If the operator had the key first, "+" and the suffix of the copy with the former value follow.
+_RECORD = re.compile(r"\b((\w+)@[0-9a-f]{6})\b(\+[\w.~-]*)?", re.ASCII)
 _BYTE_ORDER_MARK = "\ufeff"
 _NEWLINE = re.compile(r"\r\n|\n|\r")
 # The lookaheads prevent backtracking, which python-dotenv does not do.
@@ -75,6 +76,10 @@ class Edit:
     kept: list[str]
     # The removed keys that the operator's lines still refer to.
     dangling: list[str]
+    # The kept keys that still have Cistern's value, each with the suffix of its copy, or "" if it had no value.
+    released: dict[str, str]
+    # The kept keys that differ from one of Cistern's only in case.
+    ambiguous: list[str]
 
 
 def parse(text: str) -> Iterator[Statement]:
@@ -89,21 +94,28 @@ def parse(text: str) -> Iterator[Statement]:
         position = found.end()
 
 
-def update(text: str, assignments: str, notes: Sequence[str] = ()) -> Edit:
-    """Give a file's `text` the KEY=value lines in `assignments`, and remove the other lines that Cistern wrote.
+def update(text: str, assignments: str, notes: Sequence[str] = (), copy_suffix: str = "") -> Edit:
+    """Give a file's `text` the KEY=value lines in `assignments`, and remove the other lines that Cistern added.
 
     An existing key stays in its place. New keys follow Cistern's comments, which include `notes` and start the file, so
-    that the operator's lines can refer to them. Raises InvalidLine.
+    that the operator's lines can refer to them. `copy_suffix` ends the name of the copy that the caller makes if a
+    value is replaced. Raises InvalidLine.
     """
     body = text.removeprefix(_BYTE_ORDER_MARK)
     statements, wanted = list(parse(body)), {each.key: each for each in parse(assignments)}
     comments = [each for each in statements if each.text.startswith(COMMENT)]
-    records = {record for each in comments for record in _RECORD.findall(each.text)}
+    entries = [entry for each in comments for entry in _RECORD.findall(each.text)]
+    records = {record for record, _, _ in entries}
     present = [each for each in statements if each.key]
     added = [key for key in wanted if key not in {each.key for each in present}]
     changed = [each for each in present if each.key in wanted and not each.has_value_of(wanted[each.key])]
-    removed = [each for each in present if each.key not in wanted and each.record in records]
-    kept = [each for each in present if each.key not in wanted and each.record not in records]
+    replaced = _list_keys([each for each in changed if each.value and each.record not in records])
+    origins = {each.key: "+" for each in changed if each.record not in records}
+    origins |= {key: origin for _, key, origin in entries if origin and key not in added}
+    origins |= dict.fromkeys(replaced, f"+{copy_suffix}")
+    unwanted = [each for each in present if each.key not in wanted]
+    removed = [each for each in unwanted if each.record in records and each.key not in origins]
+    kept = [each for each in unwanted if each not in removed]
     # A line of the operator that already has the right value remains the operator's.
     written = {*added, *(each.key for each in changed), *(each.key for each in present if each.record in records)}
 
@@ -113,7 +125,8 @@ def update(text: str, assignments: str, notes: Sequence[str] = ()) -> Edit:
         new_texts[each] = f"{each.prefix}{each.key}={wanted[each.key].value}{gap}{each.suffix}"
     lines = [new_texts.get(each, each.text) for each in statements]
 
-    listed = textwrap.wrap(" ".join(each.record for key, each in wanted.items() if key in written), 96)
+    words = [each.record + origins.get(key, "") for key, each in wanted.items() if key in written]
+    listed = textwrap.wrap(" ".join(words), 96, break_long_words=False, break_on_hyphens=False)
     block = [COMMENT + line for line in [HEADER, *listed, *notes] if listed]
     # A file that exports every key may be read by a shell without `set -a`.
     export = "export " * (bool(present) and all("export" in each.prefix for each in present))
@@ -127,9 +140,11 @@ def update(text: str, assignments: str, notes: Sequence[str] = ()) -> Edit:
         added=added,
         changed=_list_keys(changed),
         removed=_list_keys(removed),
-        replaced=_list_keys([each for each in changed if each.value and each.record not in records]),
+        replaced=replaced,
         kept=_list_keys(kept),
         dangling=[key for key in _list_keys(removed) if key in references],
+        released={each.key: origins[each.key][1:] for each in kept if each.record in records},
+        ambiguous=[key for key in _list_keys(kept) if key.lower() in map(str.lower, wanted)],
     )
 
 

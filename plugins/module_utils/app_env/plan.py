@@ -31,8 +31,9 @@ class Plan:
 def plan_changes(spec: EnvSpec, state: EnvState) -> Plan:
     """Raises Refused."""
     have = state.files[state.path]
+    copy_suffix = state.copies[state.path].removeprefix(state.path)
     try:
-        change = edit.update((have and have.text) or "", spec.assignments, spec.notes)
+        change = edit.update((have and have.text) or "", spec.assignments, spec.notes, copy_suffix)
     except edit.InvalidLine as error:
         problem = f"line {error} of {spec.path} is not a comment or KEY=value, or has unbalanced quotes"
         raise Refused(Finding("APP_ENV_UNPARSABLE", problem, "Correct that line. The file was not changed")) from None
@@ -116,7 +117,22 @@ def _list_warnings(env: File, state: EnvState, change: edit.Edit) -> Iterator[Fi
         problem = (
             f"Cistern replaces your value of {', '.join(change.replaced)} in {env.path}. Copy: {state.copies[env.path]}"
         )
-        yield Finding("APP_ENV_REPLACED", problem, "To keep your own line, set its key to null in app_env")
+        remedy = (
+            "To keep your value, set its key to null in app_env. Unless this is a dry run, also restore the line from "
+            "the copy"
+        )
+        yield Finding("APP_ENV_REPLACED", problem, remedy)
+    for key, suffix in change.released.items():
+        former = f"Your former value was copied to {env.path}{suffix}" if suffix else "It had no value before"
+        problem = f"Cistern no longer manages {key} in {env.path}, and leaves the line with its current value. {former}"
+        remedy = "Restore or delete the line if it has a password: the application can read it, and rotations skip it"
+        yield Finding("APP_ENV_KEY_RELEASED", problem, remedy)
+    for key in change.ambiguous:
+        problem = (
+            f"Your key {key} in {env.path} differs from one of Cistern's only in case. An application that ignores "
+            "case, as pydantic-settings does, may load your value instead"
+        )
+        yield Finding("APP_ENV_KEY_AMBIGUOUS", problem, "Delete your line, or set Cistern's key to null in app_env")
     if change.dangling:
         problem = f"Your lines in {env.path} refer to {', '.join(change.dangling)}, which Cistern no longer sets"
         yield Finding("APP_ENV_REFERENCE_UNSET", problem, "Update those lines")

@@ -149,6 +149,49 @@ def test_replaced_value_is_reported_and_every_former_file_is_copied(env):
     assert run(env, assignments="REDIS_URL=rotated")["warnings"] == [] and len(read_directory(env)) == 3
 
 
+@pytest.mark.parametrize("key", ["REDIS_URL", "DATABASE_URL", "LONG" * 20])
+@pytest.mark.parametrize("others", ["", "CACHE_ENABLED=true"])
+def test_key_that_the_operator_had_stays_and_its_copy_is_named(env, key, others):
+    write(env.with_name(".env.before-cistern"), "unrelated")
+    write(env, own := f"export {key}=old-secret # old\nB=other-secret\n")
+    run(env, assignments=f"{key}=new-secret\nADDED=1\n{others}")
+    run(env, assignments=f"{key}=rotated-secret\nADDED=2\nB=2\n{others}")
+    [warning] = run(env, assignments=f"B=2\n{others}")["warnings"]
+    assert load(env.read_text()) == {key: "rotated-secret", "B": "2", **load(others)}
+    assert f"\nexport {key}=rotated-secret # old\n" in env.read_text()
+    assert extract_codes(warning) == ["APP_ENV_KEY_RELEASED"] and key in warning
+    assert f"{env}.before-cistern-2" in warning and env.with_name(".env.before-cistern-2").read_text() == own
+    [warning] = run(env, assignments=others)["warnings"]
+    assert f"{env}.before-cistern-3" in warning and load(env.read_text())[key] == "rotated-secret"
+    assert run(env, assignments=others)["warnings"] == []
+
+
+@pytest.mark.parametrize("line", ["REDIS_URL=\n", "REDIS_URL\n"])
+def test_key_that_the_operator_had_without_a_value_stays(env, line):
+    write(env, line)
+    run(env)
+    result = run(env, assignments="", omitted=["REDIS_URL"])
+    assert load(env.read_text()) == {"REDIS_URL": VALUES["REDIS_URL"]} and result["own_logins"] == ["REDIS_URL"]
+    [warning] = result["warnings"]
+    assert extract_codes(warning) == ["APP_ENV_KEY_RELEASED"] and "before-cistern" not in warning
+
+
+def test_line_restored_from_the_copy_stays_without_a_warning(env):
+    write(env, own := "REDIS_URL=old-secret\n")
+    run(env)
+    write(env, env.read_text().replace(VALUES["REDIS_URL"], "old-secret"))
+    assert run(env, assignments="")["warnings"] == [] and env.read_text() == own
+
+
+@pytest.mark.parametrize(("own", "ours"), [("redis_url", "REDIS_URL"), ("DEBUG", "Debug")])
+def test_warns_about_a_key_that_differs_only_in_case(env, own, ours):
+    write(env, f"{own}=old-secret\nother=1\nOTHER=2\n")
+    for _ in range(2):
+        [warning] = run(env, assignments=f"{ours}=new-secret")["warnings"]
+        assert extract_codes(warning) == ["APP_ENV_KEY_AMBIGUOUS"] and own in warning and "OTHER" not in warning
+    assert run(env, assignments="")["warnings"] == [] and load(env.read_text())[own] == "old-secret"
+
+
 @pytest.mark.parametrize("line", ["B='own-secret", "own-secret here", "source own-secret", "B=own-secret\0"])
 def test_refuses_a_file_that_cannot_be_parsed(env, line):
     write(env, f"A=1\n{line}\n")
