@@ -48,8 +48,9 @@ class Run:
         self.changed = sum(map(int, re.findall(r"changed=(\d+)", output)))
 
     def steps(self, name):
-        """Return the steps reported for a host, excluding notes."""
-        return re.findall(rf"^  {re.escape(name)}: (?!note: )(?:would )?(.*)$", self.output, re.MULTILINE)
+        """Return the steps reported for a host, excluding notes. A dry run's steps equal those of the real run."""
+        lines = re.findall(rf"^  {re.escape(name)}: (?!note: )(.*)$", self.output, re.MULTILINE)
+        return [line.replace("] would ", "] ", 1) for line in lines]
 
 
 class Playbook:

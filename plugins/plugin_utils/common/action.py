@@ -43,13 +43,16 @@ def format_step(step: str) -> str:
     return step if os.environ.get("CISTERN_STEP_CODES") else strip_code(step)
 
 
+def _format_prediction(step: str) -> str:
+    """Insert "would" after the code of a step, whose text starts with a verb unless it is a warning."""
+    text = strip_code(step)
+    return step if text.startswith("warning: ") else f"{step.removesuffix(text)}would {text}"
+
+
 def format_task_result_lines(host: str, result: Variables) -> list[str]:
     """Return the output lines for a module result: its changes, pending restarts, notes and report."""
-    prefix = "would " if result.get("dry_run") else ""
-    steps = [
-        *(each if each.startswith("warning: ") else prefix + format_step(each) for each in result.get("steps", [])),
-        *map(format_step, result.get("pending", [])),
-    ]
+    planned = map(_format_prediction if result.get("dry_run") else str, result.get("steps", []))
+    steps = map(format_step, [*planned, *result.get("pending", [])])
     notes = [f"note: {note}" for note in result.get("notes", [])]
     lines = [f"  {host}: {line}" for line in [*steps, *notes]]
     return [escape_unprintable(line) for line in [*lines, *result.get("report", [])]]
