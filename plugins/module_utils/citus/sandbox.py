@@ -8,6 +8,7 @@ from collections.abc import Iterable
 
 from ..host import fs
 from ..host.files import File
+from ..host.unit_paths import is_within
 
 UNIT_DIR = "/etc/systemd/system"
 # Settings for systemd.exec(5). Those that are missing would break something:
@@ -83,10 +84,6 @@ def describe_drop_in(unit: str, properties: Iterable[str]) -> File:
 
 def uses_home(paths: Iterable[str]) -> bool:
     return any(is_within(path, ["/home"]) for path in paths)
-
-
-def is_within(path: str, directories: Iterable[str]) -> bool:
-    return any(f"{path}/".startswith(f"{directory.rstrip('/')}/") for directory in directories)
 
 
 def resolve_writable_paths(data_dir: str, others: Iterable[str]) -> list[str]:

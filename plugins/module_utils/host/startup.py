@@ -10,17 +10,23 @@ import contextlib
 import errno
 import os
 import pwd
+import re
+import shutil
 import stat
 from collections.abc import Collection, Iterable, Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Literal
 
-from . import files, fs
+from . import files, fs, unit_paths
 from .certificate import Pair
 from .files import File, FileState
 from .findings import Finding
 from .safety import HARMLESS, Risk, Step
 from .systemd import UnitState
+from .unit_paths import UnitPaths, is_within
+
+# Where systemd finds a program without a directory (systemd.service(5), "Command lines").
+SEARCH_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 
 @dataclass(frozen=True)
@@ -71,7 +77,7 @@ class RepairAccess(Step[object, object, object]):
 @dataclass(frozen=True)
 class StartCheck:
     repairs: list[RepairAccess] = field(default_factory=list)
-    # The problems that only the operator can fix. Those of a path have it in `values`.
+    # The problems that only the operator can fix. `values` has the path, and the unit if its settings are the cause.
     obstacles: list[Finding] = field(default_factory=list)
 
     def list_risks(self, host: str) -> Iterator[Risk]:
@@ -119,9 +125,8 @@ def check_start(
     result, wanted = StartCheck(), {file.path: file for file in repairable}
     for name in (name for name, unit in (units or {}).items() if unit.load == "masked"):
         result.obstacles.append(Finding("UNIT_MASKED", f"{name} is masked", f"Run `systemctl unmask {name}`"))
-    skipped = tuple(f"{path.rstrip('/')}/" for path in pending)
     for need in dict.fromkeys(needs):
-        if f"{need.path}/".startswith(skipped) or not (reason := _explain_unmet(user, need)):
+        if is_within(need.path, pending) or not (reason := _explain_unmet(user, need)):
             continue
         if need.path in wanted and _can_repair(need):
             result.repairs.append(RepairAccess(user, need, wanted[need.path]))
@@ -136,7 +141,81 @@ def check_start(
             )
     if pair and pair.key not in pending:
         result.obstacles.extend(_check_key_pair(user, pair))
+    for name, unit in (units or {}).items():
+        result.obstacles.extend(_check_unit(name, unit.paths, [*pending, *(each.need.path for each in result.repairs)]))
     return result
+
+
+def _check_unit(name: str, paths: UnitPaths, pending: Collection[str]) -> Iterator[Finding]:
+    # A new drop-in may no longer list a missing directory.
+    is_changing = any(f"/{name}.d/" in path for path in pending)
+    for path, setting in paths.required.items():
+        if path in pending or (is_changing and setting == "ReadWritePaths"):
+            continue
+        with contextlib.suppress(fs.UnsafePath):  # systemd follows any link.
+            if setting in unit_paths.COMMANDS:
+                is_usable = bool(shutil.which(path, path=SEARCH_PATH))
+            else:
+                is_usable = any(map(fs.exists, fs.glob(path) if setting == "EnvironmentFile" else [path]))
+            if not is_usable:
+                yield Finding(
+                    "UNIT_PATH_MISSING",
+                    f"{setting} of {name} names {path!r}, which is missing or unusable",
+                    f"Restore it, or correct the unit (see `systemctl cat {name}`) and run `systemctl daemon-reload`",
+                    values={"path": path, "unit": name},
+                )
+
+
+def check_sandbox(
+    user: str, needs: Iterable[Need], name: str, paths: UnitPaths, wanted: Iterable[File] = ()
+) -> list[Finding]:
+    """Return the needs that the sandbox of the unit `name` denies, after all links are resolved.
+
+    `wanted` has the files that a run installs before the start. The ReadWritePaths of its drop-ins count already.
+    """
+    drop_ins = "\n".join(file.text or "" for file in wanted if f"/{name}.d/" in file.path and not file.absent)
+    opened = unit_paths.split_paths(" ".join(re.findall(r"(?m)^ReadWritePaths=(.*)", drop_ins)))
+    found: dict[str, Finding] = {}
+    # systemd resolves the links in its settings too.
+    resolved = replace(
+        paths,
+        writable=[_resolve(user, path.lstrip("-")) for path in (*paths.writable, *opened)],
+        read_only=[_resolve(user, path) for path in paths.read_only],
+        hidden=[_resolve(user, path) for path in paths.hidden],
+    )
+    for need in needs:
+        target = _resolve(user, need.path)
+        if not is_within(target, found) and (reason := _explain_denied(need, target, resolved)):
+            link = "" if target == need.path else f", to which {need.path!r} leads"
+            found[target] = Finding(
+                "UNIT_SANDBOX_DENIES_PATH",
+                f"the sandbox of {name} {reason} {target!r}{link}",
+                "Replace any link with its target, and set another location in the inventory instead. To allow a path "
+                f"that you trust, run `systemctl edit {name}` and set ReadWritePaths or BindPaths",
+                values={"path": need.path, "unit": name},
+            )
+    return list(found.values())
+
+
+def _resolve(user: str, path: str) -> str:
+    with contextlib.suppress(ValueError, fs.UnsafePath), fs.as_user(user):
+        return fs.realpath(path)
+    return path
+
+
+def _explain_denied(need: Need, target: str, paths: UnitPaths) -> str:
+    """Return "hides", "prevents writes to" or "". The innermost of the writable and read-only directories decides."""
+    if is_within(target, paths.bound) or is_within(need.path, paths.bound):
+        return ""
+    if (os.path.dirname(target) if need.is_optional else target) in paths.private:
+        return ""
+    if any(is_within(path, paths.hidden + paths.private) for path in (target, os.path.normpath(need.path))):
+        return "hides"
+    writable, read_only = (
+        max((len(path) for path in each if is_within(target, [path])), default=0)
+        for each in (paths.writable, paths.read_only)
+    )
+    return "prevents writes to" if need.access != "read" and read_only > writable else ""
 
 
 def _explain_unmet(user: str, need: Need) -> str:

@@ -9,9 +9,9 @@ import re
 import subprocess
 import time
 from collections.abc import Callable, Iterable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
-from . import fs, logs, wait
+from . import fs, logs, unit_paths, wait
 from .claims import processes
 from .findings import Finding
 
@@ -31,6 +31,7 @@ LIBRARY = re.compile(r"^\S+ ..x. .*/([^/\n]+?\.so(?:\.\d+)*)[^/\n]* \(deleted\)$
 PROPERTIES = (
     *("LoadState", "ActiveState", "UnitFileState", "NeedDaemonReload", "MainPID", "NRestarts"),
     *("ExecMainStartTimestampMonotonic", "ActiveEnterTimestampMonotonic", "SubState", "StatusText"),
+    *unit_paths.PROPERTIES,
 )
 
 
@@ -49,6 +50,8 @@ class UnitState:
     restarts: int = 0
     # A phrase that names the running executable or library that an upgrade replaced on disk, or "".
     replaced: str = ""
+    # As of the last daemon-reload.
+    paths: unit_paths.UnitPaths = field(default_factory=unit_paths.UnitPaths)
 
 
 class Timeout(RuntimeError):
@@ -136,8 +139,15 @@ def _query_properties(units: Sequence[str]) -> dict[str, dict[str, str]]:
     blocks = _call_systemctl("show", *units, "--property", ",".join(PROPERTIES)).stdout.split("\n\n")
     if len(blocks) != len(units) > 1:
         return {unit: properties for each in units for unit, properties in _query_properties([each]).items()}
-    lines = [[line.partition("=") for line in block.splitlines()] for block in blocks]
-    return {unit: {key: text for key, _sep, text in each} for unit, each in zip(units, lines)}
+    return {unit: _parse_properties(block) for unit, block in zip(units, blocks)}
+
+
+def _parse_properties(block: str) -> dict[str, str]:
+    """Return {property: text}. The values of a repeated property, such as ExecStartPre, are on separate lines."""
+    found: dict[str, str] = {}
+    for key, _sep, text in (line.partition("=") for line in block.splitlines()):
+        found[key] = f"{found[key]}\n{text}" if key in found else text
+    return found
 
 
 def _parse_unit_state(properties: dict[str, str], boot: float) -> UnitState:
@@ -156,6 +166,7 @@ def _parse_unit_state(properties: dict[str, str], boot: float) -> UnitState:
         activated=get_time("ActiveEnterTimestampMonotonic"),
         restarts=int(properties.get("NRestarts") or 0),
         replaced=find_binary_replaced_since_process_start(pid),
+        paths=unit_paths.parse(properties),
     )
 
 

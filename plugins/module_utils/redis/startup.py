@@ -25,8 +25,12 @@ def check_start(
     is_sentinel: bool = False,
     repairable: Iterable[File] = (),
     pending: Collection[str] = (),
+    wanted: Collection[File] = (),
 ) -> StartCheck:
-    """Check whether a server could start with the configuration `text`, which is untrusted, at the path `conf`."""
+    """Check whether a server could start with the configuration `text`, which is untrusted, at the path `conf`.
+
+    `wanted` has the managed files, if they are installed before that start.
+    """
     lines = "\n".join(line for _path, _number, line in configuration.iter_lines_with_location("", text))
     rows = [(name, words) for name, words, _line in configuration.parse_directives(lines) if words]
     settings = {name: words[0] for name, words in rows}
@@ -46,7 +50,10 @@ def check_start(
     ]
     has_pair = uses_tls and paths.keys() >= {*TLS_FILES[:2]} and "tls-key-file-pass" not in paths
     pair = Pair(paths["tls-cert-file"], paths["tls-key-file"]) if has_pair else None
-    return startup.check_start(flavors.USER, needs, units, pair, repairable, pending)
+    result = startup.check_start(flavors.USER, needs, units, pair, repairable, pending)
+    for name, unit in units.items():
+        result.obstacles.extend(startup.check_sandbox(flavors.USER, needs, name, unit.paths, wanted))
+    return result
 
 
 def _list_data_needs(settings: dict[str, str], paths: dict[str, str]) -> Iterator[Need]:

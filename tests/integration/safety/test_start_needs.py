@@ -152,6 +152,18 @@ def test_refuses_to_restart_a_masked_unit(instance, monkeypatch):
     assert instance.service.pid == pid
 
 
+def test_refuses_to_restart_a_server_whose_log_leads_out_of_its_sandbox(instance, monkeypatch):
+    show, pid, log = instance.service.show, instance.service.pid, instance.log_file
+    sandbox = f"ProtectSystem=strict\nReadWritePaths={instance.data_directory} {log.parent}\n"
+    monkeypatch.setattr(instance.service, "show", lambda: sandbox + show())
+    assert restart(instance, check=True) == [Message("UNIT_RESTART")]
+    log.symlink_to(log.rename(instance.host.make_directory("/srv/logs") / log.name))
+    assert "LOG_NOT_WRITABLE" in diagnose(instance.deployment)
+    with raises(ModuleFailed, "UNIT_SANDBOX_DENIES_PATH", log):
+        restart(instance)
+    assert instance.service.pid == pid
+
+
 def test_run_repairs_the_log_of_a_sentinel(network, unprivileged):
     deployment = unprivileged(SentinelDeployment(network))
     sentinel = deployment.sentinels[0]

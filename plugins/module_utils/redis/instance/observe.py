@@ -118,7 +118,8 @@ def _check_start(spec: InstanceSpec, state: InstanceState) -> StartCheck:
         renewed = spec.certificate if state.certificate_renewal else None
         pending = startup.list_pending(spec.conf, spec.files, state.files, renewed)
     repairable = startup.list_repairable(spec.conf_text, spec.certificate)
-    return startup.check_start({spec.unit: state.unit}, spec.conf.path, text, False, repairable, pending)
+    wanted = [] if spec.force_restart else spec.files
+    return startup.check_start({spec.unit: state.unit}, spec.conf.path, text, False, repairable, pending, wanted)
 
 
 def _get_mode(spec: InstanceSpec) -> str:

@@ -87,7 +87,9 @@ def read_sentinel_state(spec: SentinelSpec, link: Link, check_mode: bool = False
             spec.conf, spec.files, found, spec.certificate if state.certificate_renewal else None
         )
         repairable = startup.list_repairable(spec.conf_text, spec.certificate)
-        start = startup.check_start({spec.unit: unit}, spec.conf.path, spec.conf_text, True, repairable, pending)
+        start = startup.check_start(
+            {spec.unit: unit}, spec.conf.path, spec.conf_text, True, repairable, pending, spec.files
+        )
         state = replace(state, start=start)
     if unit.active == "activating":
         systemd.require_notification(spec.unit)

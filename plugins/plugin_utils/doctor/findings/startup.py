@@ -19,17 +19,21 @@ def check_next_start(case: Diagnosis, host: str, server: Instance | Sentinel | N
     repair = case.format_reprovision_command(host, part=get_part(server))
     for each in case.evidence[host].start_obstacles.get(server.unit, []):
         path, evidence = str(each.values.get("path", "")), {"reason": each.problem}
-        if path and path in (server.log_file, posixpath.dirname(server.log_file)):
-            text = f"{server.unit} cannot write its log, so its next start would fail."
-            yield case.make_finding("LOG_NOT_WRITABLE", host, text, evidence, repair)
-            continue
+        is_log = bool(path) and path in (server.log_file, posixpath.dirname(server.log_file))
         fix = {
-            "UNIT_MASKED": f"systemctl unmask {quote_shell_argument(server.unit)}",
+            "FILE_NEEDED_AT_START": repair if is_log else "",
             "TLS_KEY_PAIR_UNUSABLE": repair,
-        }.get(each.code, f"namei --long {quote_shell_argument(path)}")
-        yield case.make_finding(
-            "UNIT_CANNOT_START", host, f"The next start of {server.unit} would fail.", evidence, fix
-        )
+            "UNIT_MASKED": f"systemctl unmask {quote_shell_argument(server.unit)}",
+            "UNIT_PATH_MISSING": f"systemctl cat {quote_shell_argument(server.unit)}",
+        }.get(each.code) or f"namei --long {quote_shell_argument(path)}"
+        if "unit" in each.values:
+            evidence["recovery"] = f"{each.remedy}."
+        if is_log:
+            text = f"{server.unit} cannot write its log, so its next start would fail."
+            yield case.make_finding("LOG_NOT_WRITABLE", host, text, evidence, fix)
+        else:
+            text = f"The next start of {server.unit} would fail."
+            yield case.make_finding("UNIT_CANNOT_START", host, text, evidence, fix)
 
 
 def describe_blocked_start(case: Diagnosis, host: str, blocked: BlockedStart) -> DoctorFinding:
