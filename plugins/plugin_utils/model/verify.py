@@ -96,10 +96,11 @@ class Verification(Model):
     def _build_component(
         self, name: str, differs: bool, details: Iterable[object], notes: Iterable[str], health: list[Finding] | None
     ) -> Component:
-        """`details` explain `differs`. Health warnings count only with health_strict, as in a run."""
+        """`details` explain `differs`. Health warnings count only with health_strict, except for a stopped server."""
         differences = ([*map(str, filter(None, details))] or [UNSPECIFIED]) if differs else []
         differences += [note for note in notes if note.startswith(DRIFT_NOTES)]
-        problems = [each for each in health or [] if each.is_critical or self.is_enabled("health_strict")]
+        is_strict = self.is_enabled("health_strict")
+        problems = [each for each in health or [] if is_strict or each.is_critical or each.code == "UNIT_NOT_RUNNING"]
         return Component(name, format_all(differences), None if health is None else format_all(problems))
 
     def _compare_redis(self) -> Iterator[Component]:
