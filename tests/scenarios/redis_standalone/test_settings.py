@@ -55,6 +55,19 @@ def test_run_installs_logrotate_and_repairs_the_log_of_an_existing_server(playbo
     instance.run(f"systemctl restart {instance.unit}")
 
 
+def test_refuses_a_restart_if_the_log_leads_out_of_the_sandbox(playbook, all_instances):
+    instance = all_instances["debian13"]
+    log, pid = instance.vars["redis_log_file"], f"systemctl show --property MainPID {instance.unit}"
+    before = instance.run(pid)
+    instance.run(f"mv {log} /opt/linked.log && ln -s /opt/linked.log {log}")
+    try:
+        target = {"cistern_target": instance.vars["redis_deployment"]}
+        run = playbook.run(target, ["--limit", "debian13"], name="redis_restart", fails=True)
+    finally:
+        instance.run(f"mv -f /opt/linked.log {log}")
+    assert "UNIT_SANDBOX_DENIES_PATH" in run.output and instance.run(pid) == before
+
+
 def test_logging_continues_after_log_rotation(standalone):
     for instance in standalone.values():
         assert_log_rotates(instance, instance.vars["redis_log_file"])
