@@ -26,6 +26,8 @@ class Server:
         self.config_file = host.make_directory("/etc/redis") / self.config_name
         self.data_directory = host.make_directory("/var/lib/redis")
         self.log_file = host.make_directory("/var/log/redis") / f"{self.program}.log"
+        self.logrotate_rule = host.make_directory("/etc/logrotate.d") / self.program
+        self.logrotate_rule.write_text(f"{self.log_file.parent}/{self.program}*.log {{\n  weekly\n}}\n")
         # Like the units of packages.redis.io, this leaves `supervised` to the configuration file.
         command = [find_program(self.program), self.config_file]
         self.service = host.services.define(self.unit, command, umask=0o007)

@@ -17,6 +17,7 @@ from .systemd import UnitState
 
 TIMER = "logrotate.timer"
 DIRECTORY = "/etc/logrotate.d"
+NO_RULE = f"no rule in {DIRECTORY} covers it"
 # The files in DIRECTORY that logrotate skips (tabooext in logrotate.conf(5)).
 _IGNORED = re.compile(r"(~|,v|\.(bak|cfsaved|disabled|swp|dpkg-\w+|ucf-\w+|rpm\w+))$")
 # A rule starts with its glob patterns, on one or more lines, and ends with a brace on its own line.
@@ -49,22 +50,25 @@ def _list_patterns(text: str) -> list[str]:
 
 
 def find_rules(log: str, directory: str = DIRECTORY) -> list[str]:
-    """Return the files in `directory` that have a rule for a log file."""
+    """Return the files that have a rule for a log file, in `directory` or as the logrotate.conf next to it."""
     return [
         path
-        for path in fs.glob(f"{directory}/*")
+        for path in (f"{os.path.dirname(directory)}/logrotate.conf", *fs.glob(f"{directory}/*"))
         if not _IGNORED.search(path)
         and any(fs.matches_glob(log, each) for each in _list_patterns(fs.read_text_or_empty(path)))
     ]
 
 
-def omit_duplicate_rules(wanted: Iterable[File], log: str) -> list[File]:
-    """Return the managed files, with the rule for `log` absent if another one covers it, which logrotate rejects."""
+def omit_duplicate_rules(wanted: Iterable[File], log: str, expects_rule: bool) -> list[File]:
+    """Return the managed files, with the rule for `log` absent if another one covers it, which logrotate rejects.
+
+    `expects_rule` is whether a package that is not installed yet has such a rule.
+    """
 
     def is_duplicate(file: File) -> bool:
         directory = os.path.dirname(file.path)
         is_rule = directory.endswith(DIRECTORY) and not file.absent
-        return is_rule and any(path != file.path for path in find_rules(log, directory))
+        return is_rule and (expects_rule or any(path != file.path for path in find_rules(log, directory)))
 
     return [dataclasses.replace(file, absent=True) if is_duplicate(file) else file for file in wanted]
 
@@ -76,4 +80,4 @@ def explain_unrotated(logs: Iterable[str]) -> dict[str, str]:
         return dict.fromkeys(logs, "logrotate is not installed")
     if plan_timer(timer):
         return dict.fromkeys(logs, f"{TIMER} is stopped or disabled")
-    return {log: f"no rule in {DIRECTORY} covers it" for log in logs if timer.load == "loaded" and not find_rules(log)}
+    return {log: NO_RULE for log in logs if timer.load == "loaded" and not find_rules(log)}

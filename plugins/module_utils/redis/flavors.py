@@ -74,6 +74,11 @@ FLAVORS = {each.name: each for each in (REDIS, VALKEY)}
 PACKAGE_PREFIXES = tuple(f"{name}-" for name in FLAVORS)
 
 
+def is_packaged_log(path: str, program: str) -> bool:
+    """Whether the logrotate rule in a package matches a log file. `program` is "server" or "sentinel"."""
+    return any(re.match(rf"{each.log_directory}/{each.name}-{program}[^/]*\.log$", path) for each in FLAVORS.values())
+
+
 def get_flavor_by_name(name: object) -> Flavor:
     """Return the Flavor for a value of redis_flavor. Validation reports an invalid value, which gives REDIS here."""
     return FLAVORS.get(str(name), REDIS)

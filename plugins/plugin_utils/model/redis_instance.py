@@ -164,10 +164,6 @@ class RedisHost(Model):
         # CONFIG REWRITE, which every failover runs, creates a temporary file here. These are the package's permissions.
         return build_file_spec(self.flavor.config_directory, "2770", self.flavor.name)
 
-    def is_custom_log(self, path: str, program: str) -> bool:
-        """Whether a log file needs its own logrotate rule, because the packaged rule does not match its path."""
-        return path != "" and not re.match(rf"{self.flavor.log_directory}/{program}[^/]*\.log$", path)
-
     @property
     def selected(self) -> Selection:
         return self.plan.selected
@@ -556,7 +552,7 @@ class RedisInstance(RedisHost):
 
     @property
     def has_custom_log(self) -> bool:
-        return self.is_custom_log(self.spec.log_file, self.flavor.server)
+        return bool(self.spec.log_file) and not flavors.is_packaged_log(self.spec.log_file, "server")
 
     def _build_drop_in(self, name: str, needs_restart: bool = False, **values: object) -> FileTemplate:
         return build_file_spec(
@@ -592,7 +588,7 @@ class RedisInstance(RedisHost):
             build_file_spec(
                 f"/etc/logrotate.d/{self.name}-cistern",
                 template="etc/logrotate.d/redis.j2",
-                absent=not self.has_custom_log,
+                absent=not self.spec.log_file,
             ),
         ]
 

@@ -9,7 +9,7 @@ from functools import cached_property
 
 from ...module_utils.host.certificate import Certificate
 from ...module_utils.host.files import File
-from ...module_utils.redis import acl
+from ...module_utils.redis import acl, flavors
 from ...module_utils.redis.inspection.spec import RedisObservation
 from ...module_utils.redis.sentinel.results import SentinelReport
 from ...module_utils.redis.sentinel.spec import RetiredMonitor, SentinelSpec
@@ -119,7 +119,7 @@ class Sentinel(RedisHost):
 
     @property
     def has_custom_log(self) -> bool:
-        return self.is_custom_log(self.spec.log_file, self.flavor.sentinel)
+        return bool(self.spec.log_file) and not flavors.is_packaged_log(self.spec.log_file, "sentinel")
 
     @property
     def hook_sources(self) -> dict[str, str]:
@@ -137,7 +137,7 @@ class Sentinel(RedisHost):
             build_file_spec(f"{drop_ins}/cistern.conf", template=additions, needs_restart=True),
             build_file_spec(f"{drop_ins}/cistern-sandbox.conf", template=sandbox, needs_daemon_reload=True),
             build_file_spec(
-                "/etc/logrotate.d/redis-sentinel-cistern", template=logrotate, absent=not self.has_custom_log
+                "/etc/logrotate.d/redis-sentinel-cistern", template=logrotate, absent=not self.spec.log_file
             ),
             *([] if self.has_instance else self.upgrade_exclusion_files),
         ]

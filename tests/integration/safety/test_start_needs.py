@@ -190,3 +190,18 @@ def test_adds_no_logrotate_rule_for_a_log_that_has_one(network):
     assert instance.configure()["steps"] == [Message("FILE_REMOVE", own)]
     own.with_name("logs").rename(own.with_name("logs.disabled"))
     assert instance.configure()["steps"] == [Message("FILE_WRITE", own)]
+
+
+def test_replaces_a_missing_logrotate_rule_of_a_package(network):
+    deployment = SentinelDeployment(network).converge()
+    for server, name in ((deployment.instances[0], "redis"), (deployment.sentinels[0], "redis-sentinel")):
+        packaged = server.logrotate_rule
+        own, text = packaged.with_name(f"{name}-cistern"), packaged.read_text()
+        assert not own.exists()
+        packaged.unlink()
+        assert server.observe().differs
+        assert server.configure()["steps"] == [Message("FILE_WRITE", own)]
+        assert not server.observe().differs
+        server.host.path("/etc/logrotate.conf").write_text(f"weekly\ninclude /etc/logrotate.d\n{text}")
+        server.configure("finish" if server.kind == "sentinel" else "change")
+        assert not own.exists()

@@ -2,7 +2,9 @@
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host import logrotate, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host.files import File
 from ansible_collections.cistern.core.plugins.module_utils.host.systemd import UnitState
+from ansible_collections.cistern.core.plugins.module_utils.redis import flavors
 
 LOG = "/srv/my logs/redis.log"
 
@@ -40,3 +42,10 @@ def test_starts_and_reports_a_timer_that_does_not_run(monkeypatch, timer, has_ru
     monkeypatch.setattr(systemd, "read_unit_state", lambda _unit: timer)
     monkeypatch.setattr(logrotate, "find_rules", lambda _log: ["rule"] * has_rule)
     assert (bool(logrotate.plan_timer(timer)), LOG in logrotate.explain_unrotated([LOG])) == (starts, is_reported)
+
+
+@pytest.mark.parametrize(("log", "is_omitted"), [("/var/log/valkey/valkey-server-a.log", True), (LOG, False)])
+def test_predicts_no_rule_that_the_package_will_supply(tmp_path, log, is_omitted):
+    rule = File(f"{tmp_path}/etc/logrotate.d/valkey-cistern", "root", "root", "0644", "")
+    [file] = logrotate.omit_duplicate_rules([rule], log, flavors.is_packaged_log(log, "server"))
+    assert file.absent is is_omitted

@@ -26,6 +26,7 @@ def adapt_to_host(spec: InstanceSpec) -> InstanceSpec:
     text = _add_packaged_modules(text) if spec.packaged_modules else text
     text = _allow_plaintext_cluster_bus(text)
     log = configuration.get_directive_value(text, "logfile", "")
+    expects_rule = not flavors.is_redis_installed() and flavors.is_packaged_log(log, "server")
     return dataclasses.replace(
         spec,
         users=acl.remove_unsupported_acl_rules(spec.users, flavors.read_installed_version()),
@@ -33,7 +34,7 @@ def adapt_to_host(spec: InstanceSpec) -> InstanceSpec:
         baseline=configuration.split_lines(_remove_unsupported_directives("\n".join(spec.baseline), spec.since)),
         files=[
             dataclasses.replace(file, absent=True) if file.unless_container and kernel.is_container() else file
-            for file in logrotate.omit_duplicate_rules(spec.files, log)
+            for file in logrotate.omit_duplicate_rules(spec.files, log, expects_rule)
         ],
         certificate=certificate.disable_rotation_unless_allowed(spec.certificate, spec.phase == "change"),
     )

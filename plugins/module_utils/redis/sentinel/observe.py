@@ -27,7 +27,9 @@ def read_installed_version() -> str:
 
 def adapt_to_host(spec: SentinelSpec) -> SentinelSpec:
     """Return the module's options without the deployments and the logrotate rule that do not apply to this host."""
-    wanted = logrotate.omit_duplicate_rules(spec.files, conf.get_log_file(spec.conf_text))
+    log = conf.get_log_file(spec.conf_text)
+    expects_rule = not fs.exists(flavors.SENTINEL) and flavors.is_packaged_log(log, "sentinel")
+    wanted = logrotate.omit_duplicate_rules(spec.files, log, expects_rule)
     return _omit_following_deployments(replace(spec, files=wanted))
 
 

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from ....module_utils.doctor.citus import CitusState
 from ....module_utils.doctor.redis import RedisState
 from ....module_utils.doctor.service import ServerState, ServiceState
+from ....module_utils.host import logrotate
 from ....module_utils.host.formatting import format_count
 from ...citus.spec import Node
 from ...redis.spec import Instance, Sentinel
@@ -23,6 +24,8 @@ from ..diagnosis import (
 from . import startup
 
 Server = Instance | Sentinel | Node
+# The options in the logrotate rule of postgresql-common. A run does not restore that rule.
+POSTGRESQL_ROTATION = ("weekly", "rotate 10", "copytruncate", "delaycompress", "compress", "missingok", "su root root")
 # {code: summary} for a redis.conf that no temporary server has parsed.
 UNCHECKED = {
     "REDIS_MODULE_UNDECLARED": "{} loads a module that is not in the inventory.",
@@ -70,6 +73,9 @@ def _check_log_rotation(case: Diagnosis, host: str, server: Server) -> Iterator[
     machine = case.evidence[host].machine
     if reason := machine and machine.unrotated.get(server.log_file):
         text, fix = f"{server.log_file} is not rotated.", case.format_reprovision_command(host, part=get_part(server))
+        if isinstance(server, Node) and reason == logrotate.NO_RULE:
+            lines = " ".join(map(quote_shell_argument, (f'"{server.log_file}" {{', *POSTGRESQL_ROTATION, "}")))
+            fix = f"printf '%s\\n' {lines} >> {logrotate.DIRECTORY}/postgresql-common"
         yield case.make_finding("LOG_NOT_ROTATED", host, text, {"reason": reason}, fix)
 
 

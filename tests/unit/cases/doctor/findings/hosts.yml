@@ -417,3 +417,20 @@ log-not-rotated:
       redis1:
         machine:
           unrotated: {}
+
+log-not-rotated.postgresql:
+  fires:
+    have:
+      db1:
+        machine:
+          unrotated: {/var/log/postgresql/postgresql-17-citus.log: no rule in /etc/logrotate.d covers it}
+    findings: [db1 LOG_NOT_ROTATED]
+    finding:
+      fix: >-
+        printf '%s\n' '"/var/log/postgresql/postgresql-17-citus.log" {' weekly 'rotate 10' copytruncate delaycompress compress missingok
+        'su root root' '}' >> /etc/logrotate.d/postgresql-common
+  quiet:
+    have:
+      db1:
+        machine:
+          unrotated: {}
