@@ -23,7 +23,8 @@ def test_postgresql_settings_change_without_restart_and_manual_file_edits_are_re
 
     files = ("start.conf", "pg_hba.conf", "conf.d/50-cistern.conf")
     writes = [Message("FILE_WRITE", f"{worker.directory}/{name}") for name in files]
-    assert run.steps(worker.name) == [*writes, RELOAD]
+    # start.conf has lost its header, so it counts as the operator's file.
+    assert run.steps(worker.name) == [Message("FILE_COPY", f"{worker.directory}/start.conf"), *writes, RELOAD]
     assert [step for step in run.steps(coordinator.name) if "[CITUS_TABLE_" not in step] == [writes[-1], RELOAD]
     assert states.setting_values(nodes, "work_mem") == {"5001kB"} and states.start_times(nodes) == before
     assert Message("CITUS_SETTING_OVERRIDDEN", 2, "ALTER SYSTEM RESET random_page_cost") in run.messages
