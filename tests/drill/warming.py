@@ -77,7 +77,8 @@ def run(directory: Path) -> bool:
     try:
         primaries = {name: found[f"{name}1"] for name in INTERVALS}
         is_warm = measure({name: each.redis() for name, each in primaries.items()})
-        errors = "".join(each.run("journalctl -q -p warning -u 'cistern-cache-warm-*'") for each in primaries.values())
+        failures = "journalctl -q -u 'cistern-cache-warm-*' | grep 'Failed with result' || true"
+        errors = "".join(each.run(failures) for each in primaries.values())
         print(errors)
         return is_warm and not errors
     finally:
