@@ -112,7 +112,7 @@ def test_ansible_doc_documents_every_plugin(kind, installed):
 def test_site_playbook_can_be_imported(installed):
     listed = installed.play("- import_playbook: cistern.core.site\n", "--list-tasks")
     assert len(re.findall(r"^  play #", listed, re.MULTILINE)) == 4
-    assert "citus_tables" in listed
+    assert "cistern.core.health" in listed
 
 
 def test_valid_inventory_passes_validation(installed):
