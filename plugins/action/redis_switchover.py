@@ -24,8 +24,7 @@ class ActionModule(ReportingAction):
         deployments = records.load(dict[str, Deployment], args.pop("deployments"))
         for error in validate_switchover_request(deployments, args["deployment"], args["to"]):
             return {"failed": True, "msg": f"{error}. No host was touched."}
-        deployment = find_target_deployment(args["deployment"], deployments)
-        assert deployment
+        deployment = find_target_deployment(args["deployment"], deployments) or deployments[args["deployment"]]
         args["demote"] = "" if args["deployment"] in deployments else args["deployment"]
         args["deployment"] = records.dump(deployment.for_module())
         args["machines"] = {node.host: node.machine for node in deployment.cluster_nodes}
