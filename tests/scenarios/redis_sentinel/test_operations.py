@@ -155,7 +155,7 @@ def test_failed_sentinel_restart_prevents_restarts_of_the_other_sentinels(playbo
 def test_every_instance_can_still_start_after_a_failed_rolling_restart(playbook, cache):
     pids = read_pids(cache)
     try:
-        unstartable = {"unixsocket": "/var/log/redis/taken.sock"}
+        unstartable = {"unixsocket": "/var/lib/redis/taken.sock"}
         for instance in cache.values():  # Redis cannot replace a directory with its socket.
             instance.run(f"mkdir -p {unstartable['unixsocket']}")
         run = playbook.run(override_cache_config(unstartable), fails=True, name="redis")

@@ -63,7 +63,7 @@ def test_configuration_is_rolled_back_when_the_restart_fails(instance, playbook,
     selected = {instance.name: instance}
     write_test_keys(selected)
     unit = instance.run(f"systemctl cat {instance.unit}")
-    change = {"unixsocket": "/var/log/redis/taken.sock", "maxclients": 70000}
+    change = {"unixsocket": "/var/lib/redis/taken.sock", "maxclients": 70000}
     instance.run(f"mkdir -p {change['unixsocket']}")  # Redis cannot replace a directory with its socket.
     overrides = tmp_path / "overrides.json"  # This path is outside the sandbox of the named instances.
     overrides.write_text(json.dumps({"all": {"hosts": {instance.name: {"redis_host_config": change}}}}))
