@@ -12,49 +12,64 @@ argument_specs:
         description:
           - Additional keys and values for the file. A key that Cistern generates for this host, such as C(REDIS_URL), cannot be set.
           - With the value null, Cistern omits a key, even a generated one, and keeps your own line for it.
+          - B(On change:) live. A deleted key is removed from the file, unless the file had it before Cistern set it.
         type: dict
         default: {}
       app_env_deployment:
-        description: The Redis deployment that the application uses. Required if the inventory has more than one.
+        description:
+          - The Redis deployment that the application uses. Required if the inventory has more than one.
+          - B(On change:) live. No data is copied to the other deployment.
         type: str
         default: ''
       app_env_primary:
         description:
           - The inventory host that C(REDIS_URL) points to. The default is the deployment's initial primary, or its only server.
             Not allowed with Sentinel or Redis Cluster, where clients discover the primary.
+          - B(On change:) live.
         type: str
         default: ''
       app_env_redis_user:
         description:
           - The ACL user in the deployment's C(redis_users) that the application logs in as. If empty, it uses C(default), which has all permissions.
+          - B(On change:) live.
         type: str
         default: ''
       app_env_path:
-        description: Absolute path of the file. Its directory is created if necessary. After a change, the former file stays as it is.
+        description:
+          - Absolute path of the file. Its directory is created if necessary.
+          - B(On change:) live. The former file stays, because the application may still read it. Each run reports it until you delete it.
         type: str
         default: /srv/app/.env
       app_env_owner:
-        description: Owner of the file. The user must exist on the host. If empty, an existing file keeps its owner, and a new file belongs to root.
+        description:
+          - Owner of the file. The user must exist on the host. If empty, an existing file keeps its owner, and a new file belongs to root.
+          - B(On change:) live. After a deletion, the file keeps its owner.
         type: str
         default: ''
       app_env_group:
-        description: Group of the file. The group must exist on the host. If empty, an existing file keeps its group, and a new file has the group root.
+        description:
+          - Group of the file. The group must exist on the host. If empty, an existing file keeps its group, and a new file has the group root.
+          - B(On change:) live. After a deletion, the file keeps its group.
         type: str
         default: ''
       app_env_restart:
         description:
           - A systemd unit to restart, such as V(chat.service), or a command to run when the file changes. The command runs as root, without
             a shell. If empty, the application is not restarted.
+          - B(On change:) live. It applies from the next change of the file.
         type: str
         default: ''
       app_env_database_urls:
         description:
           - The keys that get the URL of the Citus database, each with its format. V(libpq) is for psql, psycopg, Django and node-pg, V(asyncpg) for
             asyncpg itself, and V(sqlalchemy_asyncpg) for SQLAlchemy's C(create_async_engine).
+          - B(On change:) live. A deleted key is removed from the file.
         type: dict
         default: {DATABASE_URL: libpq}
       app_env_database_sslmode:
-        description: The C(sslmode) in the database URLs. With C(require), the server's certificate is not verified and no CA certificate is installed.
+        description:
+          - The C(sslmode) in the database URLs. With C(require), the server's certificate is not verified and no CA certificate is installed.
+          - B(On change:) live. With V(require), an installed CA certificate stays.
         type: str
         choices: [require, verify-ca, verify-full]
         default: verify-full
@@ -62,5 +77,6 @@ argument_specs:
         description:
           - Whether to install C(python3-dotenv), C(python3-redis) and, with Citus, C(python3-psycopg2). The doctor needs them to check the .env file and its
             connections, and warns if they are missing. They are installed only if Ansible uses the system Python of Debian or Ubuntu.
+          - B(On change:) live. Installed packages stay.
         type: bool
         default: true

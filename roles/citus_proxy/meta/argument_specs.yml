@@ -8,18 +8,27 @@ argument_specs:
       - Set the variables in the inventory, because the Citus role opens Patroni's health endpoint to the hosts that have a proxy.
     options:
       citus_proxy_port:
-        description: Port on 127.0.0.1 that leads to the primary coordinator, usually V(5432). It requires C(citus_ha). V(0) removes the proxy.
+        description:
+          - Port on 127.0.0.1 that leads to the primary coordinator, usually V(5432). It requires C(citus_ha). V(0) removes the proxy.
+          - B(On change:) restart. The proxy reloads and leaves the former port, so run C(cistern.core.app_env) next. After V(0) or a deletion, a
+            routine run reports the remaining proxy, which C(cistern.core.citus_proxy) removes.
         type: int
         default: 0
       citus_proxy_max_connections:
-        description: Limit of client connections. The proxy closes further ones.
+        description:
+          - Limit of client connections. The proxy closes further ones.
+          - B(On change:) live. The proxy reloads, and closes the earlier connections after O(citus_proxy_drain_seconds).
         type: int
         default: 4096
       citus_proxy_drain_seconds:
-        description: How long the connections from before a reload stay open. During that time they do not follow a failover.
+        description:
+          - How long the connections from before a reload stay open. During that time they do not follow a failover.
+          - B(On change:) live. The proxy reloads, and the earlier connections stay open for the former time.
         type: int
         default: 30
       citus_proxy_metrics_port:
-        description: With C(cistern_monitoring), the port of HAProxy's metrics. Only Prometheus may connect.
+        description:
+          - With C(cistern_monitoring), the port of HAProxy's metrics. Only Prometheus may connect.
+          - B(On change:) live. The proxy reloads, and closes the earlier connections after O(citus_proxy_drain_seconds).
         type: int
         default: 8406
