@@ -7,7 +7,9 @@ argument_specs:
       - Certificates are signed on the controller, and the CA's key never leaves it.
     options:
       certificates_authority: &authority
-        description: The CA's location, its passphrase, and the name for a new CA.
+        description:
+          - The CA's location, its passphrase, and the name for a new CA.
+          - B(Operation argument:) applies to one run.
         type: dict
         required: true
         options:
@@ -23,7 +25,9 @@ argument_specs:
     options:
       certificates_authority: *authority
       certificates_server:
-        description: The server that needs the certificate.
+        description:
+          - The server that needs the certificate.
+          - B(Operation argument:) applies to one run.
         type: dict
         required: true
         options:
@@ -39,6 +43,8 @@ argument_specs:
     options:
       certificates_authority: *authority
       certificates_server:
-        description: The same keys as for the entry point C(certificate), plus C(certificate), the path to install it at.
+        description:
+          - The same keys as for the entry point C(certificate), plus C(certificate), the path to install it at.
+          - B(Operation argument:) applies to one run.
         type: dict
         required: true

@@ -12,18 +12,21 @@ argument_specs:
         description:
           - V(true) protects the ports of this inventory host. The inventory hosts of one machine share one table.
           - V(false) removes the rules. If it is not set, nothing is installed, and a run refuses to change a machine that has rules.
+          - B(On change:) live. V(false) removes the rules. Deleting the variable is refused while a machine has rules.
         type: bool
       firewall_allow:
         description:
           - Additional addresses and networks that may connect to the protected ports, such as V(198.51.100.0/24). The Ansible
             controller does not need to be listed.
           - This does not apply to the Redis Cluster bus, which has no authentication and is open only to the cluster's nodes.
+          - B(On change:) live. Removing the address of a connected client is refused, unless O(firewall_on_blocked_clients) is V(drop).
         type: list
         elements: str
         default: []
       firewall_source_addresses:
         description:
           - Source IP addresses of this machine's outgoing connections. Set it if the inventory has only a host name, or other addresses.
+          - B(On change:) live. Removing the address of a connected client is refused, unless O(firewall_on_blocked_clients) is V(drop).
         type: list
         elements: str
         default: []
@@ -31,6 +34,7 @@ argument_specs:
         description:
           - What to do if the new rules would block a client that is connected now. V(refuse) fails without changes and lists
             the clients. V(drop) applies the rules; existing connections stay open, and new ones are rejected.
+          - B(On change:) live. It affects only later changes of the rules.
         type: str
         choices: [refuse, drop]
         default: refuse

@@ -9,6 +9,8 @@ argument_specs:
       - The last step of the playbooks. It also prints a summary of each deployment.
     options:
       health_strict:
-        description: Whether warnings also fail the run. Critical problems always do.
+        description:
+          - Whether warnings also fail the run. Critical problems always do.
+          - B(On change:) live. It affects only the exit code of runs.
         type: bool
         default: false

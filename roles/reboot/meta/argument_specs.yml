@@ -8,14 +8,16 @@ argument_specs:
       - C(cistern.core.reboot) applies this role.
     options:
       reboot_force:
-        description: >-
-          Whether to reboot machines that have neither C(/run/reboot-required) nor a new kernel. Machines that an unfinished run
-          has rebooted in the last 24 hours are still skipped.
+        description:
+          - Whether to reboot machines that have neither C(/run/reboot-required) nor a new kernel. Machines that an unfinished run has
+            rebooted in the last 24 hours are still skipped.
+          - B(Operation argument:) applies to one run.
         type: bool
         default: false
       reboot_timeout:
-        description: >-
-          Seconds to wait for a machine to boot, and then for its servers. Time in which a server loads or synchronizes its data
-          does not count.
+        description:
+          - Seconds to wait for a machine to boot, and then for its servers. Time in which a server loads or synchronizes its data does not
+            count.
+          - B(On change:) live. It affects only later reboots.
         type: int
         default: 600

@@ -8,10 +8,14 @@ argument_specs:
       - C(cistern.core.verify) applies this role. It changes no host.
     options:
       verify_junit_dir:
-        description: A directory on the controller for one JUnit XML report per host. If empty, no file is written.
+        description:
+          - A directory on the controller for one JUnit XML report per host. If empty, no file is written.
+          - B(Operation argument:) applies to one run.
         type: str
         default: ''
       verify_pytest_args:
-        description: Further options for pytest, such as C(-v) or C(-k 'not undeclared').
+        description:
+          - Further options for pytest, such as C(-v) or C(-k 'not undeclared').
+          - B(Operation argument:) applies to one run.
         type: str
         default: ''
