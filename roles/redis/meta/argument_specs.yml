@@ -9,13 +9,17 @@ argument_specs:
         same C(ansible_host), its own O(redis_port) and an O(redis_instance) name.
     options:
       redis_deployment:
-        description: Name of the deployment. Instances with the same name form one deployment.
+        description:
+          - Name of the deployment. Instances with the same name form one deployment.
+          - B(On change:) fixed after creation. To use another name, create a new deployment and restore a backup into it.
         type: str
         default: redis
       redis_mode:
         description:
           - Topology of the deployment. V(standalone) has independent instances, V(replication) has a primary and replicas,
             V(sentinel) adds automatic failover for high availability, and V(cluster) is a sharded Redis Cluster.
+          - B(On change:) fixed after creation. The exceptions are live, and lead from V(standalone) to V(replication) or V(sentinel), and from
+            V(replication) to V(sentinel).
         type: str
         choices: [standalone, replication, sentinel, cluster]
         default: standalone
@@ -24,22 +28,29 @@ argument_specs:
           - Address that the instance announces, and that other hosts and applications connect to.
           - If it is unset and C(ansible_host) is a DNS name, members use the IP address that the controller resolves.
             If it is set to a DNS name, they announce that name, except in a cluster.
+          - B(On change:) live. Clients must then use the new address. It is refused for a primary under Sentinel (switch over first) and for a
+            running cluster node (stop it first). Redis 6.0 restarts.
         type: str
         default: ansible_host
       redis_announce_port:
-        description: Port that other hosts connect to, if it differs from O(redis_port), as with NAT. 0 means O(redis_port).
+        description:
+          - Port that other hosts connect to, if it differs from O(redis_port), as with NAT. 0 means O(redis_port).
+          - B(On change:) live. It is refused for a primary under Sentinel (switch over first).
         type: int
         default: 0
       redis_initial_primary:
         description:
           - Inventory host that becomes the primary when the deployment is created. Later runs keep the current primary.
           - Empty means the first host of the deployment. If only one host has data, that host becomes the primary instead.
+          - B(On change:) live. It has no effect once the deployment has a primary.
         type: str
         default: ''
       redis_external_primary:
         description:
           - A Redis outside the inventory that the deployment replicates, read-only, until C(cistern.core.redis_promote) runs. Not for cluster mode.
           - After the promotion it has no effect.
+          - B(On change:) live. Setting it on a deployment with data needs a confirmation. Deleting it is refused until C(cistern.core.redis_promote)
+            has run.
         type: dict
         default: {}
         options:
@@ -67,14 +78,21 @@ argument_specs:
           - Name of the instance, needed only when a machine runs more than one.
           - Empty uses the packaged names (C(redis-server.service), C(/etc/redis/redis.conf)); a name uses the packaged
             template unit (C(redis-server@NAME.service), C(/etc/redis/redis-NAME.conf)).
+          - B(On change:) fixed after creation. To use another name, add a new host and remove the old one with C(cistern.core.redis_remove).
         type: str
         default: ''
       redis_port:
-        description: TCP port the instance listens on.
+        description:
+          - TCP port the instance listens on.
+          - B(On change:) live. Clients must then use the new port. It is refused for a primary under Sentinel (switch over first) and for a running
+            cluster node (stop it first). Redis 6 restarts.
         type: int
         default: 6379
       redis_bind:
-        description: Addresses the instance listens on. Cistern connects to the first one. A string is split at spaces and commas.
+        description:
+          - Addresses the instance listens on. Cistern connects to the first one. A string is split at spaces and commas.
+          - B(On change:) live. A run refuses a list without the address of a member, and a deletion that would leave a standalone server on loopback.
+            Redis 6.0 restarts.
         type: list
         elements: str
         default: 127.0.0.1, and redis_address unless redis_mode is standalone
@@ -82,10 +100,15 @@ argument_specs:
         description:
           - Password of the C(default) user. Replicas also use it to authenticate to the primary.
           - At least 16 characters, without line breaks. Keep it in Ansible Vault.
+          - B(On change:) live. Clients of the C(default) user need the new password at once; C(cistern.core.redis_rotate) avoids that. Deleting it is
+            refused.
         type: str
         required: true
       redis_data_dir:
-        description: Directory of the RDB snapshot and the append-only files.
+        description:
+          - Directory of the RDB snapshot and the append-only files.
+          - B(On change:) fixed after creation. The exceptions are a server without data, which restarts, and a stopped server whose files you have
+            moved.
         type: path
         default: /var/lib/redis, or /var/lib/redis/NAME for a named instance; redis_flavor replaces redis
       redis_log_file:
@@ -93,6 +116,7 @@ argument_specs:
           - File the server logs to, rotated by logrotate. Empty logs to the journal.
           - The redis user becomes the owner of the file's directory, so a shared directory such as C(/var/log) is refused.
           - For syslog, set V(syslog-enabled) in O(redis_config).
+          - B(On change:) restart. The previous log files are kept.
         type: str
         default: /var/log/redis/redis-server.log, or /var/log/redis/redis-server-NAME.log for a named instance; redis_flavor replaces redis
       redis_flavor:
@@ -100,6 +124,7 @@ argument_specs:
           - The server to install. With V(valkey), the packages, units, user and default paths have C(valkey) in place of C(redis).
           - A machine has one flavor, and a change on a machine that has a server is refused. To migrate, see
             L(Valkey,https://github.com/cistern/core/blob/main/docs/redis/valkey.md).
+          - B(On change:) fixed after creation.
         type: str
         choices: [redis, valkey]
         default: redis
@@ -107,11 +132,14 @@ argument_specs:
         description:
           - Source of the Redis packages. V(distribution) uses the distribution's archive, V(redis.io) uses packages.redis.io,
             and V(repository) uses O(redis_apt_repository).
+          - B(On change:) live. The APT source changes, and the installed packages stay until O(redis_version) requires others.
         type: str
         choices: [distribution, redis.io, repository]
         default: distribution
       redis_apt_repository:
-        description: An APT repository, such as a mirror or an air-gapped copy. Used with O(redis_package_source=repository).
+        description:
+          - An APT repository, such as a mirror or an air-gapped copy. Used with O(redis_package_source=repository).
+          - B(On change:) live. The APT source changes, and the installed packages stay until O(redis_version) requires others.
         type: dict
         default: {}
         options:
@@ -138,10 +166,13 @@ argument_specs:
         description:
           - Version to pin, such as V(7.0) or V(7.0.15). Directives are checked against it before a host is contacted.
           - Empty installs the version that the repository offers, and never upgrades it.
+          - B(On change:) restart. A downgrade is refused. Pinning the installed version, or deleting the variable, is live.
         type: str
         default: ''
       redis_package_hold:
-        description: Whether to put the packages on hold, so that only this role upgrades them.
+        description:
+          - Whether to put the packages on hold, so that only this role upgrades them.
+          - B(On change:) live.
         type: bool
         default: false
       redis_packaged_modules:
@@ -149,20 +180,30 @@ argument_specs:
           - Whether to load the Redis modules in the server's package. The packages of packages.redis.io contain JSON, Search,
             Bloom and TimeSeries from 8.0.
           - C(loadmodule) in O(redis_config) adds modules, and replaces a packaged module with the same file name.
+          - B(On change:) restart. Unloading modules from a server with keys needs the deployment's name in C(cistern_confirm). Nothing changes if the
+            package has no modules.
         type: bool
         default: true
       redis_config:
         description:
           - redis.conf settings for the whole environment, as a dictionary of directives. See
             L(the directives,https://github.com/cistern/core/blob/main/docs/reference/redis-directives.md).
+          - B(On change:) live or restart, per setting. A deleted directive returns to its default. A change that endangers data needs the
+            deployment's name in C(cistern_confirm).
         type: dict
         default: {}
       redis_group_config:
-        description: redis.conf settings for one deployment. They override O(redis_config).
+        description:
+          - redis.conf settings for one deployment. They override O(redis_config).
+          - B(On change:) live or restart, per setting. A deleted directive returns to its default. A change that endangers data needs the
+            deployment's name in C(cistern_confirm).
         type: dict
         default: {}
       redis_host_config:
-        description: redis.conf settings for one host. They override O(redis_group_config).
+        description:
+          - redis.conf settings for one host. They override O(redis_group_config).
+          - B(On change:) live or restart, per setting. A deleted directive returns to its default. A change that endangers data needs the
+            deployment's name in C(cistern_confirm).
         type: dict
         default: {}
       redis_conf_template:
@@ -171,22 +212,27 @@ argument_specs:
           - An absolute path, or a path in the C(templates) directory of the playbook or the calling role.
           - The template receives the dictionary C(settings). It is refused if it omits or changes a directive that the
             inventory or the role sets, other than the baseline.
+          - B(On change:) live or restart, per setting. A template that gives the same settings changes nothing.
         type: str
         default: ''
       redis_sentinel_master_name:
         description:
           - The name under which Sentinels monitor the deployment and clients look up its primary.
           - Empty means C(redis_deployment). Set it to the existing name when taking over Sentinels.
+          - B(On change:) fixed after creation. To change it anyway, first run C(SENTINEL REMOVE) with the previous name on every Sentinel.
         type: str
         default: ''
       redis_sentinel_quorum:
-        description: Number of Sentinels that must agree that the primary is down. 0 means a majority.
+        description:
+          - Number of Sentinels that must agree that the primary is down. 0 means a majority.
+          - B(On change:) live.
         type: int
         default: 0
       redis_sentinel_config:
         description:
           - Sentinel settings for the deployment's monitor, in sentinel.conf syntax, such as C(down-after-milliseconds).
           - They override the defaults C(down-after-milliseconds 5000), C(failover-timeout 60000) and C(parallel-syncs 1).
+          - B(On change:) live. A deleted setting returns to its default.
         type: dict
         default: {}
       redis_users:
@@ -195,6 +241,7 @@ argument_specs:
           - Define them in the deployment's group_vars, and keep their passwords in Ansible Vault.
           - Deleting an entry keeps the user and its access, and every run reports it as C(ACL_USER_UNDECLARED). To remove the user, set
             C(state=absent) or O(redis_users_policy=exact).
+          - B(On change:) live. A deleted entry keeps its access, and every run reports it.
         type: list
         elements: dict
         default: []
@@ -238,6 +285,7 @@ argument_specs:
         description:
           - Whether C(unattended-upgrades) and C(needrestart) may upgrade and restart Redis. If false, upgrades are manual, and
             C(cistern.core.doctor) reports pending ones.
+          - B(On change:) live.
         type: bool
         default: false
       redis_default_user:
@@ -245,6 +293,7 @@ argument_specs:
           - Whether to enable the C(default) user, which has all permissions. If false, applications connect as O(redis_users), replicas and
             Sentinels use dedicated least-privilege users, and Cistern connects as C(cistern-admin) with O(redis_password).
           - The role refuses to disable it while a client is connected as C(default).
+          - B(On change:) live. Enabling the user again takes two runs. The second one removes the users that replaced it.
         type: bool
         default: true
       redis_users_policy:
@@ -252,6 +301,7 @@ argument_specs:
           - What to do with ACL users that are neither in O(redis_users) nor Cistern's own. V(keep) reports the enabled ones in every run,
             and V(exact) removes them.
           - A Sentinel's own users are removed if all of its deployments have V(exact).
+          - B(On change:) live. V(exact) removes the undeclared users and closes their connections.
         type: str
         choices: [keep, exact]
         default: keep
@@ -261,6 +311,7 @@ argument_specs:
             replication, Sentinels and the cluster bus also use TLS, and the plain port is closed.
           - A running deployment moves to the new mode without downtime, one step per run. Each run reports whether another is
             needed. Disabling TLS works the same way.
+          - B(On change:) live. It takes up to three runs, and clients must switch in between. Sentinels and cluster nodes restart one at a time.
         type: str
         choices: ['off', both, required]
         default: 'off'
@@ -271,14 +322,20 @@ argument_specs:
             its local services and to the group C(app). Certificates are optional until every machine has one, and mandatory after the next run.
           - V(certificate) is mTLS in which the certificate also authenticates the user of O(redis_users) in its common name. It requires
             Redis 8.6. A user without a password can then authenticate only by certificate.
+          - B(On change:) live. Clients need their certificates before these become mandatory. The Sentinels restart one at a time.
         type: str
         choices: [password, mtls, certificate]
         default: password
       redis_tls_port:
-        description: TCP port for TLS. The default is O(redis_port) plus 1000.
+        description:
+          - TCP port for TLS. The default is O(redis_port) plus 1000.
+          - B(On change:) live. Clients must then use the new port. With O(redis_tls=required), it is refused for a primary under Sentinel (switch
+            over first).
         type: int
       redis_sentinel_tls_port:
-        description: TCP port of the Sentinel with O(redis_tls=required). The default is O(redis_sentinel_port) plus 1000.
+        description:
+          - TCP port of the Sentinel with O(redis_tls=required). The default is O(redis_sentinel_port) plus 1000.
+          - B(On change:) fixed after creation. To change it anyway, stop one Sentinel, change the port of its host and run the playbook.
         type: int
       redis_ca_dir:
         description:
@@ -287,50 +344,66 @@ argument_specs:
             host certificates.
           - Make it accessible to all operators of this inventory and to no one else. Any holder of a certificate from this CA can
             impersonate a server of the deployment.
+          - B(On change:) live. A run refuses a CA that did not sign the hosts' certificates, unless the previous CA is in C(trusted/).
         type: path
         default: .cistern-pki/redis/ followed by redis_deployment, in the inventory directory
       redis_ca_certificate:
         description:
           - The CA certificate as PEM content, followed by its chain up to the root if it is an intermediate CA.
           - If set, no CA is created, and it replaces C(ca.crt) in O(redis_ca_dir). C(trusted/) and C(issued/) there still apply.
+          - B(On change:) live. A run refuses a CA that did not sign the hosts' certificates, unless the previous CA is in C(trusted/).
         type: str
         default: ''
       redis_ca_key:
         description:
           - The private key of O(redis_ca_certificate) as PEM content. Keep it in Ansible Vault. It is never written to disk.
           - Only runs that sign a certificate need it.
+          - B(On change:) live.
         type: str
         default: ''
       redis_ca_passphrase:
-        description: Passphrase of C(ca.key) or O(redis_ca_key). Empty if the key has none.
+        description:
+          - Passphrase of C(ca.key) or O(redis_ca_key). Empty if the key has none.
+          - B(On change:) live.
         type: str
         default: ''
       redis_certificate_names:
-        description: Additional host names and IP addresses (subject alternative names) for the instance's certificate.
+        description:
+          - Additional host names and IP addresses (subject alternative names) for the instance's certificate.
+          - B(On change:) live. A new name renews the certificate. Redis reloads it, and Sentinels with TLS restart one at a time.
         type: list
         elements: str
         default: []
       redis_certificate_days:
-        description: Validity of new certificates in days. A run renews a certificate that expires within 30 days.
+        description:
+          - Validity of new certificates in days. A run renews a certificate that expires within 30 days.
+          - B(On change:) live. It applies to the next certificate that is issued.
         type: int
         default: 397
       redis_sentinel_deployments:
         description:
           - Deployments that a host of the group C(redis_sentinel) monitors.
           - Empty means the deployments on its own machine or, if there are none, all deployments with O(redis_mode=sentinel).
+          - B(On change:) live. The Sentinel adds and removes monitors.
         type: list
         elements: str
         default: []
       redis_sentinel_port:
-        description: TCP port of the Sentinel.
+        description:
+          - TCP port of the Sentinel.
+          - B(On change:) live. The Sentinels restart one at a time, and their clients must then use the new port.
         type: int
         default: 26379
       redis_sentinel_announce_port:
-        description: Port that other hosts connect to, if it differs from O(redis_sentinel_port). 0 means O(redis_sentinel_port).
+        description:
+          - Port that other hosts connect to, if it differs from O(redis_sentinel_port). 0 means O(redis_sentinel_port).
+          - B(On change:) live.
         type: int
         default: 0
       redis_sentinel_bind:
-        description: Addresses the Sentinel listens on.
+        description:
+          - Addresses the Sentinel listens on.
+          - B(On change:) live. The Sentinels restart one at a time. A run refuses a list without the Sentinel's address.
         type: list
         elements: str
         default: 127.0.0.1 and redis_address
@@ -340,12 +413,14 @@ argument_specs:
             Sentinels of a deployment.
           - It must not contain spaces or quotes, because Sentinel saves it unquoted. The same applies to O(redis_password) in
             Sentinel mode.
+          - B(On change:) live. The Sentinels' clients need the new password at once; C(cistern.core.redis_rotate) avoids that.
         type: str
         default: redis_password
       redis_sentinel_anonymous_discovery:
         description:
           - Whether clients discover the servers without a Sentinel password. Sentinel then rejects C(AUTH) without a user name, and
             O(redis_sentinel_password) is unused. Requires Redis 6.2.
+          - B(On change:) live. The Sentinels restart one at a time, and their clients must then add or remove the password.
         type: bool
         default: false
       redis_sentinel_admin_password:
@@ -353,16 +428,20 @@ argument_specs:
           - Password of the Sentinels' user C(cistern-admin), with which Cistern and the Sentinels log in. It must differ from all
             other passwords, and must not contain spaces or quotes.
           - Empty derives it from the O(redis_password) of all deployments that share the Sentinels.
+          - B(On change:) live.
         type: str
         default: ''
       redis_sentinel_log_file:
-        description: File the Sentinel logs to, rotated by logrotate. Empty logs to the journal.
+        description:
+          - File the Sentinel logs to, rotated by logrotate. Empty logs to the journal.
+          - B(On change:) live. The Sentinels restart one at a time. The previous log files are kept.
         type: str
         default: /var/log/redis/redis-sentinel.log; redis_flavor replaces redis
       redis_sentinel_notification_script:
         description:
           - Path on the controller of a script that is installed as Sentinel's C(notification-script). Sentinel runs it for each
             warning-level event, with the event's type and description. Empty disables it.
+          - B(On change:) live. The Sentinels restart one at a time when the variable is set or deleted.
         type: str
         default: ''
       redis_sentinel_reconfig_script:
@@ -370,16 +449,20 @@ argument_specs:
           - Path on the controller of a script that is installed as Sentinel's C(client-reconfig-script). Empty disables it.
           - Sentinel runs it after a failover. Its arguments are the master name, the role of this Sentinel, the state, and the
             address and port of the old and the new primary.
+          - B(On change:) live. The Sentinels restart one at a time when the variable is set or deleted.
         type: str
         default: ''
       redis_cluster_replicas:
         description:
           - Number of replicas per primary in a cluster. It determines the number of primaries; six hosts with V(1) give three.
+          - B(On change:) live. Nodes change between primary and replica, and slots move. With O(redis_auto_rebalance=false), the existing shards
+            stay.
         type: int
         default: 1
       redis_auto_rebalance:
         description:
           - Whether a run automatically moves slots to new primaries and away from surplus ones. The cluster stays available meanwhile.
+          - B(On change:) live. Enabling it moves slots if there are empty or surplus primaries.
         type: bool
         default: true
       redis_cluster_replaces:
@@ -387,29 +470,35 @@ argument_specs:
           - Set this on a new cluster host to the name of the lost host that it replaces. The lost host's slots are reassigned, and
             all nodes forget it. Afterwards remove the lost host and this variable from the inventory.
           - To replace a host that is still running, add the new host and remove the old one with C(cistern.core.redis_remove).
+          - B(On change:) live. Replacing a shard that has no surviving copy needs the deployment's name in C(cistern_confirm).
         type: str
         default: ''
       redis_zone:
         description:
           - Failure domain of the machine, such as a rack or an availability zone. A cluster places a primary and its replicas in
             different zones.
+          - B(On change:) live. In a cluster, a replica may move to another primary and resynchronize.
         type: str
         default: ''
       redis_restart_policy:
         description:
           - What to do if a change requires a restart. V(rolling) performs a rolling restart, and V(report) only lists the pending changes.
+          - B(On change:) live. A run with V(rolling) performs the restarts that V(report) has postponed.
         type: str
         choices: [rolling, report]
         default: rolling
       redis_start_guard_timeout:
         description:
           - Seconds that a primary whose data files may be stale waits for unreachable replicas, or for a failover, before it starts.
+          - B(On change:) live.
         type: int
         default: 60
       redis_backup:
         description:
           - Scheduled backups of the deployment with restic, taken from an elected replica. Empty disables backups.
           - Set it in the deployment's group_vars. Each deployment needs its own repository.
+          - B(On change:) live. A run refuses a password or repository that does not work. Deleting the variable removes the jobs and their
+            credentials, and keeps the repository.
         type: dict
         default: {}
         options:
@@ -456,21 +545,27 @@ argument_specs:
         description:
           - What to do if the instances of a machine could need more memory than it has. V(refuse) fails the run, and V(warn) continues.
           - This is not the eviction policy. Set C(maxmemory-policy) in O(redis_config) for that.
+          - B(On change:) live.
         type: str
         choices: [refuse, warn]
         default: refuse
       redis_memory_headroom_percent:
-        description: Memory to allow for copy-on-write during snapshots and for client buffers, as a percentage of C(maxmemory).
+        description:
+          - Memory to allow for copy-on-write during snapshots and for client buffers, as a percentage of C(maxmemory).
+          - B(On change:) live.
         type: int
         default: 30
       redis_tune_kernel:
         description:
           - Sets C(vm.overcommit_memory), C(net.core.somaxconn) and transparent huge pages, now and at boot.
           - A container cannot change these settings, so the role only reports differences there.
+          - B(On change:) live. V(false) removes the files for the next boot, and the kernel keeps its values until then.
         type: bool
         default: true
       redis_oom_score_adjust:
-        description: The unit's C(OOMScoreAdjust), from -1000 (never killed) to 1000 (killed first). It is not set in a container.
+        description:
+          - The unit's C(OOMScoreAdjust), from -1000 (never killed) to 1000 (killed first). It is not set in a container.
+          - B(On change:) restart. Nothing changes in a container.
         type: int
         default: -500
   image:
@@ -486,7 +581,9 @@ argument_specs:
       - Used by C(cistern.core.redis_restart).
     options:
       cistern_target:
-        description: The deployment to restart.
+        description:
+          - The deployment to restart.
+          - B(Operation argument:) applies to one run.
         type: str
         required: true
   upgrade:
@@ -496,7 +593,9 @@ argument_specs:
       - Used by C(cistern.core.redis_upgrade).
     options:
       cistern_target:
-        description: The deployment to upgrade. Set the new C(redis_version) in the inventory first.
+        description:
+          - The deployment to upgrade. Set the new C(redis_version) in the inventory first.
+          - B(Operation argument:) applies to one run.
         type: str
         required: true
   backup:
@@ -506,7 +605,9 @@ argument_specs:
       - Used by C(cistern.core.redis_backup).
     options:
       cistern_target:
-        description: The deployment to back up. By default, every deployment that has C(redis_backup).
+        description:
+          - The deployment to back up. By default, every deployment that has C(redis_backup).
+          - B(Operation argument:) applies to one run.
         type: str
         default: ''
   restore:
@@ -516,27 +617,35 @@ argument_specs:
       - Used by C(cistern.core.redis_restore).
     options:
       cistern_target:
-        description: The deployment to restore into.
+        description:
+          - The deployment to restore into.
+          - B(Operation argument:) applies to one run.
         type: str
         required: true
       redis_restore_to:
         description:
           - The recovery point. Use V(latest), a backup ID, or a UTC time such as V(2026-11-28 20:15) for the newest backup up to that time.
           - Empty lists the available backups.
+          - B(Operation argument:) applies to one run.
         type: str
         default: ''
       redis_restore_source:
-        description: The deployment whose backups to use, if it is not the one being restored.
+        description:
+          - The deployment whose backups to use, if it is not the one being restored.
+          - B(Operation argument:) applies to one run.
         type: str
         default: ''
       redis_restore_backup:
         description:
           - To restore from another environment, the C(redis_backup) settings of the source deployment. Set O(redis_restore_source)
             to its name in that environment.
+          - B(Operation argument:) applies to one run.
         type: dict
         default: {}
       redis_restore_families:
-        description: Comma-separated key families to restore. A leading hyphen excludes a family. Empty restores all keys.
+        description:
+          - Comma-separated key families to restore. A leading hyphen excludes a family. Empty restores all keys.
+          - B(Operation argument:) applies to one run.
         type: str
         default: ''
   certificates:
@@ -545,7 +654,9 @@ argument_specs:
       - Used by C(cistern.core.redis). Pass the variable with C(-e), so that it applies to one run.
     options:
       redis_rotate_certificates:
-        description: The deployment whose servers get new keys and certificates in this run, even if the current ones are valid.
+        description:
+          - The deployment whose servers get new keys and certificates in this run, even if the current ones are valid.
+          - B(Operation argument:) applies to one run.
         type: str
         default: ''
   restore_test:
@@ -555,11 +666,15 @@ argument_specs:
       - Used by C(cistern.core.redis_restore_test).
     options:
       cistern_target:
-        description: The scratch deployment to restore into. Its hosts must be in the group C(redis_restore_test).
+        description:
+          - The scratch deployment to restore into. Its hosts must be in the group C(redis_restore_test).
+          - B(Operation argument:) applies to one run.
         type: str
         required: true
       redis_restore_test_source:
-        description: The deployment whose newest backup is restored.
+        description:
+          - The deployment whose newest backup is restored.
+          - B(Operation argument:) applies to one run.
         type: str
         required: true
   switchover:
@@ -569,11 +684,15 @@ argument_specs:
       - Used by C(cistern.core.redis_switchover).
     options:
       cistern_target:
-        description: The deployment to switch over, or the host that must stop being a primary. Nothing changes if that host is a replica.
+        description:
+          - The deployment to switch over, or the host that must stop being a primary. Nothing changes if that host is a replica.
+          - B(Operation argument:) applies to one run.
         type: str
         required: true
       redis_switchover_to:
-        description: The inventory host to promote. Empty selects the best replica. Required if C(cistern_target) names a cluster.
+        description:
+          - The inventory host to promote. Empty selects the best replica. Required if C(cistern_target) names a cluster.
+          - B(Operation argument:) applies to one run.
         type: str
         default: ''
   promote:
@@ -583,7 +702,9 @@ argument_specs:
       - Used by C(cistern.core.redis_promote).
     options:
       cistern_target:
-        description: The deployment to promote.
+        description:
+          - The deployment to promote.
+          - B(Operation argument:) applies to one run.
         type: str
         required: true
   adopt:
@@ -593,11 +714,15 @@ argument_specs:
       - Used by C(cistern.core.redis_adopt).
     options:
       cistern_target:
-        description: The name of the deployment in the new inventory.
+        description:
+          - The name of the deployment in the new inventory.
+          - B(Operation argument:) applies to one run.
         type: str
         required: true
       redis_adopt_dir:
-        description: Directory on the controller for the new inventory. It must not exist.
+        description:
+          - Directory on the controller for the new inventory. It must not exist.
+          - B(Operation argument:) applies to one run.
         type: path
         required: true
   rotate:
@@ -607,7 +732,9 @@ argument_specs:
       - Used by C(cistern.core.redis_rotate).
     options:
       cistern_target:
-        description: The deployment whose passwords to rotate. Set the new passwords in the inventory first.
+        description:
+          - The deployment whose passwords to rotate. Set the new passwords in the inventory first.
+          - B(Operation argument:) applies to one run.
         type: str
         required: true
   rotated:
@@ -617,9 +744,10 @@ argument_specs:
       - Used by C(cistern.core.redis_rotate).
     options:
       redis_rotate_grace_seconds:
-        description: >-
-          Grace period in seconds during which the old passwords are still accepted after the applications received the new ones. If it is not
-          set, the period ends early once C(app_env_restart) has restarted every application and all old connections have closed.
+        description:
+          - Grace period in seconds during which the old passwords are still accepted after the applications received the new ones. If it is not set,
+            the period ends early once C(app_env_restart) has restarted every application and all old connections have closed.
+          - B(Operation argument:) applies to one run.
         type: int
         default: 300
   rebalance:
@@ -629,16 +757,22 @@ argument_specs:
       - Used by C(cistern.core.redis_rebalance).
     options:
       cistern_target:
-        description: The cluster deployment to rebalance.
+        description:
+          - The cluster deployment to rebalance.
+          - B(Operation argument:) applies to one run.
         type: str
         required: true
       redis_rebalance_strategy:
-        description: The quantity to balance across the primaries.
+        description:
+          - The quantity to balance across the primaries.
+          - B(Operation argument:) applies to one run.
         type: str
         choices: [slots, keys, memory]
         default: slots
       redis_rebalance_stop:
-        description: Stops a running rebalance instead of starting one. Slots that have already moved are not moved back.
+        description:
+          - Stops a running rebalance instead of starting one. Slots that have already moved are not moved back.
+          - B(Operation argument:) applies to one run.
         type: bool
         default: false
   remove:
@@ -652,9 +786,12 @@ argument_specs:
         description:
           - The inventory hosts to remove, separated by commas, or a deployment.
           - Removing all instances of a deployment also requires its name in C(cistern_confirm).
+          - B(Operation argument:) applies to one run.
         type: str
         required: true
       redis_remove_data:
-        description: Whether to delete its data too. With a whole deployment, the archived configuration files are also deleted.
+        description:
+          - Whether to delete its data too. With a whole deployment, the archived configuration files are also deleted.
+          - B(Operation argument:) applies to one run.
         type: bool
         default: false
