@@ -9,18 +9,23 @@ argument_specs:
       - Nodes authenticate to each other with mutual TLS (mTLS), using certificates from a dedicated CA instead of passwords.
     options:
       postgresql_version:
-        description: Major version of PostgreSQL. Validation rejects a version that O(citus_version) does not support.
+        description:
+          - Major version of PostgreSQL. Validation rejects a version that O(citus_version) does not support.
+          - B(On change:) fixed after creation. For another major version, load a dump into a new cluster.
         type: str
         default: '17'
       postgresql_package_source:
         description:
           - Source of the PostgreSQL packages. V(pgdg) uses apt.postgresql.org, V(distribution) the distribution's own archive, and V(repository) uses
             O(postgresql_apt_repository).
+          - B(On change:) needs C(cistern.core.citus_upgrade). A routine run reports the difference, and uses the new source only on new nodes.
         type: str
         choices: [pgdg, distribution, repository]
         default: pgdg
       postgresql_apt_repository:
-        description: A custom APT repository for PostgreSQL, such as a mirror. Used with O(postgresql_package_source=repository).
+        description:
+          - A custom APT repository for PostgreSQL, such as a mirror. Used with O(postgresql_package_source=repository).
+          - B(On change:) needs C(cistern.core.citus_upgrade). A routine run reports the difference, and uses the new source only on new nodes.
         type: dict
         default: {}
         options: &repository
@@ -47,14 +52,19 @@ argument_specs:
         description:
           - Version of Citus. A series such as V(13.4) installs its newest release, and V(13.4.0) installs exactly that release.
           - Only C(cistern.core.citus_upgrade) changes an installed version.
+          - B(On change:) needs C(cistern.core.citus_upgrade).
         type: str
         default: '13.4'
       citus_package:
-        description: Name of the Citus package. C({postgresql}) is replaced by the PostgreSQL major version, and C({citus}) by the Citus series.
+        description:
+          - Name of the Citus package. C({postgresql}) is replaced by the PostgreSQL major version, and C({citus}) by the Citus series.
+          - B(On change:) needs C(cistern.core.citus_upgrade).
         type: str
         default: postgresql-{postgresql}-citus-{citus}
       citus_apt_repository:
-        description: A custom APT repository for Citus, such as a mirror or an air-gapped copy. If empty, repos.citusdata.com is used.
+        description:
+          - A custom APT repository for Citus, such as a mirror or an air-gapped copy. If empty, repos.citusdata.com is used.
+          - B(On change:) needs C(cistern.core.citus_upgrade). A routine run reports the difference, and uses the new source only on new nodes.
         type: dict
         default: {}
         options: *repository
@@ -62,38 +72,53 @@ argument_specs:
         description:
           - Whether to hold the PostgreSQL and Citus packages, so that only C(cistern.core.citus_upgrade) upgrades them. It also prevents
             C(needrestart) from restarting a node after a library upgrade.
+          - B(On change:) live.
         type: bool
         default: true
       citus_instance:
-        description: Name of the PostgreSQL instance on its machine, as shown by C(pg_lsclusters). It cannot be C(main), the package's default.
+        description:
+          - Name of the PostgreSQL instance on its machine, as shown by C(pg_lsclusters). It cannot be C(main), the package's default.
+          - B(On change:) fixed after creation.
         type: str
         default: citus
       citus_address:
-        description: Address at which other nodes and the application reach this node. It is included in the node's certificate.
+        description:
+          - Address at which other nodes and the application reach this node. It is included in the node's certificate.
+          - B(On change:) fixed after creation. Without O(citus_ha), the coordinator restarts at a new address, and so does a worker after the statement
+            that the refusal prints.
         type: str
         default: ansible_host
       citus_port:
-        description: TCP port of the node.
+        description:
+          - TCP port of the node.
+          - B(On change:) fixed after creation. Without O(citus_ha), the coordinator restarts on a new port, and so does a worker after the statement that
+            the refusal prints.
         type: int
         default: 5432
       citus_bind:
-        description: Addresses the node listens on. With O(citus_ha), the list must start with O(citus_address) and have no loopback or wildcard address.
+        description:
+          - Addresses the node listens on. With O(citus_ha), the list must start with O(citus_address) and have no loopback or wildcard address.
+          - B(On change:) restart.
         type: list
         elements: str
         default: citus_address, and 127.0.0.1 without citus_ha
       citus_data_dir:
-        description: PostgreSQL data directory.
+        description:
+          - PostgreSQL data directory.
+          - B(On change:) fixed after creation. The refusal explains how to move the directory by hand.
         type: path
         default: /var/lib/postgresql/<postgresql_version>/<citus_instance>
       citus_postgres_uid:
         description:
           - UID and GID of the system user C(postgres), if it does not exist yet. A backup repository on NFS needs the same UID on all nodes.
+          - B(On change:) live. It applies only to new machines. A run warns if the existing user has another UID than the one that you set.
         type: int
         default: 543
       citus_writable_paths:
         description:
           - Additional directories that PostgreSQL may write in its systemd sandbox, for tablespaces, C(COPY TO) or your own C(archive_command).
           - Create them first, with the owner C(postgres). Adding a directory needs a restart; see O(citus_restart_policy).
+          - B(On change:) restart. A deleted directory stays writable until the next restart.
         type: list
         elements: path
         default: []
@@ -101,6 +126,7 @@ argument_specs:
         description:
           - Whether a worker belongs to the cluster. An V(absent) worker is drained, removed from the cluster and stopped.
           - With O(citus_ha), an V(absent) standby is only stopped. A group is drained and removed when all of its members are V(absent).
+          - B(On change:) live. With O(citus_backup), adding or removing a worker ends with a backup and a restore point.
         type: str
         choices: [present, absent]
         default: present
@@ -109,12 +135,14 @@ argument_specs:
           - Whether Patroni runs the nodes, with standbys and automatic failover. It needs three hosts in the group C(citus_etcd), or
             O(citus_etcd_endpoints).
           - Enabling it on a running cluster keeps the data and restarts each server once. It cannot be disabled again.
+          - B(On change:) restart. A run refuses to disable it.
         type: bool
         default: false
       citus_group:
         description:
           - With O(citus_ha), hosts with the same number form a primary and its standbys. Each worker needs a positive number. Coordinators are group V(0).
           - For an existing worker, use its C(groupid) in C(pg_dist_node).
+          - B(On change:) fixed after creation.
         type: int
         default: 0
       citus_etcd_endpoints:
@@ -122,15 +150,20 @@ argument_specs:
           - The members of an existing etcd cluster as C(host:port), instead of the group C(citus_etcd).
           - That cluster must accept client certificates from the Citus CA. If it has another CA, put the CA's certificate in C(trusted/) in
             O(citus_ca_dir).
+          - B(On change:) live. While the current etcd cluster works, the new list must keep one of its hosts.
         type: list
         elements: str
         default: []
       citus_patroni_scope:
-        description: Name of the cluster in Patroni and etcd. Clusters that share an etcd cluster need different names.
+        description:
+          - Name of the cluster in Patroni and etcd. Clusters that share an etcd cluster need different names.
+          - B(On change:) fixed after creation. It can change until O(citus_ha) is enabled.
         type: str
         default: citus_database
       citus_patroni_port:
-        description: TCP port of Patroni's REST API, which requires a client certificate. With monitoring or the proxy, only changes require one.
+        description:
+          - TCP port of Patroni's REST API, which requires a client certificate. With monitoring or the proxy, only changes require one.
+          - B(On change:) fixed after creation. It can change until O(citus_ha) is enabled.
         type: int
         default: 8008
       citus_patroni_config:
@@ -140,10 +173,13 @@ argument_specs:
           - "Cistern's defaults are C(ttl: 20), C(loop_wait: 1), C(retry_timeout: 5), C(primary_start_timeout: 30), C(synchronous_mode: true),
             C(failsafe_mode: true), C(ignore_slots: [{type: logical}]) and C(postgresql: {use_pg_rewind: true})."
           - Without C(synchronous_mode), a failover can lose commits and leave distributed transactions partly committed.
+          - B(On change:) live. A deleted key returns to its default. Disabling C(synchronous_mode) needs the database name in C(cistern_confirm).
         type: dict
         default: {}
       citus_database:
-        description: Name of the application's database.
+        description:
+          - Name of the application's database.
+          - B(On change:) fixed after creation.
         type: str
         default: app
       citus_locale:
@@ -152,53 +188,73 @@ argument_specs:
             once the database exists.
           - The default sorts by code point, so C(Zoe) comes before C(adam). Any other value, such as V(en_US.UTF-8), installs the package
             C(locales-all) on all nodes.
+          - B(On change:) fixed after creation.
         type: str
         default: C.UTF-8
       citus_user:
-        description: The application's database user (PostgreSQL login role). It owns the database.
+        description:
+          - The application's database user (PostgreSQL login role). It owns the database.
+          - B(On change:) fixed after creation. For another login, use O(citus_users).
         type: str
         default: app
       citus_password:
-        description: Password of the application's database user. It needs at least 16 characters of any kind. Keep it in Ansible Vault.
+        description:
+          - Password of the application's database user. It needs at least 16 characters of any kind. Keep it in Ansible Vault.
+          - B(On change:) live. A routine run keeps open sessions, but rejects the old password at once. C(cistern.core.citus_rotate) accepts both until
+            the applications have the new one.
         type: str
         required: true
       citus_client_networks:
         description:
           - Networks, in CIDR notation, from which the application may connect with TLS and its password. If empty, it cannot connect over the
             network.
+          - B(On change:) live. Open sessions from a deleted network continue.
         type: list
         elements: str
         default: []
       citus_pgbouncer:
-        description: Whether to run PgBouncer on the coordinators. The application's C(DATABASE_URL) then uses it.
+        description:
+          - Whether to run PgBouncer on the coordinators. The application's C(DATABASE_URL) then uses it.
+          - B(On change:) live. The proxies follow, and their clients reconnect. Before you disable it, move the clients that use its port with
+            C(cistern.core.app_env).
         type: bool
         default: false
       citus_pgbouncer_port:
-        description: TCP port of PgBouncer.
+        description:
+          - TCP port of PgBouncer.
+          - B(On change:) restart. Only PgBouncer restarts. The proxies follow, and other clients need the new port from C(cistern.core.app_env).
         type: int
         default: 6432
       citus_pgbouncer_pool_mode:
-        description: PgBouncer's C(pool_mode). V(transaction) breaks C(LISTEN), C(SET), session locks and, before PgBouncer 1.24, prepared statements.
+        description:
+          - PgBouncer's C(pool_mode). V(transaction) breaks C(LISTEN), C(SET), session locks and, before PgBouncer 1.24, prepared statements.
+          - B(On change:) live.
         type: str
         choices: [session, transaction]
         default: session
       citus_pgbouncer_pool_size:
-        description: Maximum number of connections from PgBouncer to PostgreSQL for each role. Defaults to O(citus_max_client_connections).
+        description:
+          - Maximum number of connections from PgBouncer to PostgreSQL for each role. Defaults to O(citus_max_client_connections).
+          - B(On change:) live.
         type: int
       citus_pgbouncer_config:
         description:
           - Further L(settings,https://www.pgbouncer.org/config.html) for the section C([pgbouncer]). V(null) selects PgBouncer's own default.
           - "Cistern's defaults are C(max_client_conn: 10000), C(server_idle_timeout: 30), C(ignore_startup_parameters: extra_float_digits), and
             no logging of connections and statistics."
+          - B(On change:) live or restart, per setting. Only PgBouncer restarts. A deleted setting returns to its default.
         type: dict
         default: {}
       citus_max_client_connections:
-        description: Maximum number of application connections per node.
+        description:
+          - Maximum number of application connections per node.
+          - B(On change:) restart.
         type: int
         default: 100
       citus_hba:
         description:
           - Additional C(pg_hba.conf) rules. They are written in this order, after the rules for nodes and before those for the application.
+          - B(On change:) live. Open sessions continue.
         type: list
         elements: dict
         default: []
@@ -214,6 +270,7 @@ argument_specs:
           - Additional database users with access to all existing and future tables of O(citus_user). See C(docs/citus/users.md).
           - Removing an entry removes the user's C(pg_hba.conf) rules and keeps the role, which every run reports as
             C(CITUS_USER_UNDECLARED). Only C(state=absent) drops it.
+          - B(On change:) live. A new password replaces the old one at once. Open sessions continue.
         type: list
         elements: dict
         default: []
@@ -234,6 +291,7 @@ argument_specs:
         description:
           - PostgreSQL extensions to create in O(citus_database) on all nodes. Cistern never updates or drops them.
           - An extension that needs preloading must also be in C(shared_preload_libraries) in O(citus_config).
+          - B(On change:) live. The extension of a deleted entry is kept, and reported as C(CITUS_EXTENSION_UNDECLARED).
         type: list
         elements: dict
         default: []
@@ -247,20 +305,27 @@ argument_specs:
           - A distributed table requires its distribution C(column), and accepts C(shard_count) and C(colocate_with). C(colocate_with) is a table
             name, or a group name of your choice that several tables share.
           - A table that does not exist yet is reported. Rerun the playbook after the application's migration has created it.
+          - B(On change:) live. A run refuses to redistribute a table, and prints the statement for that. The table of a deleted entry stays distributed.
         type: dict
         default: {}
       citus_auto_rebalance:
-        description: Whether to rebalance existing shards when a worker joins. Otherwise, the worker receives only shards of new tables.
+        description:
+          - Whether to rebalance existing shards when a worker joins. Otherwise, the worker receives only shards of new tables.
+          - B(On change:) live. Enabling it starts a rebalance if the shards are uneven.
         type: bool
         default: false
       citus_shard_move_timeout:
-        description: Seconds that shard moves may make no progress. After that, the moves are cancelled and the run fails.
+        description:
+          - Seconds that shard moves may make no progress. After that, the moves are cancelled and the run fails.
+          - B(On change:) live.
         type: int
         default: 3600
       citus_backup:
         description:
           - Backups of all nodes with pgBackRest, with consistent cluster-wide restore points. If empty, backups are disabled.
           - Set it in C(group_vars/citus). Enabling or disabling backups causes a rolling restart.
+          - B(On change:) live. Setting or deleting the whole variable restarts the nodes, and C(password) is fixed for a repository. A new repository gets
+            a backup and a restore point in the same run.
         type: dict
         default: {}
         options:
@@ -316,20 +381,27 @@ argument_specs:
             description: Additional pgBackRest options, such as C(process-max) and C(compress-type).
             type: dict
       citus_config:
-        description: PostgreSQL settings for the whole environment, in C(postgresql.conf) syntax. They override the computed defaults.
+        description:
+          - PostgreSQL settings for the whole environment, in C(postgresql.conf) syntax. They override the computed defaults.
+          - B(On change:) live or restart, per setting. A deleted setting returns to its default.
         type: dict
         default: {}
       citus_group_config:
-        description: PostgreSQL settings for a group, such as C(citus_worker). They override O(citus_config).
+        description:
+          - PostgreSQL settings for a group, such as C(citus_worker). They override O(citus_config).
+          - B(On change:) live or restart, per setting. A deleted setting returns to its default.
         type: dict
         default: {}
       citus_host_config:
-        description: PostgreSQL settings for a single host. They override O(citus_group_config).
+        description:
+          - PostgreSQL settings for a single host. They override O(citus_group_config).
+          - B(On change:) live or restart, per setting. A deleted setting returns to its default.
         type: dict
         default: {}
       citus_restart_policy:
         description:
           - What to do when a change needs a restart. V(rolling) restarts one node at a time, workers first. V(report) only lists the pending changes.
+          - B(On change:) live.
         type: str
         choices: [rolling, report]
         default: rolling
@@ -338,31 +410,40 @@ argument_specs:
           - Directory on the controller that holds the cluster's CA, C(ca.crt) and C(ca.key). A CA is created if there is none; to use your own, put
             it there before the first run. Certificates in C(trusted/) are also trusted, and C(issued/) holds externally issued node certificates.
           - Everyone who runs this inventory needs access to it. Nobody else should have access.
+          - B(On change:) live. Another CA replaces the certificates of all nodes, and clients must trust it. A run refuses a directory that has no CA.
         type: path
         default: .cistern-pki/citus in the inventory directory
       citus_ca_certificate:
         description:
           - The CA certificate as PEM content, followed by its chain up to the root if it is an intermediate CA.
           - If set, no CA is created, and it replaces C(ca.crt) in O(citus_ca_dir). C(trusted/) and C(issued/) there still apply.
+          - B(On change:) live. Another CA replaces the certificates of all nodes, and clients must trust it.
         type: str
         default: ''
       citus_ca_key:
         description:
           - The private key of O(citus_ca_certificate) as PEM content. Keep it in Ansible Vault. It is never written to disk.
           - Only runs that sign a certificate need it.
+          - B(On change:) live.
         type: str
         default: ''
       citus_ca_passphrase:
-        description: Passphrase of C(ca.key) or O(citus_ca_key). Leave it empty for an unencrypted key.
+        description:
+          - Passphrase of C(ca.key) or O(citus_ca_key). Leave it empty for an unencrypted key.
+          - B(On change:) live. It must match the key, which Cistern does not encrypt again.
         type: str
         default: ''
       citus_certificate_names:
-        description: Additional DNS names or IP addresses for the node's certificate, for clients that verify the host name.
+        description:
+          - Additional DNS names or IP addresses for the node's certificate, for clients that verify the host name.
+          - B(On change:) live.
         type: list
         elements: str
         default: []
       citus_certificate_days:
-        description: Validity of a node's certificate in days. A run renews it within 30 days of its expiry.
+        description:
+          - Validity of a node's certificate in days. A run renews it within 30 days of its expiry.
+          - B(On change:) live. It applies from the next renewal.
         type: int
         default: 397
   backup:
@@ -372,15 +453,21 @@ argument_specs:
       - Used by C(cistern.core.citus_backup).
     options:
       cistern_target:
-        description: Name of the cluster's database. It is optional, because an inventory has one cluster.
+        description:
+          - Name of the cluster's database. It is optional, because an inventory has one cluster.
+          - B(Operation argument:) applies to one run.
         type: str
         default: ''
       citus_backup_full:
-        description: Whether to take full backups instead of differential ones.
+        description:
+          - Whether to take full backups instead of differential ones.
+          - B(Operation argument:) applies to one run.
         type: bool
         default: false
       citus_backup_restore_point:
-        description: Name of the restore point, such as V(before-migration). If empty, the name is derived from the current time.
+        description:
+          - Name of the restore point, such as V(before-migration). If empty, the name is derived from the current time.
+          - B(Operation argument:) applies to one run.
         type: str
         default: ''
   restore:
@@ -390,21 +477,28 @@ argument_specs:
       - Used by C(cistern.core.citus_restore).
     options:
       cistern_target:
-        description: Name of the cluster's database.
+        description:
+          - Name of the cluster's database.
+          - B(Operation argument:) applies to one run.
         type: str
         required: true
       citus_restore_to:
         description:
           - V(latest), the name of a restore point, or a UTC time such as V(2026-12-18 20:15), which selects the last restore point up to that time.
           - V(previous) brings back the data that the last restore replaced. If empty, the restore points are listed and nothing is restored.
+          - B(Operation argument:) applies to one run.
         type: str
         default: ''
       citus_restore_backup:
-        description: The C(citus_backup) value of another environment, to restore from that environment's repository.
+        description:
+          - The C(citus_backup) value of another environment, to restore from that environment's repository.
+          - B(Operation argument:) applies to one run.
         type: dict
         default: {}
       citus_restore_source:
-        description: Host name of the source cluster's coordinator. Needed if the repository contains several clusters.
+        description:
+          - Host name of the source cluster's coordinator. Needed if the repository contains several clusters.
+          - B(Operation argument:) applies to one run.
         type: str
         default: ''
   rebalance:
@@ -413,15 +507,21 @@ argument_specs:
       - Used by C(cistern.core.citus_rebalance). With C(--check), it only lists the planned moves.
     options:
       cistern_target:
-        description: Name of the cluster's database. Optional, because an inventory has one cluster.
+        description:
+          - Name of the cluster's database. Optional, because an inventory has one cluster.
+          - B(Operation argument:) applies to one run.
         type: str
         default: ''
       citus_rebalance_stop:
-        description: Whether to cancel the running rebalance instead of starting one.
+        description:
+          - Whether to cancel the running rebalance instead of starting one.
+          - B(Operation argument:) applies to one run.
         type: bool
         default: false
       citus_rebalance_strategy:
-        description: Citus rebalance strategy, such as V(by_disk_size) or V(by_shard_count). If empty, the server's default is used.
+        description:
+          - Citus rebalance strategy, such as V(by_disk_size) or V(by_shard_count). If empty, the server's default is used.
+          - B(Operation argument:) applies to one run.
         type: str
         default: ''
   restart:
@@ -431,7 +531,9 @@ argument_specs:
       - Used by C(cistern.core.citus_restart).
     options:
       cistern_target:
-        description: Name of the cluster's database, or inventory host names separated by commas.
+        description:
+          - Name of the cluster's database, or inventory host names separated by commas.
+          - B(Operation argument:) applies to one run.
         type: str
         required: true
   switchover:
@@ -440,11 +542,15 @@ argument_specs:
       - Used by C(cistern.core.citus_switchover). Requires high availability.
     options:
       cistern_target:
-        description: The host that must stop being a primary. Nothing changes if it is a standby.
+        description:
+          - The host that must stop being a primary. Nothing changes if it is a standby.
+          - B(Operation argument:) applies to one run.
         type: str
         required: true
       citus_switchover_to:
-        description: The standby to promote. It must be the synchronous standby, which is also the default.
+        description:
+          - The standby to promote. It must be the synchronous standby, which is also the default.
+          - B(Operation argument:) applies to one run.
         type: str
         default: ''
   rebuild:
@@ -453,7 +559,9 @@ argument_specs:
       - Used by C(cistern.core.citus_rebuild). Requires high availability.
     options:
       cistern_target:
-        description: The standby's inventory host name.
+        description:
+          - The standby's inventory host name.
+          - B(Operation argument:) applies to one run.
         type: str
         required: true
   upgrade:
@@ -464,7 +572,9 @@ argument_specs:
       - Used by C(cistern.core.citus_upgrade). Installs O(cistern.core.citus#role:main:citus_version) and the newest PostgreSQL minor release.
     options:
       cistern_target:
-        description: Name of the cluster's database.
+        description:
+          - Name of the cluster's database.
+          - B(Operation argument:) applies to one run.
         type: str
         required: true
   remove:
@@ -478,10 +588,13 @@ argument_specs:
           - The worker's inventory host name, or the database name to remove the whole cluster.
           - With high availability, a standby, or all members of a worker group separated by commas.
           - Removing the whole cluster also requires the database name in C(cistern_confirm).
+          - B(Operation argument:) applies to one run.
         type: str
         required: true
       citus_remove_data:
-        description: Whether to also delete the data.
+        description:
+          - Whether to also delete the data.
+          - B(Operation argument:) applies to one run.
         type: bool
         default: false
   rotate:
@@ -491,7 +604,9 @@ argument_specs:
       - Used by C(cistern.core.citus_rotate).
     options:
       cistern_target:
-        description: Name of the cluster's database. Set C(citus_password) to the new password first.
+        description:
+          - Name of the cluster's database. Set C(citus_password) to the new password first.
+          - B(Operation argument:) applies to one run.
         type: str
         required: true
   rotated:
@@ -504,6 +619,7 @@ argument_specs:
         description:
           - Grace period in seconds during which the old password is still accepted after the applications receive the new one. If not set explicitly,
             it ends early once C(app_env_restart) has restarted all applications and no client uses the old password.
+          - B(Operation argument:) applies to one run.
         type: int
         default: 300
   certificates:
@@ -512,6 +628,8 @@ argument_specs:
       - Used by C(cistern.core.citus). Set the variable for a single run only.
     options:
       citus_rotate_certificates:
-        description: The database whose nodes get new keys and certificates in this run, even if the current ones are valid.
+        description:
+          - The database whose nodes get new keys and certificates in this run, even if the current ones are valid.
+          - B(Operation argument:) applies to one run.
         type: str
         default: ''
