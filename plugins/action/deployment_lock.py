@@ -12,10 +12,8 @@ import os
 import shlex
 import time
 from dataclasses import dataclass
-from pathlib import Path
-from urllib.parse import quote
 
-from ansible import constants, context
+from ansible import context
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.utils.display import Display
 
@@ -25,6 +23,7 @@ from ..plugin_utils import ansible_compat
 from ..plugin_utils.ansible_compat import TaskData, Variables
 from ..plugin_utils.common import hostvars, locking
 from ..plugin_utils.common.action import Action
+from ..plugin_utils.common.leases import LeaseLedger
 from ..plugin_utils.common.locking import Lease
 
 # With two leases, runs still exclude each other when one machine reboots, joins or is unreachable for one of them.
@@ -60,12 +59,9 @@ class ActionModule(Action):
         self._holder = locking.build_lock_holder_record(os.getppid(), " ".join(context.CLIARGS.get("args", ())))
         host = self._task.delegate_to or task_vars["inventory_hostname"]
         machine = hostvars.resolve_host_variables(self._templar, task_vars).inventory.get_ssh_address_and_port(host)
-        # Workers share no memory, so files record this run's attempts.
-        attempts = Path(constants.DEFAULT_LOCAL_TMP, f"cistern-locks-{self._holder.id}")
-        record = attempts / self._options.name / quote(str(machine), safe="")
-        record.parent.mkdir(parents=True, exist_ok=True)
-        outcomes = [path.read_text("ascii") for path in record.parent.iterdir()]
-        if record.exists() or outcomes.count("held") >= LEASES_PER_LOCK:
+        name, ledger = self._options.name, LeaseLedger()
+        ledger.add_member(name, host, self._options.duration)
+        if len(ledger.list_expiries(name)) >= LEASES_PER_LOCK or not ledger.begin_attempt(name, machine):
             return {**SKIPPED}
 
         lease, other = locking.acquire_deployment_lock(
@@ -75,7 +71,6 @@ class ActionModule(Action):
         if not lease:
             if not result.get("unreachable") and host in task_vars["ansible_play_hosts"]:
                 return result
-            record.write_text("unavailable", "ascii")
             return {**SKIPPED, "msg": result.get("msg", "")}
         if other:
             if lease.holder.id == self._holder.id:
@@ -83,11 +78,12 @@ class ActionModule(Action):
             problem = f"Another run has locked {self._options.name}: {locking.describe_lock_holder(other)}"
             remedy = "Rerun when it has finished, or stop that process."
             return {"failed": True, "msg": str(Finding("LOCK_HELD", problem, remedy))}
-        record.write_text("held", "ascii")
-        self._renew_lease_in_background(result["path"], lease.duration)
+        ledger.record_lease(name, machine, self._requested + self._options.duration)
+        self._renew_lease_in_background(result["path"], ledger, machine)
         return result
 
     def _request_lock(self, replace: str = "") -> Lease | None:
+        self._requested = time.time()
         directory = os.path.join(self._options.directory, self._options.name)
         args = {
             "directory": directory,
@@ -120,22 +116,31 @@ class ActionModule(Action):
             f"Waiting up to {lease.duration:g} s to find out whether that run is still active."
         )
 
-    def _renew_lease_in_background(self, path: str, duration: float) -> None:
+    def _renew_lease_in_background(self, path: str, ledger: LeaseLedger, machine: hostvars.Machine) -> None:
         self._connection.close()  # each process reconnects separately
         if os.fork():
             return
         try:
             os.setsid()
             Display().verbosity = 0
-            renewed = time.monotonic()
             for _elapsed in wait.poll(math.inf, EXIT_POLL_SECONDS):
                 if not locking.is_lock_holder_running(self._holder):
                     break
-                if time.monotonic() - renewed >= duration / RENEWALS_PER_DURATION:
-                    renewed = time.monotonic()
-                    # A failed request may leave a stale path.
-                    ansible_compat.forget_remote_temporary_directory(self)
-                    self._request_lock()
+                is_due = abs(time.time() - self._requested) >= self._options.duration / RENEWALS_PER_DURATION
+                if is_due and not self._renew_lease(ledger, machine):
+                    break
             self._release_lock(path)
         finally:
             os._exit(0)
+
+    def _renew_lease(self, ledger: LeaseLedger, machine: hostvars.Machine) -> bool:
+        """Make one attempt. Return False if another run has held the lease since the last renewal."""
+        # A failed request may leave a stale path.
+        ansible_compat.forget_remote_temporary_directory(self)
+        if not (lease := self._request_lock()):
+            return True
+        if lease.holder.id != self._holder.id or self._last_result.get("previous") not in ("", self._holder.id):
+            ledger.record_takeover(self._options.name)
+            return False
+        ledger.record_lease(self._options.name, machine, self._requested + self._options.duration)
+        return True

@@ -27,6 +27,7 @@ description:
   - Delegate the task to each member in turn, in alphabetical order so that all runs agree. The first two
     reachable machines store a lease, and the others are not contacted.
   - A background process on the controller renews each lease and deletes it when C(ansible-playbook) exits.
+  - If the run loses the lock, the collection's later tasks fail.
   - Fails if another active run holds the lock. Never reports a change, and does nothing in check mode.
 author: Cistern (@cistern)
 version_added: 1.0.0
@@ -46,6 +47,7 @@ EXAMPLES = r"""
 RETURN = r"""
 lease: {description: "The lease, with C(holder), C(renewed) and C(duration).", type: dict, returned: unless skipped}
 path: {description: The lease file on the host., type: str, returned: unless skipped}
+previous: {description: The ID of the last holder since the boot., type: str, returned: if the lease was stored}
 """
 
 ARGUMENTS = r"""<<INCLUDE_ANSIBLE_MODULE_JSON_ARGS>>"""
@@ -55,11 +57,12 @@ def acquire_lease(directory: str, holder: dict[str, object], duration: float, re
     """Take or renew the lease for `duration` seconds, unless another run has it. Raises OSError.
 
     Return the `lease` that is in force and its `path`. To take over the lease of a run that has exited, pass its ID as
-    `replace`. See Holder and Lease in plugin_utils/common/locking.py for the fields.
+    `replace`. A new or renewed lease comes with `previous`, the ID of the last holder since the boot, or "".
+    See Holder and Lease in plugin_utils/common/locking.py for the fields.
     """
     _make_trusted_directory(os.path.abspath(directory))
     own_path = f"{directory}/{holder['id']}.json"
-    with os.fdopen(os.open(f"{directory}/.mutex", os.O_WRONLY | os.O_CREAT, 0o600), "wb") as mutex:
+    with os.fdopen(os.open(f"{directory}/.mutex", os.O_RDWR | os.O_CREAT, 0o600), "r+b") as mutex:
         fcntl.flock(mutex, fcntl.LOCK_EX)
         for path in {f"{directory}/{name}" for name in os.listdir(directory) if name.endswith(".json")} - {own_path}:
             other = _read_unexpired_lease(path)
@@ -71,7 +74,12 @@ def acquire_lease(directory: str, holder: dict[str, object], duration: float, re
         with open(f"{directory}/.new", "w", encoding="ascii") as file:
             file.write(json.dumps(lease) + "\n")
         os.rename(file.name, own_path)
-        return {"lease": lease, "path": own_path}
+        # The mutex outlives a release, so a run can detect that another one has come and gone.
+        previous = mutex.read().decode("ascii", "replace")
+        mutex.seek(0)
+        mutex.write(str(holder["id"]).encode())
+        mutex.truncate()
+        return {"lease": lease, "path": own_path, "previous": previous}
 
 
 def _make_trusted_directory(path: str, may_be_shared: bool = False) -> None:

@@ -19,6 +19,7 @@ from ...module_utils.host import fs
 from ...module_utils.host.findings import strip_code
 from ...module_utils.host.quoting import escape_unprintable
 from ..ansible_compat import TaskData, Unchecked, Variables, remove_unrequested_traceback, require_supported_ansible
+from .leases import LeaseLedger
 from .results import list_reported_notes
 
 PROGRESS_INTERVAL_SECONDS = 20
@@ -69,6 +70,8 @@ class Action(ActionBase):
 
     Results contain names and log lines that clients of a server have chosen, and Ansible prints errors, warnings and
     diffs unchanged. So control characters are escaped before Ansible parses the result.
+
+    An action fails if the run has lost a deployment lock.
     """
 
     def run(self, tmp: None = None, task_vars: Unchecked = None) -> TaskData:
@@ -76,7 +79,14 @@ class Action(ActionBase):
         # This worker is a fork of Ansible's main process. Each full garbage collection would copy the inherited heap.
         gc.freeze()
         super().run(tmp, task_vars)
-        return remove_unrequested_traceback(self.execute(dict(self._task.args), task_vars))
+        ledger, host = LeaseLedger(), self._task.delegate_to or task_vars["inventory_hostname"]
+        if loss := ledger.find_loss(host):
+            return {"failed": True, "msg": str(loss)}
+        result = remove_unrequested_traceback(self.execute(dict(self._task.args), task_vars))
+        # The next task may be one of Ansible's own, which does not check the lock.
+        if not (result.get("failed") or result.get("unreachable")) and (loss := ledger.find_loss(host)):
+            return {**result, "failed": True, "msg": str(loss)}
+        return result
 
     def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
         return self._execute_module(module_args=args, task_vars=task_vars)

@@ -67,18 +67,22 @@ def list_lock_hosts(product: str, deployments: Mapping[str, Iterable[str]]) -> l
     return [LockHost(f"{product}-{name}", host) for name in sorted(deployments) for host in sorted(deployments[name])]
 
 
+def identify_process(pid: int) -> str:
+    """Return an ID of the process `pid` that differs between controllers, and from later processes with that PID."""
+    return hashlib.sha256(repr((_read_pid_namespace(), pid, _read_process_start_time(pid))).encode()).hexdigest()[:16]
+
+
 def build_lock_holder_record(pid: int, playbook: str) -> Holder:
     """Return the record that identifies the ansible-playbook process `pid` as a lock holder."""
-    namespace, started = _read_pid_namespace(), _read_process_start_time(pid)
     try:
         user = getpass.getuser()
     except (KeyError, OSError):  # containers may run with a UID that has no name
         user = str(os.getuid())
     return Holder(
-        id=hashlib.sha256(repr((namespace, pid, started)).encode()).hexdigest()[:16],
-        namespace=namespace,
+        id=identify_process(pid),
+        namespace=_read_pid_namespace(),
         pid=pid,
-        started=started,
+        started=_read_process_start_time(pid),
         user=os.environ.get("SUDO_USER") or user,
         controller=socket.gethostname(),
         playbook=playbook,

@@ -1,8 +1,12 @@
 """The deployment lock in real Ansible runs. Each member is a local directory, and h0 is unreachable."""
 
+import getpass
+import grp
 import json
 import os
+import shutil
 import socket
+import time
 
 import faults
 import plays
@@ -14,6 +18,8 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common import locking
 from instances import ROOT
 from messages import Message, extract_messages
 from waiting import wait_for
+
+SHORT_LEASE_SECONDS = 6
 
 
 @pytest.fixture
@@ -78,3 +84,60 @@ def test_refused_run_takes_no_further_lease(start, tmp_path):
 def test_run_fails_if_its_own_host_cannot_store_the_lease(start, tmp_path):
     (tmp_path / "h1").touch()
     assert Message("LOCK_NOT_WRITABLE", "redis-cache") in extract_messages(start("--limit", "h1").communicate(120)[0])
+
+
+@pytest.fixture
+def paused(tmp_path):
+    """A run with short leases on h1 and h2. Once the file `finish` exists, it writes the file `step`."""
+    hosts = {name: {"ansible_connection": "local"} for name in ("h1", "h2")}
+    options = {"name": "redis-cache", "directory": f"{tmp_path}/{{{{ item }}}}", "duration": SHORT_LEASE_SECONDS}
+    step = {"path": f"{tmp_path}/step", "owner": getpass.getuser(), "group": grp.getgrgid(os.getgid()).gr_name}
+    tasks = [
+        {"cistern.core.deployment_lock": options, "loop": [*hosts], "delegate_to": "{{ item }}"},
+        {"ansible.builtin.raw": f"touch {tmp_path}/locked; until test -e {tmp_path}/finish; do sleep .2; done"},
+        {"cistern.core.managed_files": {"files": [{**step, "mode": "0644", "content": "done"}]}},
+    ]
+    (tmp_path / "hosts.json").write_text(json.dumps({"all": {"hosts": hosts}}))
+    (tmp_path / "play.yml").write_text(yaml.dump([{"hosts": "h1", "tasks": tasks}]))
+    run = plays.Play([f"{tmp_path}/play.yml", "-i", f"{tmp_path}/hosts.json"])
+    wait_for((tmp_path / "locked").exists, 120)
+    yield run
+    (tmp_path / "finish").touch()
+
+
+def finish(run, directory):
+    """Let the run continue. Return None if it made its last step, and otherwise its error."""
+    (directory / "finish").touch()
+    output = run.communicate(120)[0]
+    assert (run.returncode == 0) == (directory / "step").exists(), output
+    return extract_messages(output)[0] if run.returncode else None
+
+
+def make_unwritable(directory):
+    """Make the renewals in a lock's directory fail, and wait until its lease has expired."""
+    directory.chmod(0o777)
+    time.sleep(SHORT_LEASE_SECONDS + 1)
+
+
+@pytest.mark.parametrize("has_ended", [False, True])
+def test_run_starts_no_step_after_another_run_has_taken_its_lease(paused, tmp_path, has_ended):
+    own = read_leases(tmp_path)["h1"]["holder"]["id"]
+    other = records.dump(locking.build_lock_holder_record(os.getpid(), "other.yml"))
+    taken = deployment_lock.acquire_lease(f"{tmp_path}/h1/redis-cache", other, 600, replace=own)
+    if has_ended:
+        os.unlink(taken["path"])
+    time.sleep(SHORT_LEASE_SECONDS)
+    assert finish(paused, tmp_path) == Message("LOCK_LOST", "redis-cache")
+
+
+def test_run_starts_no_step_while_it_cannot_renew_any_lease(paused, tmp_path):
+    (tmp_path / "h2/redis-cache").chmod(0o777)
+    make_unwritable(tmp_path / "h1/redis-cache")
+    assert finish(paused, tmp_path) == Message("LOCK_LOST", "redis-cache")
+
+
+def test_run_continues_if_one_machine_is_down_and_the_other_has_rebooted(paused, tmp_path):
+    (tmp_path / "h2/redis-cache").chmod(0o777)
+    make_unwritable(tmp_path / "h1/redis-cache")
+    shutil.rmtree(tmp_path / "h1")
+    assert finish(paused, tmp_path) is None
