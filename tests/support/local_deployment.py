@@ -203,7 +203,7 @@ class Deployment:
             reports[server.name][server.kind] = server.observe()
         return {name: RedisObservation(FACTS, **each) for name, each in reports.items()}
 
-    def validate(self, operation=""):
+    def validate(self, operation="", excluded=()):
         """Inspect all servers and run redis_check. Return its CheckResult, or raise ModuleFailed with its `errors`."""
         first = Check(self.build_inventory(), Request())
         tolerated, result = set(first.find_problems()), first.build_result()
@@ -211,7 +211,7 @@ class Deployment:
             name: records.dump({"__redis_check": result, "__redis_observed": observed})
             for name, observed in self.observe().items()
         }
-        second = Check(self.build_inventory(registers), Request(machines=True, operation=operation))
+        second = Check(self.build_inventory(registers), Request(machines=True, operation=operation, excluded=excluded))
         if errors := [each for each in second.find_problems() if each.is_critical and each not in tolerated]:
             raise ModuleFailed({"msg": "\n".join(map(str, errors)), "errors": errors})
         return second.build_result()

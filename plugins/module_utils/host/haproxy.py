@@ -6,6 +6,8 @@ import csv
 import socket
 from dataclasses import dataclass
 
+from .findings import Finding
+
 TIMEOUT_SECONDS = 3
 MAX_REPLY_BYTES = 1 << 22
 # What query_servers() raises if the proxy does not respond with statistics.
@@ -29,6 +31,16 @@ def format_unit_name(service: str) -> str:
 
 def format_socket_path(service: str) -> str:
     return f"/run/cistern-{service}-proxy/stats"
+
+
+def describe_undeclared(service: str, cause: str) -> Finding:
+    """Return the note of a run that closes the servers to the proxies. It contacts no host that declares none."""
+    return Finding(
+        "PROXY_UNDECLARED",
+        f"{cause}, so the servers stop admitting proxies. This run does not remove {format_unit_name(service)} from "
+        "the application hosts",
+        f"Unless you have done so, run cistern.core.app_env and then cistern.core.{service}_proxy",
+    )
 
 
 def query_servers(service: str) -> list[Server]:

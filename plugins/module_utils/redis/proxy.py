@@ -1,19 +1,21 @@
-"""The Redis proxy on an application host: its health rules, and the signal with which a switchover drains it."""
+"""The Redis proxy on an application host: its login, its health rules, and the signal that drains it."""
 
 from __future__ import annotations
 
+import dataclasses
 import hashlib
 import re
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass
 
 from ..host import haproxy
 from ..host.findings import Finding
 from ..host.haproxy import Server
+from . import acl
 
 UNIT = haproxy.format_unit_name("redis")
-# The ACL user of the health checks.
+# The ACL user of the health checks, on the instances and the Sentinels.
 USER = "cistern-proxy"
 # A primary fails the proxy's check while its current drain channel has a subscriber. The signal ends with the
 # subscriber's connection, or within two periods if its machine dies. ACL rules cannot deny one channel, so the name is
@@ -33,9 +35,40 @@ class ProxiedDeployment:
     has_external_primary: bool = False
 
 
-def derive_drain_key(password: str, host: str) -> str:
-    """Derive the secret of the drain channels of an inventory host from redis_password, with a one-way hash."""
-    return hashlib.sha256(f"{DRAIN_PREFIX} {host} {password}".encode()).hexdigest()
+def keep_previous_passwords(
+    users: Sequence[acl.User], removed: Collection[str], read_config: Callable[[], str]
+) -> list[acl.User]:
+    """Return `users`, with USER also accepting its current passwords unless it is among the `removed` names.
+
+    A run updates the proxies after the servers, and may not reach all of them. `read_config` returns the text with the
+    server's `user` lines.
+    """
+
+    def keep(user: acl.User) -> acl.User:
+        rules = acl.parse_users(read_config()).get(USER, [])
+        found = {word[1:] for word in rules if re.fullmatch("#[0-9a-f]{64}", word)}
+        return dataclasses.replace(user, digests=sorted({*user.digests, *found}))
+
+    return [keep(user) if user.name == USER and USER not in removed else user for user in users]
+
+
+def list_login_notes(deployment: str, users: Sequence[acl.User], has_login: bool) -> Iterator[Finding]:
+    """Yield notes about the proxies' login on an instance. `has_login` is whether USER exists before the run."""
+    login = next((user for user in users if user.name == USER), None)
+    if login and len(login.digests) > 1:
+        yield Finding(
+            "REDIS_PROXY_OLD_PASSWORD",
+            f"the user {USER} also accepts its password from before the change of redis_password, so that every proxy "
+            "keeps working. This user cannot access keys",
+            f"To revoke that password, run cistern.core.redis_rotate -e cistern_target={deployment}",
+        )
+    elif has_login and not login:
+        yield haproxy.describe_undeclared("redis", f"redis_proxy_listeners no longer lists {deployment} on any host")
+
+
+def derive_drain_key(digest: str, host: str) -> str:
+    """Derive the secret of the drain channels of an inventory host from the hash of a password of USER."""
+    return hashlib.sha256(f"{DRAIN_PREFIX} {host} {digest}".encode()).hexdigest()
 
 
 def list_drain_channels(key: str) -> list[str]:

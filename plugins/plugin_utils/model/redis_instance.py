@@ -656,7 +656,7 @@ class RedisInstance(RedisHost):
             users=self.users,
             source=self.external_primary,
             default_user=self.spec.default_user,
-            remove_users=users.list_users_to_remove(self.spec),
+            remove_users=users.list_users_to_remove(self.spec) + proxies.list_users_to_reset(self.variables),
             deployment=self.deployment.for_module(self.node.endpoint) if self.mode.linked else None,
             sentinel_passwords=self.sentinel_passwords,
         )

@@ -123,6 +123,7 @@ class RedisProxy(Proxy):
     def _describe_route(self, listener: Listener, deployment: Deployment) -> Route:
         bind, sentinels = self.proxy.bind, deployment.sentinels
         first = self._get_first_instance(deployment)
+        digest = proxies.derive_digest(first)
         return Route(
             name=deployment.name,
             monitor=deployment.monitor_name,
@@ -132,9 +133,7 @@ class RedisProxy(Proxy):
             sentinels=[self._describe_server(deployment, node) for node in sentinels],
             password=proxies.derive_password(first),
             sentinel_login=_encode_login(Sentinel(self.inventory[sentinels[0].host]).password) if sentinels else "",
-            drain_keys={
-                format_server_name(host): derive_drain_key(first.password, host) for host in deployment.instance_hosts
-            },
+            drain_keys={format_server_name(host): derive_drain_key(digest, host) for host in deployment.instance_hosts},
         )
 
     def _describe_server(self, deployment: Deployment, node: Node) -> Server:

@@ -15,7 +15,7 @@ from ...module_utils.redis.sentinel.results import SentinelReport
 from ...module_utils.redis.sentinel.spec import RetiredMonitor, SentinelSpec
 from ..common.rendering import FileTemplate
 from ..common.results import Register
-from ..redis import certificates, packages, settings, spec
+from ..redis import certificates, packages, proxies, settings, spec
 from ..redis.conf_syntax import Directives
 from ..redis.deployments import Deployment
 from .base import build_file_spec
@@ -204,6 +204,8 @@ class Sentinel(RedisHost):
         exporter = settings.describe_service_user("cistern-exporter", settings.SENTINEL_EXPORTER_RULES)
         template, announced = "etc/redis/sentinel.conf.j2", self.check.sentinels[self.host]
         instances = [spec.Instance(self.inventory[each.nodes[0].host]) for each in self.monitored]
+        proxied = [each for each in instances if each.deployment in self.check.proxied]
+        removed = [acl.ALL] if all(each.users_policy == "exact" for each in instances) else []
         return SentinelSpec(
             unit=self.spec.unit,
             conf=build_file_spec(
@@ -212,8 +214,8 @@ class Sentinel(RedisHost):
             files=self.files,
             password=password,
             admin_password=admin_password,
-            users=[exporter] if has_exporter else [],
-            remove_users=[acl.ALL] if all(each.users_policy == "exact" for each in instances) else [],
+            users=[*([exporter] if has_exporter else []), *proxies.describe_sentinel_users(proxied)],
+            remove_users=removed + proxies.list_users_to_reset(self.variables),
             certificate=self.certificate,
             hooks={directive: HOOKS[directive] if source else "" for directive, source in self.hook_sources.items()},
             deployments=[*map(settings.describe_monitor, self.monitored, instances)],

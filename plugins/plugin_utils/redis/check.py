@@ -182,7 +182,10 @@ class Check:
 
                 yield from following.validate_against_hosts(one, observed, request.operation)
         restarted = request.target if request.operation == "redis_restart" else ""
-        yield from rollout.find_unsafe_changes(self.spec, self.deployments, observed, request.excluded, restarted)
+        proxied = proxies.list_proxied_deployments(self.inventory)
+        yield from rollout.find_unsafe_changes(
+            self.spec, self.deployments, observed, request.excluded, restarted, proxied
+        )
 
     def _find_skipped_prerequisites(self) -> Iterator[Finding]:
         """The backup jobs check their own prerequisite, because a playbook installs them without an inspection."""

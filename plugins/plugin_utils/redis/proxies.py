@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from ...module_utils.host.endpoint import is_loopback, normalize_ip
@@ -67,8 +67,23 @@ def derive_password(instance: Instance) -> str:
     return users.derive_replication_or_sentinel_password(instance.password, USER)
 
 
+def derive_digest(instance: Instance) -> str:
+    return acl.hash_password(derive_password(instance))
+
+
 def describe_user(instance: Instance) -> acl.User:
-    return acl.User(USER, "+ping +info +pubsub|numsub", digests=[acl.hash_password(derive_password(instance))])
+    return acl.User(USER, "+ping +info +pubsub|numsub", digests=[derive_digest(instance)])
+
+
+def describe_sentinel_users(instances: Sequence[Instance]) -> list[acl.User]:
+    """Return the proxies' user for a Sentinel, given one instance of each proxied deployment that it monitors."""
+    digests = sorted({*map(derive_digest, instances)})
+    return [acl.User(USER, "+sentinel|get-master-addr-by-name", digests=digests)] if digests else []
+
+
+def list_users_to_reset(variables: HostVariables) -> list[str]:
+    """Return [USER] if its previous passwords can be revoked: redis_rotate has updated every proxy by then."""
+    return [USER] if variables.get("__cistern_operation") == "redis_rotate" else []
 
 
 def validate_proxies(inventory: Inventory, spec: Spec) -> Iterator[Finding]:

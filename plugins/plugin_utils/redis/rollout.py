@@ -24,11 +24,17 @@ START_OR_REMOVE = "Start it, or replace it as described in docs/recovery/replace
 
 
 def find_unsafe_changes(
-    spec: Spec, deployments: Deployments, observed: Observed, left_out: Collection[str] = (), restarted: str = ""
+    spec: Spec,
+    deployments: Deployments,
+    observed: Observed,
+    left_out: Collection[str] = (),
+    restarted: str = "",
+    proxied: Collection[str] = (),
 ) -> Iterator[Finding]:
     """Yield the Sentinels' errors, and one for each address change or primary restart that cannot complete safely.
 
     `left_out` lists the hosts that --limit excludes. `restarted` is the deployment that the operator asked to restart.
+    `proxied` names the deployments that have a proxy.
     """
     for host, result in observed.items():
         if result and result.sentinel:
@@ -41,10 +47,25 @@ def find_unsafe_changes(
             rollout = _Rollout(deployment, observed)
             found = [*rollout.check_sentinel_primary_and_tls_port()] or [
                 *rollout.check_endpoint_changes_reach_all_members(left_out),
+                *(rollout.check_proxies_keep_their_primary() if name in proxied else ()),
                 *rollout.check_switchover_before_primary_restart(spec, restarted),
             ]
         found = found or [*_check_no_member_is_down_for_restart(spec, deployment, observed, restarted)]
+        found += _check_password_change_reaches_all_members(deployment, observed, left_out)
         yield from (error.about(f"deployment {name}") for error in found)
+
+
+def _check_password_change_reaches_all_members(
+    deployment: Deployment, observed: Observed, left_out: Collection[str]
+) -> Iterator[Finding]:
+    reports = filter(None, (get_instance_report(observed, host) for host in deployment.instance_hosts))
+    if missing := sorted({host for each in reports for host in each.outdated_members}.intersection(left_out)):
+        yield Finding(
+            "REDIS_ROTATION_PARTIAL",
+            f"redis_password differs from the running password, but --limit excludes {', '.join(missing)}, which would "
+            "keep logging in with the old one",
+            "Remove --limit, or include these hosts",
+        )
 
 
 def _check_no_member_is_down_for_restart(
@@ -173,6 +194,32 @@ class _Rollout:
                     "the host is the primary, first make it a replica with cistern.core.redis_switchover "
                     f"-e cistern_target={self.name}.",
                 )
+
+    def check_proxies_keep_their_primary(self) -> Iterator[Finding]:
+        """Yield an error if new ports would cut off the proxies, which are updated only at the end of the run."""
+        ports = {
+            host: f"{host} from {state.announced[1]} to {self.nodes[host].port}"
+            for host, state in self.instances.items()
+            if host in self.moved and state.running and state.announced[0] == self.nodes[host].address
+        }
+        # Without the Sentinels' majority, a proxy needs every replica at its known endpoint.
+        moving = [
+            host for host, each in self.sentinels.items() if _has_changed_endpoint(self.peers[host], each.announced)
+        ]
+        if self.primary in ports and len(self.nodes) > 1:
+            remedy = (
+                f"Keep the previous port for {self.primary} in its host variables, and run again. Then run "
+                f"cistern.core.redis_switchover -e cistern_target={self.name}, and change the port of that host."
+            )
+        elif ports and moving and 2 * len(moving) >= len(self.peers):
+            remedy = "Change the ports of the instances and of the Sentinels in separate runs."
+        else:
+            return
+        problem = (
+            f"redis_port or redis_tls_port changes ({', '.join(ports.values())}), so the proxies would find no primary "
+            "until the end of the run"
+        )
+        yield Finding("PROXY_PORT_CHANGE_UNSAFE", problem, remedy)
 
     def check_switchover_before_primary_restart(self, spec: Spec, restarted: str) -> Iterator[Finding]:
         """Yield errors if the primary needs a restart but the switchover that must precede it would fail."""

@@ -98,3 +98,23 @@ def test_sentinel_tls_port_can_change_only_while_sentinel_is_stopped():
 def test_rejects_two_deployments_with_the_same_master_name_on_one_sentinel():
     hosts = make_hosts() | make_hosts("s", redis_deployment="sessions", redis_sentinel_master_name="cache")
     assert "SENTINEL_MONITOR_NAME_DUPLICATE" in extract_codes(validate(build_spec(hosts))[0])
+
+
+@pytest.mark.parametrize(
+    ("mode", "moved", "moved_sentinels", "codes"),
+    [
+        ("replication", "abc", "", ["PROXY_PORT_CHANGE_UNSAFE"]),
+        ("replication", "bc", "", []),
+        ("sentinel", "b", "b", []),
+        ("sentinel", "", "abc", []),
+        ("sentinel", "b", "abc", ["PROXY_PORT_CHANGE_UNSAFE"]),
+    ],
+)
+def test_refuses_new_ports_with_which_the_proxies_would_find_no_primary(mode, moved, moved_sentinels, codes):
+    spec, observed = build_spec(make_hosts(redis_mode=mode)), {}
+    for host, address in ADDRESSES.items():
+        old = {"announced": [address, "7000"]}
+        observed[host] = observe(host, old if host in moved else {}, old if host in moved_sentinels else {})
+    arguments = spec, deployments.build_deployments(spec), observed
+    assert [each.code for each in rollout.find_unsafe_changes(*arguments, proxied=["cache"])] == codes
+    assert not [*rollout.find_unsafe_changes(*arguments)]

@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 from ...host import files
 from ...host.endpoint import convert_to_connect_address
 from ...host.findings import Finding
-from .. import acl, configuration, connection_checks, data_files, flavors, runtime, tls
+from .. import acl, configuration, connection, connection_checks, data_files, flavors, runtime, tls, topology
 from ..connection_checks import Attempt
 from ..topology import Node
 from .spec import InstanceSpec
@@ -76,6 +76,27 @@ def find_refused_connections(spec: InstanceSpec, state: InstanceState) -> list[F
         ).as_warning()
         for attempt, error in connection_checks.find_failures(list_connections_to_test(spec, state, hosts)).items()
     ]
+
+
+def list_members_with_old_password(spec: InstanceSpec, state: InstanceState) -> list[str]:
+    """If this instance's password changes, return the hosts of the other running members that must change with it."""
+    deployment = spec.deployment
+    if not deployment or (state.running or {}).get("requirepass", "") in ("", spec.password):
+        return []
+    outdated, has_current = [], False
+    for node in deployment.nodes:
+        if node.host != spec.host:
+            try:
+                connection.connect_remote(node.address, node.port, [spec.password], topology.TIMEOUT).close()
+                has_current = True
+            except connection.WrongPassword:
+                outdated.append(node.host)
+            except connection.ERRORS:
+                continue
+    # A Sentinel does not report its password for the instances. It has the old one until an instance has the new one.
+    seen = state.view.sentinels if state.view and not has_current else {}
+    responding = {endpoint for endpoint, sentinel in seen.items() if sentinel.primary}
+    return sorted({*outdated, *(node.host for node in deployment.sentinels if node.endpoint in responding)})
 
 
 def find_availability_problems(spec: InstanceSpec) -> list[Finding]:

@@ -6,13 +6,14 @@ skipped here and reported when the configuration is validated.
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import itertools
 from collections.abc import Container, Iterable, Mapping
 
-from ...host import certificate, kernel, logrotate, versions
-from ...host.errors import ConfigRejected
-from .. import acl, configuration, flavors, modules, temporary_server
+from ...host import certificate, fs, kernel, logrotate, versions
+from ...host.errors import ConfigRejected, Refused
+from .. import acl, configuration, flavors, modules, proxy, temporary_server
 from .spec import InstanceSpec
 
 # The arguments of each line of one directive.
@@ -27,9 +28,10 @@ def adapt_to_host(spec: InstanceSpec) -> InstanceSpec:
     text = _allow_plaintext_cluster_bus(text)
     log = configuration.get_directive_value(text, "logfile", "")
     expects_rule = not flavors.is_redis_installed() and flavors.is_packaged_log(log, "server")
+    users = proxy.keep_previous_passwords(spec.users, spec.remove_users, lambda: _read_saved_users(spec.conf.path))
     return dataclasses.replace(
         spec,
-        users=acl.remove_unsupported_acl_rules(spec.users, flavors.read_installed_version()),
+        users=acl.remove_unsupported_acl_rules(users, flavors.read_installed_version()),
         conf=spec.conf.with_text(comment_out_defaults_set_by_includes(text, spec.baseline, spec.aliases)),
         baseline=configuration.split_lines(_remove_unsupported_directives("\n".join(spec.baseline), spec.since)),
         files=[
@@ -38,6 +40,16 @@ def adapt_to_host(spec: InstanceSpec) -> InstanceSpec:
         ],
         certificate=certificate.disable_rotation_unless_allowed(spec.certificate, spec.phase == "change"),
     )
+
+
+def _read_saved_users(path: str) -> str:
+    """Return the existing redis.conf or, if it has one, its ACL file. The inspection reports unreadable files."""
+    text = ""
+    with contextlib.suppress(Refused, configuration.IncludeUnreadable, OSError):
+        text = fs.read_text_or_empty(path)
+        if acl_file := configuration.get_directive_value(configuration.expand_includes(text), "aclfile", ""):
+            return acl.read_acl_file(acl_file)
+    return text
 
 
 def _add_packaged_modules(text: str) -> str:

@@ -9,7 +9,7 @@ from ...host import certificate, files, fs, kernel, safety, systemd
 from ...host.certificate import CertificateState
 from ...host.errors import ConfigRejected, Failed, LosesData, Refused
 from ...host.findings import Finding
-from .. import acl, configuration, connection, flavors, temporary_server, tls, topology
+from .. import acl, configuration, connection, flavors, proxy, temporary_server, tls, topology
 from ..cluster.state import NodeView
 from ..topology import Reason
 from . import checks, conf, health, observe, replication, replication_risks, steps
@@ -106,6 +106,7 @@ def _complete_report(
         version=state.running_version,
         needs_restart=any(isinstance(step, steps.PendingRestart) for step in planned),
         restart_risks=[risk.finding for risk in find_risks_of_restart(spec, state)] if state.running else [],
+        outdated_members=checks.list_members_with_old_password(spec, state),
         rollout=_summarize_rollout(spec, state, planned),
         role=own.role if own else None,
         is_linked=not own or own.is_primary or own.is_link_up,
@@ -116,8 +117,10 @@ def _complete_report(
 
 def list_operator_warnings(spec: InstanceSpec, state: InstanceState) -> list[str]:
     """Return notices about ACL users, files, data recovery, and kernel settings that a container cannot change."""
+    has_proxy_login = bool((state.running or state.on_disk or {}).get(acl.KEY + proxy.USER))
     found = state.acl_warnings + state.start.list_warnings()
     found += replication_risks.describe_recovery_from_replica(spec, state)
+    found += proxy.list_login_notes(spec.deployment_name, spec.users, has_proxy_login)
     if state.undeclared_users:
         found.append(
             Finding(

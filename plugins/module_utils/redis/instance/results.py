@@ -109,6 +109,8 @@ class InstanceReport:
     role: Literal["primary", "replica"] | None = None
     # False only for a replica whose link is down.
     is_linked: bool = True
+    # If its redis_password changes: the hosts of the running instances and Sentinels that still use the old one.
+    outdated_members: list[str] = field(default_factory=list)
     rollout: RolloutState | None = None
     candidate: PrimaryCandidate | None = None
     stopped: StoppedInstance | None = None

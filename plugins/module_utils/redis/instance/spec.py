@@ -48,7 +48,7 @@ class InstanceSpec:
     # The reasons why redis_conf_template was refused.
     template_errors: list[Annotated[Finding, OPAQUE]] = field(default_factory=list)
     users: list[User] = field(default_factory=list)
-    # Names of the users to remove, or acl.ALL.
+    # Names of the users to remove, or acl.ALL. The proxies' user, if also in `users`, loses only its old passwords.
     remove_users: list[str] = field(default_factory=list)
     # None for a standalone instance.
     deployment: Annotated[Deployment, OPAQUE] | None = None

@@ -6,7 +6,7 @@ from ...host import certificate, safety, systemd
 from ...host.certificate import CertificateState
 from ...host.errors import Refused
 from ...host.findings import Finding
-from .. import acl, data_files
+from .. import acl, data_files, proxy
 from ..connection import Link, WrongPassword
 from . import conf, logins, observe
 from .health import check_sentinel
@@ -135,5 +135,6 @@ def _list_limits_of_old_sentinels(spec: SentinelSpec, state: LocalSentinelState)
             f"Sentinel {state.effective_version} does not support ACLs, so the user {user.name} is not created",
         )
         for user in spec.users
-        if not state.has_acl
+        # There, the proxies use the discovery login.
+        if not state.has_acl and user.name != proxy.USER
     ]

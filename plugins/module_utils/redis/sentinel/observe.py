@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from ...host import certificate, files, fs, logrotate, network, systemd
 from ...host.findings import Finding
-from .. import acl, connection, flavors, runtime, startup, temporary_server, topology
+from .. import acl, connection, flavors, proxy, runtime, startup, temporary_server, topology
 from ..connection import ADMIN_USER, Client, Link, RedisError, parse_pairs
 from ..topology import Deployment, Node, View
 from . import conf, logins
@@ -30,7 +30,8 @@ def adapt_to_host(spec: SentinelSpec) -> SentinelSpec:
     log = conf.get_log_file(spec.conf_text)
     expects_rule = not fs.exists(flavors.SENTINEL) and flavors.is_packaged_log(log, "sentinel")
     wanted = logrotate.omit_duplicate_rules(spec.files, log, expects_rule)
-    return _omit_following_deployments(replace(spec, files=wanted))
+    users = proxy.keep_previous_passwords(spec.users, spec.remove_users, lambda: fs.read_text_or_empty(spec.conf.path))
+    return _omit_following_deployments(replace(spec, files=wanted, users=users))
 
 
 def _omit_following_deployments(spec: SentinelSpec) -> SentinelSpec:

@@ -68,7 +68,7 @@ class SentinelSpec:
     # None without TLS.
     certificate: Annotated[Certificate, OPAQUE] | None = None
     users: list[User] = field(default_factory=list)
-    # [acl.ALL] to remove all other users.
+    # acl.ALL to remove all other users, and the proxies' user to revoke its old passwords.
     remove_users: list[str] = field(default_factory=list)
     phase: Phase = "change"
     failed_hosts: list[str] = field(default_factory=list)

@@ -37,8 +37,9 @@ class Servers:
     # -- Single servers
 
     def list_drain_channels(self, endpoint: str) -> list[str]:
-        """Return the channels that close the proxies to a server, whichever of the passwords the proxies know."""
-        keys = (proxy.derive_drain_key(password, self.hosts[endpoint]) for password in self._passwords)
+        """Return the channels that close the proxies to a server, whichever of its passwords they use."""
+        digests = parse_pairs(self.command(endpoint, "ACL", "GETUSER", proxy.USER))["passwords"]
+        keys = (proxy.derive_drain_key(digest, self.hosts[endpoint]) for digest in digests)
         return [channel for key in keys for channel in proxy.list_drain_channels(key)]
 
     def _get_client(self, endpoint: str, sentinel: bool) -> Client:
