@@ -3,7 +3,7 @@
 
 from dataclasses import dataclass, field
 
-from ..module_utils.app_env import host, plan
+from ..module_utils.app_env import host, leftovers, plan
 from ..module_utils.app_env.spec import EnvSpec
 from ..module_utils.host import files, packages
 from ..module_utils.host.errors import Refused
@@ -28,6 +28,10 @@ options:
   notes: {description: Comments for the top of the file., type: list, elements: str, default: []}
   omitted: {description: Omitted keys that contain a password., type: list, elements: str, default: []}
   has_client_key: {description: Whether the application has a TLS client key., type: bool, default: false}
+  client_key: {description: Path of that key., type: str, default: ''}
+  host: {description: The inventory host., type: str, default: ''}
+  records: {description: Directory with a record of each written path., type: str, default: ''}
+  undeclared_proxies: {description: "Proxies to report, as service and unit file.", type: dict, default: {}}
   libraries: {description: "Python libraries to look for, as import name and APT package.", type: dict, default: {}}
 """
 EXAMPLES = r"""
@@ -46,6 +50,10 @@ steps: {description: "The changes that were made, or would be in check mode.", t
 
 @dataclass(frozen=True)
 class Options(EnvSpec):
+    client_key: str = ""
+    host: str = ""
+    records: str = ""
+    undeclared_proxies: dict[str, str] = field(default_factory=dict)
     libraries: dict[str, str] = field(default_factory=dict)
 
 
@@ -62,16 +70,25 @@ def main() -> None:
             if text := files.explain_inaccessible_parent(file.path, file.owner):
                 remedy = "Grant access (chmod o+x), or choose another path."
                 raise Refused(Finding("FILE_DIRECTORY_INACCESSIBLE", f"Nothing was written: {text}", remedy))
-        if changes.writes and not module.check_mode:
+        paths = [*filter(None, [spec.path, spec.client_key])]
+        records = leftovers.plan_records(spec.records, spec.host, paths)
+        remaining = [
+            *leftovers.find_former_files(spec.records, spec.host, paths),
+            *leftovers.find_undeclared_proxies(spec.undeclared_proxies),
+        ]
+        if (changes.writes or records) and not module.check_mode:
             module.begin_changes()
+            for record in records:
+                files.write_managed_file(record)
             host.apply(changes, state)
     except Refused as error:
         module.fail_json(error)
     except (OSError, KeyError) as error:
         module.fail_json(Finding("FILE_WRITE_FAILED", f"{spec.path} cannot be updated: {error}"))
-    for warning in format_all(changes.warnings):
+    for warning in format_all(changes.warnings + remaining):
         module.warn(warning)
     module.exit_json(
+        # A record alone must not restart the application.
         changed=bool(changes.writes),
         steps=format_all(changes.steps),
         diff=changes.diff,

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
-from ...module_utils.citus.patroni.spec import PatroniSettings, PatroniSpec
+from ...module_utils.citus.patroni.spec import PROXY_COMMENT, PatroniSettings, PatroniSpec
 from ...module_utils.citus.server.settings import compute_patroni_parameters
 from ...module_utils.citus.server.spec import Database, ServerSpec
 from ...module_utils.host.certificate import Certificate
@@ -181,6 +181,7 @@ class ServerModel(ClusterModel):
         # The launcher's file name becomes the name of the process.
         programs = node.patroni_config_file.removesuffix(".yml") + ".bin"
         launcher = f"{programs}/patroni"
+        has_proxies = self.check.has_proxies and node.is_coordinator
         values = {
             "scope": patroni.scope,
             "group": node.group,
@@ -195,7 +196,9 @@ class ServerModel(ClusterModel):
             "api_endpoint": str(Endpoint(node.address, patroni.port)),
             "listen": f"{','.join(node.bind)}:{node.port}",
             "restore_command": self.backup.restore_command,
-            "has_anonymous_clients": self.is_monitored or (self.check.has_proxies and node.is_coordinator),
+            "has_proxies": has_proxies,
+            "proxy_comment": PROXY_COMMENT,
+            "has_anonymous_clients": self.is_monitored or has_proxies,
             "node_addresses": list(dict.fromkeys(each.address for each in self.nodes)),
         }
         return [

@@ -64,6 +64,13 @@ class Proxy(Client):
         raise NotImplementedError
 
     @property
+    def is_declared_by_neighbor(self) -> bool:
+        """Whether another application host on this machine asks for the proxy, which they share."""
+        locate = self.inventory.get_ssh_address_and_port
+        others = (host for host in self.groups["app"] if host != self.host and locate(host) == locate(self.host))
+        return any(type(self)(self.inventory[host]).is_declared for host in others)
+
+    @property
     def is_wanted(self) -> bool:
         return bool(self.list_server_hosts())
 
@@ -129,6 +136,8 @@ class Proxy(Client):
         """Return the systemd_units options that configure the proxy, or remove it. The user stays, like the package."""
         directory = self.directory
         if not self.is_wanted:
+            if not self.is_declared and self.is_declared_by_neighbor:
+                return UnitsSpec(files=[])
             return UnitsSpec(
                 files=[],
                 units=[Unit(self.unit, absent=True)],

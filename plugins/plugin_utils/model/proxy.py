@@ -33,6 +33,12 @@ def list_dependent_hosts(variables: HostVariables, is_within_limit: bool) -> lis
     return [host for host in hosts if batch.intersection(model(inventory[host]).list_server_hosts())]
 
 
+def list_undeclared_units(variables: HostVariables) -> dict[str, str]:
+    """Return {service: unit file} for the proxies that the inventory does not ask for on this host's machine."""
+    proxies = (model(variables) for model in MODELS.values() if variables.inventory.groups[model.SERVICE])
+    return {each.SERVICE: each.unit_file for each in proxies if not (each.is_declared or each.is_declared_by_neighbor)}
+
+
 def _describe_client_certificate(variables: HostVariables) -> object:
     return RedisProxy(_get_host_variables(variables)).describe_client_certificate(variables["__proxy_deployment"])
 
@@ -43,6 +49,7 @@ SPECS: dict[str, Callable[[HostVariables], object]] = {
     "prerequisites": lambda variables: _build_model(variables).describe_prerequisites(),
     "units": lambda variables: _build_model(variables).describe_units(),
     "installed_files": lambda variables: _build_model(variables).describe_installed_files(),
+    "undeclared_units": list_undeclared_units,
     "certificates": lambda variables: _build_model(variables).list_mtls_deployments(),
     "certificate": _describe_client_certificate,
     "health": lambda variables: _build_model(variables).describe_health_check(),

@@ -18,20 +18,20 @@ argument_specs:
       app_env_deployment:
         description:
           - The Redis deployment that the application uses. Required if the inventory has more than one.
-          - B(On change:) live. No data is copied to the other deployment.
+          - B(On change:) live. No data is copied. The former policy file stays, and each run reports a former client key until you delete it.
         type: str
         default: ''
       app_env_primary:
         description:
           - The inventory host that C(REDIS_URL) points to. The default is the deployment's initial primary, or its only server.
             Not allowed with Sentinel or Redis Cluster, where clients discover the primary.
-          - B(On change:) live.
+          - B(On change:) live. After a deletion, C(REDIS_URL) points to the initial primary, even if that is now a replica.
         type: str
         default: ''
       app_env_redis_user:
         description:
           - The ACL user in the deployment's C(redis_users) that the application logs in as. If empty, it uses C(default), which has all permissions.
-          - B(On change:) live.
+          - B(On change:) live. After a deletion, the file contains C(redis_password), and the run warns about that.
         type: str
         default: ''
       app_env_path:

@@ -60,6 +60,10 @@
     notes: "{{ __app_env_file.notes }}"
     omitted: "{{ __app_env_file.omitted }}"
     has_client_key: "{{ __app_env_file.has_client_key }}"
+    client_key: "{{ __app_env_client.server.key | default('') }}"
+    host: "{{ inventory_hostname }}"
+    records: "{{ __app_env_records }}"
+    undeclared_proxies: "{{ lookup('cistern.core.spec', 'proxy.undeclared_units') }}"
     libraries: "{{ {'dotenv': 'python3-dotenv', 'redis': 'python3-redis'} | combine({'psycopg2': 'python3-psycopg2'} if __app_env_services.citus else {}) }}"
   register: __app_env_written
 

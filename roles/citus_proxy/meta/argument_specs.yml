@@ -10,8 +10,8 @@ argument_specs:
       citus_proxy_port:
         description:
           - Port on 127.0.0.1 that leads to the primary coordinator, usually V(5432). It requires C(citus_ha). V(0) removes the proxy.
-          - B(On change:) restart. The proxy reloads and leaves the former port, so run C(cistern.core.app_env) next. After V(0) or a deletion, a
-            routine run reports the remaining proxy, which C(cistern.core.citus_proxy) removes.
+          - B(On change:) restart. Only the proxy reloads; run C(cistern.core.app_env) next. After V(0) or a deletion, the proxy remains until
+            C(cistern.core.citus_proxy) runs. C(cistern.core.app_env) reports that, and so does the routine run that closes Patroni to the proxies.
         type: int
         default: 0
       citus_proxy_max_connections:
@@ -29,6 +29,7 @@ argument_specs:
       citus_proxy_metrics_port:
         description:
           - With C(cistern_monitoring), the port of HAProxy's metrics. Only Prometheus may connect.
-          - B(On change:) live. The proxy reloads, and closes the earlier connections after O(citus_proxy_drain_seconds).
+          - B(On change:) live. The proxy reloads, and closes the earlier connections after O(citus_proxy_drain_seconds). Use C(cistern.core.site),
+            which also updates Prometheus.
         type: int
         default: 8406

@@ -84,8 +84,8 @@ argument_specs:
       redis_port:
         description:
           - TCP port the instance listens on.
-          - B(On change:) live. Clients must then use the new port. It is refused for a primary under Sentinel (switch over first) and for a running
-            cluster node (stop it first). Redis 6 restarts.
+          - B(On change:) live. Clients must then use the new port. It is refused for a primary under Sentinel or with a proxy (switch over first) and
+            for a running cluster node (stop it first). Redis 6 restarts.
         type: int
         default: 6379
       redis_bind:
@@ -329,8 +329,8 @@ argument_specs:
       redis_tls_port:
         description:
           - TCP port for TLS. The default is O(redis_port) plus 1000.
-          - B(On change:) live. Clients must then use the new port. With O(redis_tls=required), it is refused for a primary under Sentinel (switch
-            over first).
+          - B(On change:) live. Clients must then use the new port. With O(redis_tls=required), it is refused for a primary under Sentinel or with a
+            proxy (switch over first).
         type: int
       redis_sentinel_tls_port:
         description:

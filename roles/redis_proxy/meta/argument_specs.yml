@@ -10,8 +10,8 @@ argument_specs:
       redis_proxy_listeners:
         description:
           - One entry for each deployment in C(sentinel) or C(replication) mode. An empty list removes the proxy.
-          - B(On change:) restart. The proxy reloads, and no Redis server restarts. After the list is emptied or deleted, a routine run reports the
-            remaining proxy, which C(cistern.core.redis_proxy) removes.
+          - B(On change:) restart. Only the proxy reloads; run C(cistern.core.app_env) next. After a deletion, the proxy remains until
+            C(cistern.core.redis_proxy) runs. C(cistern.core.app_env) reports that, and so does the routine run that deletes the proxies' login.
         type: list
         elements: dict
         default: []
@@ -40,6 +40,7 @@ argument_specs:
       redis_proxy_metrics_port:
         description:
           - With C(cistern_monitoring), the port of HAProxy's metrics. Only Prometheus may connect.
-          - B(On change:) live. The proxy reloads, and closes the earlier connections after O(redis_proxy_drain_seconds).
+          - B(On change:) live. The proxy reloads, and closes the earlier connections after O(redis_proxy_drain_seconds). Use C(cistern.core.site),
+            which also updates Prometheus.
         type: int
         default: 8405

@@ -140,7 +140,7 @@ def test_application_receives_the_ca_certificate_but_not_the_ca_key(pem, tmp_pat
     groups["citus"] = {"hosts": {"db1": {**own, "ansible_host": "192.0.2.1"}}}
     (tmp_path / "hosts.yml").write_text(json.dumps(groups))
     options = ("-i", "hosts.yml", "-c", "local", "-e", "ansible_become=false", "-vvv", "--diff")
-    output = ansible(tmp_path, "ansible-playbook", "cistern.core.app_env", *options)
+    output = ansible(tmp_path, "ansible-playbook", "cistern.core.app_env", *options, "-e", "__app_env_records=")
     assert (tmp_path / "srv/citus-ca.crt").read_text().partition("\n")[2] == pem["root.crt"]  # after the header
     assert pem["root.key"].splitlines()[2] not in output
 

@@ -1,5 +1,6 @@
 """A proxy that has not been updated yet keeps working after the passwords of its deployment change."""
 
+import re
 import time
 
 import pytest
@@ -69,7 +70,7 @@ def test_switchover_drains_an_outdated_proxy(network):
     apply(cache, redis_password="throw-away-server-1")
     cache.switch_over(cache.replicas[0])
     # HAProxy logs the step at which a check fails.
-    assert "comment: 'switchover'" in cache.proxy.journal.read_text()
+    assert re.search("comment: '?switchover", cache.proxy.journal.read_text())
     wait_for(lambda: cache.find_server() is cache.primary)
 
 

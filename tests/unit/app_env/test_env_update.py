@@ -307,3 +307,38 @@ def test_file_with_only_cisterns_keys_can_be_given_to_the_application(env):
     run(env)
     run(env, owner=USER.pw_name)
     assert env.owner() == USER.pw_name
+
+
+# Leftovers
+
+
+@needs_root
+def test_reports_a_former_file_until_it_is_deleted_or_used_again(tmp_path):
+    old, new, key = (tmp_path / name for name in ("old.env", "new.env", "app.key"))
+
+    def list_reported(path, name="app1", **options):
+        warnings = run(path, host=name, records=str(tmp_path / "records"), **options)["warnings"]
+        assert set(extract_codes(warnings)) <= {"APP_ENV_FORMER_FILE"}
+        return [each for each in (old, new, key) if any(str(each) in text for text in warnings)]
+
+    write(key, "")
+    assert list_reported(old, client_key=str(key)) == []
+    assert list_reported(new) == list_reported(new) == [old, key]
+    key.unlink()
+    assert list_reported(old) == [new]
+    assert list_reported(new, "app2") == list_reported(old) == []
+
+
+@needs_root
+def test_former_path_that_links_to_the_file_is_not_reported(tmp_path):
+    old, new, options = tmp_path / "old.env", tmp_path / "new.env", {"host": "app1", "records": f"{tmp_path}/records"}
+    run(old, **options)
+    old.rename(new)
+    old.symlink_to(new)
+    assert run(new, **options)["warnings"] == []
+
+
+def test_reports_a_proxy_that_the_inventory_does_not_declare(tmp_path):
+    units = {"redis": str(tmp_path / "redis.service"), "citus": str(tmp_path / "citus.service")}
+    write(tmp_path / "citus.service", "")
+    assert extract_codes(run(tmp_path / ".env", undeclared_proxies=units)["warnings"]) == ["PROXY_UNDECLARED"]

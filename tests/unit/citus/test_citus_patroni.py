@@ -11,7 +11,11 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import 
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.health import Group, evaluate_group_health
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import Server
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.patroni import Patroni
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import plan_server_changes
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import (
+    PROXY_COMMENT,
+    list_warnings,
+    plan_server_changes,
+)
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.state import (
     STANDBY_LIMITS,
     would_restart_lower_limits,
@@ -296,3 +300,10 @@ def test_failed_takeover_starts_postgresql_as_a_primary_with_its_own_configurati
     with raises(RuntimeError, "CITUS_HA_ROLLED_BACK", "Patroni has exited"):
         Patroni(Server(spec, state)).take_over()
     assert calls[-3:] == [("disable", "--now", spec.patroni.unit), ("unmask", spec.unit), ("start", spec.unit)]
+
+
+@pytest.mark.parametrize(("had", "has"), [(True, False), (True, True), (False, True), (False, False)])
+def test_reports_the_remaining_proxies_when_the_last_one_leaves_the_inventory(had, has):
+    spec, state = make_state({}, {"files": {CONFIG: {"text": PROXY_COMMENT * had}}})
+    spec = replace(spec, files=[each.with_text(PROXY_COMMENT * has) for each in spec.files])
+    assert [each.code for each in list_warnings(spec, state)] == ["PROXY_UNDECLARED"] * (had and not has)

@@ -4,6 +4,7 @@ import local_role
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host.haproxy import Server
 from ansible_collections.cistern.core.plugins.module_utils.redis.proxy import ProxiedDeployment, evaluate_deployment
+from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_proxy import RedisProxy
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import proxies
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.spec import Spec
 
@@ -75,3 +76,10 @@ def test_health_under_sentinel(votes, is_followed, codes):
     servers = [Server("cache:primary:a", "a", True), Server("cache:followed:a", "a", is_followed)]
     servers += [Server("cache:votes:a", f"sentinel{number}", number < votes) for number in range(3)]
     assert [each.code for each in evaluate_deployment(ProxiedDeployment("cache", ["a"]), servers)] == codes
+
+
+@pytest.mark.parametrize(("address", "is_removed"), [("192.0.2.9", False), ("192.0.2.8", True)])
+def test_host_without_listeners_keeps_the_proxy_of_another_host_on_its_machine(address, is_removed):
+    hosts = {"app1": {"ansible_host": "192.0.2.9", "redis_proxy_listeners": [CACHE]}, "app2": {"ansible_host": address}}
+    proxy = RedisProxy(local_role.resolve_host_variables("redis_proxy", "app2", hosts, {"app": [*hosts]}))
+    assert any(unit.absent for unit in proxy.describe_units().units) == is_removed

@@ -6,6 +6,9 @@ from dataclasses import dataclass, field
 
 from ...host import records
 
+# A line of a coordinator's Patroni configuration. It lets a later run notice that the proxies have left the inventory.
+PROXY_COMMENT = "# The application hosts' proxies (citus_proxy_port) query this API."
+
 
 @dataclass(frozen=True)
 class PostgresqlSettings:

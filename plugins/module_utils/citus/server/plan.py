@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 
-from ...host import files, logrotate
+from ...host import files, haproxy, logrotate
 from ...host.errors import Refused
 from ...host.findings import Finding, Severity
-from ..patroni.spec import PatroniSpec
+from ..patroni.spec import PROXY_COMMENT, PatroniSpec
 from .settings import PATRONI_PARAMETERS, format_value
 from .spec import DesiredServer, ServerSpec
 from .state import PatroniState, ServerState, is_cloned_by_patroni, predict_limits_after_restart
@@ -197,7 +197,14 @@ def find_restart_reasons(spec: DesiredServer, state: ServerState) -> list[str]:
 
 
 def list_warnings(spec: DesiredServer, state: ServerState) -> list[Finding]:
-    return [*state.start.list_warnings(), *find_overridden_settings(spec, state)]
+    return [*state.start.list_warnings(), *find_overridden_settings(spec, state), *_find_former_proxies(spec, state)]
+
+
+def _find_former_proxies(spec: DesiredServer, state: ServerState) -> Iterator[Finding]:
+    for file in spec.files:
+        current = state.files.get(file.path)
+        if PROXY_COMMENT in ((current and current.text) or "") and PROXY_COMMENT not in (file.text or ""):
+            yield haproxy.describe_undeclared("citus", "citus_proxy_port is now 0 on all hosts")
 
 
 def find_overridden_settings(spec: DesiredServer, state: ServerState) -> Iterator[Finding]:
