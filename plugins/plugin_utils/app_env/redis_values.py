@@ -42,9 +42,8 @@ def build_redis_values(variables: HostVariables, settings: Settings, deployments
     proxy = proxies.read_proxy(variables)
     listener = proxy.find_listener(deployment.name)
     # TLS is preferred as soon as it is usable. A proxy makes the TLS connections for its clients.
-    uses_tls = not listener and (
-        deployment.has_tls_between_servers or (deployment.has_tls and deployment.traits.client in DIRECT_CLIENTS)
-    )
+    prefers_tls = deployment.has_tls and deployment.traits.client in DIRECT_CLIENTS and not deployment.is_disabling_tls
+    uses_tls = not listener and (deployment.has_tls_between_servers or prefers_tls)
     if uses_tls and not deployment.has_tls_between_servers:
         deployment = dataclasses.replace(deployment, nodes=list(map(_use_tls_port, deployment.nodes)))
     build = {

@@ -95,8 +95,9 @@ def check_controller_has_ca(
                 "TLS_CA_LOST",
                 f"{directory} does not contain the CA that signed the certificates of {holders}. A different CA would "
                 "lock out clients and peers",
-                f"Restore the directory. If the key is lost, copy {host_copy} from a host into the directory and "
-                "replace the CA (docs/infrastructure/certificate-authority.md)",
+                "Restore the directory, or the previous value of the variable if you changed or deleted it. If the "
+                f"key is lost, copy {host_copy} from a host into the directory and replace the CA "
+                "(docs/infrastructure/certificate-authority.md)",
                 subject=variable,
             )
         ]

@@ -338,7 +338,9 @@ class RedisHost(Model):
                 absent=not self.repository,
             ),
         ]
-        if self.repository and not self.key_url:
+        if not self.repository:
+            files.append(build_file_spec(APT_KEY, absent=True))
+        elif not self.key_url:
             files.append(build_file_spec(APT_KEY, source=self.repository.key))
         return files
 

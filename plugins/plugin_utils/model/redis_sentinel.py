@@ -176,6 +176,10 @@ class Sentinel(RedisHost):
             # The instance's task has already reported these packages, but has not installed them.
             reported = RedisInstance(self.variables).package_names
             tasks = dataclasses.replace(tasks, missing=[name for name in tasks.missing if name not in reported])
+        # On other machines, an instance manages the APT source, the pin and the holds.
+        manages_apt = self.machine.is_owner and not self.select_hosts_on_machine(self.check.instances)
+        changes_apt = manages_apt and bool(tasks.changes_repository or tasks.wrongly_held)
+        tasks = dataclasses.replace(tasks, is_needed=bool(tasks.missing) or changes_apt)
         installed = self.latest.facts.packages.get(self.flavor.sentinel)
         server = self.flavor.server
         if not installed or self.spec.version:

@@ -21,6 +21,7 @@ from ..host import opt_in
 from ..host.claims import find_resource_problems
 from . import (
     backup,
+    changes,
     claims,
     cluster_checks,
     clusters,
@@ -97,6 +98,11 @@ class Check:
 
     def find_problems(self) -> Iterator[Finding]:
         """Yield all errors and warnings."""
+        observed = self._observed if self.request.machines else {}
+        if refused := changes.find_changes_of_fixed_variables(self._declared, observed):
+            # The other errors would follow from these, and their remedies would lead further astray.
+            yield from refused
+            return
         yield from validate_inventory(self.spec, self.deployments, self._inspected, self.request.offline)
         yield from deployment_checks.find_unresolved_names(self._declared)
         yield from self._validate_operation()
@@ -163,6 +169,9 @@ class Check:
         observed, request = self._observed, self.request
         yield from self._upgrade_plan.findings
         yield from self._find_resource_problems()
+        yield from changes.find_listener_errors(self.spec, observed)
+        if not request.operation:
+            yield from changes.warn_of_leftovers(self.spec, self.deployments, observed)
         yield from self._clusters.findings
         yield from self._find_skipped_prerequisites()
         yield from opt_in.find_services_installed_without_opt_in(self.inventory, self._playing, [request.observed])

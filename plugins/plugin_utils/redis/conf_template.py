@@ -18,7 +18,9 @@ from .conf_syntax import Directives
 from .rules import Rows
 
 # Modules recognize a managed file by MARK.
-HEADER = f"# {files.HEADER_MARKER} from redis_conf_template. The next run reverts manual changes.\n"
+HEADER = (
+    f"# {files.HEADER_MARKER} for the deployment {{}} from redis_conf_template. The next run reverts manual changes.\n"
+)
 # Cistern sets these directives, or derives ports, paths and logins from their values in the inventory.
 RESERVED = {
     *schema.MANAGED_DIRECTIVES,
@@ -31,14 +33,14 @@ RESERVED = {
 
 
 def build_validated_conf(
-    action: ActionBase, name: str, template_vars: Variables, baseline: Collection[str]
+    action: ActionBase, name: str, template_vars: Variables, baseline: Collection[str], deployment: str
 ) -> tuple[str, list[Finding]]:
     """Render and validate a custom redis.conf template, and return (text, errors)."""
     try:
         text = render_template(action, name, template_vars)
     except AnsibleError as error:
         return "", [Finding("REDIS_TEMPLATE_FAILED", f"Cannot render {name}: {error}", subject="redis_conf_template")]
-    text = ("" if files.HEADER_MARKER in text else HEADER) + text.removesuffix("\n") + "\n"
+    text = ("" if files.HEADER_MARKER in text else HEADER.format(deployment)) + text.removesuffix("\n") + "\n"
     return text, find_rendered_conf_errors(text, template_vars["settings"], baseline)
 
 

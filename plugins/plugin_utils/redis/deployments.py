@@ -34,6 +34,8 @@ class Deployment(topology.Deployment):
     # With TLS: the lines of the file of TLS endpoints, and the protocols and ciphers that its Sentinels inherit.
     tls_endpoints: list[str] = field(default_factory=list)
     tls_settings: dict[str, object] = field(default_factory=dict)
+    # Whether redis_tls is off, so that `tls` is only a level on the way there.
+    is_disabling_tls: bool = False
     # In a cluster: `nodes` with their placement, the nodes to remove, and the names of removed or replaced hosts.
     cluster_nodes: list[Member] = field(default_factory=list)
     rebalance: bool = False
@@ -141,7 +143,12 @@ def _describe(spec: DeploymentSpec, level: str, clients: str) -> Deployment:
     if level == tls.OFF:
         return described
     ciphers = {name: value for name in tls.CIPHER_DIRECTIVES if (value := spec.first.directives.get(name))}
-    return dataclasses.replace(described, tls_endpoints=sorted({*_list_tls_endpoints(spec)}), tls_settings=ciphers)
+    return dataclasses.replace(
+        described,
+        tls_endpoints=sorted({*_list_tls_endpoints(spec)}),
+        tls_settings=ciphers,
+        is_disabling_tls=spec.first.tls == tls.OFF,
+    )
 
 
 def _describe_node(server: Instance | Sentinel, level: str) -> Node:

@@ -35,7 +35,9 @@ def build_instance_args(action: ActionBase, task_vars: Variables, unrendered: Va
     [conf] = render_file_templates(action, task_vars, [args["conf"]], "redis")
     errors: list[Finding] = []
     if custom_template:
-        text, errors = conf_template.build_validated_conf(action, custom_template, args["conf"]["vars"], baseline)
+        text, errors = conf_template.build_validated_conf(
+            action, custom_template, args["conf"]["vars"], baseline, args["deployment_name"]
+        )
         # The host is still inspected, with the default template, so that one refusal lists all errors of the run.
         conf["secret_content"] = conf["secret_content"] if errors else text
     return {

@@ -55,6 +55,8 @@ def needs_instance_changes(observed: RedisObservation, required: PackageRequirem
 
 
 def needs_sentinel_changes(observed: RedisObservation, required: PackageRequirements) -> bool:
-    """Whether a Sentinel's configuration needs changes, or its packages need to be installed."""
+    """Whether a Sentinel's configuration or packages need changes. An instance manages the APT settings of its host."""
+    if not observed.instance and needs_package_changes(observed, required):
+        return True
     missing = packages.list_packages_to_install(required.packages, observed.facts.packages, required.version)
     return not observed.sentinel or observed.sentinel.differs or bool(missing)

@@ -115,13 +115,16 @@ def _validate_listeners(proxy: Proxy, spec: Spec) -> Iterator[Finding]:
     names = [each.deployment for each in proxy.listeners]
     for name in dict.fromkeys(names):
         if not (deployment := spec.deployments.get(name)):
-            problem = (
-                f"there is no deployment {name}{format_spelling_hint(name, spec.deployments) or '; delete its entry'}"
+            problem = f"there is no deployment {name}{format_spelling_hint(name, spec.deployments)}"
+            remedy = (
+                f"If it is running, set `redis_deployment: {name}` for its hosts (they have "
+                f"{', '.join(spec.deployments) or 'none'}). If it was removed, delete its entry"
             )
-            yield Finding("REDIS_PROXY_DEPLOYMENT_UNKNOWN", problem)
+            yield Finding("REDIS_PROXY_DEPLOYMENT_UNKNOWN", problem, remedy)
         elif not deployment.mode.replicated:
-            problem = f"{name} is in {deployment.mode.name} mode, but the proxy needs sentinel or replication mode"
-            yield Finding("REDIS_PROXY_MODE_UNSUPPORTED", problem, "Connect to that deployment directly")
+            problem = f"redis_mode of {name} is {deployment.mode.name}, but the proxy needs sentinel or replication"
+            remedy = "If you changed or deleted redis_mode, restore it. Otherwise connect to that deployment directly"
+            yield Finding("REDIS_PROXY_MODE_UNSUPPORTED", problem, remedy)
         elif names.count(name) > 1:
             yield Finding("REDIS_PROXY_DEPLOYMENT_REPEATED", f"{name} has more than one entry", "Keep only one")
         elif deployment.first.tls != OFF and not is_loopback(proxy.bind):

@@ -45,7 +45,8 @@ def find_unsafe_changes(
         found: list[Finding] = []
         if deployment.traits.replicated:
             rollout = _Rollout(deployment, observed)
-            found = [*rollout.check_sentinel_primary_and_tls_port()] or [
+            found = [*rollout.check_sentinel_primary_and_tls_port(spec)] or [
+                *rollout.check_tls_primary_keeps_its_endpoint(spec),
                 *rollout.check_endpoint_changes_reach_all_members(left_out),
                 *(rollout.check_proxies_keep_their_primary() if name in proxied else ()),
                 *rollout.check_switchover_before_primary_restart(spec, restarted),
@@ -142,7 +143,7 @@ class _Rollout:
         }
         self.primary = max(primaries, key=lambda host: primaries[host], default="")
 
-    def check_sentinel_primary_and_tls_port(self) -> Iterator[Finding]:
+    def check_sentinel_primary_and_tls_port(self, spec: Spec) -> Iterator[Finding]:
         """Yield an error if Sentinel reports a primary that is not in the inventory.
 
         Also yield an error if this run would change the TLS port of a running Sentinel.
@@ -151,7 +152,12 @@ class _Rollout:
         elected = {state.monitors[self.name].primary for state in monitoring if state.running}
         elected |= {endpoint for state in self.instances.values() for endpoint in state.elected}
         elected = elected or {state.monitors[self.name].primary for state in monitoring}
-        if elected and not elected & self.endpoints:
+        unknown = set() if elected & self.endpoints else elected - {""}
+        if moved := next((host for host in self.reports if self._get_installed_endpoint(host) in unknown), ""):
+            problem, remedy = self._explain_moved_primary(spec, moved)
+            problem += f" that the Sentinels monitor at {self._get_installed_endpoint(moved)}"
+            yield Finding("SENTINEL_PRIMARY_NOT_IN_INVENTORY", problem, remedy)
+        elif elected and not elected & self.endpoints:
             monitor = self.deployment.monitor
             yield Finding(
                 "SENTINEL_PRIMARY_NOT_IN_INVENTORY",
@@ -167,11 +173,41 @@ class _Rollout:
             if state.running and state.uses_tls and state.tls_port not in ports:
                 yield Finding(
                     "SENTINEL_TLS_PORT_CHANGED",
-                    f"redis_sentinel_tls_port cannot change from {state.tls_port} while the Sentinel on {host} is "
-                    "running",
-                    "Change the port for one host at a time: run `systemctl stop redis-sentinel` there, then rerun "
-                    "the playbook.",
+                    f"redis_sentinel_tls_port cannot change from {state.tls_port} to {spec.sentinels[host].tls_port} "
+                    f"while the Sentinel on {host} is running. Its default depends on redis_sentinel_port",
+                    f"Set `redis_sentinel_tls_port: {state.tls_port}`. To change the port, do so for one host at a "
+                    f"time: run `systemctl stop {spec.sentinels[host].unit}` there, then rerun the playbook.",
                 )
+
+    def check_tls_primary_keeps_its_endpoint(self, spec: Spec) -> Iterator[Finding]:
+        """A replica uses TLS only for the endpoints in its current list, so it could not inspect a moved primary."""
+        if self.deployment.has_tls_between_servers and len(self.nodes) > 1 and self.primary in self.moved:
+            problem, remedy = self._explain_moved_primary(spec, self.primary)
+            yield Finding("TLS_PRIMARY_ENDPOINT_CHANGED", f"{problem} of replicas that use TLS", remedy)
+
+    def _get_installed_endpoint(self, host: str) -> str:
+        old = self.reports[host].installed
+        return normalize_endpoint(old.announced_address, old.announced_port) if old and old.announced_port else ""
+
+    def _explain_moved_primary(self, spec: Spec, host: str) -> tuple[str, str]:
+        """Return the problem and the remedy for a primary that must keep its endpoint, with the changed variables."""
+        node, variables = self.nodes[host], {}
+        if old := self.reports[host].installed:
+            port_variable = "redis_tls_port" if self.deployment.has_tls_between_servers else "redis_port"
+            if spec.instances[host].announce_port or old.announced_port not in old.ports:
+                port_variable = "redis_announce_port"
+            variables = {
+                "redis_address": (old.announced_address, node.address),
+                port_variable: (str(old.announced_port), str(node.port)),
+            }
+        changed = {name: pair for name, pair in variables.items() if pair[0] != pair[1]}
+        changes = " and ".join(f"{name} from {before} to {after}" for name, (before, after) in changed.items())
+        kept = " and ".join(f"`{name}: {before}`" for name, (before, _after) in changed.items())
+        return (
+            f"{host} cannot change {changes or 'its address or port'} while it is the primary",
+            f"Set {kept or 'the previous values'} for {host} and rerun. Then run cistern.core.redis_switchover "
+            f"-e cistern_target={host}, and change that host while it is a replica.",
+        )
 
     def check_endpoint_changes_reach_all_members(self, left_out: Collection[str]) -> Iterator[Finding]:
         """Yield an error if an instance's address or port changes but this run cannot reconfigure all of its peers."""

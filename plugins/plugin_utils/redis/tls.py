@@ -82,9 +82,11 @@ def _plan_shared_level(group: Sequence[DeploymentSpec], observed: Observed) -> s
     if len(present) == 1 and not _is_level_complete(group, observed, has_tls_between_servers(*present)):
         return present.pop()
     reached = get_next_level(target, found)
-    # Keep the plain port open while clients are connected to it.
-    has_plaintext_clients = any(report.plaintext_clients for report in _list_reports(group, observed))
-    return LINKED if reached == REQUIRED and has_plaintext_clients else reached
+    # Keep a port open while clients are connected to it.
+    reports = _list_reports(group, observed)
+    if reached == OFF and any(report.tls_clients for report in reports):
+        return BOTH
+    return LINKED if reached == REQUIRED and any(report.plaintext_clients for report in reports) else reached
 
 
 def _is_level_complete(group: Sequence[DeploymentSpec], observed: Observed, by_tls: bool) -> bool:
@@ -155,12 +157,14 @@ def describe_unfinished_migration(
     """Yield a warning if the migration to or from TLS or mTLS needs another run after this one."""
     subject, target = f"deployment {deployment.name}", deployment.first.tls
     if level != target:
-        plain = sorted(
-            {address for each in _list_reports([deployment], observed) for address in each.plaintext_clients}
-        )
+        reports = _list_reports([deployment], observed)
+        plain = sorted({address for each in reports for address in each.plaintext_clients})
+        encrypted = sorted({address for each in reports if each.tls == BOTH for address in each.tls_clients})
         remedy = "Run again to continue"
         if plain and (level, target) == (LINKED, REQUIRED):
             remedy += f" once these clients use TLS: {', '.join(plain[:MAX_LISTED_CLIENTS])}"
+        if encrypted and (level, target) == (BOTH, OFF):
+            remedy += f" once these clients use plaintext: {', '.join(encrypted[:MAX_LISTED_CLIENTS])}"
         state = LEVEL_STATES[level]
         problem = f"redis_tls is {target}; after this run {state.problem}"
         yield dataclasses.replace(state, problem=problem, remedy=remedy, subject=subject).as_warning()

@@ -47,7 +47,7 @@ def validate_tls(instance: Instance, version: str | None = None) -> Iterator[Fin
         yield Finding(
             "TLS_CERT_LOGIN_UNSUPPORTED",
             f"certificate authentication requires Redis 8.6 or later, but the server is {version}",
-            "Set `redis_tls_clients: both`",
+            "Set `redis_tls_clients: mtls`",
             instance.locate("redis_tls_clients"),
         )
     if instance.mode.has_slots and series < CLUSTER_TLS_MIN_VERSION:

@@ -28,8 +28,8 @@ argument_specs:
           - Address that the instance announces, and that other hosts and applications connect to.
           - If it is unset and C(ansible_host) is a DNS name, members use the IP address that the controller resolves.
             If it is set to a DNS name, they announce that name, except in a cluster.
-          - B(On change:) live. Clients must then use the new address. It is refused for a primary under Sentinel (switch over first) and for a
-            running cluster node (stop it first). Redis 6.0 restarts.
+          - B(On change:) live. Clients must then use the new address, and Redis 6.0 restarts. It is refused for a primary with Sentinel or TLS
+            replicas (switch over first), and for a running cluster node (stop it first).
         type: str
         default: ansible_host
       redis_announce_port:
@@ -84,14 +84,14 @@ argument_specs:
       redis_port:
         description:
           - TCP port the instance listens on.
-          - B(On change:) live. Clients must then use the new port. It is refused for a primary under Sentinel or with a proxy (switch over first) and
-            for a running cluster node (stop it first). Redis 6 restarts.
+          - B(On change:) live. Clients must then use the new port, and Redis 6.0 restarts. It is refused for a primary with Sentinel, a proxy or TLS
+            replicas (switch over first), and for a running cluster node (stop it first).
         type: int
         default: 6379
       redis_bind:
         description:
           - Addresses the instance listens on. Cistern connects to the first one. A string is split at spaces and commas.
-          - B(On change:) live. A run refuses a list without the address of a member, and a deletion that would leave a standalone server on loopback.
+          - B(On change:) live. A run refuses a list without the address of a member, and a deletion that would close an address.
             Redis 6.0 restarts.
         type: list
         elements: str
@@ -311,7 +311,8 @@ argument_specs:
             replication, Sentinels and the cluster bus also use TLS, and the plain port is closed.
           - A running deployment moves to the new mode without downtime, one step per run. Each run reports whether another is
             needed. Disabling TLS works the same way.
-          - B(On change:) live. It takes up to three runs, and clients must switch in between. Sentinels and cluster nodes restart one at a time.
+          - B(On change:) live. It takes up to three runs, and a port closes only after its clients have left. Sentinels and cluster nodes restart one
+            at a time.
         type: str
         choices: ['off', both, required]
         default: 'off'
@@ -329,8 +330,8 @@ argument_specs:
       redis_tls_port:
         description:
           - TCP port for TLS. The default is O(redis_port) plus 1000.
-          - B(On change:) live. Clients must then use the new port. With O(redis_tls=required), it is refused for a primary under Sentinel or with a
-            proxy (switch over first).
+          - B(On change:) live. Clients must then use the new port. With O(redis_tls=required), it is refused for a primary with replicas or a proxy
+            (switch over first).
         type: int
       redis_sentinel_tls_port:
         description:

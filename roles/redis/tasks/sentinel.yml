@@ -10,7 +10,7 @@
 - name: Install the Sentinel packages
   ansible.builtin.include_tasks: {file: sentinel_install.yml, apply: {tags: [redis, redis_install, redis_sentinel]}}
   vars: {__redis_apt: "{{ __redis_sentinel_packages }}"}
-  when: __redis_sentinel_packages.missing != []
+  when: __redis_sentinel_packages.is_needed
   tags: [redis, redis_install, redis_sentinel]
 
 - name: Configure and verify the Sentinel

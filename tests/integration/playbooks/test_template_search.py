@@ -33,7 +33,7 @@ class ActionModule(ActionBase):
     def run(self, tmp=None, task_vars=None):
         args = self._task.args
         variables = {"settings": args["settings"]}
-        results = {name: conf_template.build_validated_conf(self, name, variables, {}) for name in args["names"]}
+        results = {name: conf_template.build_validated_conf(self, name, variables, {}, "a") for name in args["names"]}
         with open(args["output"], "w") as file:
             json.dump(results, file, default=str)
         return {}
@@ -70,7 +70,7 @@ def test_finds_and_renders_templates_as_the_template_module_does(tmp_path):
     playbook, role, absolute, missing, undefined, empty = json.loads((tmp_path / "output").read_text()).values()
     assert playbook == role and role[1] == absolute[1] == []
     assert role[0].split() == [*render_default(MANAGED).split(), "hz", "20"]
-    assert absolute[0].startswith(conf_template.HEADER) and absolute[0].endswith("\n")
+    assert absolute[0].startswith(conf_template.HEADER.format("a")) and absolute[0].endswith("\n")
     assert missing[1] == [Message("REDIS_TEMPLATE_FAILED", "missing.j2")]
     assert undefined[1] == [Message("REDIS_TEMPLATE_FAILED", "nothing")]
     assert Message("REDIS_TEMPLATE_MISMATCH", "requirepass") in empty[1]

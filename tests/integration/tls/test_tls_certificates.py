@@ -13,9 +13,9 @@ from ansible_collections.cistern.core.plugins.module_utils.host.certificate impo
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_instance import RedisInstance
 from certificates import HOUR, Authority
 from local_deployment import Deployment
-from local_host import USER
+from local_host import USER, ModuleFailed
 from local_redis import PASSWORD
-from messages import Message, strip_error_code
+from messages import Message, raises, strip_error_code
 from redis.backoff import NoBackoff
 from redis.retry import Retry
 from waiting import wait_for
@@ -124,3 +124,25 @@ def test_switches_tls_client_authentication_without_restart(deployment, monkeypa
     with pytest.raises(redis.ConnectionError):
         deployment.connect(primary, None).ping()
     assert primary.service.pid == pid and not primary.configure()["changed"]
+
+
+def test_tls_port_changes_on_the_replica_but_not_on_the_primary(network):
+    deployment = TlsDeployment(network).converge()
+    primary, replica = deployment.instances
+    deployment.variables["redis_tls_port"] = TLS_PORT + 1
+    with raises(ModuleFailed, "TLS_PRIMARY_ENDPOINT_CHANGED", TLS_PORT + 1, f"redis_tls_port: {TLS_PORT}"):
+        deployment.validate()
+    primary.variables["redis_tls_port"] = TLS_PORT
+    deployment.converge()
+    assert deployment.connect(primary, deployment.client_pair).info()["slave0"]["port"] == TLS_PORT + 1
+    assert not primary.observe().differs and not replica.observe().differs
+
+
+def test_disabling_tls_waits_for_the_clients_of_the_tls_port(network):
+    deployment = TlsDeployment(network)
+    deployment.variables |= {"redis_tls": "both", "redis_tls_clients": "password"}
+    deployment.converge().variables["redis_tls"] = "off"
+    with deployment.connect(deployment.instances[0], None) as client:
+        client.ping()
+        assert deployment.validate().deployments["cache"].tls == "both"
+    assert deployment.validate().deployments["cache"].tls == "off"

@@ -102,7 +102,10 @@ def test_disables_and_enables_mtls_without_failed_requests(all_instances, primar
         advance(plain_text, *PORTS)
         assert not requires_client_certificate(primary)
         advance(plain_text, *PORTS)
+        # A client of the TLS port would keep it open.
+        client.ways = client.ways[::-1]
         advance(plain_text, "redis_port")
+        client.ways = client.ways[::-1]
         assert all(map(accepts_default_user, servers))
 
         advance({"redis_tls_clients": "password"}, *PORTS)

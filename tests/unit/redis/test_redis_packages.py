@@ -66,6 +66,15 @@ def test_package_or_configuration_drift_marks_a_host_as_needing_changes(installe
     assert observation.decide_changes(observed, {**due, "cache": {}}) == {"instance": instance, "sentinel": sentinel}
 
 
+@pytest.mark.parametrize(
+    "installed, files, expected", [(INSTALLED, [], False), (HELD, [], True), (INSTALLED, ["/etc/apt/a.pref"], True)]
+)
+def test_host_with_only_a_sentinel_follows_the_apt_variables(installed, files, expected):
+    observed = {"facts": {"packages": installed}, "differing_files": files, "sentinel": {"differs": False}}
+    due = {"sentinel": records.dump(packages.PackageRequirements(NAMES, "7.0", False))}
+    assert observation.decide_changes(observed, due) == {"sentinel": expected}
+
+
 def test_immutable_directives_differ_between_redis_versions():
     by_series = schema.list_immutable_directives()
     assert "port" in by_series["6.0"] and "port" not in by_series["6.2"]

@@ -80,6 +80,16 @@ def test_warns_about_acl_file_risks_and_unmanaged_kernel_parameters():
     assert list_operator_warnings(spec, replace(state, kernel={"vm.overcommit_memory": "1"})) == [Message("SOME_RISK")]
 
 
+def test_reports_the_kernel_settings_and_the_users_that_outlast_their_variable():
+    spec, state = load_case({})
+    sysctl = replace(spec.files[0], path="/etc/sysctl.d/60-redis.conf", absent=True)
+    state = replace(state, files={sysctl.path: state.files[CONF]}, is_default_user_enabled=False)
+    assert list_operator_warnings(replace(spec, files=[sysctl]), state) == [
+        Message("HOST_KERNEL_PARAMETERS_KEPT", "redis_tune_kernel"),
+        Message("ACL_REPLACEMENT_USERS_KEPT", "redis_default_user"),
+    ]
+
+
 def assert_lists_every_detail(values, step, spec):
     """A Message ignores additional values, so check that the step does no more than the case lists."""
     if isinstance(step, steps.SetConfig):

@@ -117,6 +117,12 @@ def test_plaintext_port_stays_open_while_clients_use_it():
     assert next_stages.warnings == [Message("TLS_ROLLOUT_LINKED", "cache", "required", "192.0.2.7")]
 
 
+def test_tls_port_stays_open_while_clients_use_it():
+    one = instance("redis1", tls="off", found="both", tls_clients=["192.0.2.7"])
+    assert next_stages(one, instance("redis2", tls="off", found="both")) == {"cache": "both"}
+    assert next_stages.warnings == [Message("TLS_ROLLOUT_BOTH", "cache", "off", "192.0.2.7")]
+
+
 def test_deployments_that_share_a_sentinel_migrate_to_tls_together():
     def both(first, second, found):
         one = instance("redis1", tls=first, found=found[0])
@@ -210,6 +216,7 @@ def test_reports_certificate_drift_even_if_the_server_is_unreachable(monkeypatch
     paths = str(tmp_path / "none.crt"), str(tmp_path / "none.key")
     certificate = Certificate(*paths, ca=paths[0], ca_content="another", client=Pair(*paths))
     spec = SimpleNamespace(
+        conf=SimpleNamespace(path=str(tmp_path / "redis.conf")),
         conf_text="",
         certificate=certificate,
         unit="redis-server.service",

@@ -24,7 +24,7 @@ from .plan import plan_instance_changes, select_restart_steps
 from .results import ConfigResult
 from .setting_risks import warn_of_evictions
 from .spec import InstanceSpec
-from .state import InstanceState
+from .state import InstanceState, diff_settings
 from .steps import Instance, InstanceStep
 
 # A restarted replica reconnects within seconds. Time in which a synchronization progresses does not count.
@@ -32,6 +32,11 @@ IN_SYNC_SECONDS = 120
 # For this long after a restarted replica has failed to synchronize, a rerun does not restart it again.
 RESUME_SECONDS = 3600
 STEP_FAILURES = (Failed, OSError, RuntimeError)
+UNAPPLIED_CHANGES = Finding(
+    "REDIS_RESTART_WITHOUT_CHANGES",
+    "the files on this host differ from the inventory, and a requested restart uses them as they are",
+    "Run cistern.core.redis to apply the inventory",
+)
 
 
 @dataclass(frozen=True)
@@ -102,6 +107,8 @@ def _converge(
     for warning in warn_of_evictions(spec, state) if spec.phase == "change" else ():
         warn(str(warning))
     diffs, notes = build_diffs(actions, spec, state), list_operator_warnings(spec, state)
+    if spec.force_restart and _list_written_files(plan.steps, spec):
+        notes.append(str(UNAPPLIED_CHANGES))
     if actions and persistence.needs_safety_copy(state, plan.has_confirmed_risks):
         copies = _keep_copy_of_data(Instance(spec, state, link), plan, check_mode, warn)
     result = ConfigResult(bool(actions), [*copies, *_summarize_steps(actions)], diffs, notes)
@@ -200,6 +207,8 @@ def _apply(planned: list[InstanceStep], instance: Instance) -> None:
         if isinstance(step, steps.SwitchOver):
             # The instance's role has changed.
             state = read_instance_state(spec, link)
+            if spec.force_restart and not _has_outdated_config(spec, instance.state):
+                state = _undo_config_rewrite(Instance(spec, state, link))
             _apply(select_restart_steps(_plan(spec, state).steps, spec), Instance(spec, state, link))
             return
     found = instance.state.source
@@ -207,6 +216,20 @@ def _apply(planned: list[InstanceStep], instance: Instance) -> None:
         wait_for_replica_link(instance)
     if spec.phase == "restart":
         _wait_after_restart(instance)
+
+
+def _has_outdated_config(spec: InstanceSpec, state: InstanceState) -> bool:
+    return state.on_disk is None or bool(diff_settings(state.wanted, state.on_disk, spec.aliases))
+
+
+def _undo_config_rewrite(instance: Instance) -> InstanceState:
+    """Write redis.conf again if a switchover has replaced its postponed settings, and return the resulting state."""
+    spec, state = instance.spec, instance.state
+    if not _has_outdated_config(spec, state):
+        return state
+    writes = [step for step in _plan(spec, state).steps if isinstance(step, steps.WriteConfig)]
+    apply_steps(writes, instance, STEP_FAILURES)
+    return read_instance_state(spec, instance.link)
 
 
 def _verify_convergence(instance: Instance, result: ConfigResult) -> tuple[InstanceState, list[InstanceStep]]:

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import contextlib
+import os
 import socket
 from collections.abc import Container
 from concurrent.futures import ThreadPoolExecutor
 
-from ...host import files
+from ...host import files, fs
 from ...host.endpoint import convert_to_connect_address
 from ...host.findings import Finding
 from .. import acl, configuration, connection, connection_checks, data_files, flavors, runtime, tls, topology
@@ -18,6 +19,8 @@ from .state import InstanceState
 
 # {directive: variable} for the paths that the server writes.
 PATH_VARIABLES = {"dir": "redis_data_dir", "logfile": "redis_log_file", "unixsocket": "unixsocket in redis_config"}
+# {directive: variable} for the settings that the cluster bus depends on.
+BUS_VARIABLES = {"bind": "redis_bind", "cluster-announce-ip": "redis_address", "port": "redis_port"}
 BUS_TIMEOUT_SECONDS = 2
 # Long enough for a busy host on the same network.
 TLS_PORT_TIMEOUT_SECONDS = 3
@@ -177,6 +180,24 @@ def check_cluster_config_file(spec: InstanceSpec, state: InstanceState) -> list[
     ]
 
 
+def check_cluster_directory(spec: InstanceSpec, state: InstanceState) -> list[Finding]:
+    """Return an error if a node would leave its ID and its slots behind in its data directory, even without keys."""
+    previous = state.running or state.on_disk
+    if not previous or previous["cluster-enabled"] != "yes" or previous["dir"] == state.wanted["dir"]:
+        return []
+    old, new = previous["dir"], state.wanted["dir"]
+    name = configuration.get_directive_value(spec.conf_text, "cluster-config-file", "nodes.conf")
+    if not state.running and (fs.exists(os.path.join(new, name)) or not fs.exists(os.path.join(old, name))):
+        return []
+    return [
+        Finding(
+            "REDIS_DATA_PATH_CHANGED",
+            f"redis_data_dir is {new}, but the cluster node {spec.host} stores its ID and its slots in {old}",
+            f"Move the files while the server is stopped, or restore the previous value, {old}.",
+        )
+    ]
+
+
 def check_cluster_bus_address(spec: InstanceSpec, state: InstanceState) -> list[Finding]:
     """Return an error if changing a running node's address or port would make its cluster bus unreachable.
 
@@ -185,8 +206,13 @@ def check_cluster_bus_address(spec: InstanceSpec, state: InstanceState) -> list[
     if not state.running or not state.cluster_node or not spec.deployment:
         return []
     # Port 0 is a step of the migration to TLS, which keeps the bus port.
-    values = [{state.running[name], state.wanted[name]} for name in ("bind", "cluster-announce-ip", "port")]
-    if all(len(pair) == 1 or "0" in pair for pair in values):
+    values = {variable: (state.running[name], state.wanted[name]) for name, variable in BUS_VARIABLES.items()}
+    changes = [
+        f"{variable} changes from '{old}' to '{new}'"
+        for variable, (old, new) in values.items()
+        if old != new and "0" not in (old, new)
+    ]
+    if not changes:
         return []
     [address] = [node.address for node in spec.deployment.nodes if node.host == spec.host]
     # Other errors prove nothing: a host may be unable to reach its own address behind NAT.
@@ -197,8 +223,8 @@ def check_cluster_bus_address(spec: InstanceSpec, state: InstanceState) -> list[
             return [
                 Finding(
                     "CLUSTER_BUS_NOT_LISTENING",
-                    f"The cluster bus does not listen on {address} port {spec.bus_port}, and Redis cannot change the "
-                    "bus address while running, so the other nodes could not reach this node",
+                    f"{', and '.join(changes)}. The cluster bus does not listen on {address} port {spec.bus_port}, and "
+                    "Redis cannot change the bus address while running, so the other nodes could not reach this node",
                     f"Stop Redis with `systemctl stop {spec.unit}` and rerun. If the node is a primary, fail over to "
                     "its replica first; see docs/redis/cluster.md.",
                 )

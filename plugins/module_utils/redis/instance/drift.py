@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Iterator
 from dataclasses import replace
 
 from ...host import certificate, files, fs, kernel, safety, systemd
@@ -12,7 +13,7 @@ from ...host.findings import Finding
 from .. import acl, configuration, connection, flavors, proxy, temporary_server, tls, topology
 from ..cluster.state import NodeView
 from ..topology import Reason
-from . import checks, conf, health, observe, replication, replication_risks, steps
+from . import checks, conf, health, installed, observe, replication, replication_risks, steps
 from .access import DefaultUserInUse
 from .persistence import check_data_left_by_other_flavor
 from .plan import plan_instance_changes
@@ -36,7 +37,12 @@ def detect_instance_drift(spec: InstanceSpec) -> InstanceReport:
     if not flavors.is_redis_installed():
         errors += check_data_left_by_other_flavor(spec.conf_text, spec.unit)
     overrides = conf.find_overridden_defaults(spec.conf_text, spec.baseline, spec.aliases)
-    report = InstanceReport(baseline_overrides=overrides)
+    own = installed.read_installed_instance(spec)
+    report = InstanceReport(
+        baseline_overrides=overrides,
+        installed=own,
+        other_installed=[] if own else installed.list_other_installed_instances(spec),
+    )
     try:
         # Only the phases that make changes wait for a failover to finish.
         if spec.source:
@@ -47,7 +53,7 @@ def detect_instance_drift(spec: InstanceSpec) -> InstanceReport:
         planned = plan_instance_changes(spec, state)
         safety.refuse_unconfirmed_risks(planned, spec, state, spec.confirm)
         errors += checks.check_tls_ports(spec, state) + checks.check_cluster_bus_address(spec, state)
-        errors += checks.check_cluster_config_file(spec, state)
+        errors += checks.check_cluster_config_file(spec, state) + checks.check_cluster_directory(spec, state)
         report = _complete_report(report, spec, state, planned)
     except (LosesData, fs.UnsafePath, acl.RulesRejected) as error:
         errors += error.args
@@ -103,6 +109,7 @@ def _complete_report(
         certificate=CertificateState(True, state.certificate_renewal, state.client_certificate_renewal or old_ca),
         requires_client_certificates=(state.running or {}).get("tls-auth-clients") == "yes",
         plaintext_clients=state.plaintext_clients,
+        tls_clients=state.tls_clients,
         version=state.running_version,
         needs_restart=any(isinstance(step, steps.PendingRestart) for step in planned),
         restart_risks=[risk.finding for risk in find_risks_of_restart(spec, state)] if state.running else [],
@@ -138,7 +145,24 @@ def list_operator_warnings(spec: InstanceSpec, state: InstanceState) -> list[str
         for name, value in spec.kernel.items()
         if state.is_container and not kernel.is_kernel_setting_sufficient(name, state.kernel.get(name, "0"), value)
     ]
-    return [*map(str, found)]
+    return [*map(str, [*found, *_describe_leftovers(spec, state)])]
+
+
+def _describe_leftovers(spec: InstanceSpec, state: InstanceState) -> Iterator[Finding]:
+    """Yield a notice for each change of which a part remains after this run."""
+    removed = [file for file in spec.files if file.absent and files.list_differences(file, state.files.get(file.path))]
+    if not state.is_container and any("/sysctl.d/" in file.path for file in removed):
+        yield Finding(
+            "HOST_KERNEL_PARAMETERS_KEPT",
+            "redis_tune_kernel is false, but vm.overcommit_memory, net.core.somaxconn and transparent huge pages keep "
+            "their values until the next boot",
+        )
+    if spec.default_user and not state.is_default_user_enabled:
+        yield Finding(
+            "ACL_REPLACEMENT_USERS_KEPT",
+            f"redis_default_user is true again, but {acl.ADMIN} and the members' own users stay while they are in use",
+            "Run cistern.core.redis once more to remove them",
+        )
 
 
 def _get_settings_if_written_by_cistern(spec: InstanceSpec, state: InstanceState) -> Settings | None:

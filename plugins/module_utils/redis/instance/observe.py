@@ -287,16 +287,17 @@ def _add_running_server(spec: InstanceSpec, state: InstanceState, link: Link) ->
         online_replicas=len(topology.parse_node_state(info).replicas) if info.is_primary else None,
         has_unloaded_certificates=certificate.have_tls_files_changed_since(spec.certificate, loaded_at),
         open_addresses=connection.find_addresses_without_authentication(spec.addresses, runtime.list_ports(running)),
-        plaintext_clients=_list_plaintext_clients(client, running),
+        plaintext_clients=_list_clients_during_tls_migration(client, running, "port"),
+        tls_clients=[] if spec.certificate else _list_clients_during_tls_migration(client, running, "tls-port"),
         persistence_errors=health.select_persistence_errors(info),
     )
 
 
-def _list_plaintext_clients(client: Client, running: Settings) -> list[str]:
-    """Return the addresses of clients connected without TLS, excluding Cistern's own services."""
+def _list_clients_during_tls_migration(client: Client, running: Settings, directive: str) -> list[str]:
+    """If both ports are open, return the addresses of the clients of one, excluding Cistern's own services."""
     if tls.detect_tls_migration_level(running) not in ("both", tls.LINKED):
         return []
-    found = runtime.list_addresses_by_user(client, int(running["port"]))
+    found = runtime.list_addresses_by_user(client, int(running[directive]))
     return sorted({each for user, addresses in found.items() if not user.startswith(acl.PREFIX) for each in addresses})
 
 

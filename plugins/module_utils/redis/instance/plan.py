@@ -11,6 +11,7 @@ from .. import acl, certificates, configuration, data_files, restarts, topology
 from ..restarts import RestartReason
 from . import access, replication, steps
 from .persistence import needs_aof_rewrite
+from .setting_risks import get_settings_after_change
 from .spec import InstanceSpec
 from .state import STARTUP_DIRECTIVES, InstanceState, Settings, diff_settings
 from .steps import InstanceStep
@@ -119,7 +120,7 @@ def _plan_live_changes(
 ) -> list[InstanceStep]:
     drift = diff_settings(state.wanted, running, spec.aliases)
     immutable = [*spec.list_immutable_directives(state.running_version or state.version), *state.immutable]
-    at_start = [name for name in drift if name in running and _needs_restart(name, immutable, state)]
+    at_start = _select_settings_for_restart(drift, running, immutable, state)
     live = [name for name in drift if name in running and name not in at_start and not _has_separate_step(name)]
     planned = access.plan_steps_before_tls_change(spec, state, running, drift)
     if live:
@@ -139,7 +140,9 @@ def _plan_live_changes(
     if outdated and not replication.needs_restart_to_rebind(immutable, state):
         planned.append(steps.ReconnectReplica(outdated))
     planned += _plan_unused_data_files(state)
-    return planned + _plan_enable(spec, state) + _plan_restart(spec, state, running, at_start)
+    after = diff_settings(get_settings_after_change(spec, state), running, spec.aliases)
+    restart = _plan_restart(spec, state, running, _select_settings_for_restart(after, running, immutable, state))
+    return planned + _plan_enable(spec, state) + restart
 
 
 def _plan_unused_data_files(state: InstanceState) -> list[InstanceStep]:
@@ -166,31 +169,38 @@ def _has_separate_step(name: str) -> bool:
     return name == APPEND_ONLY or name.startswith(acl.KEY)
 
 
-def _needs_restart(name: str, immutable: list[str], state: InstanceState) -> bool:
-    """Whether a change requires a restart. This includes raising maxclients above the process's descriptor limit."""
-    return (
-        name in immutable
+def _select_settings_for_restart(
+    changes: Settings, running: Settings, immutable: list[str], state: InstanceState
+) -> Settings:
+    """Return the changes that require a restart, including a maxclients above the process's descriptor limit."""
+    return {
+        name: value
+        for name, value in changes.items()
+        if name in running
+        if name in immutable
         or name in STARTUP_DIRECTIVES
-        or (name == "maxclients" and int(state.wanted[name]) + RESERVED_DESCRIPTORS > state.open_files_limit)
-    )
+        or (name == "maxclients" and int(value) + RESERVED_DESCRIPTORS > state.open_files_limit)
+    }
 
 
-def _plan_restart(
-    spec: InstanceSpec, state: InstanceState, running: Settings, directives: list[str]
-) -> list[InstanceStep]:
-    """Return the steps that restart Redis for the changed `directives` or other reasons, or [] if there are none.
+def _plan_restart(spec: InstanceSpec, state: InstanceState, running: Settings, changes: Settings) -> list[InstanceStep]:
+    """Return the steps that restart Redis for the settings in `changes` or other reasons, or [] if there are none.
 
     Outside the phase `restart`, return a step that only reports the pending restart.
     """
     reasons = [
-        RestartReason(name)
-        if name in STARTUP_DIRECTIVES
-        else RestartReason.for_setting(name, running[name], state.wanted[name])
-        for name in directives
+        RestartReason(name) if name in STARTUP_DIRECTIVES else RestartReason.for_setting(name, running[name], value)
+        for name, value in changes.items()
         if name not in STARTUP_DIRECTIVES or not _differs_only_by_version(name, spec, state)
     ]
     reasons += restarts.find_upgrade_reasons(state.version, state.running_version, state.unit)
-    reasons += restarts.find_unit_file_reasons(spec.files, state.files, state.unit)
+    # A requested restart writes no files.
+    applied = [
+        file
+        for file in spec.files
+        if not (spec.force_restart and files.list_differences(file, state.files.get(file.path)))
+    ]
+    reasons += restarts.find_unit_file_reasons(applied, state.files, state.unit)
     if spec.force_restart:
         reasons.append(restarts.REQUESTED)
     if not reasons:

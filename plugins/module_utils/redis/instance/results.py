@@ -73,6 +73,23 @@ class RolloutState:
 
 
 @dataclass(frozen=True)
+class InstalledInstance:
+    """An instance as the files that Cistern wrote describe it. It may be stopped."""
+
+    # redis_instance
+    name: str
+    # "" if the header of a custom template lacks it.
+    deployment: str
+    mode: str
+    # The plaintext port and the TLS port, if they are open.
+    ports: list[int]
+    bind: list[str]
+    # In replication and Sentinel mode.
+    announced_address: str = ""
+    announced_port: int = 0
+
+
+@dataclass(frozen=True)
 class InstanceReport:
     """The result of inspecting an instance. A field keeps its default if the inspection ended early."""
 
@@ -83,6 +100,9 @@ class InstanceReport:
     notes: list[str] = field(default_factory=list)
     # The errors that must stop the playbook before it changes anything.
     errors: list[Finding] = field(default_factory=list)
+    # None for an instance that Cistern has not configured yet. Only then are the machine's other instances listed.
+    installed: InstalledInstance | None = None
+    other_installed: list[InstalledInstance] = field(default_factory=list)
     # None if the inspection ended early.
     health: InstanceHealth | None = None
     # Whether a planned step could end an outage. If not, the option `probe` fills in the problems of the deployment.
@@ -105,6 +125,8 @@ class InstanceReport:
     requires_client_certificates: bool = False
     # Addresses of clients that still connect without TLS although the server offers it.
     plaintext_clients: list[str] = field(default_factory=list)
+    # Addresses of clients that still connect with TLS although the inventory disables it.
+    tls_clients: list[str] = field(default_factory=list)
     # None for a standalone or stopped instance.
     role: Literal["primary", "replica"] | None = None
     # False only for a replica whose link is down.

@@ -382,3 +382,24 @@ def find_risks_of_restart(spec: InstanceSpec, state: InstanceState) -> Iterator[
             "restart would not load the current data.",
             "Run cistern.core.redis first.",
         )
+    if (
+        spec.force_restart
+        and state.on_disk
+        and (variables := _list_unapplied_login_variables(spec, state.on_disk, state))
+    ):
+        yield Risk(
+            "REDIS_RESTART_UNSAFE",
+            f"The configuration file {spec.conf.path} on {spec.host} differs from {' and '.join(variables)}, so "
+            "Cistern could not connect after a restart.",
+            "Run cistern.core.redis first.",
+        )
+
+
+def _list_unapplied_login_variables(spec: InstanceSpec, on_disk: Settings, state: InstanceState) -> list[str]:
+    wanted, port = state.wanted, str(spec.port)
+    differs = {
+        "redis_password": on_disk.get("requirepass") != wanted.get("requirepass"),
+        "redis_port": port == wanted.get("port") != on_disk.get("port"),
+        "redis_tls_port": port == wanted.get("tls-port") != on_disk.get("tls-port"),
+    }
+    return [variable for variable in differs if differs[variable]]

@@ -104,6 +104,8 @@ class InstanceState:
 
     # Addresses of clients that still connect without TLS although the server offers it.
     plaintext_clients: list[str] = field(default_factory=list)
+    # Addresses of clients that still connect with TLS although the inventory disables it.
+    tls_clients: list[str] = field(default_factory=list)
     # The reasons for issuing the server certificate and the local services' client certificate.
     certificate_renewal: Finding | None = None
     client_certificate_renewal: Finding | None = None
